@@ -4826,6 +4826,22 @@ export namespace sepiola {
       createdMs?: number | null
     }
   }
+  class RgwStorageClass {
+    v: number
+    compat: number
+    pool: string
+    constructor(properties?: RgwStorageClass.$Properties)
+    static encode(message: RgwStorageClass.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): RgwStorageClass
+  }
+  namespace RgwStorageClass {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      pool?: string | null
+    }
+  }
   class RgwAccessKey {
     accessKey: string
     secretKey: string
@@ -5095,6 +5111,8 @@ export namespace sepiola {
     owner: string
     checksumAlgorithm: string
     checksumType: string
+    storageClass: string
+    restoredUntilMs: number
     versionId: string
     marker: boolean
     more: boolean
@@ -5113,6 +5131,8 @@ export namespace sepiola {
       owner?: string | null
       checksumAlgorithm?: string | null
       checksumType?: string | null
+      storageClass?: string | null
+      restoredUntilMs?: number | null
       versionId?: string | null
       marker?: boolean | null
       more?: boolean | null
@@ -5187,6 +5207,7 @@ export namespace sepiola {
     stripeSize: number
     checksum: string
     etag: string
+    pool: string
     constructor(properties?: RgwPiece.$Properties)
     static encode(message: RgwPiece.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5200,6 +5221,7 @@ export namespace sepiola {
       stripeSize?: number | null
       checksum?: string | null
       etag?: string | null
+      pool?: string | null
     }
   }
   class RgwManifest {
@@ -5283,6 +5305,9 @@ export namespace sepiola {
     parts: number
     uploadId: string
     manifestSize: number
+    storageClass: string
+    tail?: RgwPiece.$Properties | null
+    restoredUntilMs: number
     acl?: RgwAcl.$Properties | null
     crypt?: RgwCrypt.$Properties | null
     constructor(properties?: RgwHead.$Properties)
@@ -5306,6 +5331,9 @@ export namespace sepiola {
       parts?: number | null
       uploadId?: string | null
       manifestSize?: number | null
+      storageClass?: string | null
+      tail?: RgwPiece.$Properties | null
+      restoredUntilMs?: number | null
       acl?: RgwAcl.$Properties | null
       crypt?: RgwCrypt.$Properties | null
     }
@@ -5319,6 +5347,8 @@ export namespace sepiola {
     metadata?: RgwMetadata.$Properties | null
     checksumAlgorithm: string
     checksumType: string
+    storageClass: string
+    pool: string
     lock?: RgwLock.$Properties | null
     acl?: RgwAcl.$Properties | null
     crypt?: RgwCrypt.$Properties | null
@@ -5337,6 +5367,8 @@ export namespace sepiola {
       metadata?: RgwMetadata.$Properties | null
       checksumAlgorithm?: string | null
       checksumType?: string | null
+      storageClass?: string | null
+      pool?: string | null
       lock?: RgwLock.$Properties | null
       acl?: RgwAcl.$Properties | null
       crypt?: RgwCrypt.$Properties | null
@@ -5352,6 +5384,7 @@ export namespace sepiola {
     tag: string
     stripeSize: number
     checksum?: RgwChecksum.$Properties | null
+    pool: string
     constructor(properties?: RgwPart.$Properties)
     static encode(message: RgwPart.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5368,6 +5401,7 @@ export namespace sepiola {
       tag?: string | null
       stripeSize?: number | null
       checksum?: RgwChecksum.$Properties | null
+      pool?: string | null
     }
   }
   class RgwGcEntry {

@@ -10485,6 +10485,42 @@ function readRgwZone(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
+class RgwStorageClass {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.pool = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwStorageClass, m) }
+  static decode(b) { return w.decode(readRgwStorageClass, b) }
+}
+function writeRgwStorageClass(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.pool
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwStorageClass(b, p, to) {
+  const m = new RgwStorageClass()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.pool = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
 class RgwAccessKey {
   constructor(m) {
     this.accessKey = ''
@@ -11051,6 +11087,8 @@ class RgwDirEntry {
     this.owner = ''
     this.checksumAlgorithm = ''
     this.checksumType = ''
+    this.storageClass = ''
+    this.restoredUntilMs = 0
     this.versionId = ''
     this.marker = false
     this.more = false
@@ -11077,6 +11115,10 @@ function writeRgwDirEntry(m, b, p) {
   if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
   v = m.checksumType
   if (v != null && v !== '') { b[p++] = 66; p = w.writeText(b, p, v) }
+  v = m.storageClass
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
+  v = m.restoredUntilMs
+  if (v != null && v !== 0) { b[p++] = 80; p = w.writeU64(b, p, v) }
   v = m.versionId
   if (v != null && v !== '') { b[p++] = 162; b[p++] = 1; p = w.writeText(b, p, v) }
   v = m.marker
@@ -11100,6 +11142,8 @@ function readRgwDirEntry(b, p, to) {
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.owner = v; continue
       case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.checksumAlgorithm = v; continue
       case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.checksumType = v; continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
+      case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.restoredUntilMs = v; continue
       case 162: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.versionId = v; continue
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.marker = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.more = v; continue
@@ -11253,6 +11297,7 @@ class RgwPiece {
     this.stripeSize = 0
     this.checksum = ''
     this.etag = ''
+    this.pool = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwPiece, m) }
@@ -11272,6 +11317,8 @@ function writeRgwPiece(m, b, p) {
   if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
   v = m.etag
   if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
+  v = m.pool
+  if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwPiece(b, p, to) {
@@ -11287,6 +11334,7 @@ function readRgwPiece(b, p, to) {
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.stripeSize = v; continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.checksum = v; continue
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.etag = v; continue
+      case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.pool = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11450,6 +11498,9 @@ class RgwHead {
     this.parts = 0
     this.uploadId = ''
     this.manifestSize = 0
+    this.storageClass = ''
+    this.tail = null
+    this.restoredUntilMs = 0
     this.acl = null
     this.crypt = null
     if (m !== undefined) w.assign(this, m)
@@ -11487,6 +11538,12 @@ function writeRgwHead(m, b, p) {
   if (v != null && v !== '') { b[p++] = 106; p = w.writeText(b, p, v) }
   v = m.manifestSize
   if (v != null && v !== 0) { b[p++] = 112; p = w.writeU32(b, p, v) }
+  v = m.storageClass
+  if (v != null && v !== '') { b[p++] = 122; p = w.writeText(b, p, v) }
+  v = m.tail
+  if (v != null) { b[p++] = 130; b[p++] = 1; s = p++; p = writeRgwPiece(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.restoredUntilMs
+  if (v != null && v !== 0) { b[p++] = 136; b[p++] = 1; p = w.writeU64(b, p, v) }
   v = m.acl
   if (v != null) { b[p++] = 242; b[p++] = 1; s = p++; p = writeRgwAcl(v, b, p); p = w.writeLength(b, s, p) }
   v = m.crypt
@@ -11514,6 +11571,9 @@ function readRgwHead(b, p, to) {
       case 96: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.parts = v; continue
       case 106: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.uploadId = v; continue
       case 112: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.manifestSize = v; continue
+      case 122: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
+      case 130: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; m.tail = v; continue
+      case 136: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.restoredUntilMs = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 250: e = w.readEnd(b, p, to); v = readRgwCrypt(b, w.readTo, e); p = e; m.crypt = v; continue
     }
@@ -11532,6 +11592,8 @@ class RgwUpload {
     this.metadata = null
     this.checksumAlgorithm = ''
     this.checksumType = ''
+    this.storageClass = ''
+    this.pool = ''
     this.lock = null
     this.acl = null
     this.crypt = null
@@ -11558,6 +11620,10 @@ function writeRgwUpload(m, b, p) {
   if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
   v = m.checksumType
   if (v != null && v !== '') { b[p++] = 66; p = w.writeText(b, p, v) }
+  v = m.storageClass
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
+  v = m.pool
+  if (v != null && v !== '') { b[p++] = 82; p = w.writeText(b, p, v) }
   v = m.lock
   if (v != null) { b[p++] = 162; b[p++] = 1; s = p++; p = writeRgwLock(v, b, p); p = w.writeLength(b, s, p) }
   v = m.acl
@@ -11581,6 +11647,8 @@ function readRgwUpload(b, p, to) {
       case 50: e = w.readEnd(b, p, to); v = readRgwMetadata(b, w.readTo, e); p = e; m.metadata = v; continue
       case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.checksumAlgorithm = v; continue
       case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.checksumType = v; continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
+      case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.pool = v; continue
       case 162: e = w.readEnd(b, p, to); v = readRgwLock(b, w.readTo, e); p = e; m.lock = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 250: e = w.readEnd(b, p, to); v = readRgwCrypt(b, w.readTo, e); p = e; m.crypt = v; continue
@@ -11601,6 +11669,7 @@ class RgwPart {
     this.tag = ''
     this.stripeSize = 0
     this.checksum = null
+    this.pool = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwPart, m) }
@@ -11626,6 +11695,8 @@ function writeRgwPart(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 64; p = w.writeU32(b, p, v) }
   v = m.checksum
   if (v != null) { b[p++] = 74; s = p++; p = writeRgwChecksum(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.pool
+  if (v != null && v !== '') { b[p++] = 82; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwPart(b, p, to) {
@@ -11644,6 +11715,7 @@ function readRgwPart(b, p, to) {
       case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.tag = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.stripeSize = v; continue
       case 74: e = w.readEnd(b, p, to); v = readRgwChecksum(b, w.readTo, e); p = e; m.checksum = v; continue
+      case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.pool = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12152,4 +12224,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwAccessKey, RgwUser, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StoreSuperblock, StoreStats, StoreCheckpoint, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StoreSuperblock, StoreStats, StoreCheckpoint, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

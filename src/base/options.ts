@@ -594,7 +594,7 @@ export const optionSpecs = {
     min: -1,
     max: 86_400,
     description: 'how many seconds a day of lifecycle rules lasts, for tests; -1: as long as any other',
-    takesEffect: 'on restart',
+    takesEffect: 'at once',
   },
   rgw_cors_any_origin: {
     type: 'boolean',

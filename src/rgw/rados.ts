@@ -20,6 +20,8 @@ const pools = {
   nonEc: ['default.rgw.buckets.non-ec', 4],
 } as const satisfies Record<string, readonly [name: string, pgNum: number]>
 
+const CLASS_PG_NUM = 8
+
 export interface Pools {
   /** Zone record. */
   readonly root: IoCtx
@@ -39,6 +41,10 @@ export interface Pools {
   readonly index: IoCtx
   readonly data: IoCtx
   readonly nonEc: IoCtx
+  /** The pool of a piece's stripes; without a name it is `data`. @throws SepiolaError ENOENT. */
+  ofStripes(name: string | null | undefined): Promise<IoCtx>
+  /** Makes the pool of a storage class, unless it is there. */
+  ensure(name: string): Promise<unknown>
 }
 
 export async function isThere(pool: IoCtx, oid: string): Promise<boolean> {
@@ -70,6 +76,7 @@ async function openOrCreate(rados: RgwRados, name: string, pgNum: number): Promi
 export async function ensurePools(rados: RgwRados): Promise<Pools> {
   const opened = await Promise.all(Object.values(pools).map(([name, pgNum]) => openOrCreate(rados, name, pgNum)))
   const of = (name: keyof typeof pools): IoCtx => opened[Object.keys(pools).indexOf(name)] as IoCtx
+  const data = Promise.resolve(of('data'))
   return {
     root: of('root'),
     buckets: of('meta').withNamespace('root'),
@@ -82,5 +89,7 @@ export async function ensurePools(rados: RgwRados): Promise<Pools> {
     index: of('index'),
     data: of('data'),
     nonEc: of('nonEc'),
+    ofStripes: (name) => (name ? rados.openPool(name) : data),
+    ensure: (name) => openOrCreate(rados, name, CLASS_PG_NUM),
   }
 }

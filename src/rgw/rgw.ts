@@ -76,7 +76,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   const shell = new HttpShell({ env, gateway: new Waiting(() => ready), host, port: given.port, tls: given.tls, log, limits })
   const port = await shell.listen()
   try {
-    const store = new Store({ env, pools: await ensurePools(rados), options, log, limits })
+    const store = new Store({ env, pools: await ensurePools(rados), options, log, limits }, { region })
     const faults = new FaultPoint(env.timers)
     const keys = new MasterKeys(env.random, rados)
     let stopped = false

@@ -7,18 +7,20 @@ import type { StoreContext } from './bucket/context.ts'
 import { GarbageCollector } from './bucket/gc.ts'
 import { BucketIndex } from './bucket/index.ts'
 import { type Bucket, decodeRecord, encodeRecord } from './bucket/layout.ts'
-import { Lifecycle } from './bucket/lifecycle.ts'
 import { Multipart } from './bucket/multipart.ts'
 import { S3Objects } from './bucket/objects.ts'
 import { SlowUploads } from './bucket/slow-uploads.ts'
+import { StorageClasses } from './bucket/storage-classes.ts'
 import { ByteBudget } from './bucket/stripes.ts'
+import { Transitions } from './bucket/transitions.ts'
 import { Versions } from './bucket/versions.ts'
 import { isCode } from './errors.ts'
-import { Events } from './events/mod.ts'
+import { Events, type Push } from './events/mod.ts'
 import { push } from './http-push.ts'
 import { Providers } from './identity/providers.ts'
 import { Roles } from './identity/roles.ts'
 import { Sessions } from './identity/sessions.ts'
+import { Lifecycle } from './lifecycle/days.ts'
 import { UserStore } from './users.ts'
 
 const ZONE_OBJECT = 'zone_info.default'
@@ -31,6 +33,8 @@ export class Store {
   readonly versions: Versions
   readonly objects: S3Objects
   readonly multipart: Multipart
+  readonly classes: StorageClasses
+  readonly transitions: Transitions
   readonly lifecycle: Lifecycle
   readonly users: UserStore
   readonly events: Events
@@ -38,7 +42,8 @@ export class Store {
   readonly sessions: Sessions
   readonly providers: Providers
 
-  constructor(context: StoreContext) {
+  /** @param given.region what events of lifecycle rules name. @param given.send takes events to their receivers. */
+  constructor(context: StoreContext, { region = 'us-east-1', send = push }: { readonly region?: string; readonly send?: Push } = {}) {
     const budget = new ByteBudget(context.limits.uploadBytesMax)
     const slow = new SlowUploads(context.env.timers, context.limits.heldBytesMax)
     this.context = context
@@ -53,9 +58,11 @@ export class Store {
     }
     this.objects = new S3Objects(context, { index, gc, budget, slow, versions, reread })
     this.multipart = new Multipart(context, this.index, this.gc, this.objects, budget, slow)
-    const { buckets, objects, multipart } = this
-    this.lifecycle = new Lifecycle(context, { index, buckets, objects, multipart })
-    this.events = new Events(context, push)
+    this.classes = new StorageClasses(context)
+    this.transitions = new Transitions(context, { objects: this.objects, versions, gc, budget, slow })
+    this.events = new Events(context, send)
+    const { objects, multipart, classes, transitions, events } = this
+    this.lifecycle = new Lifecycle(context, this.buckets, { index, objects, multipart, classes, transitions, events, region })
     this.users = new UserStore(context.env, context.pools)
     this.roles = new Roles(context.env, context.pools)
     this.sessions = new Sessions(context.env, context.pools)

@@ -39,8 +39,8 @@ export async function whereIsS3Object(store: Store, bucketName: string, key: str
     const data = pools.data.poolName
     const extents: WhereExtent[] = head.headSize > 0 ? [{ pool: data, oid: headOid, offset: 0, length: head.headSize, at: 0 }] : []
     let at = head.headSize
-    for (const { oid, offset, length } of extentsOf(bucket.id, pieces, head.headSize, head.headSize, head.size)) {
-      extents.push({ pool: data, oid, offset, length, at })
+    for (const { pool, oid, offset, length } of extentsOf(bucket.id, pieces, head.headSize, head.headSize, head.size)) {
+      extents.push({ pool: pool || data, oid, offset, length, at })
       at += length
     }
     return {

@@ -81,6 +81,11 @@ export class XmlElement {
     if (!found) throw new S3Error('MalformedXML')
     return found
   }
+  /** For elements that ask for what the gateway cannot do. @throws S3Error NotImplemented when one is there. */
+  refuse(...names: readonly string[]): void {
+    const name = names.find((one) => Object.hasOwn(this.#node, one))
+    if (name) throw new S3Error('NotImplemented', `An element you provided implies functionality that is not implemented: ${name}`)
+  }
 }
 
 /** @param root the name that the document element must have. @throws S3Error MalformedXML. */

@@ -48,7 +48,7 @@ const refused: Readonly<Record<string, string>> = {
   'object-version': 'this command is about an object as it is now',
   'placement-id': 'there is one placement target, default-placement',
   'default-placement': 'there is one placement target, default-placement',
-  'storage-class': 'there is one storage class, STANDARD',
+  'storage-class': 'each upload names its own, and lifecycle rules change it',
   'rgw-realm': 'there are no realms',
   'rgw-zonegroup': noZones,
   'rgw-zone': noZones,

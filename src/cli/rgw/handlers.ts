@@ -215,8 +215,20 @@ const zones = {
   'zone get': async (store) => zoneJson(store),
   'zone placement list': async (store) => placementPools(store),
   'zonegroup list': async () => zonegroupList,
-  'zonegroup get': async () => zonegroupJson,
-  'zonegroup placement list': async () => placementTargets,
+  'zonegroup get': (store) => zonegroupJson(store),
+  'zonegroup placement list': (store) => placementTargets(store),
+  'zone placement add': async (store, given) => {
+    await store.classes.set(given.must('storage-class'), given.must('data-pool'))
+    return zoneJson(store)
+  },
+  'zonegroup placement add': async (store, given) => {
+    await store.classes.set(given.must('storage-class'))
+    return placementTargets(store)
+  },
+  'zone placement rm': async (store, given) => {
+    await store.classes.remove(given.must('storage-class'))
+    return zoneJson(store)
+  },
   'realm list': async () => ({ default_info: '', realms: [] }),
   'period list': async () => ({ periods: [] }),
 } satisfies Partial<Record<Command, Handler>>

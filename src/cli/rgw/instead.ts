@@ -48,7 +48,7 @@ export const instead: Readonly<Record<string, string>> = {
   objects: 'objects have no date of expiry',
   orphans: leaks,
   dedup: 'equal objects are each stored: nothing looks for them',
-  restore: 'there is one storage class: objects are always there to be read',
+  restore: "a restore is done at once: 'aws s3api head-object' shows until when it lasts",
 
   'lc reshard': "each bucket keeps its own rules: 'sepiola lc list' shows which have any",
   'oidc-provider modify': "'sepiola oidc-provider rm' and 'create' name it anew",
@@ -69,9 +69,9 @@ export const instead: Readonly<Record<string, string>> = {
   pool: pools,
   pools: pools,
   ...each('zone', 'create default delete modify rename rm set', fixedZone),
-  ...each('zone placement', 'add get modify rm', fixedZone),
+  ...each('zone placement', 'get', fixedZone),
   ...each('zonegroup', 'add create default delete modify remove rename rm set', fixedZone),
-  ...each('zonegroup placement', 'add default get modify rm', fixedZone),
+  ...each('zonegroup placement', 'default get modify', fixedZone),
   ...each('realm', 'create default get get-default list-periods pull rename rm set', noRealms),
   ...each('period', 'commit delete get get-current pull push rm update', noRealms),
 }

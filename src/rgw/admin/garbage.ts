@@ -4,7 +4,7 @@ import type { Store } from '../store.ts'
 
 /** @param all also what has yet to wait, for the sake of its readers. */
 export async function garbageList(store: Store, all: boolean): Promise<object[]> {
-  const pool = store.context.pools.data.poolName
+  const data = store.context.pools.data.poolName
   const found: object[] = []
   for await (const { name, dueMs, entry } of store.gc.entries()) {
     const isDue = dueMs <= store.context.env.clock.now()
@@ -12,7 +12,12 @@ export async function garbageList(store: Store, all: boolean): Promise<object[]>
     if (!isDue && !(all && entry.garbage)) continue
     const pieces = entry.pieces ?? []
     const size = pieces.reduce((sum, piece) => sum + (piece.size ?? 0), 0)
-    const objs = Array.from(extentsOf(entry.bucketId, pieces, 0, 0, size), ({ oid }) => ({ pool, oid, key: '', instance: '' }))
+    const objs = Array.from(extentsOf(entry.bucketId, pieces, 0, 0, size), ({ pool, oid }) => ({
+      pool: pool || data,
+      oid,
+      key: '',
+      instance: '',
+    }))
     found.push({ tag: entry.headTag || name.slice(name.indexOf('_') + 1), time: new Date(dueMs).toISOString(), objs })
   }
   return found

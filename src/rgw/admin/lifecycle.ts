@@ -1,22 +1,20 @@
 // Lifecycle rules, as radosgw-admin lc shows them and carries them out.
 import { SepiolaError } from '../../base/mod.ts'
-import { activeRules, type LifecycleRule } from '../bucket/lifecycle-rules.ts'
+import { activeRules, type LifecycleRule, type Transition } from '../lifecycle/rules.ts'
 import type { Store } from '../store.ts'
 import { inBucket } from './open.ts'
 
-async function* bucketsWithRules({ buckets }: Store): AsyncGenerator<string> {
-  for (const name of await buckets.names()) {
-    const bucket = await buckets.find(name)
-    if (bucket && activeRules(bucket).length > 0) yield name
-  }
-}
-
 /** The buckets that have rules in force. */
 export async function lifecycleList(store: Store): Promise<object[]> {
-  const found: object[] = []
-  for await (const name of bucketsWithRules(store)) found.push({ bucket: name, rules: activeRules(await store.buckets.get(name)).length })
-  return found
+  return (await store.lifecycle.bucketsWithRules()).map((bucket) => ({ bucket: bucket.name, rules: activeRules(bucket).length }))
 }
+
+const timeJson = ({ days, dateMs }: Pick<Transition, 'days' | 'dateMs'>): object => ({
+  days: String(days ?? ''),
+  date: dateMs === undefined ? '' : new Date(dateMs).toISOString(),
+})
+const transitionsJson = (all: readonly Transition[]): object =>
+  Object.fromEntries(all.map((one) => [one.storageClass, { ...timeJson(one), storage_class: one.storageClass }]))
 
 const ruleJson = ({ id, prefix, tags, largerThan, smallerThan, ...rule }: LifecycleRule): object => ({
   id,
@@ -24,7 +22,7 @@ const ruleJson = ({ id, prefix, tags, largerThan, smallerThan, ...rule }: Lifecy
     id,
     prefix,
     status: rule.enabled ? 'Enabled' : 'Disabled',
-    expiration: { days: String(rule.days ?? ''), date: rule.dateMs === undefined ? '' : new Date(rule.dateMs).toISOString() },
+    expiration: timeJson(rule),
     noncur_expiration: { days: String(rule.oldDays ?? ''), newer: String(rule.oldKept || '') },
     mp_expiration: { days: String(rule.uploadDays ?? '') },
     filter: {
@@ -33,6 +31,8 @@ const ruleJson = ({ id, prefix, tags, largerThan, smallerThan, ...rule }: Lifecy
       size_gt: largerThan,
       size_lt: smallerThan,
     },
+    transitions: transitionsJson(rule.transitions),
+    noncur_transitions: transitionsJson(rule.oldTransitions),
     dm_expiration: rule.loneMarkers,
   },
 })
@@ -46,9 +46,7 @@ export function lifecycleGet(store: Store, name: string): Promise<object> {
 export async function lifecycleProcess(store: Store, name?: string, at?: string): Promise<object[]> {
   const atMs = at === undefined ? store.context.env.clock.now() : Date.parse(at)
   if (Number.isNaN(atMs)) throw new SepiolaError('EINVAL', `'${at}' is no date, like 2027-02-01, or 2027-02-01T12:00Z`)
-  const names: string[] = []
-  if (name !== undefined) names.push(name)
-  else for await (const one of bucketsWithRules(store)) names.push(one)
+  const names = name === undefined ? (await store.lifecycle.bucketsWithRules()).map((bucket) => bucket.name) : [name]
   const done: object[] = []
   for (const one of names) {
     await inBucket(one, async () => {

@@ -34,7 +34,7 @@ function manifestOf(bucket: Bucket, head: Head, pieces: readonly Piece[]): objec
     tail_instance: '',
     tail_placement: {
       bucket: { name: bucket.name, marker: bucket.id, bucket_id: bucket.id, tenant: '', explicit_placement: noPlacement },
-      placement_rule: 'default-placement',
+      placement_rule: `default-placement${head.storageClass && `/${head.storageClass}`}`,
     },
   }
 }

@@ -10,18 +10,18 @@ const ZONE = 'default'
 const PLACEMENT = 'default-placement'
 const placed = ({ poolName, namespace }: IoCtx): string => (namespace === '' ? poolName : `${poolName}:${namespace}`)
 
-export const placementPools = ({ context: { pools } }: Store): object[] => [
+export const placementPools = async ({ context: { pools }, classes }: Store): Promise<object[]> => [
   {
     key: PLACEMENT,
     val: {
       index_pool: placed(pools.index),
-      storage_classes: { STANDARD: { data_pool: placed(pools.data) } },
+      storage_classes: Object.fromEntries([...(await classes.all())].map(([name, pool]) => [name, { data_pool: pool }])),
       data_extra_pool: placed(pools.nonEc),
       index_type: 0,
     },
   },
 ]
-export function zoneJson(store: Store): object {
+export async function zoneJson(store: Store): Promise<object> {
   const { pools } = store.context
   return {
     id: ZONE,
@@ -32,13 +32,17 @@ export function zoneJson(store: Store): object {
     user_keys_pool: placed(pools.keys),
     user_uid_pool: placed(pools.users),
     system_key: { access_key: '', secret_key: '' },
-    placement_pools: placementPools(store),
+    placement_pools: await placementPools(store),
     realm_id: '',
   }
 }
-const target = { name: PLACEMENT, tags: [], storage_classes: ['STANDARD'] }
-export const placementTargets = [{ key: PLACEMENT, val: target }]
-export const zonegroupJson = {
+const targetOf = async ({ classes }: Store): Promise<object> => ({
+  name: PLACEMENT,
+  tags: [],
+  storage_classes: [...(await classes.all()).keys()],
+})
+export const placementTargets = async (store: Store): Promise<object[]> => [{ key: PLACEMENT, val: await targetOf(store) }]
+export const zonegroupJson = async (store: Store): Promise<object> => ({
   id: ZONE,
   name: ZONE,
   api_name: ZONE,
@@ -60,11 +64,11 @@ export const zonegroupJson = {
       sync_from: [],
     },
   ],
-  placement_targets: [target],
+  placement_targets: [await targetOf(store)],
   default_placement: PLACEMENT,
   realm_id: '',
   sync_policy: { groups: [] },
-}
+})
 export const zoneList = { default_info: ZONE, zones: [ZONE] }
 export const zonegroupList = { default_info: ZONE, zonegroups: [ZONE] }
 

@@ -19,7 +19,7 @@ const REMOVALS_AT_A_TIME = 8
 export interface GcOwner {
   readonly bucketId: string
   readonly key: string
-  /** In use while the head has this tag. */
+  /** In use while the head with this tag has the piece. */
   readonly headTag?: string | undefined
   /** In use while this upload, or the head it became, has the piece. */
   readonly uploadId?: string | undefined
@@ -283,13 +283,12 @@ export class GarbageCollector {
       }
     }
     const head = await referringHead(this.#context, entry)
-    if (entry.headTag !== '' && head?.head.tag === entry.headTag) return () => true
+    if (entry.version && head?.head.tag === entry.headTag) return () => true
     for (const { tag } of head?.pieces ?? []) held.add(tag ?? '')
     return ({ tag }) => held.has(tag ?? '')
   }
 
   async #remove(bucketId: string, piece: Piece): Promise<number> {
-    const { data } = this.#context.pools
     const count = stripesOf(piece.size ?? 0, piece.stripeSize ?? 1)
     let removed = 0
     for (let at = 0; at < count; at += REMOVALS_AT_A_TIME) {
@@ -297,6 +296,7 @@ export class GarbageCollector {
       await Promise.all(
         some.map(async (stripe) => {
           try {
+            const data = await this.#context.pools.ofStripes(piece.pool)
             await data.remove(stripeName(bucketId, piece.tag ?? '', stripe))
             removed++
           } catch (error) {

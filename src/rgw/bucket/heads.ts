@@ -13,7 +13,10 @@ export interface OpenedObject {
   readonly oid: string
   readonly head: Head
   readonly version: number
+  /** Where the bytes behind the head's own are. */
   readonly pieces: readonly Piece[]
+  /** As they were uploaded; none unless it came in parts. */
+  readonly parts: readonly Piece[]
   /** Bytes of the head's own data from where the read was asked to begin. */
   readonly data: Uint8Array
   readonly dataOffset: number
@@ -28,15 +31,15 @@ export interface Want {
 
 const ATTEMPTS = 20
 
-/** 's' TAG or 't' TAG, as TAG_XATTR has it. */
+/** 's' TAG or 't' TAG, as TAG_XATTR has it. It changes whenever the head comes to name other stripes. */
 export const tagValue = (head: pb.RgwHead.$Properties): string =>
-  `${(head.parts ?? 0) > 0 || (head.size ?? 0) > (head.headSize ?? 0) ? 't' : 's'}${head.tag ?? ''}`
+  `${(head.parts ?? 0) > 0 || (head.size ?? 0) > (head.headSize ?? 0) ? 't' : 's'}${head.tail?.tag ?? head.tag ?? ''}`
 
-/** The stripes that a head refers to, where the manifest is in the record itself. */
-const tailOf = (head: Head): Piece[] =>
-  head.parts > 0 || head.size <= head.headSize
-    ? []
-    : [{ number: 1, size: head.size - head.headSize, tag: head.tag, stripeSize: head.stripeSize }]
+function piecesOf(head: Head, parts: readonly Piece[]): readonly Piece[] {
+  if (head.tail) return [head.tail]
+  if (head.parts > 0 || head.size <= head.headSize) return parts
+  return [{ number: 1, size: head.size - head.headSize, tag: head.tag, stripeSize: head.stripeSize }]
+}
 
 /** Head and, on request, bytes of its data, in one read; undefined when it is not there. */
 export async function openHead(
@@ -53,13 +56,14 @@ export async function openHead(
         : [...(await pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR), { signal })), new Uint8Array(0)]
       const head = decodeRecord(pb.RgwHead, bytes, 'an object head')
       const base = { key, oid, head, version: stat.version, data, dataOffset: want?.offset ?? 0 }
-      if (head.parts === 0) return { ...base, pieces: tailOf(head) }
+      if (head.parts === 0) return { ...base, pieces: piecesOf(head, []), parts: [] }
       const size = head.manifestSize
       const whole = want?.offset === 0 && data.byteLength >= size
       const manifest = whole
         ? data.subarray(0, size)
         : (await pool.operateRead(oid, (op) => op.assertVersion(stat.version).read(0, size), { signal }))[0]
-      return { ...base, data: new Uint8Array(0), pieces: decodeRecord(pb.RgwManifest, manifest, 'a manifest').pieces ?? [] }
+      const parts = decodeRecord(pb.RgwManifest, manifest, 'a manifest').pieces ?? []
+      return { ...base, data: new Uint8Array(0), pieces: piecesOf(head, parts), parts }
     } catch (error) {
       if (isCode(error, 'ENOENT', 'ENODATA')) return undefined
       if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error

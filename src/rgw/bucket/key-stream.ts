@@ -28,8 +28,8 @@ interface Run {
   readonly size: number
   readonly tag: string
 }
-const runsOf = ({ head, pieces }: OpenedObject): readonly Run[] =>
-  head.parts === 0 ? [{ size: head.size, tag: head.tag }] : runsOfPieces(pieces)
+const runsOf = ({ head, parts }: OpenedObject): readonly Run[] =>
+  head.parts === 0 ? [{ size: head.size, tag: head.tag }] : runsOfPieces(parts)
 export const runsOfPieces = (pieces: readonly Piece[]): Run[] => pieces.map(({ size, tag }) => ({ size: size ?? 0, tag: tag ?? '' }))
 
 /** Plain bytes out of an object's that begin at `from`. */

@@ -126,6 +126,8 @@ export const entryOf = (head: pb.RgwHead.$Properties): pb.RgwDirEntry.$Propertie
   owner: head.owner ?? '',
   checksumAlgorithm: head.checksum?.algorithm ?? '',
   checksumType: head.checksum?.type ?? '',
+  storageClass: head.storageClass ?? '',
+  restoredUntilMs: head.restoredUntilMs ?? 0,
 })
 
 /** How many RADOS objects a piece of this size has. */

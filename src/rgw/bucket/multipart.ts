@@ -1,5 +1,6 @@
 // Multipart uploads: an object of default.rgw.buckets.non-ec per upload, whose omap lists the parts; each part's data is stripes
 // under a tag of its own. Completing writes a head whose manifest names the parts, and so takes one atomic operation as a PUT does.
+
 import { createHash } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
 import { chunksLength } from '../../base/mod.ts'
@@ -26,6 +27,7 @@ import type { Lock } from './locks.ts'
 import type { PutOptions, S3Objects, StoredChecksum, Upload } from './objects.ts'
 import { checksumOf, type GivenChecksum, sumOf } from './part-checksums.ts'
 import type { SlowUploads } from './slow-uploads.ts'
+import type { Placement } from './storage-classes.ts'
 import { type ByteBudget, extentsOf, readExtents, StripeWriter } from './stripes.ts'
 import type { StoredHead } from './versions.ts'
 
@@ -68,6 +70,7 @@ export class Multipart {
       lock?: Lock | undefined
       checksum?: { algorithm: ChecksumAlgorithm; type: ChecksumType } | undefined
       crypt?: pb.RgwCrypt.$Properties | undefined
+      placement?: Placement | undefined
     },
   ): Promise<string> {
     const uploadId = newTag(this.#context)
@@ -77,6 +80,7 @@ export class Multipart {
       startedMs: this.#context.env.clock.now(),
       checksumAlgorithm: options.checksum?.algorithm ?? '',
       checksumType: options.checksum?.type ?? '',
+      ...options.placement,
     }
     // The listing first: an upload that is listed and nothing else can be aborted, one that is not listed would stay for ever.
     const shard = shardName(bucket.id, shardOf(key, bucket.shards))
@@ -142,7 +146,7 @@ export class Multipart {
     return { parts, truncated: false }
   }
 
-  /** Durable once resolved. A part that was there under this number is replaced. @param cryptKey the object's, where it is encrypted. */
+  /** Durable once resolved. A part that was there under this number is replaced. @param cryptKey the object's, where it is encrypted. @param pool the upload's. */
   async putPart(
     bucket: Bucket,
     key: string,
@@ -151,15 +155,17 @@ export class Multipart {
     upload: Upload,
     signal?: AbortSignal,
     cryptKey?: Uint8Array,
+    pool?: string,
   ): Promise<{ etag: string; mtimeMs: number; checksum: StoredChecksum | undefined }> {
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
-    const piece: Piece = { number, size: upload.size, tag: newTag(this.#context), stripeSize }
+    const piece: Piece = { number, size: upload.size, tag: newTag(this.#context), stripeSize, pool }
     const owner = { bucketId: bucket.id, key, uploadId }
     let intent: Intent | undefined
     const writer = new StripeWriter(this.#context, {
       bucketId: bucket.id,
       tag: piece.tag as string,
       stripeSize,
+      pool,
       headSize: 0,
       budget: this.#budget,
       slow: this.#slow,
@@ -169,7 +175,7 @@ export class Multipart {
       },
     })
     const encrypt = cryptKey && keyStream(cryptKey, piece.tag as string)
-    const part: pb.RgwPart.$Properties = { number, tag: piece.tag, stripeSize }
+    const part: pb.RgwPart.$Properties = { number, tag: piece.tag, stripeSize, pool }
     try {
       for (let chunk = await upload.next(); chunk; chunk = await upload.next()) {
         await writer.write(encrypt ? encrypt(chunk) : chunk)
@@ -273,6 +279,7 @@ export class Multipart {
       acl: upload.acl,
       metadata: upload.metadata,
       crypt: upload.crypt,
+      storageClass: upload.storageClass,
       checksum,
       parts: parts.length,
       uploadId,
@@ -351,7 +358,7 @@ export class Multipart {
 
 class AlreadyComplete extends Error {}
 
-const pieceOf = (part: pb.RgwPart): Piece => ({ number: part.number, size: part.size, tag: part.tag, stripeSize: part.stripeSize })
+const pieceOf = ({ number, size, tag, stripeSize, pool }: pb.RgwPart): Piece => ({ number, size, tag, stripeSize, pool })
 
 /** The stored parts that the client names. @throws S3Error InvalidPart, InvalidPartOrder, EntityTooSmall, MalformedXML. */
 function choose(stored: readonly pb.RgwPart[], wanted: readonly CompletePart[]): pb.RgwPart[] {

@@ -15,8 +15,9 @@ import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, ty
 import type { Lock } from './locks.ts'
 import { VersionsBegun } from './pendings.ts'
 import type { SlowUploads } from './slow-uploads.ts'
+import type { Placement } from './storage-classes.ts'
 import { type ByteBudget, StripeWriter } from './stripes.ts'
-import type { Removed, StoredHead, Versions } from './versions.ts'
+import type { Removed, RemoveOptions, StoredHead, Versions } from './versions.ts'
 
 export type { OpenedObject }
 
@@ -44,6 +45,8 @@ export interface PutOptions {
   /** What keeps the new version from being removed. */
   readonly lock?: Lock | undefined
   readonly crypt?: ObjectCrypt | undefined
+  /** Undefined: STANDARD. */
+  readonly placement?: Placement | undefined
   /** Looks at the head that the PUT would replace; throws S3Error when it must not. */
   readonly condition?: ((current: Head | undefined) => void) | undefined
   readonly signal?: AbortSignal | undefined
@@ -106,6 +109,8 @@ export class S3Objects {
     let bucket = given
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
     const tag = newTag(this.#context)
+    const { placement } = options
+    const pool = placement?.pool
     const small = upload.size <= stripeSize
     // A small body arrives in no time: the index learns of it meanwhile.
     let early = small ? this.#index.prepare(bucket, key, tag, 'put') : undefined
@@ -120,7 +125,8 @@ export class S3Objects {
       bucketId: bucket.id,
       tag,
       stripeSize,
-      headSize: stripeSize,
+      pool,
+      headSize: placement ? 0 : stripeSize,
       budget: this.#budget,
       slow: this.#slow,
       signal: options.signal,
@@ -128,7 +134,7 @@ export class S3Objects {
         intent = await this.#gc.intend({ bucketId: bucket.id, key, headTag: tag }, tail())
       },
     })
-    const tail = (): Piece => ({ number: 1, size: Math.max(0, upload.size - writer.headSize), tag, stripeSize })
+    const tail = (): Piece => ({ number: 1, size: Math.max(0, upload.size - writer.headSize), tag, stripeSize, pool })
     const encrypt = options.crypt && keyStream(options.crypt.key, tag)
     let head: pb.RgwHead.$Properties
     try {
@@ -152,6 +158,8 @@ export class S3Objects {
         headSize: Math.min(writer.size, writer.headSize),
         stripeSize,
         crypt: options.crypt?.record,
+        storageClass: placement?.storageClass,
+        tail: placement && { ...tail(), size: writer.size },
       }
       if (intent) await this.#gc.renew(intent)
       options.signal?.throwIfAborted()
@@ -302,18 +310,14 @@ export class S3Objects {
 
   /**
    * Gone once resolved, whether or not it was there. `condition` may throw. In a bucket that keeps versions a delete marker takes its place, unless
-   * `versionId` names what is to go. @param options.owner of a delete marker; the bucket's by default. @param options.bypass of governance mode.
+   * `versionId` names what is to go.
    */
-  async remove(
-    given: Bucket,
-    key: string,
-    condition?: (current: Head | undefined) => void,
-    options: { versionId?: string | undefined; owner?: string | undefined; bypass?: boolean | undefined } = {},
-  ): Promise<Removed> {
+  async remove(given: Bucket, key: string, condition?: (current: Head | undefined) => void, options: RemoveOptions = {}): Promise<Removed> {
     const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
-    if (bucket.versioning !== '')
-      return this.#versions.remove(bucket, key, pending, { ...options, owner: options.owner ?? bucket.owner, condition })
-    await this.#removeOnly(bucket, key, pending, condition)
+    if (bucket.versioning !== '') return this.#versions.remove(bucket, key, pending, { ...options, condition })
+    // The one version that such a bucket has of a key is called null.
+    if ((options.versionId ?? 'null') === 'null') await this.#removeOnly(bucket, key, pending, condition)
+    else this.#index.complete(bucket, pending, { kind: 'unchanged' })
     return {}
   }
 
@@ -363,26 +367,25 @@ export class S3Objects {
     }
   }
 
-  /** Changes an object's metadata in place. @throws S3Error NoSuchKey, NoSuchVersion, and whatever `change` throws. */
+  /** Changes an object's head in place; bytes of its own that it no longer counts go. @throws S3Error NoSuchKey, NoSuchVersion, and whatever `change` throws. */
   async updateHead(given: Bucket, key: string, change: (head: Head) => pb.RgwHead.$Properties, versionId?: string): Promise<StoredHead> {
     const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'put')
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       let head: Head
-      let version: number
-      let oid: string
-      let shown: string | undefined
+      let current: OpenedObject
       try {
-        const current = await this.open(bucket, key, undefined, undefined, versionId)
+        current = await this.open(bucket, key, undefined, undefined, versionId)
         head = change(current.head) as Head
-        ;({ version, oid, versionId: shown } = current)
       } catch (error) {
         this.#index.complete(bucket, pending, { kind: 'unchanged' })
         throw error
       }
       try {
-        const written = await this.#context.pools.data.operate(oid, (op) =>
-          op.assertExists().assertVersion(version).setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head)),
-        )
+        const written = await this.#context.pools.data.operate(current.oid, (op) => {
+          op.assertExists().assertVersion(current.version)
+          if (head.headSize < current.head.headSize) op.truncate(head.headSize)
+          op.setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head)).setXattr(TAG_XATTR, tagValue(head))
+        })
         // A history tells nothing of metadata, and so neither does the index.
         const isIndexed = bucket.versioning === ''
         this.#index.complete(
@@ -390,7 +393,7 @@ export class S3Objects {
           pending,
           isIndexed ? { kind: 'put', version: written.version, entry: entryOf(head) } : { kind: 'unchanged' },
         )
-        return { ...head, versionId: shown }
+        return { ...head, versionId: current.versionId }
       } catch (error) {
         if (isCode(error, 'ERANGE', 'EOVERFLOW', 'ENOENT')) continue
         this.#settle(bucket, pending)

@@ -36,6 +36,8 @@ export class ByteBudget {
 export interface StripeWriterOptions {
   readonly bucketId: string
   readonly tag: string
+  /** As a piece names it. */
+  readonly pool?: string | undefined
   readonly stripeSize: number
   /** Bytes kept back for the head, unless the client is slow or many others keep theirs. */
   readonly headSize: number
@@ -151,7 +153,7 @@ export class StripeWriter {
 
   /** Writes what has gathered of the current stripe; `last`: there will be no more. */
   async #send(last = false): Promise<void> {
-    const { bucketId, tag, stripeSize, budget, slow, signal } = this.#options
+    const { bucketId, tag, pool, stripeSize, budget, slow, signal } = this.#options
     const chunks = this.#stripe
     const bytes = this.#stripeBytes
     const offset = this.#offset
@@ -173,10 +175,10 @@ export class StripeWriter {
     } finally {
       slow.hold(-bytes)
     }
-    const { data } = this.#context.pools
     const isWhole = offset === 0 && (last || bytes === stripeSize)
-    const written = isWhole ? data.writeFull(name, chunks, { signal }) : data.write(name, chunks, offset, { signal })
-    const write = written
+    const write = this.#context.pools
+      .ofStripes(pool)
+      .then((data) => (isWhole ? data.writeFull(name, chunks, { signal }) : data.write(name, chunks, offset, { signal })))
       .then(
         () => {},
         (error: unknown) => {
@@ -213,6 +215,8 @@ export class StripeWriter {
 
 /** A run of bytes in one RADOS object. */
 interface Extent {
+  /** As a piece names it. */
+  readonly pool: string
   readonly oid: string
   readonly offset: number
   readonly length: number
@@ -232,7 +236,7 @@ export function* extentsOf(bucketId: string, pieces: readonly Piece[], base: num
         if (at >= to) return
         const begin = Math.max(from, at)
         const end = Math.min(to, at + stripeSize, start + size)
-        yield { oid: stripeName(bucketId, piece.tag ?? '', stripe), offset: begin - at, length: end - begin }
+        yield { pool: piece.pool ?? '', oid: stripeName(bucketId, piece.tag ?? '', stripe), offset: begin - at, length: end - begin }
       }
     }
     start += size
@@ -250,8 +254,9 @@ export async function* readExtents(
     while (ahead.length < context.limits.window) {
       const next = extents.next()
       if (next.done) return
-      const { oid, offset, length } = next.value
-      const read = context.pools.data.read(oid, { offset, length, signal }).then((bytes) => {
+      const { pool, oid, offset, length } = next.value
+      const read = context.pools.ofStripes(pool).then(async (data) => {
+        const bytes = await data.read(oid, { offset, length, signal })
         if (bytes.byteLength !== length) throw new SepiolaError('EIO', `${oid} is shorter than its manifest says`)
         return bytes
       })

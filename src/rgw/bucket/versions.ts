@@ -44,6 +44,16 @@ export interface Removed {
   readonly marker?: boolean | undefined
 }
 
+export interface RemoveOptions {
+  readonly versionId?: string | undefined
+  /** Of a delete marker; the bucket's by default. */
+  readonly owner?: string | undefined
+  /** Of governance mode. */
+  readonly bypass?: boolean | undefined
+  /** Looks at the version that `versionId` names, and at the key's newest; throws S3Error when it must stay. */
+  readonly check?: ((version: Version | undefined, newest: readonly Version[]) => void) | undefined
+}
+
 export class Versions {
   readonly #context: StoreContext
   readonly #index: BucketIndex
@@ -119,12 +129,7 @@ export class Versions {
     bucket: Bucket,
     key: string,
     pending: Pending,
-    {
-      versionId,
-      owner,
-      condition,
-      bypass = false,
-    }: { versionId?: string | undefined; owner: string; condition?: Condition; bypass?: boolean | undefined },
+    { versionId, owner = bucket.owner, condition, check, bypass = false }: RemoveOptions & { condition?: Condition },
   ): Promise<Removed> {
     const isNull = bucket.versioning !== 'Enabled'
     let removed: Version | undefined
@@ -137,6 +142,7 @@ export class Versions {
           return { add: { tag: pending.tag, version: { isNull, marker: true, entry } }, remove: isNull ? now.nullVersion : undefined }
         }
         removed = versionId === 'null' ? now.nullVersion : now.named
+        check?.(removed, now.newest)
         condition?.(removed && (await this.#currentHead(bucket, key, { ...now, newest: [removed] })))
         return removed && { remove: removed }
       })

@@ -46,7 +46,7 @@ export const completeMultipartUpload: Operation = async (call) => {
   const { checksum } = head
   return {
     status: 200,
-    headers: { ...newVersionHeaders(head.versionId), ...cryptHeaders(head.crypt), ...expirationHeader(call, bucket, key, head) },
+    headers: { ...newVersionHeaders(head.versionId), ...cryptHeaders(head.crypt), ...expirationHeader(bucket, key, head) },
     body: xmlDocument('CompleteMultipartUploadResult', {
       // Where this request went, whether the host or the path names the bucket.
       Location: `${headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'}://${headers.get('host') ?? ''}${call.rawPath}`,

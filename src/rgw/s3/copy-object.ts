@@ -49,7 +49,8 @@ export const copyObject: Operation = async (call) => {
   const inPlace = source.bucket.id === target.id && fromKey === call.key && !(source.named && target.versioning !== '')
   let head: StoredHead
   if (inPlace) {
-    if (metadataDirective === 'COPY' && taggingDirective === 'COPY' && !wanted && !asksForCrypt(headers)) {
+    const changes = wanted || from.storageClass || headers.has('x-amz-storage-class') || asksForCrypt(headers)
+    if (metadataDirective === 'COPY' && taggingDirective === 'COPY' && !changes) {
       throw new S3Error(
         'InvalidRequest',
         "This copy request is illegal because it is trying to copy an object to itself without changing the object's metadata, storage class, website redirect location or encryption attributes.",
@@ -61,7 +62,7 @@ export const copyObject: Operation = async (call) => {
     if (inPlace && target.versioning === '' && current?.tag !== from.tag) throw new S3Error('ConditionalRequestConflict')
   }
   const isPlain = from.parts === 0 && !crypt && !from.crypt && algorithm === (from.checksum?.algorithm || undefined)
-  if (inPlace && isPlain && target.versioning === '') {
+  if (inPlace && isPlain && from.storageClass === (own.placement?.storageClass ?? '') && target.versioning === '') {
     head = await store.objects.updateHead(target, call.key, (current) => {
       check(current)
       return { ...current, owner: own.owner, acl: own.acl, metadata, mtimeMs: store.context.env.clock.now() }
@@ -78,7 +79,7 @@ export const copyObject: Operation = async (call) => {
     headers: {
       ...newVersionHeaders(head.versionId),
       ...cryptHeaders(head.crypt),
-      ...expirationHeader(call, target, call.key, head),
+      ...expirationHeader(target, call.key, head),
       ...(source.opened.versionId === undefined ? {} : { 'x-amz-copy-source-version-id': source.opened.versionId }),
     },
     body: xmlDocument('CopyObjectResult', {

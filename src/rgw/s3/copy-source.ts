@@ -1,4 +1,5 @@
 // Copies read their source here: parsed, authorised, checked against its conditions, and hashed on the way like any upload.
+
 import { createHash } from 'node:crypto'
 import type { Bucket } from '../bucket/layout.ts'
 import type { OpenedObject, StoredChecksum, Upload } from '../bucket/objects.ts'
@@ -10,6 +11,7 @@ import { copiedAction, openObject } from './access.ts'
 import { checkCopySource } from './conditions.ts'
 import { COPY_SOURCE, objectKey } from './encryption.ts'
 import { type S3Call, sourceBucket } from './operation.ts'
+import { checkReadable } from './restore-object.ts'
 import { checkedVersion } from './version-ids.ts'
 
 export interface CopySource {
@@ -39,6 +41,7 @@ export async function openSource(call: S3Call): Promise<CopySource> {
   const asked = { key: decoded.slice(slash + 1), action: copiedAction(version), versionId }
   const opened = await openObject(call, bucket, { offset: 0, length: undefined }, asked)
   checkCopySource(call.headers, opened.head)
+  checkReadable(call, opened.head)
   const cryptKey = await objectKey(call, opened.head.crypt, COPY_SOURCE)
   return { bucket, opened, cryptKey, named: versionId !== undefined }
 }

@@ -1,8 +1,10 @@
 // POST /bucket/key?uploads
+
 import { type ChecksumType, defaultChecksumType, supportsType, wantedAlgorithm } from '../checksum/mod.ts'
 import { S3Error } from '../errors.ts'
 import { xmlDocument } from '../xml.ts'
 import { cryptHeaders, newCrypt } from './encryption.ts'
+import { abortHeaders } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
 import { newObject } from './new-object.ts'
 import { type Operation, ownBucket, refuseHeaders } from './operation.ts'
@@ -27,6 +29,7 @@ export const createMultipartUpload: Operation = async (call) => {
     status: 200,
     headers: {
       ...cryptHeaders(crypt),
+      ...abortHeaders(bucket, key, store.context.env.clock.now()),
       ...(checksum ? { 'x-amz-checksum-algorithm': checksum.algorithm, 'x-amz-checksum-type': checksum.type } : {}),
     },
     body: xmlDocument('InitiateMultipartUploadResult', { Bucket: bucket.name, Key: key, UploadId: uploadId }),

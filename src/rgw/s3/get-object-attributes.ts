@@ -1,5 +1,7 @@
 // GET /bucket/key?attributes
+
 import type { OpenedObject } from '../bucket/objects.ts'
+import { classOf } from '../bucket/storage-classes.ts'
 import { type ChecksumAlgorithm, checksumElement } from '../checksum/mod.ts'
 import { S3Error } from '../errors.ts'
 import { wholeNumber } from '../request.ts'
@@ -14,10 +16,10 @@ const known = new Set(['ETag', 'Checksum', 'ObjectParts', 'StorageClass', 'Objec
 const PARTS_MAX = 1000
 
 /** The parts of an object, one by one where each has a checksum; as with S3, else only how many there are. */
-function partsOf({ head, pieces }: OpenedObject, marker: number, max: number): XmlNode {
+function partsOf({ head, parts: all }: OpenedObject, marker: number, max: number): XmlNode {
   const algorithm = head.checksum?.algorithm as ChecksumAlgorithm | undefined
-  if (!algorithm || !pieces.every(({ checksum }) => checksum)) return { PartsCount: head.parts }
-  const left = pieces.filter(({ number }) => (number ?? 0) > marker)
+  if (!algorithm || !all.every(({ checksum }) => checksum)) return { PartsCount: head.parts }
+  const left = all.filter(({ number }) => (number ?? 0) > marker)
   const parts = left.slice(0, max)
   return {
     PartsCount: head.parts,
@@ -53,7 +55,7 @@ export const getObjectAttributes: Operation = async (call) => {
           ? { [checksumElement(checksum.algorithm as ChecksumAlgorithm)]: checksum.value ?? '', ChecksumType: checksum.type ?? '' }
           : undefined,
       ObjectParts: wanted.has('ObjectParts') && head.parts > 0 ? partsOf(opened, marker, max) : undefined,
-      StorageClass: wanted.has('StorageClass') ? 'STANDARD' : undefined,
+      StorageClass: wanted.has('StorageClass') ? classOf(head) : undefined,
       ObjectSize: wanted.has('ObjectSize') ? head.size : undefined,
     }),
   }

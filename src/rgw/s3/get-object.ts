@@ -1,4 +1,5 @@
 // GET and HEAD /bucket/key
+
 import { keyStream } from '../bucket/key-stream.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
@@ -10,6 +11,7 @@ import { expirationHeader } from './lifecycle.ts'
 import { applyOverrides, objectHeaders } from './metadata.ts'
 import { lockHeaders } from './object-lock.ts'
 import { type Operation, ownBucket, type S3Call, type S3Response } from './operation.ts'
+import { checkReadable, classHeaders } from './restore-object.ts'
 import { versionHeaders } from './version-ids.ts'
 
 /** A Range header of one range; undefined when it is none that S3 heeds. */
@@ -41,14 +43,14 @@ export function spanOf(text: string | undefined, size: number): Span {
 }
 
 /** The bytes of one part, by ?partNumber. @throws S3Error InvalidPartNumber. */
-function partSpan({ head, pieces }: OpenedObject, number: number): Span {
+function partSpan({ head, parts }: OpenedObject, number: number): Span {
   if (head.parts === 0) {
     if (number !== 1) throw new S3Error('InvalidPartNumber')
     return { from: 0, to: head.size, partial: head.size > 0 }
   }
-  const piece = pieces[number - 1]
+  const piece = parts[number - 1]
   if (!piece) throw new S3Error('InvalidPartNumber')
-  const from = pieces.slice(0, number - 1).reduce((sum, { size }) => sum + (size ?? 0), 0)
+  const from = parts.slice(0, number - 1).reduce((sum, { size }) => sum + (size ?? 0), 0)
   return { from, to: from + (piece.size ?? 0), partial: (piece.size ?? 0) > 0 }
 }
 
@@ -65,8 +67,8 @@ function partNumberOf({ query, headers }: S3Call): number | undefined {
 function responseHeaders(call: S3Call, bucket: Bucket, opened: OpenedObject, span: Span, whole: boolean): Record<string, string> {
   const { head, versionId, lock } = opened
   const headers = objectHeaders(head, { checksum: whole && call.headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED' })
-  Object.assign(headers, versionHeaders(versionId), lockHeaders(lock), cryptHeaders(head.crypt))
-  if (call.query.get('versionId') === undefined) Object.assign(headers, expirationHeader(call, bucket, call.key, head))
+  Object.assign(headers, versionHeaders(versionId), lockHeaders(lock), cryptHeaders(head.crypt), classHeaders(call, head))
+  if (call.query.get('versionId') === undefined) Object.assign(headers, expirationHeader(bucket, call.key, head))
   // As with AWS: else anybody could make an address at which a public object passes for something else.
   if (call.access.requester.uid === undefined && [...call.query.names()].some((name) => name.startsWith('response-')))
     throw new S3Error('InvalidRequest', 'Request specific response headers cannot be used for anonymous GET requests.')
@@ -101,6 +103,7 @@ export const getObject: Operation = async (call) => {
   const opened = await openObject(call, bucket, guess(call, call.options.get('rgw_obj_stripe_size_bytes')))
   const { head } = opened
   if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
+  checkReadable(call, head)
   const key = await objectKey(call, head.crypt)
   const span = spanFor(call, opened, partNumber)
   const length = span.to - span.from

@@ -1,14 +1,18 @@
 // Lifecycle rules of a bucket: ?lifecycle, and what answers say of an object's end.
+
 import { readDocument } from '../body.ts'
 import { newTag } from '../bucket/context.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
-import { activeRules, expiryOf, hasTags, isAbout, LIFECYCLE_SETTING, rulesOf } from '../bucket/lifecycle-rules.ts'
-import { withSetting } from '../bucket/settings.ts'
+import { settingOf, withSetting } from '../bucket/settings.ts'
+import { STANDARD } from '../bucket/storage-classes.ts'
+import { S3Error } from '../errors.ts'
+import { activeRules, dueMs, expiryOf, hasTags, isAbout, LIFECYCLE_SETTING, MINIMUM_SETTING, rulesOf } from '../lifecycle/rules.ts'
 import { parseXml } from '../xml.ts'
-import { httpTime, type Operation, ownBucket, type S3Call } from './operation.ts'
-import type { Setting } from './settings.ts'
+import { httpTime, type Operation, ownBucket } from './operation.ts'
+import { getSetting, type Setting } from './settings.ts'
 
-const DOCUMENT_MAX_BYTES = 256 << 10
+const DOCUMENT_MAX_BYTES = 1 << 20
+const MINIMUM = 'x-amz-transition-default-minimum-object-size'
 
 export const lifecycle: Setting = {
   name: LIFECYCLE_SETTING,
@@ -17,23 +21,45 @@ export const lifecycle: Setting = {
   check: (document) => void rulesOf(document),
 }
 
+export const getLifecycle: Operation = async (call) => {
+  const minimum = settingOf(await ownBucket(call), MINIMUM_SETTING)
+  return { ...(await getSetting(lifecycle)(call)), headers: { [MINIMUM]: minimum && new TextDecoder().decode(minimum) } }
+}
+
 /** Rules without an id are given one, as with AWS. */
 export const putLifecycle: Operation = async (call) => {
   await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
-  lifecycle.check(parseXml(body, lifecycle.root), await ownBucket(call))
+  const minimum = call.headers.get(MINIMUM)
+  if (minimum !== undefined && minimum !== 'all_storage_classes_128K' && minimum !== 'varies_by_storage_class')
+    throw new S3Error('InvalidRequest', `Invalid TransitionDefaultMinimumObjectSize found: ${minimum}`)
+  const classes = await call.store.classes.all()
+  for (const { storageClass } of rulesOf(parseXml(body, lifecycle.root)).flatMap((rule) => [...rule.transitions, ...rule.oldTransitions])) {
+    if (storageClass === STANDARD || !classes.has(storageClass))
+      throw new S3Error('InvalidStorageClass', undefined, { StorageClassRequested: storageClass })
+  }
   const named = new TextDecoder()
     .decode(body)
     .replace(/<Rule>(.*?)<\/Rule>/gs, (rule: string, inside: string) =>
       /<ID>[^<]/.test(inside) ? rule : `<Rule><ID>${newTag(call.store.context)}</ID>${inside.replace(/<ID><\/ID>|<ID\/>/, '')}</Rule>`,
     )
-  await call.store.buckets.update(call.bucket, (bucket) => withSetting(bucket, LIFECYCLE_SETTING, Buffer.from(named)))
-  return { status: 200 }
+  await call.store.buckets.update(call.bucket, (bucket) =>
+    withSetting(withSetting(bucket, LIFECYCLE_SETTING, Buffer.from(named)), MINIMUM_SETTING, minimum && Buffer.from(minimum)),
+  )
+  return { status: 200, headers: { [MINIMUM]: minimum } }
 }
 
-/** Of the newest version, when a rule is going to remove it. */
-export function expirationHeader({ options }: S3Call, bucket: Bucket, key: string, head: Head): Record<string, string> {
+/** Of the newest version, when a rule is going to remove it. Answers count real days, however short `rgw_lc_debug_interval` makes them. */
+export function expirationHeader(bucket: Bucket, key: string, head: Head): Record<string, string> {
   const about = activeRules(bucket).filter((rule) => isAbout(rule, key, head.size) && hasTags(rule, head.metadata?.tags))
-  const expiry = expiryOf(about, head.mtimeMs, options.get('rgw_lc_debug_interval'))
+  const expiry = expiryOf(about, head.mtimeMs, 0)
   return expiry ? { 'x-amz-expiration': `expiry-date="${httpTime(expiry.atMs)}", rule-id="${encodeURIComponent(expiry.rule.id)}"` } : {}
+}
+
+/** Of an upload, when a rule is going to abort it. */
+export function abortHeaders(bucket: Bucket, key: string, startedMs: number): Record<string, string> {
+  const [first] = activeRules(bucket)
+    .flatMap(({ id, prefix, uploadDays }) => (uploadDays && key.startsWith(prefix) ? [{ id, atMs: dueMs(startedMs, uploadDays, 0) }] : []))
+    .sort((a, b) => a.atMs - b.atMs)
+  return first ? { 'x-amz-abort-date': httpTime(first.atMs), 'x-amz-abort-rule-id': encodeURIComponent(first.id) } : {}
 }

@@ -1,5 +1,7 @@
 // GET /bucket?uploads
+
 import { listUploads } from '../bucket/list.ts'
+import { classOf } from '../bucket/storage-classes.ts'
 import { wholeNumber } from '../request.ts'
 import { xmlDocument } from '../xml.ts'
 import { encodeKey, encodingType, isoTime, type Operation, ownBucket, ownerNode } from './operation.ts'
@@ -39,7 +41,7 @@ export const listMultipartUploads: Operation = async (call) => {
           UploadId: uploadId,
           Initiator: owner,
           Owner: owner,
-          StorageClass: 'STANDARD',
+          StorageClass: classOf(upload),
           Initiated: isoTime(upload.startedMs),
           ChecksumAlgorithm: upload.checksumAlgorithm || undefined,
           ChecksumType: upload.checksumType || undefined,

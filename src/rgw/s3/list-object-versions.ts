@@ -1,9 +1,12 @@
 // GET /bucket?versions
+
 import { type ListedVersion, listVersions } from '../bucket/list-versions.ts'
+import { classOf } from '../bucket/storage-classes.ts'
 import { S3Error } from '../errors.ts'
 import { type XmlNode, xmlDocument } from '../xml.ts'
 import { listParameters, ownerNames } from './list-objects.ts'
 import { encodeKey, isoTime, type Operation, ownBucket, ownerNode, quoted } from './operation.ts'
+import { restoreStatus } from './restore-object.ts'
 import { checkedVersion } from './version-ids.ts'
 
 export const listObjectVersions: Operation = async (call) => {
@@ -40,7 +43,8 @@ export const listObjectVersions: Operation = async (call) => {
       ChecksumType: entry.checksumType || undefined,
       Size: entry.size,
       Owner: owner,
-      StorageClass: 'STANDARD',
+      StorageClass: classOf(entry),
+      RestoreStatus: restoreStatus(call, entry),
     }
   }
   return {

@@ -1,9 +1,12 @@
 // GET /bucket: ListObjects, versions 1 and 2.
+
 import { type Listing, listObjects } from '../bucket/list.ts'
+import { classOf } from '../bucket/storage-classes.ts'
 import { S3Error } from '../errors.ts'
 import { wholeNumber } from '../request.ts'
 import { type XmlNode, xmlDocument } from '../xml.ts'
 import { encodeKey, encodingType, isoTime, type Operation, ownBucket, ownerNode, quoted, type S3Call } from './operation.ts'
+import { restoreStatus } from './restore-object.ts'
 
 const MAX_KEYS = 1000
 
@@ -17,7 +20,7 @@ export async function ownerNames(call: S3Call, owners: Iterable<string>): Promis
 }
 const ownersOf = ({ entries }: Listing): string[] => entries.map(({ entry }) => entry.owner)
 
-function contents({ entries }: Listing, encoding: string | undefined, owners: Map<string, string> | undefined): XmlNode[] {
+function contents(call: S3Call, { entries }: Listing, encoding: string | undefined, owners: Map<string, string> | undefined): XmlNode[] {
   return entries.map(({ key, entry }) => ({
     Key: encodeKey(key, encoding),
     LastModified: isoTime(entry.mtimeMs),
@@ -26,7 +29,8 @@ function contents({ entries }: Listing, encoding: string | undefined, owners: Ma
     ChecksumType: entry.checksumType || undefined,
     Size: entry.size,
     Owner: owners && ownerNode(entry.owner, owners.get(entry.owner) ?? entry.owner),
-    StorageClass: 'STANDARD',
+    StorageClass: classOf(entry),
+    RestoreStatus: restoreStatus(call, entry),
   }))
 }
 const prefixes = ({ commonPrefixes }: Listing, encoding: string | undefined): XmlNode[] =>
@@ -60,7 +64,7 @@ export const listObjectsV1: Operation = async (call) => {
       Delimiter: delimiter === '' ? undefined : encode(delimiter),
       EncodingType: encoding,
       IsTruncated: listing.truncated,
-      Contents: contents(listing, encoding, await ownerNames(call, ownersOf(listing))),
+      Contents: contents(call, listing, encoding, await ownerNames(call, ownersOf(listing))),
       CommonPrefixes: prefixes(listing, encoding),
     }),
   }
@@ -100,7 +104,7 @@ export const listObjectsV2: Operation = async (call) => {
       Delimiter: delimiter === '' ? undefined : encode(delimiter),
       EncodingType: encoding,
       IsTruncated: listing.truncated,
-      Contents: contents(listing, encoding, owners),
+      Contents: contents(call, listing, encoding, owners),
       CommonPrefixes: prefixes(listing, encoding),
     }),
   }

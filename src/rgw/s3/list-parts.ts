@@ -1,8 +1,11 @@
 // GET /bucket/key?uploadId
+
+import { classOf } from '../bucket/storage-classes.ts'
 import { type ChecksumAlgorithm, checksumElement } from '../checksum/mod.ts'
 import { wholeNumber } from '../request.ts'
 import { xmlDocument } from '../xml.ts'
 import { checkGivenKey } from './encryption.ts'
+import { abortHeaders } from './lifecycle.ts'
 import { isoTime, type Operation, ownBucket, ownerNode, quoted } from './operation.ts'
 
 export const listParts: Operation = async (call) => {
@@ -17,13 +20,14 @@ export const listParts: Operation = async (call) => {
   const owner = ownerNode(upload.owner, upload.owner === user.uid ? user.displayName : upload.owner)
   return {
     status: 200,
+    headers: abortHeaders(bucket, key, upload.startedMs),
     body: xmlDocument('ListPartsResult', {
       Bucket: bucket.name,
       Key: key,
       UploadId: uploadId,
       Initiator: owner,
       Owner: owner,
-      StorageClass: 'STANDARD',
+      StorageClass: classOf(upload),
       PartNumberMarker: marker,
       NextPartNumberMarker: parts.at(-1)?.number ?? marker,
       MaxParts: max,

@@ -1,4 +1,5 @@
 // Finds the operation that a request asks for: by level (service, bucket, object), method and sub-resource.
+
 import { S3Error } from '../errors.ts'
 import type { Query } from '../request.ts'
 import { abortMultipartUpload } from './abort-multipart-upload.ts'
@@ -28,7 +29,7 @@ import { deleteBucketNotification, getBucketNotification, putBucketNotification 
 import { getObject, headObject } from './get-object.ts'
 import { getObjectAttributes } from './get-object-attributes.ts'
 import { headBucket } from './head-bucket.ts'
-import { lifecycle, putLifecycle } from './lifecycle.ts'
+import { getLifecycle, lifecycle, putLifecycle } from './lifecycle.ts'
 import { listBuckets } from './list-buckets.ts'
 import { listMultipartUploads } from './list-multipart-uploads.ts'
 import { listObjectVersions } from './list-object-versions.ts'
@@ -39,6 +40,7 @@ import { getObjectLegalHold, getObjectRetention, objectLock, putObjectLegalHold,
 import type { Operation } from './operation.ts'
 import { putObject } from './put-object.ts'
 import { requestPayment } from './request-payment.ts'
+import { restoreObject } from './restore-object.ts'
 import { deleteSetting, getSetting, putSetting } from './settings.ts'
 import { bucketTagging, deleteObjectTagging, getObjectTagging, putObjectTagging } from './tagging.ts'
 import { uploadPart, uploadPartCopy } from './upload-part.ts'
@@ -107,7 +109,7 @@ export const bucketOperations = {
   'PUT policy': putBucketPolicy,
   'DELETE policy': deleteBucketPolicy,
   'GET policyStatus': getBucketPolicyStatus,
-  'GET lifecycle': getSetting(lifecycle),
+  'GET lifecycle': getLifecycle,
   'PUT lifecycle': putLifecycle,
   'DELETE lifecycle': deleteSetting(lifecycle),
   'GET cors': getSetting(corsSetting),
@@ -161,6 +163,7 @@ export const objectOperations = {
   'GET tagging': getObjectTagging,
   'PUT tagging': putObjectTagging,
   'DELETE tagging': deleteObjectTagging,
+  'POST restore': restoreObject,
   'GET attributes': getObjectAttributes,
   'GET retention': getObjectRetention,
   'PUT retention': putObjectRetention,

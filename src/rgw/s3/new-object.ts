@@ -1,8 +1,10 @@
-// Whose a new object is, who else is granted something on it, and what keeps it: by the bucket's settings, and what the request says.
+// Whose a new object is, who else is granted something on it, what keeps it and where it goes: by the bucket's settings, and what the request says.
+
 import type { pb } from '../../../proto/mod.ts'
 import { ofOwner } from '../access/acl.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import type { Lock } from '../bucket/locks.ts'
+import { type Placement, STANDARD } from '../bucket/storage-classes.ts'
 import { accessOf, aclRecord } from '../bucket-access.ts'
 import { checkAcl, grantsOfHeaders } from './grantees.ts'
 import { newLock } from './object-lock.ts'
@@ -13,6 +15,7 @@ export interface NewObject {
   /** Undefined: open to the object's owner and to the bucket's. */
   readonly acl: pb.RgwAcl.$Properties | undefined
   readonly lock: Lock | undefined
+  readonly placement: Placement | undefined
 }
 
 const speaksOfAcl = (headers: S3Call['headers']): boolean => {
@@ -22,12 +25,14 @@ const speaksOfAcl = (headers: S3Call['headers']): boolean => {
 }
 
 /** @throws S3Error. */
-export const newObject = async (call: S3Call, bucket: Bucket): Promise<NewObject> => ({
-  ...(await ownerAndAcl(call, bucket)),
-  lock: newLock(call, bucket),
-})
+export async function newObject(call: S3Call, bucket: Bucket): Promise<NewObject> {
+  const { owner, acl } = await ownerAndAcl(call, bucket)
+  const lock = newLock(call, bucket)
+  const storageClass = call.headers.get('x-amz-storage-class') ?? STANDARD
+  return { owner, acl, lock, placement: storageClass === STANDARD ? undefined : await call.store.classes.placementOf(storageClass) }
+}
 
-async function ownerAndAcl(call: S3Call, bucket: Bucket): Promise<Omit<NewObject, 'lock'>> {
+async function ownerAndAcl(call: S3Call, bucket: Bucket): Promise<Pick<NewObject, 'owner' | 'acl'>> {
   const { uid, admin } = call.access.requester
   const { ownership } = accessOf(bucket)
   // What nobody has signed is the bucket owner's: somebody must be able to read it.

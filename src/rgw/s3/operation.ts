@@ -88,6 +88,4 @@ export function refuseHeaders(headers: ReadonlyMap<string, string>, { locks = fa
       throw new S3Error('NotImplemented', `A header you provided implies functionality that is not implemented: ${name}`, { Header: name })
     }
   }
-  const storageClass = headers.get('x-amz-storage-class')
-  if (storageClass !== undefined && storageClass !== 'STANDARD') throw new S3Error('InvalidStorageClass')
 }

@@ -33,7 +33,7 @@ export const putObject: Operation = async (call) => {
       etag: quoted(head.etag),
       ...newVersionHeaders(head.versionId),
       ...cryptHeaders(head.crypt),
-      ...expirationHeader(call, bucket, call.key, head),
+      ...expirationHeader(bucket, call.key, head),
       ...(checksum ? { [checksumHeader(checksum.algorithm)]: checksum.value, 'x-amz-checksum-type': checksum.type } : {}),
     },
     body: new Uint8Array(0),

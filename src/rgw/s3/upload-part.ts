@@ -26,13 +26,13 @@ export const uploadPart: Operation = async (call) => {
   const number = partNumberOf(call)
   const uploadId = call.query.get('uploadId') ?? ''
   const bucket = await ownBucket(call)
-  const { checksumAlgorithm, crypt } = await store.multipart.get(bucket, key, uploadId)
+  const { checksumAlgorithm, crypt, pool } = await store.multipart.get(bucket, key, uploadId)
   const cryptKey = await objectKey(call, crypt)
   const body = openUpload(call.body, headers, call.verified, {
     maxBytes: call.options.get('rgw_max_put_size_bytes'),
     algorithm: (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined,
   })
-  const { etag, checksum } = await store.multipart.putPart(bucket, key, uploadId, number, body, signal, cryptKey)
+  const { etag, checksum } = await store.multipart.putPart(bucket, key, uploadId, number, body, signal, cryptKey, pool)
   return {
     status: 200,
     headers: { etag: quoted(etag), ...cryptHeaders(crypt), ...(checksum ? { [checksumHeader(checksum.algorithm)]: checksum.value } : {}) },
@@ -46,7 +46,7 @@ export const uploadPartCopy: Operation = async (call) => {
   const number = partNumberOf(call)
   const uploadId = call.query.get('uploadId') ?? ''
   const bucket = await ownBucket(call)
-  const { checksumAlgorithm, crypt } = await store.multipart.get(bucket, key, uploadId)
+  const { checksumAlgorithm, crypt, pool } = await store.multipart.get(bucket, key, uploadId)
   const cryptKey = await objectKey(call, crypt)
   const source = await openSource(call)
   const { size } = source.opened.head
@@ -65,7 +65,7 @@ export const uploadPartCopy: Operation = async (call) => {
   }
   if (to - from > call.options.get('rgw_max_put_size_bytes')) throw new S3Error('EntityTooLarge')
   const upload = uploadOf(call, source, from, to, (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined)
-  const { etag, checksum, mtimeMs } = await store.multipart.putPart(bucket, key, uploadId, number, upload, signal, cryptKey)
+  const { etag, checksum, mtimeMs } = await store.multipart.putPart(bucket, key, uploadId, number, upload, signal, cryptKey, pool)
   return {
     status: 200,
     headers: {

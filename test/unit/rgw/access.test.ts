@@ -398,14 +398,18 @@ test('a proxy tells of addresses and of TLS only where options say so', async ()
 })
 
 test("a policy costs an owner's requests no reads or writes", async () => {
-  const { rados } = fixture
+  const { rados, rgw } = fixture
+  const { id } = await rgw.store.buckets.get(Bucket)
   await put(owner, 'k')
+  /** On the bucket's own objects: records are read again, and queues looked at, whenever their time has come. */
   const cost = async (call: () => Promise<unknown>): Promise<[reads: number, writes: number]> => {
-    await new Promise((resolve) => setTimeout(resolve, 50))
-    const before = [rados.reads, rados.writes] as const
+    await rgw.store.index.flush()
+    const counts: [number, number] = [0, 0]
+    rados.fault = ({ oid, kind }) => void (oid.includes(id) && counts[kind === 'read' ? 0 : 1]++)
     await call()
-    await new Promise((resolve) => setTimeout(resolve, 50))
-    return [rados.reads - before[0], rados.writes - before[1]]
+    await rgw.store.index.flush()
+    rados.fault = undefined
+    return counts
   }
   expect(await cost(() => get(owner, 'k'))).toEqual([1, 0])
   const plain = await cost(() => put(owner, 'k'))

@@ -1,5 +1,5 @@
 // A gateway on a free loopback port over pools in memory, and clients for it.
-import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3'
+import { S3, type S3ClientConfig } from '@aws-sdk/client-s3'
 import { Options, silentLogger } from '../../../src/base/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import type { StoreLimits } from '../../../src/rgw/bucket/context.ts'
@@ -16,8 +16,8 @@ export const region = 'us-east-1'
 export interface Fixture {
   readonly rados: MemoryRados
   readonly rgw: Rgw
-  readonly s3: S3Client
-  client(config?: Partial<S3ClientConfig>): S3Client
+  readonly s3: S3
+  client(config?: Partial<S3ClientConfig>): S3
   stop(): Promise<void>
 }
 
@@ -42,9 +42,9 @@ export async function startFixture(
     initialUser: { uid: 'tester', displayName: 'Tester', accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey },
     ...given.rgw,
   })
-  const clients: S3Client[] = []
-  const client = (config: Partial<S3ClientConfig> = {}): S3Client => {
-    const made = new S3Client({ endpoint: rgw.endpoint, region, forcePathStyle: true, credentials, maxAttempts: 1, ...config })
+  const clients: S3[] = []
+  const client = (config: Partial<S3ClientConfig> = {}): S3 => {
+    const made = new S3({ endpoint: rgw.endpoint, region, forcePathStyle: true, credentials, maxAttempts: 1, ...config })
     clients.push(made)
     return made
   }

@@ -137,7 +137,7 @@ describe('refusals', () => {
     expect(await answer('PUT', `/${Bucket}?replication`, { body: '<x/>' })).toEqual([501, 'NotImplemented'])
     expect(await answer('GET', `/${Bucket}/k?torrent`)).toEqual([501, 'NotImplemented'])
     expect(await answer('PATCH', `/${Bucket}/k`)).toEqual([405, 'MethodNotAllowed'])
-    expect(await answer('PUT', `/${Bucket}/k2`, { headers: { 'x-amz-server-side-encryption': 'AES256' } })).toEqual([501, 'NotImplemented'])
+    expect(await answer('PUT', `/${Bucket}/k2`, { headers: { 'x-amz-write-offset-bytes': '0' } })).toEqual([501, 'NotImplemented'])
     expect(await answer('PUT', `/${Bucket}/k2`, { headers: { 'x-amz-acl': 'public' } })).toEqual([400, 'InvalidArgument'])
     expect(await answer('PUT', `/${Bucket}/k2`, { headers: { 'x-amz-meta-big': 'x'.repeat(2049) } })).toEqual([400, 'MetadataTooLarge'])
   })

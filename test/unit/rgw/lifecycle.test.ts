@@ -14,9 +14,9 @@ import {
   PutObjectCommand,
 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { rulesOf } from '../../../src/rgw/bucket/lifecycle-rules.ts'
 import { allVersions } from '../../../src/rgw/bucket/list-versions.ts'
 import { withSetting } from '../../../src/rgw/bucket/settings.ts'
+import { rulesOf } from '../../../src/rgw/lifecycle/rules.ts'
 import { lifecycleProcess } from '../../../src/rgw/mod.ts'
 import { parseXml } from '../../../src/rgw/xml.ts'
 import { put, type Scene, scene, uploadOf } from './crashes.ts'
@@ -77,7 +77,7 @@ test('old versions go after their days, but for the newest of them, and a delete
   await at.store.objects.remove(at.bucket, 'gone')
   await at.store.objects.remove(at.bucket, 'k')
   // Superseded on the days 1, 2, 3 and 4: of those that are due the newest stays.
-  expect(await run(at, 4.5)).toEqual({ objects: 0, versions: 2, markers: 1, uploads: 0 })
+  expect(await run(at, 4.5)).toEqual({ objects: 0, versions: 2, markers: 1, uploads: 0, moved: 0 })
   expect(await keys(at)).toEqual(['-k', 'k', 'k'])
   expect(await run(at, 100)).toMatchObject({ versions: 1, markers: 0 })
   expect(await keys(at)).toEqual(['-k', 'k'])
@@ -121,6 +121,42 @@ test('an object that is written while the rules are carried out stays', async ()
   await at.store.stop()
 })
 
+/** Does something when a run has listed all, and is about to begin its first change. */
+function beforeFirstChange(at: Scene, act: (other: Scene) => Promise<unknown>): void {
+  at.rados.delay = async ({ kind }) => {
+    if (kind !== 'write') return
+    at.rados.delay = undefined
+    const other = await scene(at.rados, at.now + 1)
+    await act(other)
+    await other.store.stop()
+  }
+}
+const oldAfterADay = rule('', '<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>')
+
+test('a null version that is written while the one before it expires stays', async () => {
+  const at = await withRules(oldAfterADay)
+  await write(at, 'k')
+  at.bucket = await at.store.buckets.setVersioning('b', 'Enabled')
+  await write(at, 'k')
+  at.bucket = await at.store.buckets.setVersioning('b', 'Suspended')
+  await at.store.index.flush()
+  beforeFirstChange(at, (other) => write(other, 'k', 5))
+  expect(await run(at, 3)).toMatchObject({ versions: 0 })
+  expect((await at.store.objects.open(at.bucket, 'k', undefined)).head.size).toBe(5)
+  await at.store.stop()
+})
+
+test('an old version that is brought back while it expires stays', async () => {
+  const at = await withRules(oldAfterADay, 'Enabled')
+  await write(at, 'k')
+  const { versionId } = await at.store.objects.remove(at.bucket, 'k')
+  await at.store.index.flush()
+  beforeFirstChange(at, ({ store, bucket }) => store.objects.remove(bucket, 'k', undefined, { versionId }))
+  expect(await run(at, 3)).toMatchObject({ versions: 0 })
+  expect(await keys(at)).toEqual(['k'])
+  await at.store.stop()
+})
+
 test('a day is the work of one gateway, and lasts as long as it is told to', async () => {
   const limits = { completeLingerMs: 5 }
   const first = await startFixture({ limits, options: { rgw_lc_debug_interval: 1 } })
@@ -161,10 +197,10 @@ test('a configuration is kept, answers tell of the end, and uploads that nobody 
   expect(Expiration).toMatch(/^expiry-date="\w{3}, \d\d \w{3} \d{4} 00:00:00 GMT", rule-id="soon"$/)
   expect((await fixture.s3.send(new HeadObjectCommand({ Bucket, Key: 'tmp/a' }))).Expiration).toBe(Expiration)
   expect((await fixture.s3.send(new PutObjectCommand({ Bucket, Key: 'a', Body: 'x' }))).Expiration).toBeUndefined()
-  await fixture.s3.send(new CreateMultipartUploadCommand({ Bucket, Key: 'a' }))
+  expect((await fixture.s3.send(new CreateMultipartUploadCommand({ Bucket, Key: 'a' }))).AbortRuleId).toBe(kept[1]?.ID)
   const at = new Date(Date.now() + 10 * DAY_MS).toISOString().slice(0, 10)
   expect(await lifecycleProcess(fixture.rgw.store, undefined, at)).toEqual([
-    { bucket: Bucket, objects: 1, versions: 0, markers: 0, uploads: 1 },
+    { bucket: Bucket, objects: 1, versions: 0, markers: 0, uploads: 1, moved: 0 },
   ])
   expect((await fixture.s3.send(new ListMultipartUploadsCommand({ Bucket }))).Uploads).toBeUndefined()
   await expect(lifecycleProcess(fixture.rgw.store, Bucket, 'soon')).rejects.toMatchObject({ code: 'EINVAL' })
@@ -174,7 +210,7 @@ test('a configuration is kept, answers tell of the end, and uploads that nobody 
     [[{ Status: 'Enabled', Filter: { Prefix: '' }, Expiration: { Days: 1, ExpiredObjectDeleteMarker: true } }], 'MalformedXML'],
     [[{ Status: 'Enabled', Filter: { Prefix: '' } }], 'InvalidRequest'],
     [[{ Status: 'Enabled', Filter: { Prefix: '' }, Expiration: { Date: new Date(1e12 + 1) } }], 'InvalidArgument'],
-    [[{ Status: 'Enabled', Filter: { Prefix: '' }, Transitions: [{ Days: 1, StorageClass: 'GLACIER' }] }], 'NotImplemented'],
+    [[{ Status: 'Enabled', Filter: { Prefix: '' }, Transitions: [{ Days: 1, StorageClass: 'WARM' as never }] }], 'InvalidStorageClass'],
     [[kept[0], kept[0]] as LifecycleRule[], 'InvalidArgument'],
   ]
   for (const [rules, name] of wrong) expect((await refusal(set({ Rules: rules }))).name).toBe(name)

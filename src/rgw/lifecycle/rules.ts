@@ -1,10 +1,23 @@
 // Lifecycle rules of a bucket, and when they are due. A day ends at midnight, UTC, or lasts as long as `rgw_lc_debug_interval` says.
+
+import type { Bucket } from '../bucket/layout.ts'
+import { settingOf } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
 import { parseXml, type XmlElement } from '../xml.ts'
-import type { Bucket } from './layout.ts'
-import { settingOf } from './settings.ts'
 
 export const LIFECYCLE_SETTING = 'lifecycle'
+
+/** Beside it: what x-amz-transition-default-minimum-object-size said. */
+export const MINIMUM_SETTING = 'lifecycle-minimum'
+
+/** After so many days, or on a date. */
+export interface Transition {
+  readonly storageClass: string
+  readonly days: number | undefined
+  readonly dateMs: number | undefined
+  /** Of versions that are not the newest: so many of them stay where they are. */
+  readonly kept: number
+}
 
 export interface LifecycleRule {
   readonly id: string
@@ -22,10 +35,12 @@ export interface LifecycleRule {
   readonly oldDays: number | undefined
   readonly oldKept: number
   readonly uploadDays: number | undefined
+  readonly transitions: readonly Transition[]
+  readonly oldTransitions: readonly Transition[]
 }
 
 const RULES_MAX = 1000
-const DAY_MS = 86_400_000
+export const DAY_MS = 86_400_000
 
 const malformed = (): S3Error => new S3Error('MalformedXML')
 const invalid = (message: string): S3Error => new S3Error('InvalidArgument', message)
@@ -46,13 +61,26 @@ function dateOf(text: string | undefined): number | undefined {
   return at
 }
 
+function transitionsOf(rule: XmlElement, name: string, daysName: string): Transition[] {
+  const found = rule.all(name).map((element): Transition => {
+    const [days, dateMs] = [numberOf(element, daysName, 0), dateOf(element.one('Date')?.text.trim())]
+    if ((days === undefined) === (dateMs === undefined)) throw malformed()
+    return {
+      storageClass: element.must('StorageClass').text.trim(),
+      days,
+      dateMs,
+      kept: numberOf(element, 'NewerNoncurrentVersions', 1) ?? 0,
+    }
+  })
+  if (new Set(found.map(({ storageClass }) => storageClass)).size < found.length)
+    throw new S3Error('InvalidRequest', `'StorageClass' must be different for '${name}' actions in same 'Rule'`)
+  return found
+}
+
 function ruleOf(rule: XmlElement, n: number): LifecycleRule {
-  for (const name of ['Transition', 'NoncurrentVersionTransition']) {
-    if (rule.all(name).length > 0) throw new S3Error('NotImplemented', `${name}: there is one storage class.`, { Element: name })
-  }
   const filter = rule.one('Filter')
   const legacy = rule.one('Prefix')
-  if ((filter === undefined) === (legacy === undefined)) throw malformed()
+  if (filter && legacy) throw malformed()
   const within = filter?.one('And') ?? filter
   const status = rule.must('Status').text.trim()
   if (status !== 'Enabled' && status !== 'Disabled') throw malformed()
@@ -74,10 +102,17 @@ function ruleOf(rule: XmlElement, n: number): LifecycleRule {
     oldDays: numberOf(old, 'NoncurrentDays', 1) ?? (old?.one('NewerNoncurrentVersions') && 0),
     oldKept: numberOf(old, 'NewerNoncurrentVersions', 1) ?? 0,
     uploadDays: numberOf(upload, 'DaysAfterInitiation', 1),
+    transitions: transitionsOf(rule, 'Transition', 'Days'),
+    oldTransitions: transitionsOf(rule, 'NoncurrentVersionTransition', 'NoncurrentDays'),
   }
   const actions = [found.days, found.dateMs, found.loneMarkers || undefined].filter((one) => one !== undefined).length
-  if ((expiration && actions !== 1) || (old && found.oldDays === undefined) || (upload && found.uploadDays === undefined)) throw malformed()
-  if (!expiration && !old && !upload) throw new S3Error('InvalidRequest', 'At least one action needs to be specified in a rule')
+  const isEmpty = actions === 0 && expiration && !expiration.one('ExpiredObjectDeleteMarker')
+  if (actions > 1 || isEmpty || (old && found.oldDays === undefined) || (upload && found.uploadDays === undefined)) throw malformed()
+  const timed = [found, ...found.transitions]
+  if (timed.some(({ days }) => days !== undefined) && timed.some(({ dateMs }) => dateMs !== undefined))
+    throw new S3Error('InvalidRequest', "Found mixed 'Date' and 'Days' based Expiration and Transition actions in lifecycle rule")
+  if (!expiration && !old && !upload && found.transitions.length + found.oldTransitions.length === 0)
+    throw new S3Error('InvalidRequest', 'At least one action needs to be specified in a rule')
   const isNarrow = found.tags.length > 0 || found.largerThan !== undefined || found.smallerThan !== undefined
   if (isNarrow && (upload || found.loneMarkers)) {
     const what = upload ? 'AbortIncompleteMultipartUpload' : 'ExpiredObjectDeleteMarker'

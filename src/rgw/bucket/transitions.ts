@@ -1,0 +1,89 @@
+// Moves an object to another storage class, and lets archived ones be read. It stays the object that it was: version, ETag, time, lock and key.
+//
+//   claim on new stripes -> bytes copied as they lie -> old stripes logged -> the head names the new ones -> the listing follows
+//
+// Both sets of stripes are in the collector's log before the head changes, and stay there. So wherever a crash or a writer comes between, the collector
+// takes the set that no head names.
+import type { pb } from '../../../proto/mod.ts'
+import { S3Error } from '../errors.ts'
+import { newTag, type StoreContext } from './context.ts'
+import type { GarbageCollector } from './gc.ts'
+import { type OpenedObject, tagValue } from './heads.ts'
+import { tagOf } from './history.ts'
+import { type Bucket, entryOf, type Head } from './layout.ts'
+import type { S3Objects } from './objects.ts'
+import type { SlowUploads } from './slow-uploads.ts'
+import type { Placement } from './storage-classes.ts'
+import { type ByteBudget, StripeWriter } from './stripes.ts'
+import type { StoredHead, Versions } from './versions.ts'
+
+interface Parts {
+  readonly objects: S3Objects
+  readonly versions: Versions
+  readonly gc: GarbageCollector
+  readonly budget: ByteBudget
+  readonly slow: SlowUploads
+}
+
+export class Transitions {
+  readonly #context: StoreContext
+  readonly #parts: Parts
+
+  constructor(context: StoreContext, parts: Parts) {
+    this.#context = context
+    this.#parts = parts
+  }
+
+  /** May be repeated after a crash. @throws S3Error when the object has been replaced, removed or moved meanwhile. */
+  async move(bucket: Bucket, opened: OpenedObject, { storageClass, pool }: Placement): Promise<StoredHead> {
+    const { objects, gc, budget, slow } = this.#parts
+    const { key, head, pieces } = opened
+    if (head.storageClass === storageClass) return this.#change(bucket, opened, {})
+    const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
+    const tail = { number: 1, size: head.size, tag: newTag(this.#context), stripeSize, pool }
+    const owner = { bucketId: bucket.id, key, headTag: head.tag }
+    const intent = await gc.intend(owner, tail)
+    const renew = (): Promise<void> => gc.renew(intent)
+    const writer = new StripeWriter(this.#context, {
+      ...tail,
+      bucketId: bucket.id,
+      headSize: 0,
+      budget,
+      slow,
+      signal: undefined,
+      beforeStripes: renew,
+    })
+    try {
+      for await (const chunk of objects.read(bucket, opened, 0, head.size)) {
+        await writer.write(chunk)
+        await renew()
+      }
+      await writer.finish()
+    } finally {
+      await writer.settle()
+    }
+    await gc.defer({ ...owner, uploadId: head.uploadId }, pieces)
+    await renew()
+    return this.#change(bucket, opened, { storageClass, tail, headSize: 0, restoredUntilMs: 0 })
+  }
+
+  /** Nothing is copied: an archive's pool is read like any other. @throws S3Error as `move`. */
+  restore(bucket: Bucket, opened: OpenedObject, restoredUntilMs: number): Promise<StoredHead> {
+    return this.#change(bucket, opened, { restoredUntilMs })
+  }
+
+  async #change(bucket: Bucket, { key, head, versionId }: OpenedObject, fields: pb.RgwHead.$Properties): Promise<StoredHead> {
+    const { objects, versions } = this.#parts
+    const change = (current: Head): pb.RgwHead.$Properties => {
+      if (tagValue(current) !== tagValue(head)) throw new S3Error('OperationAborted')
+      return { ...current, ...fields }
+    }
+    const changed = await objects.updateHead(bucket, key, change, versionId)
+    // Versions are listed as their history has them.
+    if (versionId !== undefined)
+      await versions.amend(bucket, key, versionId, (version) =>
+        tagOf(version) === head.tag ? { ...version, entry: entryOf(changed) } : version,
+      )
+    return changed
+  }
+}

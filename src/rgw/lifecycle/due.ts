@@ -1,0 +1,59 @@
+// Works out what lifecycle rules want of one version at a time. As with AWS a removal for good comes before a move, and a move before a delete marker.
+import type { ListedVersion } from '../bucket/list-versions.ts'
+import { classOf, isArchive, mayMove } from '../bucket/storage-classes.ts'
+import { dueMs, expiryOf, isAbout, type LifecycleRule } from './rules.ts'
+
+const SMALL_BYTES = 128 << 10
+
+/** A version with its place among those of its key. */
+export interface Placed extends ListedVersion {
+  /** How many are newer, the newest not counted. */
+  readonly newer: number
+  readonly isOnly: boolean
+}
+export interface Moment {
+  readonly nowMs: number
+  /** How long a day lasts; 0 or less: a real one. */
+  readonly daySeconds: number
+  readonly keepsVersions: boolean
+  /** Which small objects stay where they are: all_storage_classes_128K, varies_by_storage_class; '': none. */
+  readonly minimum: string
+}
+export interface Due {
+  readonly expires: boolean
+  readonly moveTo: string | undefined
+}
+
+const namesSize = ({ largerThan, smallerThan }: LifecycleRule): boolean => largerThan !== undefined || smallerThan !== undefined
+
+function expires(rule: LifecycleRule, version: Placed, { nowMs, daySeconds }: Moment): boolean {
+  const { latest, marker, newer, isOnly, entry, supersededMs = 0 } = version
+  if (!latest) return rule.oldDays !== undefined && newer >= rule.oldKept && dueMs(supersededMs, rule.oldDays, daySeconds) <= nowMs
+  if (marker && !isOnly) return false
+  if (marker && rule.loneMarkers) return true
+  return (expiryOf([rule], entry.mtimeMs, daySeconds)?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs
+}
+
+/** The transitions of a rule whose time has come. */
+function movesOf(rule: LifecycleRule, version: Placed, { nowMs, daySeconds, minimum }: Moment): { to: string; atMs: number }[] {
+  const { latest, newer, entry, supersededMs } = version
+  const isSmall = minimum !== '' && entry.size < SMALL_BYTES && !namesSize(rule)
+  return (latest ? rule.transitions : rule.oldTransitions.filter(({ kept }) => newer >= kept))
+    .map(({ storageClass: to, days = 0, dateMs }) => ({ to, atMs: dateMs ?? dueMs(supersededMs ?? entry.mtimeMs, days, daySeconds) }))
+    .filter(({ to, atMs }) => atMs <= nowMs && (!isSmall || (minimum === 'varies_by_storage_class' && isArchive(to))))
+}
+
+/** Tags are the caller's matter: every rule counts as if the version had those that it names. */
+export function dueOf(rules: readonly LifecycleRule[], version: Placed, moment: Moment): Due {
+  const { key, marker, latest, entry } = version
+  // A marker has no tags, and no size either.
+  const about = rules.filter((rule) =>
+    marker ? key.startsWith(rule.prefix) && rule.tags.length === 0 && !namesSize(rule) : isAbout(rule, key, entry.size),
+  )
+  const ends = about.some((rule) => expires(rule, version, moment))
+  if (marker || (ends && !(latest && moment.keepsVersions))) return { expires: ends, moveTo: undefined }
+  const from = classOf(entry)
+  const moves = about.flatMap((rule) => movesOf(rule, version, moment)).sort((a, b) => a.atMs - b.atMs)
+  const last = moves.reduce((at, { to }) => (mayMove(at, to) ? to : at), from)
+  return { expires: ends, moveTo: last === from ? undefined : last }
+}

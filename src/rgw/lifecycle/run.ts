@@ -1,0 +1,184 @@
+// One run of a bucket's lifecycle rules. It goes through the versions of the prefixes that the rules are about, in order, and removes and moves as a
+// client would: what has changed since it was listed stays, and nothing that is locked goes.
+import { forEachLimit } from '../../base/mod.ts'
+import { newTag, type StoreContext } from '../bucket/context.ts'
+import type { Version } from '../bucket/history.ts'
+import type { BucketIndex } from '../bucket/index.ts'
+import type { Bucket, Head } from '../bucket/layout.ts'
+import { listUploads } from '../bucket/list.ts'
+import { allVersions, type ListedVersion } from '../bucket/list-versions.ts'
+import type { Multipart } from '../bucket/multipart.ts'
+import type { S3Objects } from '../bucket/objects.ts'
+import { settingOf } from '../bucket/settings.ts'
+import type { StorageClasses } from '../bucket/storage-classes.ts'
+import type { Transitions } from '../bucket/transitions.ts'
+import { S3Error } from '../errors.ts'
+import type { Events } from '../events/mod.ts'
+import type { KeyChange } from '../events/record.ts'
+import { dueOf, type Moment, type Placed } from './due.ts'
+import { activeRules, dueMs, hasTags, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
+
+const AT_ONCE = 16
+
+export interface Processed {
+  /** Newest versions, which became delete markers in buckets that keep versions. */
+  objects: number
+  versions: number
+  markers: number
+  uploads: number
+  /** To another storage class. */
+  moved: number
+}
+
+export interface RunParts {
+  readonly index: BucketIndex
+  readonly objects: S3Objects
+  readonly multipart: Multipart
+  readonly classes: StorageClasses
+  readonly transitions: Transitions
+  readonly events: Events
+  /** What events say of a bucket that names none. */
+  readonly region: string
+}
+
+/** @throws S3Error unless a head or an entry is still of what was listed: the id `null` may have come to name another version. */
+function checkSame({ entry }: ListedVersion, now: Head | Version['entry']): void {
+  if (now?.mtimeMs !== entry.mtimeMs || now.etag !== entry.etag) throw new S3Error('PreconditionFailed')
+}
+
+export class LifecycleRun {
+  readonly #context: StoreContext
+  readonly #parts: RunParts
+  readonly #bucket: Bucket
+  readonly #moment: Moment
+  readonly #done: Processed = { objects: 0, versions: 0, markers: 0, uploads: 0, moved: 0 }
+
+  constructor(context: StoreContext, parts: RunParts, bucket: Bucket, nowMs: number) {
+    this.#context = context
+    this.#parts = parts
+    this.#bucket = bucket
+    this.#moment = {
+      nowMs,
+      daySeconds: context.options.get('rgw_lc_debug_interval'),
+      keepsVersions: bucket.versioning !== '',
+      minimum: new TextDecoder().decode(settingOf(bucket, MINIMUM_SETTING)),
+    }
+  }
+
+  /** @param stop ends it early. @throws what the cluster answers. */
+  async run(stop: AbortSignal): Promise<Processed> {
+    const rules = activeRules(this.#bucket)
+    for (const prefix of widest(rules)) {
+      const within = rules.filter((rule) => rule.prefix.startsWith(prefix))
+      await forEachLimit(this.#placed(prefix, stop), AT_ONCE, (version) => unlessRefused(this.#handle(within, version)))
+      await this.#abortUploads(within, prefix)
+    }
+    if (Object.values(this.#done).some((count) => count > 0))
+      this.#context.log.info({ bucket: this.#bucket.name, ...this.#done }, 'lifecycle rules were carried out')
+    return this.#done
+  }
+
+  async *#placed(prefix: string, stop: AbortSignal): AsyncGenerator<Placed> {
+    let before: ListedVersion | undefined
+    let newer = -1
+    for await (const version of allVersions(this.#context, this.#parts.index, this.#bucket, { prefix })) {
+      if (stop.aborted) return
+      if (before) yield { ...before, newer, isOnly: before.latest && version.key !== before.key }
+      // Also where a page begins a key anew.
+      newer = version.latest ? -1 : newer + 1
+      before = version
+    }
+    if (before) yield { ...before, newer, isOnly: before.latest }
+  }
+
+  async #handle(rules: readonly LifecycleRule[], version: Placed): Promise<void> {
+    const isDue = (rule: LifecycleRule): boolean => {
+      const { expires, moveTo } = dueOf([rule], version, this.#moment)
+      return expires || moveTo !== undefined
+    }
+    const tagged = rules.filter(({ tags }) => tags.length > 0)
+    // Tags are in the head, which is read only where a rule has something to do.
+    const open = () => this.#parts.objects.open(this.#bucket, version.key, undefined, undefined, version.id)
+    const tags = tagged.length > 0 && !version.marker && rules.some(isDue) ? (await open()).head.metadata?.tags : []
+    const { expires, moveTo } = dueOf(
+      rules.filter((rule) => hasTags(rule, tags)),
+      version,
+      this.#moment,
+    )
+    if (moveTo !== undefined) await unlessRefused(this.#move(version, moveTo))
+    if (expires) await this.#remove(version)
+  }
+
+  async #move(version: Placed, storageClass: string): Promise<void> {
+    const { objects, classes, transitions } = this.#parts
+    const placement = await classes.placementOf(storageClass)
+    const opened = await objects.open(this.#bucket, version.key, { offset: 0, length: undefined }, undefined, version.id)
+    checkSame(version, opened.head)
+    const moved = await transitions.move(this.#bucket, opened, placement)
+    this.#done.moved++
+    await this.#announce('LifecycleTransition', { ...moved, key: version.key })
+  }
+
+  async #remove(version: Placed): Promise<void> {
+    const { key, id, latest, marker } = version
+    const isCurrent = latest && !marker
+    const check = (now: Version | undefined, newest: readonly Version[]): void => {
+      checkSame(version, now?.entry)
+      // A marker must still be alone, and an old version still old: whoever has removed the newer ones wants it back.
+      if (latest ? newest.length > 1 : newest[0]?.id === now?.id) throw new S3Error('PreconditionFailed')
+    }
+    const { objects } = this.#parts
+    const removed = isCurrent
+      ? await objects.remove(this.#bucket, key, (head) => checkSame(version, head))
+      : await objects.remove(this.#bucket, key, undefined, { versionId: id, check })
+    this.#done[isCurrent ? 'objects' : marker ? 'markers' : 'versions']++
+    await this.#announce(`LifecycleExpiration:${isCurrent && removed.marker ? 'DeleteMarkerCreated' : 'Delete'}`, {
+      key,
+      versionId: removed.versionId,
+    })
+  }
+
+  async #announce(name: string, change: KeyChange): Promise<void> {
+    const { events, region } = this.#parts
+    if (!events.isHeard(this.#bucket)) return
+    const service = 's3.amazonaws.com'
+    const cause = {
+      id: newTag(this.#context),
+      region: this.#bucket.region || region,
+      user: { uid: service },
+      access: { peer: { address: service } },
+    }
+    await events.announce(cause, this.#bucket, name, change)
+  }
+
+  async #abortUploads(rules: readonly LifecycleRule[], prefix: string): Promise<void> {
+    const { nowMs, daySeconds } = this.#moment
+    const about = rules.filter(({ uploadDays }) => uploadDays !== undefined)
+    for (let after = '', more = about.length > 0; more; ) {
+      const page = await listUploads(this.#context, this.#bucket, { prefix, delimiter: '', after, max: 1000 })
+      await forEachLimit(page.uploads, AT_ONCE, async ({ key, uploadId, upload }) => {
+        const isDue = ({ prefix, uploadDays = 0 }: LifecycleRule): boolean =>
+          key.startsWith(prefix) && dueMs(upload.startedMs, uploadDays, daySeconds) <= nowMs
+        if (about.some(isDue))
+          await unlessRefused(this.#parts.multipart.abort(this.#bucket, key, uploadId).then(() => this.#done.uploads++))
+      })
+      after = page.last
+      more = page.truncated
+    }
+  }
+}
+
+/** Passes over what is locked, or has been changed by somebody else. */
+async function unlessRefused(work: Promise<unknown>): Promise<void> {
+  try {
+    await work
+  } catch (error) {
+    if (!(error instanceof S3Error && error.status < 500)) throw error
+  }
+}
+
+/** Prefixes that cover those of all rules, none within another. */
+function widest(rules: readonly LifecycleRule[]): string[] {
+  const prefixes = [...new Set(rules.map(({ prefix }) => prefix))]
+  return prefixes.filter((prefix) => !prefixes.some((other) => other !== prefix && prefix.startsWith(other)))
+}

@@ -1,0 +1,54 @@
+// POST /bucket/key?restore, and what answers say of an object's storage class. An archived object is read only while it is restored; a restore is done at once.
+import { readDocument } from '../body.ts'
+import type { DirEntry, Head } from '../bucket/layout.ts'
+import { classOf, isArchive } from '../bucket/storage-classes.ts'
+import { S3Error } from '../errors.ts'
+import { dueMs } from '../lifecycle/rules.ts'
+import { parseXml, type XmlNode } from '../xml.ts'
+import { openObject } from './access.ts'
+import { announce } from './events.ts'
+import { httpTime, isoTime, type Operation, ownBucket, type S3Call } from './operation.ts'
+
+const DOCUMENT_MAX_BYTES = 64 << 10
+const DAYS_MAX = 30_000
+
+const isRestored = ({ store }: S3Call, { restoredUntilMs }: Head | DirEntry): boolean => restoredUntilMs > store.context.env.clock.now()
+
+/** @throws S3Error InvalidObjectState. */
+export function checkReadable(call: S3Call, head: Head): void {
+  if (isArchive(head.storageClass) && !isRestored(call, head))
+    throw new S3Error('InvalidObjectState', undefined, { StorageClass: head.storageClass })
+}
+
+/** For GET and HEAD. STANDARD goes unsaid. */
+export function classHeaders(call: S3Call, head: Head): Record<string, string> | undefined {
+  if (!head.storageClass) return undefined
+  const restore = `ongoing-request="false", expiry-date="${httpTime(head.restoredUntilMs)}"`
+  return { 'x-amz-storage-class': head.storageClass, ...(isRestored(call, head) ? { 'x-amz-restore': restore } : {}) }
+}
+
+/** For listings, where the client asks for it. */
+export const restoreStatus = (call: S3Call, entry: DirEntry): XmlNode | undefined =>
+  call.headers.get('x-amz-optional-object-attributes') === 'RestoreStatus' && isRestored(call, entry)
+    ? { IsRestoreInProgress: false, RestoreExpiryDate: isoTime(entry.restoredUntilMs) }
+    : undefined
+
+export const restoreObject: Operation = async (call) => {
+  const { store, options } = call
+  const bucket = await ownBucket(call)
+  const opened = await openObject(call, bucket, undefined)
+  const document = parseXml((await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)).body, 'RestoreRequest')
+  document.refuse('Type', 'SelectParameters', 'OutputLocation')
+  const tier = (document.one('GlacierJobParameters') ?? document).one('Tier')?.text.trim() ?? 'Standard'
+  if (!['Standard', 'Bulk', 'Expedited'].includes(tier)) throw new S3Error('MalformedXML')
+  const days = Number(document.must('Days').text)
+  if (!Number.isInteger(days) || days < 1 || days > DAYS_MAX) throw new S3Error('InvalidArgument', `Days must be from 1 to ${DAYS_MAX}`)
+  if (!isArchive(opened.head.storageClass))
+    throw new S3Error('InvalidObjectState', "Restore is not allowed for the object's current storage class", {
+      StorageClass: classOf(opened.head),
+    })
+  const untilMs = dueMs(store.context.env.clock.now(), days, options.get('rgw_lc_debug_interval'))
+  const restored = await store.transitions.restore(bucket, opened, untilMs)
+  for (const event of ['Post', 'Completed']) await announce(call, bucket, `ObjectRestore:${event}`, restored)
+  return { status: isRestored(call, opened.head) ? 200 : 202 }
+}
