@@ -93,6 +93,9 @@ export async function startDaemon(
       const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
       const [{ Rados }, { startRgw }] = await Promise.all([import('../../src/librados/mod.ts'), import('../../src/rgw/mod.ts')])
       const rados = await Rados.connect({ monHosts: [...layout.monHosts], name, key, options: layout.options }, { env })
+      rados.monClient.onConfig = ({ values }) =>
+        options.configure(values, (option, why) => log.warn({ option, error: why }, 'an option from the monitors is not understood'))
+      rados.monClient.subscribe('config', 0)
       const initialUser = { uid: 'admin', displayName: 'Admin', accessKey: layout.s3.accessKeyId, secretKey: layout.s3.secretAccessKey }
       const { region, domains, anonymous, buckets, users } = layout.s3
       const rgw = await startRgw({

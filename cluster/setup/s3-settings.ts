@@ -98,7 +98,14 @@ function namesOf({ rgws, s3 }: ClusterLayout): string[] {
     : []
   const domains = s3.domains ?? []
   const all = [...hosts.filter((host) => !isAnyAddress(host)), 'localhost', '127.0.0.1', '::1', hostname(), ...own]
-  return [...new Set([...all, ...domains, ...domains.map((name) => `*.${name}`)])]
+  return [
+    ...new Set([
+      ...all,
+      ...domains,
+      ...domains.map((name) => `*.${name}`),
+      ...['localhost', ...domains].map((name) => `*.s3-website.${name}`),
+    ]),
+  ]
 }
 function covers(pem: string, names: readonly string[]): boolean {
   const certificate = new X509Certificate(pem)

@@ -5249,6 +5249,7 @@ export namespace sepiola {
     expires: string
     user: RgwPair.$Properties[]
     tags: RgwPair.$Properties[]
+    redirect: string
     constructor(properties?: RgwMetadata.$Properties)
     static encode(message: RgwMetadata.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5264,6 +5265,7 @@ export namespace sepiola {
       expires?: string | null
       user?: RgwPair.$Properties[] | null
       tags?: RgwPair.$Properties[] | null
+      redirect?: string | null
     }
   }
   class RgwCrypt {
@@ -5273,6 +5275,7 @@ export namespace sepiola {
     sealed: Uint8Array
     context: string
     bucketKey: boolean
+    vault: boolean
     keyMd5: string
     constructor(properties?: RgwCrypt.$Properties)
     static encode(message: RgwCrypt.$Properties): Uint8Array
@@ -5287,6 +5290,7 @@ export namespace sepiola {
       sealed?: Uint8Array | null
       context?: string | null
       bucketKey?: boolean | null
+      vault?: boolean | null
       keyMd5?: string | null
     }
   }

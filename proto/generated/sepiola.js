@@ -11386,6 +11386,7 @@ class RgwMetadata {
     this.expires = ''
     this.user = w.NONE
     this.tags = w.NONE
+    this.redirect = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwMetadata, m) }
@@ -11407,6 +11408,8 @@ function writeRgwMetadata(m, b, p) {
   if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
   { const list = m.user; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 58; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   { const list = m.tags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 66; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.redirect
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwMetadata(b, p, to) {
@@ -11424,6 +11427,7 @@ function readRgwMetadata(b, p, to) {
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.expires = v; continue
       case 58: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.user === w.NONE) m.user = [v]; else m.user.push(v); continue
       case 66: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.redirect = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11439,6 +11443,7 @@ class RgwCrypt {
     this.context = ''
     this.bucketKey = false
     this.keyMd5 = ''
+    this.vault = false
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwCrypt, m) }
@@ -11460,6 +11465,8 @@ function writeRgwCrypt(m, b, p) {
   if (v != null && v !== false) { b[p++] = 48; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.keyMd5
   if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
+  v = m.vault
+  if (v != null && v !== false) { b[p++] = 64; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
 }
 function readRgwCrypt(b, p, to) {
@@ -11476,6 +11483,7 @@ function readRgwCrypt(b, p, to) {
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.context = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.bucketKey = v; continue
       case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.keyMd5 = v; continue
+      case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.vault = v; continue
     }
     p = w.skip(b, p, to, t)
   }

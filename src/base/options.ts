@@ -596,6 +596,28 @@ export const optionSpecs = {
     description: 'how many seconds a day of lifecycle rules lasts, for tests; -1: as long as any other',
     takesEffect: 'at once',
   },
+  rgw_bucket_logging_obj_roll_time: {
+    type: 'number',
+    default: 5,
+    min: 1,
+    max: 86_400,
+    description: "for how many seconds records of a bucket's access log gather before they are written",
+    takesEffect: 'at once',
+  },
+  rgw_crypt_vault_addr: {
+    type: 'string',
+    default: '',
+    description: 'URL of the Vault whose transit engine has the named keys of SSE-KMS; none: the monitors keep them',
+    takesEffect: 'at once',
+  },
+  rgw_crypt_vault_prefix: { type: 'string', default: '/v1/transit', description: 'the path of that engine', takesEffect: 'at once' },
+  rgw_crypt_vault_token_file: {
+    type: 'string',
+    default: '',
+    description: 'file with the token for Vault, read at each use; none: an agent at the address adds it',
+    takesEffect: 'at once',
+  },
+  rgw_crypt_vault_namespace: { type: 'string', default: '', description: "Vault's namespace, if it has any", takesEffect: 'at once' },
   rgw_cors_any_origin: {
     type: 'boolean',
     default: true,

@@ -222,6 +222,16 @@ export function openUpload(
   return new CheckedBody(raw, expect, { md5: true, algorithm: options.algorithm })
 }
 
+/** Bytes that are at hand, as an upload. */
+export function uploadOfBytes(data: Uint8Array): Upload {
+  const chunks = data.byteLength > 0 ? [data] : []
+  return {
+    size: data.byteLength,
+    next: async () => chunks.pop(),
+    digest: () => ({ md5: createHash('md5').update(data).digest('hex'), checksum: undefined }),
+  }
+}
+
 /** A document, whole. @throws S3Error. */
 export async function readDocument(
   raw: RawBody,

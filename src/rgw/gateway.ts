@@ -1,4 +1,5 @@
 // One request from its head to its answer, without sockets: who sent it, what it asks for, the answer or the error document.
+
 import type { Options } from '../base/mod.ts'
 import type { Requester } from './access/principals.ts'
 import type { Bucket } from './bucket/layout.ts'
@@ -7,6 +8,7 @@ import type { FaultPoint } from './faults.ts'
 import { errorOf, isServiceCall, readParams } from './identity/call.ts'
 import { type Holder, holderOf, tokenOf } from './identity/holder.ts'
 import { STS, serveCall } from './identity/service.ts'
+import type { LogGatherer } from './logs/gatherer.ts'
 import type { MasterKeys } from './master-keys.ts'
 import { formClaim } from './post/claim.ts'
 import { readForm } from './post/form.ts'
@@ -23,9 +25,11 @@ import {
   type WireRequest,
 } from './request.ts'
 import { corsHeaders, preflight } from './s3/cors.ts'
+import { logCall } from './s3/log-record.ts'
 import { type Route, route } from './s3/mod.ts'
 import { operationName } from './s3/names.ts'
 import type { S3Call, S3Response } from './s3/operation.ts'
+import { serveWebsite, siteBucketOf } from './s3/website-endpoint.ts'
 import { parseClaim, SigningKeys, type Verified, verifySignature } from './sigv4/authenticate.ts'
 import { parseClaimV2, verifySignatureV2 } from './sigv4/version-2.ts'
 import type { Store } from './store.ts'
@@ -36,6 +40,7 @@ import { xmlDocument } from './xml.ts'
 export interface GatewayOptions {
   readonly store: Store
   readonly keys: MasterKeys
+  readonly logs: LogGatherer
   readonly region: string
   /** Host names below which a first label is a bucket. */
   readonly domains: readonly string[]
@@ -73,8 +78,10 @@ export class Gateway implements Handler {
 
   /** @throws S3Error before an operation was chosen; afterwards `response` rejects. */
   async handle(wire: WireRequest): Promise<Answer> {
-    const { store, keys, region, domains, options, faults } = this.#options
-    const request = parseRequest(wire, domains)
+    const { store, keys, logs, region, domains, options, faults } = this.#options
+    const parsed = parseRequest(wire, domains)
+    const site = siteOf(parsed, domains)
+    const request = site === undefined ? parsed : { ...parsed, bucket: site }
     if (request.headers.has('origin') || wire.method === 'OPTIONS') {
       const call = { ...request, bucket: await this.#bucketOf(request), openToAll: this.#isOpenToPages }
       if (wire.method === 'OPTIONS') return { response: Promise.resolve(preflight(call)), slow: false }
@@ -82,7 +89,11 @@ export class Gateway implements Handler {
     }
     if (isServiceCall(request)) return { response: this.#serveForm(request, wire), slow: false }
     const { bucket } = request
-    const { operation, action, slow, ...asked } = await (isForm(request) ? this.#readForm(request, wire) : this.#readRequest(request, wire))
+    const { operation, action, slow, ...asked } = await (site !== undefined
+      ? this.#readVisit(request, wire)
+      : isForm(request)
+        ? this.#readForm(request, wire)
+        : this.#readRequest(request, wire))
     if (bucket !== '' && !isBucketName(bucket)) throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
     const keyBytes = Buffer.byteLength(asked.key)
     if (keyBytes > KEY_MAX_BYTES) {
@@ -90,19 +101,28 @@ export class Gateway implements Handler {
     }
     const { id, method, signal } = wire
     const { rawPath } = request
-    const access = { requester: asked.requester, action, peer: peerOf(wire, request, options), decided: false }
-    const call = { id, method, rawPath, bucket, access, signal, store, keys, region, options, ...asked }
+    const access = { requester: asked.requester, action, peer: peerOf(wire, request, options), decided: false, bucket: undefined }
+    const call = { id, method, rawPath, bucket, access, signal, store, keys, logs, region, options, ...asked }
+    const startedMs = store.context.env.clock.now()
     const work = (): Promise<S3Response> =>
       operation(call).then((answer) => {
         if (!access.decided) throw new Error(`nobody has decided on ${action}`)
         return answer
       })
     const answered = faults.isIdle ? work() : faults.answer({ ...call, operation: operationName(call) }, work)
-    const response = answered.catch((error: unknown) => {
-      // Its index is gone: what was remembered of the bucket is no longer so.
-      if (error instanceof S3Error && error.code === 'NoSuchBucket') store.buckets.forget(bucket)
-      throw error
-    })
+    const door = site === undefined ? 'REST' : 'WEBSITE'
+    const response = answered.then(
+      (answer) => {
+        logCall(call, door, startedMs, answer)
+        return answer
+      },
+      (error: unknown) => {
+        // Its index is gone: what was remembered of the bucket is no longer so.
+        if (error instanceof S3Error && error.code === 'NoSuchBucket') store.buckets.forget(bucket)
+        logCall(call, door, startedMs, s3ErrorOf(error))
+        throw error
+      },
+    )
     response.catch(() => {})
     return { response, slow }
   }
@@ -112,6 +132,19 @@ export class Gateway implements Handler {
     const query = new Query(request.query)
     const { user, requester, verified, headers } = await this.#authenticate(request)
     return { user, requester, verified, headers, key, query, body, ...route(method, bucket, key, query, headers) }
+  }
+
+  async #readVisit(request: ParsedRequest, { body }: WireRequest): Promise<Asked> {
+    const visitor = await this.#authenticate(request)
+    return {
+      ...visitor,
+      key: request.key,
+      query: new Query(request.query),
+      body,
+      operation: serveWebsite,
+      action: 's3:GetObject',
+      slow: false,
+    }
   }
 
   /** A browser's upload: the form brings its own signature, and is a PUT from there on. */
@@ -191,6 +224,13 @@ export class Gateway implements Handler {
     }
     return serveCall({ id, params, store, fetchJson: this.#options.fetchJson, ...holder })
   }
+}
+
+/** The bucket whose website a request visits. Who signs means a bucket that has all those labels in its name. */
+function siteOf({ bucket, headers, query }: ParsedRequest, domains: readonly string[]): string | undefined {
+  const site = headers.has('authorization') ? undefined : siteBucketOf(bucket)
+  if (site === undefined || query.some(([name]) => /^(x-amz-credential|awsaccesskeyid)$/i.test(name))) return undefined
+  return bucketOfHost(headers.get('host') ?? '', domains) === undefined ? undefined : site
 }
 
 /** A header of a proxy counts where the options say so: anybody can send one. */

@@ -1,5 +1,6 @@
 // The keys that objects' keys are sealed with. The monitors keep them (config-key), not the OSDs: whoever has the disks of the data has nothing to
 // read it with. A key is made when it is first asked for, and never changes or goes: objects name the very one that sealed theirs.
+// Where a Vault is named, the keys that clients name are its own.
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 import type { Env } from '../env/mod.ts'
 import { S3Error } from './errors.ts'
@@ -14,32 +15,45 @@ export interface SealedKey {
   readonly key: Uint8Array
   readonly sealed: Uint8Array
   readonly master: string
+  readonly vault: boolean
 }
+/** Keeps named keys outside the cluster. */
+export interface KeyService {
+  readonly isNamed: boolean
+  create(name: string, context: string): Promise<SealedKey>
+  open(sealed: Omit<SealedKey, 'key'>, context: string): Promise<Uint8Array>
+}
+/** Of clients that ask for aws:kms and name no key: the monitors keep it, as AWS keeps its own. */
+export const DEFAULT_KEY_ID = 'alias/aws/s3'
 
 export class MasterKeys {
   readonly #random: Env['random']
   readonly #rados: Pick<RgwRados, 'monCommand'>
+  readonly #vault: KeyService
   readonly #keys = new Map<string, Promise<Uint8Array>>()
   /** Key id -> name of the key that seals new objects. */
   readonly #current = new Map<string, Promise<string>>()
 
-  constructor(random: Env['random'], rados: Pick<RgwRados, 'monCommand'>) {
+  constructor(random: Env['random'], rados: Pick<RgwRados, 'monCommand'>, vault: KeyService) {
+    this.#vault = vault
     this.#random = random
     this.#rados = rados
   }
 
   /** A new key for one object. @param id the client's name for the master key; '' for the gateway's own. */
   async create(id: string, context: string): Promise<SealedKey> {
+    if (this.#vault.isNamed && id !== '' && id !== DEFAULT_KEY_ID) return this.#vault.create(id, context)
     const master = await remembered(this.#current, id, () => this.#currentOf(id))
     const key = this.#random.bytes(32)
     const nonce = this.#random.bytes(NONCE)
     const cipher = createCipheriv('aes-256-gcm', await this.#master(master), nonce).setAAD(Buffer.from(context, 'utf8'))
     const sealed = Buffer.concat([nonce, cipher.update(key), cipher.final(), cipher.getAuthTag()])
-    return { key, sealed, master }
+    return { key, sealed, master, vault: false }
   }
 
   /** @throws S3Error InternalError when it is not what was sealed. */
-  async open({ sealed, master }: Pick<SealedKey, 'sealed' | 'master'>, context: string): Promise<Uint8Array> {
+  async open({ sealed, master, vault }: Omit<SealedKey, 'key'>, context: string): Promise<Uint8Array> {
+    if (vault) return this.#vault.open({ sealed, master, vault }, context)
     const decipher = createDecipheriv('aes-256-gcm', await this.#master(master), sealed.subarray(0, NONCE))
     decipher.setAAD(Buffer.from(context, 'utf8')).setAuthTag(sealed.subarray(-TAG))
     try {

@@ -1,4 +1,5 @@
 // Starts the S3 gateway: pools, zone record, first user, HTTP.
+
 import { type Logger, Options, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { defaultLimits, type StoreLimits, sleep } from './bucket/context.ts'
@@ -8,9 +9,12 @@ import { FaultPoint, type S3Fault } from './faults.ts'
 import { type Answer, Gateway, type Handler } from './gateway.ts'
 import { defaultHttpLimits, type HttpLimits, HttpShell } from './http.ts'
 import { fetchJson } from './http-json.ts'
+import { Vault } from './http-vault.ts'
+import { LogGatherer } from './logs/gatherer.ts'
 import { MasterKeys } from './master-keys.ts'
 import { ensurePools, type RgwRados } from './rados.ts'
 import type { WireRequest } from './request.ts'
+import { deliverLog } from './s3/logging.ts'
 import { Store } from './store.ts'
 import type { UserStore } from './users.ts'
 
@@ -78,7 +82,8 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   try {
     const store = new Store({ env, pools: await ensurePools(rados), options, log, limits }, { region })
     const faults = new FaultPoint(env.timers)
-    const keys = new MasterKeys(env.random, rados)
+    const keys = new MasterKeys(env.random, rados, new Vault(options))
+    const logs = new LogGatherer(store.context, (batch) => deliverLog({ store, keys, region }, batch))
     let stopped = false
     const prepare = async (): Promise<Gateway> => {
       for (;;) {
@@ -92,7 +97,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
           await store.events.start(given.onEvent)
           const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
           const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
-          return new Gateway({ fetchJson, store, keys, region, domains, options, unsigned, faults })
+          return new Gateway({ fetchJson, store, keys, logs, region, domains, options, unsigned, faults })
         } catch (error) {
           if (stopped || !(error instanceof SepiolaError && error.retriable)) throw error
           log.warn({ err: error.message }, 'waiting for the cluster')
@@ -113,7 +118,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       async stop(): Promise<void> {
         stopped = true
         await shell.stop(STOP_GRACE_MS)
-        await Promise.race([store.stop(), sleep(env.timers, STOP_GRACE_MS)])
+        await Promise.race([logs.stop().then(() => store.stop()), sleep(env.timers, STOP_GRACE_MS)])
       },
       async abandon(): Promise<void> {
         stopped = true

@@ -13,6 +13,8 @@ export interface Requester {
   readonly role?: { readonly name: string; readonly id: string; readonly session: string } | undefined
   /** Set: a provider of web identities vouches for it; the provider's ARN. */
   readonly provider?: string | undefined
+  /** Set: the gateway itself asks, under this name of a service of AWS's. */
+  readonly service?: string | undefined
   /** One of the user's names under its own. */
   readonly subuser?: string | undefined
   /** What it is allowed and denied wherever it goes. */
@@ -79,7 +81,7 @@ const isAccountOf = (account: string, uid: string): boolean => account === '' ||
 
 function isNamed([kind, value]: readonly [string, string], who: Requester): boolean {
   const { uid, role } = who
-  if (uid === undefined) return false
+  if (uid === undefined) return kind === 'Service' && value === who.service
   if (who.provider !== undefined) return kind === 'Federated' && value.replace(/^arn:[^:]*:iam::[^:]*:/, 'arn:aws:iam:::') === who.provider
   if (kind === 'CanonicalUser') return !role && value === uid
   if (kind !== 'AWS') return false

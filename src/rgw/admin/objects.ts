@@ -1,6 +1,7 @@
 // Single objects of the gateway, as radosgw-admin shows, writes and removes them.
-import { createHash } from 'node:crypto'
+
 import { SepiolaError } from '../../base/mod.ts'
+import { uploadOfBytes } from '../body.ts'
 import { newTag } from '../bucket/context.ts'
 import type { Bucket, Head, Piece } from '../bucket/layout.ts'
 import { S3Error } from '../errors.ts'
@@ -111,14 +112,7 @@ export function putObject(store: Store, bucketName: string, key: string, data: U
     const bytes = Buffer.byteLength(key)
     if (bytes === 0 || bytes > KEY_MAX_BYTES) throw new SepiolaError('EINVAL', `an object's name has 1 to ${KEY_MAX_BYTES} bytes`)
     const bucket = await store.buckets.get(bucketName)
-    let rest: Uint8Array | undefined = data.byteLength > 0 ? data : undefined
-    const next = async (): Promise<Uint8Array | undefined> => {
-      const chunk = rest
-      rest = undefined
-      return chunk
-    }
-    const digest = () => ({ md5: createHash('md5').update(data).digest('hex'), checksum: undefined })
-    await store.objects.put(bucket, key, { size: data.byteLength, next, digest }, { metadata: {}, owner: bucket.owner })
+    await store.objects.put(bucket, key, uploadOfBytes(data), { metadata: {}, owner: bucket.owner })
   })
 }
 

@@ -1,6 +1,6 @@
 // A bucket's notification configuration: which events of which keys go to which topic.
 import type { Bucket } from '../bucket/layout.ts'
-import { settingOf } from '../bucket/settings.ts'
+import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
 import { parseXml, type XmlElement, xmlDocument } from '../xml.ts'
 
@@ -99,18 +99,8 @@ export const notificationDocument = (notifications: readonly Notification[]): st
     }),
   })
 
-/** Parsed once for each time that a bucket's record is read. */
-const parsed = new WeakMap<Uint8Array, readonly Notification[]>()
-export function notificationsOf(bucket: Bucket): readonly Notification[] {
-  const document = settingOf(bucket, NOTIFICATION)
-  if (!document) return []
-  let notifications = parsed.get(document)
-  if (!notifications) {
-    notifications = parseNotifications(document, () => '')
-    parsed.set(document, notifications)
-  }
-  return notifications
-}
+const parsed = parsedSetting(NOTIFICATION, (document) => parseNotifications(document, () => ''))
+export const notificationsOf = (bucket: Bucket): readonly Notification[] => parsed(bucket) ?? []
 
 /** @param event without its `s3:`. */
 export const isFor = ({ events, prefix, suffix }: Notification, event: string, key: string): boolean =>

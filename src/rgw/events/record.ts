@@ -37,6 +37,13 @@ export interface Cause {
   readonly user: { readonly uid: string }
   readonly access: { readonly peer: { readonly address: string | undefined } }
 }
+/** In place of a request, for what the gateway does by itself. */
+export const serviceCause = (id: string, region: string, service = 's3.amazonaws.com'): Cause => ({
+  id,
+  region,
+  user: { uid: service },
+  access: { peer: { address: service } },
+})
 /** What has become of a key. */
 export interface KeyChange {
   readonly key: string

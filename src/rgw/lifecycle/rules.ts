@@ -1,7 +1,7 @@
 // Lifecycle rules of a bucket, and when they are due. A day ends at midnight, UTC, or lasts as long as `rgw_lc_debug_interval` says.
 
 import type { Bucket } from '../bucket/layout.ts'
-import { settingOf } from '../bucket/settings.ts'
+import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
 import { parseXml, type XmlElement } from '../xml.ts'
 
@@ -130,15 +130,11 @@ export function rulesOf(document: XmlElement): LifecycleRule[] {
   return rules
 }
 
-const parsed = new WeakMap<Bucket, LifecycleRule[]>()
+const parsed = parsedSetting(LIFECYCLE_SETTING, (document) =>
+  rulesOf(parseXml(document, 'LifecycleConfiguration')).filter(({ enabled }) => enabled),
+)
 /** Those of a bucket that are enabled. */
-export function activeRules(bucket: Bucket): readonly LifecycleRule[] {
-  const document = settingOf(bucket, LIFECYCLE_SETTING)
-  if (!document) return []
-  const rules = parsed.get(bucket) ?? rulesOf(parseXml(document, 'LifecycleConfiguration')).filter(({ enabled }) => enabled)
-  parsed.set(bucket, rules)
-  return rules
-}
+export const activeRules = (bucket: Bucket): readonly LifecycleRule[] => parsed(bucket) ?? []
 
 /** When something has been for so many days. @param debugSeconds how long a day lasts; 0 or less: a real one. */
 export function dueMs(sinceMs: number, days: number, debugSeconds: number): number {

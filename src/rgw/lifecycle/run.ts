@@ -14,7 +14,7 @@ import type { StorageClasses } from '../bucket/storage-classes.ts'
 import type { Transitions } from '../bucket/transitions.ts'
 import { S3Error } from '../errors.ts'
 import type { Events } from '../events/mod.ts'
-import type { KeyChange } from '../events/record.ts'
+import { type KeyChange, serviceCause } from '../events/record.ts'
 import { dueOf, type Moment, type Placed } from './due.ts'
 import { activeRules, dueMs, hasTags, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
 
@@ -141,14 +141,7 @@ export class LifecycleRun {
   async #announce(name: string, change: KeyChange): Promise<void> {
     const { events, region } = this.#parts
     if (!events.isHeard(this.#bucket)) return
-    const service = 's3.amazonaws.com'
-    const cause = {
-      id: newTag(this.#context),
-      region: this.#bucket.region || region,
-      user: { uid: service },
-      access: { peer: { address: service } },
-    }
-    await events.announce(cause, this.#bucket, name, change)
+    await events.announce(serviceCause(newTag(this.#context), this.#bucket.region || region), this.#bucket, name, change)
   }
 
   async #abortUploads(rules: readonly LifecycleRule[], prefix: string): Promise<void> {

@@ -21,6 +21,8 @@ export interface CallAccess {
   readonly peer: Peer
   /** Somebody has asked whether the call may do what it does. */
   decided: boolean
+  /** The call's own, once it has been looked up: its access log hears of the call. */
+  bucket?: Bucket | undefined
 }
 
 /** What is asked for: the call's own action on its own key, unless others are named. */
@@ -95,6 +97,7 @@ export const sourceBucket = (call: S3Call, name: string): Promise<Bucket> => buc
 
 async function bucketOf(call: S3Call, name: string, expectation: string): Promise<Bucket> {
   const bucket = await call.store.buckets.get(name)
+  if (name === call.bucket) call.access.bucket = bucket
   const expected = call.headers.get(expectation)
   if (expected !== undefined && expected !== bucket.owner) throw new S3Error('AccessDenied')
   checkPayer(call, bucket)

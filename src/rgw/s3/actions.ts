@@ -43,6 +43,7 @@ export const bucketActions: Actions<typeof bucketOperations> = {
   'GET uploads': 's3:ListBucketMultipartUploads',
   'GET policyStatus': 's3:GetBucketPolicyStatus',
   'DELETE policy': 's3:DeleteBucketPolicy',
+  'POST logging': 's3:PutBucketLogging',
   'DELETE website': 's3:DeleteBucketWebsite',
   // Of each key.
   'POST delete': 's3:DeleteObject',

@@ -8,7 +8,7 @@ import { writeCondition } from './conditions.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { announce } from './events.ts'
 import { expirationHeader } from './lifecycle.ts'
-import { type Operation, ownBucket, quoted, unquoted } from './operation.ts'
+import { type Operation, ownBucket, protocolOf, quoted, unquoted } from './operation.ts'
 import { newVersionHeaders } from './version-ids.ts'
 
 const DOCUMENT_MAX_BYTES = 4 << 20
@@ -49,7 +49,7 @@ export const completeMultipartUpload: Operation = async (call) => {
     headers: { ...newVersionHeaders(head.versionId), ...cryptHeaders(head.crypt), ...expirationHeader(bucket, key, head) },
     body: xmlDocument('CompleteMultipartUploadResult', {
       // Where this request went, whether the host or the path names the bucket.
-      Location: `${headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'}://${headers.get('host') ?? ''}${call.rawPath}`,
+      Location: `${protocolOf(headers, call.access.peer)}://${headers.get('host') ?? ''}${call.rawPath}`,
       Bucket: bucket.name,
       Key: key,
       ETag: quoted(head.etag),

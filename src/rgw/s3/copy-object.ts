@@ -42,6 +42,8 @@ export const copyObject: Operation = async (call) => {
   }
   const metadata = {
     ...(metadataDirective === 'COPY' ? from.metadata : given),
+    // As with AWS, it is never copied.
+    redirect: given.redirect,
     tags: (taggingDirective === 'COPY' ? from.metadata?.tags : given.tags) ?? [],
   }
   const algorithm = wanted ?? ((from.checksum?.algorithm || undefined) as ChecksumAlgorithm | undefined)
@@ -49,7 +51,7 @@ export const copyObject: Operation = async (call) => {
   const inPlace = source.bucket.id === target.id && fromKey === call.key && !(source.named && target.versioning !== '')
   let head: StoredHead
   if (inPlace) {
-    const changes = wanted || from.storageClass || headers.has('x-amz-storage-class') || asksForCrypt(headers)
+    const changes = wanted || given.redirect || from.storageClass || headers.has('x-amz-storage-class') || asksForCrypt(headers)
     if (metadataDirective === 'COPY' && taggingDirective === 'COPY' && !changes) {
       throw new S3Error(
         'InvalidRequest',

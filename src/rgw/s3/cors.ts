@@ -1,7 +1,7 @@
 // Cross-origin rules of a bucket: which pages' scripts may send what, and read what of the answer. They protect people's browsers, not
 // the bucket: whether a request is allowed at all is decided by its signature, as ever.
 import type { Bucket } from '../bucket/layout.ts'
-import { settingOf } from '../bucket/settings.ts'
+import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
 import { parseXml, type XmlElement } from '../xml.ts'
 import type { S3Response } from './operation.ts'
@@ -71,18 +71,9 @@ export const corsSetting: Setting = {
   check: (document) => void rulesOf(document),
 }
 
-/** Parsed once for each time that a bucket's record is read. */
-const parsed = new WeakMap<Uint8Array, readonly CorsRule[]>()
-function rulesFor(bucket: Bucket | undefined, openToAll: boolean): readonly CorsRule[] | undefined {
-  const document = bucket && settingOf(bucket, corsSetting.name)
-  if (!document) return openToAll ? anyOrigin : undefined
-  let rules = parsed.get(document)
-  if (!rules) {
-    rules = rulesOf(parseXml(document, corsSetting.root))
-    parsed.set(document, rules)
-  }
-  return rules
-}
+const ownRules = parsedSetting(corsSetting.name, (document) => rulesOf(parseXml(document, corsSetting.root)))
+const rulesFor = (bucket: Bucket | undefined, openToAll: boolean): readonly CorsRule[] | undefined =>
+  (bucket && ownRules(bucket)) ?? (openToAll ? anyOrigin : undefined)
 
 /** Whether a pattern with one '*' at most stands for a text. */
 function covers(pattern: string, text: string): boolean {

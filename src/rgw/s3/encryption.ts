@@ -1,11 +1,13 @@
 // Server-side encryption as clients ask for it: with a key of theirs (SSE-C), of the gateway's (AES256) or of a name (aws:kms); by headers,
 // or by the bucket's default.
+
 import { createHash } from 'node:crypto'
 import type { pb } from '../../../proto/mod.ts'
 import type { ObjectCrypt } from '../bucket/key-stream.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { settingOf } from '../bucket/settings.ts'
+import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
+import { DEFAULT_KEY_ID } from '../master-keys.ts'
 import { parseXml, type XmlElement } from '../xml.ts'
 import type { S3Call } from './operation.ts'
 import type { Setting } from './settings.ts'
@@ -65,14 +67,7 @@ export const encryptionSetting: Setting = {
   check: (document) => void defaultOf(document),
 }
 
-const known = new WeakMap<Uint8Array, Default>()
-function defaultFor(bucket: Bucket): Default | undefined {
-  const document = settingOf(bucket, encryptionSetting.name)
-  if (!document) return undefined
-  const found = known.get(document) ?? defaultOf(parseXml(document, encryptionSetting.root))
-  known.set(document, found)
-  return found
-}
+const defaultFor = parsedSetting(encryptionSetting.name, (document) => defaultOf(parseXml(document, encryptionSetting.root)))
 
 /** What a client may say of the key beside its value; JSON in base64. */
 function contextOf(headers: ReadonlyMap<string, string>): string {
@@ -96,7 +91,7 @@ export async function checkGivenKey(call: Pick<S3Call, 'headers' | 'keys'>, cryp
 export const asksForCrypt = (headers: ReadonlyMap<string, string>): boolean => headers.has(HEADER) || headers.has(`${CUSTOMER}algorithm`)
 
 /** How a new object is to be encrypted, if at all. @throws S3Error. */
-export async function newCrypt(call: S3Call, bucket: Bucket): Promise<ObjectCrypt | undefined> {
+export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: Bucket): Promise<ObjectCrypt | undefined> {
   const { headers } = call
   const asked = headers.get(HEADER)
   const own = customerKey(headers, CUSTOMER)
@@ -117,11 +112,11 @@ export async function newCrypt(call: S3Call, bucket: Bucket): Promise<ObjectCryp
   if (!mode) throw invalid('The encryption method specified is not supported', HEADER)
   if (mode === 'AES256' && keyId !== undefined) throw invalid(`${HEADER}-aws-kms-key-id needs ${HEADER}: aws:kms.`, HEADER)
   // The default's key is also meant where the request names none.
-  const id = mode === 'AES256' ? '' : (keyId ?? ((standard?.mode === mode && standard.keyId) || 'alias/aws/s3'))
+  const id = mode === 'AES256' ? '' : (keyId ?? ((standard?.mode === mode && standard.keyId) || DEFAULT_KEY_ID))
   const context = mode === 'AES256' ? '' : contextOf(headers)
-  const { key, sealed, master } = await call.keys.create(id, context)
+  const { key, ...sealed } = await call.keys.create(id, context)
   const bucketKey = (headers.get(`${HEADER}-bucket-key-enabled`) ?? String(standard?.bucketKey ?? false)) === 'true'
-  return { key, record: { mode, keyId: id, sealed, master, context, bucketKey: mode === 'aws:kms' && bucketKey } }
+  return { key, record: { mode, keyId: id, ...sealed, context, bucketKey: mode === 'aws:kms' && bucketKey } }
 }
 
 /** What an object's data is encrypted with; undefined when it is not. @param prefix of the headers with the client's key. @throws S3Error InvalidRequest. */
@@ -130,7 +125,10 @@ export async function objectKey(call: Pick<S3Call, 'headers' | 'keys'>, crypt: C
   if (crypt?.mode !== 'SSE-C') {
     if (own) throw new S3Error('InvalidRequest', 'The encryption parameters are not applicable to this object.')
     return crypt
-      ? call.keys.open({ sealed: crypt.sealed ?? new Uint8Array(0), master: crypt.master ?? '' }, crypt.context ?? '')
+      ? call.keys.open(
+          { sealed: crypt.sealed ?? new Uint8Array(0), master: crypt.master ?? '', vault: crypt.vault ?? false },
+          crypt.context ?? '',
+        )
       : undefined
   }
   if (!own) {

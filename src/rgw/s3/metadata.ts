@@ -16,6 +16,9 @@ const standard = {
   expires: 'expires',
 } as const
 
+export const REDIRECT = 'x-amz-website-redirect-location'
+const REDIRECT_MAX_BYTES = 2048
+
 // aws-chunked is how the body travelled, not what it is.
 const withoutChunked = (encoding: string): string => encoding.replace(/(^|,)\s*aws-chunked\s*(?=,|$)/gi, '').replace(/^\s*,\s*/, '')
 
@@ -58,8 +61,11 @@ export function metadataOf(headers: ReadonlyMap<string, string>): Metadata {
   if (bytes > USER_METADATA_MAX_BYTES) {
     throw new S3Error('MetadataTooLarge', undefined, { Size: String(bytes), MaxSizeAllowed: String(USER_METADATA_MAX_BYTES) })
   }
+  const redirect = headers.get(REDIRECT)
+  if (redirect !== undefined && (!/^(\/|https?:\/\/)/.test(redirect) || Buffer.byteLength(redirect) > REDIRECT_MAX_BYTES))
+    throw new S3Error('InvalidRedirectLocation')
   const tagging = headers.get('x-amz-tagging')
-  return { ...metadata, user, tags: tagging === undefined ? [] : checkTags(parseTagging(tagging)) }
+  return { ...metadata, user, redirect, tags: tagging === undefined ? [] : checkTags(parseTagging(tagging)) }
 }
 
 /** @throws S3Error InvalidTag. */
@@ -97,6 +103,7 @@ export function objectHeaders(head: Head, options: { checksum: boolean }): Recor
     if (value) headers[header] = headerText(value)
   }
   for (const { name, value } of head.metadata?.user ?? []) headers[`x-amz-meta-${name}`] = encodeWord(value ?? '')
+  if (head.metadata?.redirect) headers[REDIRECT] = headerText(head.metadata.redirect)
   const tags = head.metadata?.tags?.length ?? 0
   if (tags > 0) headers['x-amz-tagging-count'] = String(tags)
   if (options.checksum && head.checksum?.algorithm) {

@@ -15,7 +15,7 @@ import {
 } from './access-settings.ts'
 import { getBucketAcl, getObjectAcl, putBucketAcl, putObjectAcl } from './acl.ts'
 import { actionFor, bucketActions, objectActions } from './actions.ts'
-import { getBucketLocation, getBucketLogging, getBucketReplication, getBucketWebsite } from './bucket-config.ts'
+import { getBucketLocation, getBucketReplication } from './bucket-config.ts'
 import { completeMultipartUpload } from './complete-multipart-upload.ts'
 import { copyObject } from './copy-object.ts'
 import { corsSetting } from './cors.ts'
@@ -35,6 +35,7 @@ import { listMultipartUploads } from './list-multipart-uploads.ts'
 import { listObjectVersions } from './list-object-versions.ts'
 import { listObjectsV1, listObjectsV2 } from './list-objects.ts'
 import { listParts } from './list-parts.ts'
+import { flushBucketLogging, getBucketLogging, putBucketLogging } from './logging.ts'
 import { deleteNamed, getNamed, namedSettings, putNamed } from './named-settings.ts'
 import { getObjectLegalHold, getObjectRetention, objectLock, putObjectLegalHold, putObjectRetention } from './object-lock.ts'
 import type { Operation } from './operation.ts'
@@ -45,6 +46,7 @@ import { deleteSetting, getSetting, putSetting } from './settings.ts'
 import { bucketTagging, deleteObjectTagging, getObjectTagging, putObjectTagging } from './tagging.ts'
 import { uploadPart, uploadPartCopy } from './upload-part.ts'
 import { getBucketVersioning, putBucketVersioning } from './versioning.ts'
+import { website } from './website.ts'
 
 /** Query parameters that make a request another operation. Every other parameter qualifies one, or is ignored. */
 const subResources = new Set([
@@ -121,7 +123,9 @@ export const bucketOperations = {
   'GET tagging': getSetting(bucketTagging),
   'PUT tagging': putSetting(bucketTagging),
   'DELETE tagging': deleteSetting(bucketTagging),
-  'GET website': getBucketWebsite,
+  'GET website': getSetting(website),
+  'PUT website': putSetting(website),
+  'DELETE website': deleteSetting(website),
   'GET replication': getBucketReplication,
   'GET ownershipControls': getSetting(ownershipControls),
   'PUT ownershipControls': putSetting(ownershipControls),
@@ -132,6 +136,8 @@ export const bucketOperations = {
   'GET object-lock': getSetting(objectLock),
   'PUT object-lock': putSetting(objectLock),
   'GET logging': getBucketLogging,
+  'PUT logging': putBucketLogging,
+  'POST logging': flushBucketLogging,
   'GET notification': getBucketNotification,
   'PUT notification': putBucketNotification,
   'DELETE notification': deleteBucketNotification,
@@ -188,12 +194,16 @@ export interface Route {
   readonly slow: boolean
 }
 
+/** '' for none. A HEAD of a part or an upload is a HEAD of the object. */
+export function subResourceOf(method: string, query: Query): string {
+  if (method !== 'HEAD') for (const name of query.names()) if (subResources.has(name)) return name
+  return ''
+}
+
 /** @throws S3Error NotImplemented, MethodNotAllowed. */
 export function route(method: string, bucket: string, key: string, query: Query, headers: ReadonlyMap<string, string>): Route {
   if (!methods.has(method)) throw new S3Error('MethodNotAllowed', undefined, { Method: method })
-  const named = [...query.names()].filter((name) => subResources.has(name))
-  // A HEAD of a part or an upload is a HEAD of the object.
-  const sub = method === 'HEAD' ? '' : (named[0] ?? '')
+  const sub = subResourceOf(method, query)
   const copies = method === 'PUT' && headers.has('x-amz-copy-source')
   const name = `${method} ${sub}`
   let operation: Operation | undefined

@@ -1,9 +1,11 @@
 // The types of an S3 operation: what it is given and what it answers. Each has a file beside this one.
+
 import type { Options } from '../../base/mod.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../errors.ts'
+import type { LogGatherer } from '../logs/gatherer.ts'
 import type { MasterKeys } from '../master-keys.ts'
-import type { Query, RawBody } from '../request.ts'
+import type { Peer, Query, RawBody } from '../request.ts'
 import type { Verified } from '../sigv4/authenticate.ts'
 import type { Store } from '../store.ts'
 import type { User } from '../users.ts'
@@ -28,6 +30,7 @@ export interface S3Call {
   readonly signal: AbortSignal
   readonly store: Store
   readonly keys: MasterKeys
+  readonly logs: LogGatherer
   readonly region: string
   readonly options: Options
 }
@@ -47,6 +50,9 @@ export type Operation = (call: S3Call) => Promise<S3Response>
 
 /** @param own the gateway's. */
 export const regionOf = (bucket: Bucket, own: string): string => bucket.region || own
+/** How the client has reached the gateway, for addresses that it is told. */
+export const protocolOf = (headers: ReadonlyMap<string, string>, { secure }: Peer): string =>
+  secure || headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'
 export const ownerNode = (uid: string, displayName: string): { ID: string; DisplayName: string } => ({ ID: uid, DisplayName: displayName })
 /** In whole seconds, as HTTP's dates are: a listing and a HEAD tell the same. */
 export const isoTime = (ms: number): string => new Date(Math.floor(ms / 1000) * 1000).toISOString()
@@ -79,7 +85,6 @@ export function refuseHeaders(headers: ReadonlyMap<string, string>, { locks = fa
   for (const [name, value] of headers) {
     if (
       (name.startsWith('x-amz-object-lock-') && (!locks || name.startsWith('x-amz-object-lock-event-hold'))) ||
-      name === 'x-amz-website-redirect-location' ||
       name === 'x-amz-write-offset-bytes' ||
       // No object has annotations, and every bucket's name is of one space: these values alone ask for nothing else.
       (name === 'x-amz-object-annotation-directive' && value !== 'COPY' && value !== 'EXCLUDE') ||

@@ -20,7 +20,7 @@ export interface Setting {
 }
 
 export const getSetting =
-  ({ name, absent }: Setting): Operation =>
+  ({ name, absent }: Pick<Setting, 'name' | 'absent'>): Operation =>
   async (call) => {
     const document = settingOf(await ownBucket(call), name)
     if (!document && typeof absent === 'object') return { status: 200, body: absent.document }

@@ -94,7 +94,7 @@ describe('by S3', () => {
     const [first, second] = [randomBytes(5 << 20), randomBytes(STRIPE + 7)]
     await inParts('parts', [first, second], { ServerSideEncryption: 'AES256' })
     await s3.putObject({ Bucket, Key: 'whole', Body: second, ServerSideEncryption: 'AES256' })
-    await s3.putObject({ Bucket, Key: 'empty', Body: '' })
+    await s3.putObject({ Bucket, Key: 'empty', Body: new Uint8Array(0) })
     const { ETag, LastModified, VersionId } = await s3.headObject({ Bucket, Key: 'parts' })
     await setRule({
       Transitions: [

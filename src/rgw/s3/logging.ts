@@ -1,0 +1,56 @@
+// Access logs of buckets: GET and PUT of `?logging`, Ceph's POST that writes a log out at once, and the delivery of a log as an object.
+
+import { assert } from '../../base/mod.ts'
+import { readDocument, uploadOfBytes } from '../body.ts'
+import { newTag } from '../bucket/context.ts'
+import { withSetting } from '../bucket/settings.ts'
+import { serviceCause } from '../events/record.ts'
+import type { Batch } from '../logs/gatherer.ts'
+import { checkTarget, LOG_SERVICE, LOGGING, logKey, parseTarget, targetOf } from '../logs/target.ts'
+import { isBucketName } from '../request.ts'
+import { parseXml, xmlDocument } from '../xml.ts'
+import { newCrypt } from './encryption.ts'
+import { type Operation, ownBucket, regionOf, type S3Call } from './operation.ts'
+import { getSetting } from './settings.ts'
+
+const DOCUMENT_MAX_BYTES = 64 << 10
+
+export const getBucketLogging = getSetting({ name: LOGGING.name, absent: { document: xmlDocument(LOGGING.root, '') } })
+
+export const putBucketLogging: Operation = async (call) => {
+  const { store } = call
+  const source = await ownBucket(call)
+  const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
+  const target = parseTarget(parseXml(body, LOGGING.root))
+  if (target) checkTarget(source, isBucketName(target.bucket) ? await store.buckets.find(target.bucket) : undefined, target.prefix)
+  // This request's own record goes where the log goes from now on.
+  call.access.bucket = await store.buckets.update(call.bucket, (bucket) => withSetting(bucket, LOGGING.name, target && body))
+  await call.logs.roll(source.id)
+  return { status: 200 }
+}
+
+export const flushBucketLogging: Operation = async (call) => {
+  const key = await call.logs.flush((await ownBucket(call)).id)
+  return { status: 200, body: xmlDocument('PostBucketLoggingOutput', { FlushedLoggingObject: key }) }
+}
+
+/** A log is its target's owner's, and is encrypted and announced as other objects there are. @returns its key. @throws S3Error. */
+export async function deliverLog(
+  { store, keys, region }: Pick<S3Call, 'store' | 'keys' | 'region'>,
+  { source, firstMs, lines }: Batch,
+): Promise<string> {
+  const target = targetOf(source)
+  assert(target !== undefined, 'only buckets with a target have records')
+  const id = newTag(store.context).slice(0, 16).toUpperCase()
+  const key = logKey(source, target, regionOf(source, region), { eventMs: firstMs, nowMs: store.context.env.clock.now() }) + id
+  const bucket = await store.buckets.find(target.bucket)
+  checkTarget(source, bucket, key)
+  const crypt = await newCrypt({ headers: new Map(), keys }, bucket)
+  const head = await store.objects.put(bucket, key, uploadOfBytes(Buffer.from(lines.join(''))), {
+    metadata: { contentType: 'text/plain' },
+    owner: bucket.owner,
+    crypt,
+  })
+  await store.events.announce(serviceCause(id, region, LOG_SERVICE), bucket, 'ObjectCreated:Put', { ...head, key })
+  return key
+}
