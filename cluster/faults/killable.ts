@@ -10,6 +10,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
   let paused = false
   const parked: (() => void)[] = []
   const cleanups = new Set<() => void | Promise<void>>()
+  const underWay = new Set<Promise<unknown>>()
   const never = <T>(): Promise<T> => new Promise<T>(() => {})
   const run = (callback: () => void): void => {
     if (!alive) return
@@ -25,15 +26,29 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       )
     })
   }
-  const track = <T extends TimerHandle>(timer: T): TimerHandle => {
-    const cancel = (): void => timer.cancel()
-    cleanups.add(cancel)
-    return {
-      cancel(): void {
-        cleanups.delete(cancel)
-        timer.cancel()
-      },
+  /** For calls that take or give back what a process holds: a kill waits for them, so that the next life finds no store, lock or port taken. */
+  const holding = <T>(start: () => Promise<T>): Promise<T> =>
+    whileAlive(() => {
+      const call = start().finally(() => underWay.delete(call))
+      underWay.add(call)
+      return call
+    })
+  const track = (timer: TimerHandle): TimerHandle => {
+    const cancel = (): void => {
+      cleanups.delete(cancel)
+      timer.cancel()
     }
+    cleanups.add(cancel)
+    return { cancel }
+  }
+  const after = (delayMs: number, callback: () => void): TimerHandle => {
+    const timer = track(
+      env.timers.after(delayMs, () => {
+        timer.cancel() // one that has fired is not kept
+        run(callback)
+      }),
+    )
+    return timer
   }
   const guard = (inner: Connection): Connection => {
     const destroy = (): void => inner.destroy()
@@ -72,7 +87,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       size: () => whileAlive(() => file.size()),
       close: () => {
         cleanups.delete(close)
-        return whileAlive(() => file.close())
+        return holding(close)
       },
     }
   }
@@ -93,12 +108,12 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       approximateSize: (range) => whileAlive(() => kv.approximateSize(range)),
       close: () => {
         cleanups.delete(close)
-        return whileAlive(() => kv.close())
+        return holding(close)
       },
     }
   }
   const disk: Disk = {
-    open: async (path, mode) => guardFile(await whileAlive(() => env.disk.open(path, mode))),
+    open: (path, mode) => holding(() => env.disk.open(path, mode).then(guardFile)),
     mkdir: (path) => whileAlive(() => env.disk.mkdir(path)),
     list: (path) => whileAlive(() => env.disk.list(path)),
     stat: (path) => whileAlive(() => env.disk.stat(path)),
@@ -107,17 +122,18 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     removeTree: (path) => whileAlive(() => env.disk.removeTree(path)),
     syncDirectory: (path) => whileAlive(() => env.disk.syncDirectory(path)),
     space: (path) => whileAlive(() => env.disk.space(path)),
-    async lock(path) {
-      const lock = await whileAlive(() => env.disk.lock(path))
-      const release = (): Promise<void> => lock.release()
-      cleanups.add(release)
-      return {
-        release(): Promise<void> {
-          cleanups.delete(release)
-          return lock.release()
-        },
-      }
-    },
+    lock: (path) =>
+      holding(async () => {
+        const lock = await env.disk.lock(path)
+        const release = (): Promise<void> => lock.release()
+        cleanups.add(release)
+        return {
+          release(): Promise<void> {
+            cleanups.delete(release)
+            return lock.release()
+          },
+        }
+      }),
   }
   const killed: Env = {
     clock: env.clock,
@@ -127,29 +143,33 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     ...(env.machine ? { machine: env.machine } : {}),
     ...(env.loadPerCpu ? { loadPerCpu: env.loadPerCpu } : {}),
     timers: {
-      after: (delayMs, callback) => (alive ? track(env.timers.after(delayMs, () => run(callback))) : { cancel() {} }),
+      after: (delayMs, callback) => (alive ? after(delayMs, callback) : { cancel() {} }),
       every: (intervalMs, callback) => (alive ? track(env.timers.every(intervalMs, () => !paused && run(callback))) : { cancel() {} }),
       soon: (callback) => alive && env.timers.soon(() => run(callback)),
     },
     network: {
-      async listen(at, onConnection): Promise<Listener> {
-        const listener = await whileAlive(() =>
-          env.network.listen(at, (connection) => (alive ? onConnection(guard(connection)) : connection.destroy())),
-        )
-        const close = (): Promise<void> => listener.close()
-        cleanups.add(close)
-        return {
-          endpoint: listener.endpoint,
-          close(): Promise<void> {
-            cleanups.delete(close)
-            return listener.close()
-          },
-        }
-      },
-      connect: async (to, options) => guard(await whileAlive(() => env.network.connect(to, options))),
+      listen: (at, onConnection) =>
+        holding(async (): Promise<Listener> => {
+          const listener = await env.network.listen(at, (connection) => (alive ? onConnection(guard(connection)) : connection.destroy()))
+          const close = (): Promise<void> => listener.close()
+          cleanups.add(close)
+          return {
+            endpoint: listener.endpoint,
+            close(): Promise<void> {
+              cleanups.delete(close)
+              return listener.close()
+            },
+          }
+        }),
+      connect: (to, options) =>
+        whileAlive(async () => {
+          const connection = await env.network.connect(to, options)
+          if (!alive) connection.destroy()
+          return connection
+        }).then(guard),
     },
     disk,
-    kv: { open: async (path, options) => guardKv(await whileAlive(() => env.kv.open(path, options))) },
+    kv: { open: (path, options) => holding(() => env.kv.open(path, options).then(guardKv)) },
   }
   return {
     env: killed,
@@ -160,8 +180,14 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     async kill(): Promise<void> {
       alive = false
       parked.length = 0
-      await Promise.allSettled([...cleanups].map(async (cleanup) => cleanup()))
-      cleanups.clear()
+      const cleanUp = (): Promise<unknown> => {
+        const all = [...cleanups]
+        cleanups.clear()
+        return Promise.allSettled([...underWay, ...all.map(async (cleanup) => cleanup())])
+      }
+      await cleanUp()
+      // What was being opened is open by now.
+      await cleanUp()
     },
   }
 }

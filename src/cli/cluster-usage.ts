@@ -28,6 +28,10 @@ export const clusterTool: Tool = {
     '--rack': 'where CRUSH has it',
     GROUP: 'daemons, separated by commas: osd.0,osd.1',
     FAULT: 'disk-error, disk-full, disk-slow MS, net-delay MS, net-drop, or clear',
+    OPERATION: 'as AWS names it; * is any text',
+    BUCKET: 'of these buckets alone',
+    KEY: 'of these keys alone',
+    HOW: 'the flags below',
     MS: 'by how much every disk call, or every message, takes longer',
   },
   notes: `Faults: disk-error, every disk call fails with EIO, and an OSD or monitor ends by itself; disk-full, no byte is free on its file system;
