@@ -111,7 +111,7 @@ export async function startDaemon(
         initialUser,
         unsignedIsInitialUser: anonymous,
         onEvent: onS3Event,
-        buckets,
+        buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
         users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({
           uid,
           displayName: uid,

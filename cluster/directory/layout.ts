@@ -28,8 +28,8 @@ export interface S3Settings {
   readonly domains?: readonly string[]
   /** Whose certificate the endpoint has: the cluster's own, or a user's; absent: HTTP. */
   readonly tls?: 'own' | 'given'
-  /** Whoever does not sign is the first user. */
-  readonly anonymous?: boolean
+  /** Whoever does not sign is the first user: everywhere, or for the objects of these buckets. */
+  readonly anonymous?: boolean | readonly string[]
   /** These exist whenever a gateway has started. */
   readonly buckets?: readonly string[]
   readonly users?: readonly S3UserRecord[]

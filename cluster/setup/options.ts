@@ -40,9 +40,9 @@ export interface ClusterOptions {
   s3Tls?: S3TlsChoice
   /**
    * Whoever reaches the S3 endpoint and does not sign is its first user, who may do everything. Pages of other origins are not, unless a
-   * bucket's CORS rules name them.
+   * bucket's CORS rules name them. Names of buckets keep that to their objects, and these buckets exist from the start.
    */
-  s3Anonymous?: boolean
+  s3Anonymous?: boolean | readonly string[]
   /** Buckets of the first user that exist whenever the cluster has started. */
   buckets?: readonly string[]
   /** Users of the S3 gateways, beside the first, that exist whenever the cluster has started. */

@@ -37,7 +37,8 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
     if (!isHostName(name.toLowerCase())) throw invalid(`'${name}' is no domain for S3: a host's name is wanted, without port and '*'`)
   }
   if (typeof asked.s3Tls === 'object') await readFiles(asked.s3Tls)
-  if (!accessKey && buckets.length === 0 && users.length === 0) return
+  const named = typeof asked.s3Anonymous === 'object' ? [...buckets, ...asked.s3Anonymous] : buckets
+  if (!accessKey && named.length === 0 && users.length === 0) return
   const { checkKey, checkUid, isBucketName } = await import('../../src/rgw/mod.ts')
   for (const one of keys) {
     if (one.accessKey !== undefined && one.secretKey !== undefined) checkKey({ accessKey: one.accessKey, secretKey: one.secretKey })
@@ -46,7 +47,7 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
     checkUid(uid)
     if (uid === 'admin') throw invalid("the user 'admin' is the first one: --access-key and --secret-key are for its keys")
   }
-  for (const name of buckets) {
+  for (const name of named) {
     if (!isBucketName(name)) throw invalid(`'${name}' is no name for a bucket: 3 to 63 of a-z, 0-9, '.' and '-', as S3 has it`)
   }
   const twice = keys.find(({ accessKey: key }, i) => key !== undefined && keys.findIndex((other) => other.accessKey === key) !== i)
@@ -87,7 +88,9 @@ const isLoopback = (host: string): boolean => host === 'localhost' || host === '
 export function s3Notes({ s3, rgws }: ClusterLayout): string[] {
   const open = s3.anonymous ? rgws.find(({ host }) => !isLoopback(host)) : undefined
   if (!open) return []
-  return [`whoever reaches ${open.host} over the network may read, change and delete everything in S3: requests need no signature`]
+  return [
+    `whoever reaches ${open.host} over the network may read, change and delete everything in ${s3.anonymous === true ? 'S3' : s3.anonymous}: requests need no signature`,
+  ]
 }
 
 const isAnyAddress = (host: string): boolean => host === '0.0.0.0' || host === '::'

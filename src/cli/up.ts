@@ -35,6 +35,7 @@ S3-ENDPOINT, kept over restarts as the rest is:
   --s3-user UID[,ACCESS,SECRET]   a user beside the first who exists then, too; may be repeated
   --s3-anonymous, --no-s3-anonymous   requests without a signature are the first user's: WHOEVER REACHES THE PORT MAY READ, CHANGE AND DELETE EVERYTHING.
                              Pages from elsewhere in a browser may not, unless a bucket's CORS rules name their origin.
+  --s3-anonymous BUCKET,...  the same for the objects of these buckets alone, which are made if need be
 Without --detach the daemons end with this command, whatever ends it; --restart starts those again that die.
 A daemon of a cluster that there is may fail to start: the others serve without it, and stderr says why and what to do. The exit code is 0 then, and --format
 json tells 'health' and the daemons that are 'down'; it is 1, and nothing is left running, where no data could be served.`
@@ -56,7 +57,7 @@ const flags = {
   's3-tls-cert': { type: 'string' },
   's3-tls-key': { type: 'string' },
   's3-tls-ca': { type: 'string' },
-  's3-anonymous': { type: 'boolean' },
+  's3-anonymous': { type: 'string' },
   'no-s3-anonymous': { type: 'boolean' },
   's3-user': { type: 'string', multiple: true },
   bucket: { type: 'string', multiple: true },
@@ -72,7 +73,9 @@ const flags = {
 } as const
 
 export async function runUp(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
-  const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: upUsage })
+  // Its value may be left out.
+  const args = argv.map((arg, n) => (arg === '--s3-anonymous' && (argv[n + 1] ?? '-').startsWith('-') ? `${arg}=*` : arg))
+  const { values } = parseFlags(args, flags, { min: 0, max: 0, usage: upUsage })
   const { store } = values
   if (store !== undefined && store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
   if (values.topology !== undefined && values.osds !== undefined)
@@ -153,7 +156,7 @@ interface S3Flags {
   's3-tls-cert'?: string
   's3-tls-key'?: string
   's3-tls-ca'?: string
-  's3-anonymous'?: boolean
+  's3-anonymous'?: string
   'no-s3-anonymous'?: boolean
   's3-user'?: string[]
   bucket?: string[]
@@ -166,9 +169,9 @@ const listOf = (values: readonly string[] | undefined): string[] | undefined =>
 function s3Options(values: S3Flags): Partial<ClusterOptions> {
   const turned = (flag: 's3-tls' | 's3-anonymous'): boolean | undefined => {
     if (values[flag] && values[`no-${flag}`]) throw new UsageError(`--${flag} or --no-${flag}, not both`)
-    return values[flag] ?? (values[`no-${flag}`] ? false : undefined)
+    return values[flag] === undefined && !values[`no-${flag}`] ? undefined : Boolean(values[flag])
   }
-  const { 's3-tls-cert': cert, 's3-tls-key': key, 's3-tls-ca': ca } = values
+  const { 's3-tls-cert': cert, 's3-tls-key': key, 's3-tls-ca': ca, 's3-anonymous': open = '' } = values
   const isTls = turned('s3-tls')
   const hasFiles = cert !== undefined || key !== undefined || ca !== undefined
   if (hasFiles && (cert === undefined || key === undefined)) throw new UsageError('--s3-tls-cert and --s3-tls-key are given together')
@@ -178,7 +181,7 @@ function s3Options(values: S3Flags): Partial<ClusterOptions> {
     s3Region: values['s3-region'],
     s3Domains: listOf(values['s3-domain']),
     s3Tls: cert !== undefined && key !== undefined ? { cert, key, ca } : isTls,
-    s3Anonymous: turned('s3-anonymous'),
+    s3Anonymous: turned('s3-anonymous') && (open === '*' || listOf([open])),
     buckets: listOf(values.bucket),
     users: values['s3-user']?.map((text) => {
       const [uid = '', accessKey, ...secret] = text.split(',')
@@ -242,7 +245,7 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
     const { users = [], buckets = [], anonymous } = layout.s3
     const [bucket = 'hello'] = buckets
     lines.push(
-      `  S3          ${endpoint}${anonymous ? ' (requests without a signature may do everything)' : ''}`,
+      `  S3          ${endpoint}${anonymous ? ` (requests without a signature may do everything${anonymous === true ? '' : ` with the objects of ${anonymous}`})` : ''}`,
       ...(caFile ? [`  S3 CA       ${caFile}`] : []),
       `  access key  ${accessKeyId}`,
       `  secret key  ${secretAccessKey}`,

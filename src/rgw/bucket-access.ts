@@ -36,6 +36,9 @@ function policyOf(bucket: Bucket): Policy | undefined {
   }
 }
 
+/** A setting beside the policy: it came with x-amz-confirm-remove-self-bucket-access. */
+export const BINDS_OWNER = 'policy-binds-owner'
+
 export const blocks = ['BlockPublicAcls', 'IgnorePublicAcls', 'BlockPublicPolicy', 'RestrictPublicBuckets'] as const
 export function isBlocked(bucket: Bucket, name: (typeof blocks)[number]): boolean {
   const document = settingOf(bucket, 'publicAccessBlock')
@@ -58,6 +61,7 @@ export function accessOf(bucket: Bucket): BucketAccess {
     owner: bucket.owner,
     policy,
     isPolicyPublic: policy !== undefined && isPublicPolicy(policy),
+    bindsOwner: settingOf(bucket, BINDS_OWNER) !== undefined,
     acl: grantsOf(bucket.acl),
     ownership: ownershipOf(bucket),
     ignorePublicAcls: isBlocked(bucket, 'IgnorePublicAcls'),

@@ -1,6 +1,7 @@
 // One request from its head to its answer, without sockets: who sent it, what it asks for, the answer or the error document.
 
 import type { Options } from '../base/mod.ts'
+import type { Policy } from './access/policy.ts'
 import type { Requester } from './access/principals.ts'
 import type { Bucket } from './bucket/layout.ts'
 import { S3Error, s3ErrorOf } from './errors.ts'
@@ -24,16 +25,18 @@ import {
   Query,
   type WireRequest,
 } from './request.ts'
+import type { CallAccess } from './s3/access.ts'
 import { corsHeaders, preflight } from './s3/cors.ts'
 import { logCall } from './s3/log-record.ts'
 import { type Route, route } from './s3/mod.ts'
 import { operationName } from './s3/names.ts'
-import type { S3Call, S3Response } from './s3/operation.ts'
+import { protocolOf, type S3Call, type S3Response } from './s3/operation.ts'
+import { isCharged } from './s3/request-payment.ts'
 import { serveWebsite, siteBucketOf } from './s3/website-endpoint.ts'
 import { parseClaim, SigningKeys, type Verified, verifySignature } from './sigv4/authenticate.ts'
 import { parseClaimV2, verifySignatureV2 } from './sigv4/version-2.ts'
 import type { Store } from './store.ts'
-import { isOfForeignPage } from './unsigned.ts'
+import { boundTo, isOfForeignPage } from './unsigned.ts'
 import { anonymous, requesterOf } from './users.ts'
 import { xmlDocument } from './xml.ts'
 
@@ -49,6 +52,8 @@ export interface GatewayOptions {
   readonly fetchJson: (url: string) => Promise<unknown>
   /** The access key of whoever requests without a signature are taken for; undefined: they are nobody's. */
   readonly unsigned?: string | undefined
+  /** Set: that holds in these buckets alone. */
+  readonly unsignedIn?: readonly string[] | undefined
   readonly faults: FaultPoint
 }
 
@@ -70,10 +75,12 @@ const nobody: Holder = { user: anonymous, requester: requesterOf(anonymous), sec
 
 export class Gateway implements Handler {
   readonly #options: GatewayOptions
+  readonly #unsignedBound: Policy | undefined
   readonly #signingKeys = new SigningKeys()
 
   constructor(options: GatewayOptions) {
     this.#options = options
+    this.#unsignedBound = options.unsignedIn?.length ? boundTo(options.unsignedIn) : undefined
   }
 
   /** @throws S3Error before an operation was chosen; afterwards `response` rejects. */
@@ -101,7 +108,13 @@ export class Gateway implements Handler {
     }
     const { id, method, signal } = wire
     const { rawPath } = request
-    const access = { requester: asked.requester, action, peer: peerOf(wire, request, options), decided: false, bucket: undefined }
+    const access: CallAccess = {
+      requester: asked.requester,
+      action,
+      peer: peerOf(wire, request, options),
+      decided: false,
+      bucket: undefined,
+    }
     const call = { id, method, rawPath, bucket, access, signal, store, keys, logs, region, options, ...asked }
     const startedMs = store.context.env.clock.now()
     const work = (): Promise<S3Response> =>
@@ -113,6 +126,7 @@ export class Gateway implements Handler {
     const door = site === undefined ? 'REST' : 'WEBSITE'
     const response = answered.then(
       (answer) => {
+        if (access.bucket && isCharged(call, access.bucket)) wire.addHeaders({ 'x-amz-request-charged': 'requester' })
         logCall(call, door, startedMs, answer)
         return answer
       },
@@ -155,7 +169,7 @@ export class Gateway implements Handler {
     const signer = claim && (await holderOf(store, claim.accessKey, form.fields.get('x-amz-security-token')))
     const { user, requester, secret } = signer ?? (await this.#unsigned(request))
     claim?.verify(secret, this.#signingKeys)
-    const { key, headers, body, answer } = formUpload(request, form, this.#options.store.context.env.clock.now())
+    const { key, headers, body, answer } = formUpload(request, form, store.context.env.clock.now(), protocolOf(request.headers, wire.peer))
     const query = new Query([])
     const { operation, ...how } = route('PUT', request.bucket, key, query, headers)
     const verified = unsigned(claim?.accessKey ?? '')
@@ -167,12 +181,16 @@ export class Gateway implements Handler {
     return this.#options.options.get('rgw_cors_any_origin') && this.#options.unsigned === undefined
   }
   async #unsigned(request: ParsedRequest): Promise<Holder> {
-    const { store, unsigned, domains } = this.#options
-    if (unsigned === undefined) return nobody
+    const { store, unsigned, unsignedIn, domains } = this.#options
+    if (unsigned === undefined || unsignedIn?.includes(request.bucket) === false) return nobody
     const { headers } = request
-    const rules = headers.has('origin') ? corsHeaders({ ...request, bucket: await this.#bucketOf(request), openToAll: false }) : {}
+    const rules =
+      headers.has('origin') && !headers.has('access-control-request-method')
+        ? corsHeaders({ ...request, bucket: await this.#bucketOf(request), openToAll: false })
+        : {}
     if (isOfForeignPage(headers, domains, (rules['access-control-allow-origin'] ?? '*') !== '*')) return nobody
-    return holderOf(store, unsigned, undefined)
+    const holder = await holderOf(store, unsigned, undefined)
+    return this.#unsignedBound ? { ...holder, requester: { ...holder.requester, sessionPolicies: [this.#unsignedBound] } } : holder
   }
 
   /** Undefined where it is not there, or has no right name: such a request has an answer too. */

@@ -17,6 +17,7 @@ export { attach, attachedJson, changeCaps, removeSubuser, setSubuser, subuserNam
 export { lifecycleGet, lifecycleList, lifecycleProcess } from './admin/lifecycle.ts'
 export { objectManifest, objectStat, putObject, reindexObject, removeObject } from './admin/objects.ts'
 export { openStore } from './admin/open.ts'
+export { notificationList, topicGet, topicList } from './admin/topics.ts'
 export { bucketStats, limitCheck, userStats } from './admin/usage.ts'
 export {
   metadataGet,

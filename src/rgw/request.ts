@@ -91,6 +91,8 @@ function parseHeaders(raw: readonly string[]): Map<string, string> {
     const before = headers.get(name)
     headers.set(name, before === undefined ? value : `${before},${value}`)
   }
+  // Some proxies empty it in order to take it away.
+  if (headers.get('authorization') === '') headers.delete('authorization')
   return headers
 }
 

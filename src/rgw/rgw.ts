@@ -41,8 +41,8 @@ export interface RgwOptions {
   readonly log: Logger
   /** Made when it is not there yet; its keys are those given here afterwards. */
   readonly initialUser?: InitialUser | undefined
-  /** Whoever does not sign is the initial user; pages of other origins are not. */
-  readonly unsignedIsInitialUser?: boolean | undefined
+  /** Whoever does not sign is the initial user, everywhere or for the objects of the buckets named; pages of other origins are not. */
+  readonly unsignedIsInitialUser?: boolean | readonly string[] | undefined
   /** Users beside the first, made in the same way; they are no admins. */
   readonly users?: readonly InitialUser[] | undefined
   /** Buckets of the initial user's, made when they are not there. */
@@ -97,7 +97,8 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
           await store.events.start(given.onEvent)
           const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
           const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
-          return new Gateway({ fetchJson, store, keys, logs, region, domains, options, unsigned, faults })
+          const unsignedIn = typeof given.unsignedIsInitialUser === 'object' ? given.unsignedIsInitialUser : undefined
+          return new Gateway({ fetchJson, store, keys, logs, region, domains, options, unsigned, unsignedIn, faults })
         } catch (error) {
           if (stopped || !(error instanceof SepiolaError && error.retriable)) throw error
           log.warn({ err: error.message }, 'waiting for the cluster')

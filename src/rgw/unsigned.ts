@@ -1,7 +1,9 @@
 // Requests without a signature that count as the first user's: whoever reaches the port may send them, but not a page that a browser has from
 // somewhere else. Three things tell such a page: its origin, what browsers say of where a request comes from, and a host name that is none of the gateway's
 // and was made to point here (DNS rebinding).
+
 import { isAddress } from './access/address.ts'
+import { type Policy, parsePolicy } from './access/policy.ts'
 
 const hostName = (host: string): string =>
   host
@@ -33,4 +35,14 @@ export function isOfForeignPage(headers: ReadonlyMap<string, string>, domains: r
   // A link that somebody follows shows what it leads to, and not to the page that it was on.
   const isLink = headers.get('sec-fetch-mode') === 'navigate' && headers.get('sec-fetch-dest') === 'document'
   return site !== 'none' && site !== 'same-origin' && !isLink
+}
+
+/** Keeps such requests to the objects of some buckets: a copy's source, or a setting such as the target of a log, could reach others. */
+export function boundTo(buckets: readonly string[]): Policy {
+  const arns = buckets.map((name) => `arn:aws:s3:::${name}`)
+  const Statement = [
+    { Effect: 'Allow', Action: ['s3:List*', 's3:Get*'], Resource: arns },
+    { Effect: 'Allow', Action: 's3:*', Resource: arns.map((arn) => `${arn}/*`) },
+  ]
+  return parsePolicy(JSON.stringify({ Statement }), { kind: 'identity' }, 'the list of buckets that need no signature')
 }

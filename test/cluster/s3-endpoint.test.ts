@@ -37,6 +37,11 @@ test('address, region, TLS, buckets and users outlive a restart, and change with
       expect(third.s3.endpoint).toMatch(/^http:\/\/127\.0\.0\.1:/)
       const get = async (): Promise<number> => (await fetch(`${third.s3.endpoint}/photos/k`)).status
       expect(await get()).toBe(200)
+      // Options reach a gateway while it runs.
+      await using rados = await third.connect()
+      await rados.monCommand({ prefix: 'config set', who: 'client.rgw', name: 'rgw_max_put_size_bytes', value: '1' })
+      const put = async (): Promise<number> => (await fetch(`${third.s3.endpoint}/photos/big`, { method: 'PUT', body: 'xx' })).status
+      await expect.poll(put, { timeout: 30_000 }).toBe(400)
       // Errors on demand count on over a restart of the gateway.
       await third.inject('rgw.a', { s3: [{ on: 'GetObject photos/*', status: 503, times: 2 }] })
       expect(await get()).toBe(503)

@@ -16,6 +16,7 @@ import {
   listBucket,
   metadataGet,
   metadataList,
+  notificationList,
   objectManifest,
   objectStat,
   placementPools,
@@ -31,6 +32,8 @@ import {
   setSubuser,
   subuserNames,
   testAccess,
+  topicGet,
+  topicList,
   type User,
   unlinkBucket,
   userJson,
@@ -200,6 +203,10 @@ const objects = {
   'lc list': (store) => lifecycleList(store),
   'lc get': (store, given) => lifecycleGet(store, given.must('bucket')),
   'lc process': (store, given) => lifecycleProcess(store, given.get('bucket'), given.get('at')),
+  'topic list': (store) => topicList(store),
+  'topic get': (store, given) => topicGet(store, given.must('topic')),
+  'topic rm': (store, given) => store.events.topics.remove(given.must('topic')),
+  'notification list': (store, given) => notificationList(store, given.must('bucket')),
   'gc list': (store, given) => garbageList(store, given.has('include-all')),
   'gc process': async (store, given, io) => {
     if (!given.has('include-all')) return void (await store.gc.process())

@@ -5,7 +5,7 @@ const s3Copies = "'aws s3 sync' or 'rclone sync' carries objects to another clus
 const noQuota = "nothing limits what a user or a bucket may store; 'sepiola osd pool set-quota' limits all together"
 const noRates = 'requests are not limited by user: the gateway answers 503 SlowDown when it has too many at once'
 const noUsage = "requests are not counted by user; 'sepiola user stats' and 'bucket stats' show what is stored"
-const noEvents = 'the gateway tells nobody of changes: there are no notifications'
+const accessLogs = "'aws s3api put-bucket-logging' has a bucket's requests written into another; the gateway's own log is DIR/log/rgw.a.log"
 const noScripts = 'the gateway runs no Lua scripts'
 const histories = "'sepiola bucket check --check-objects' compares the index with each object's versions"
 const shards = "a bucket's index keeps the shards it was made with; 'sepiola bucket limit check' shows how full they are"
@@ -32,7 +32,7 @@ export const instead: Readonly<Record<string, string>> = {
 
   'bucket check olh': histories,
   'bucket check unlinked': histories,
-  'bucket logging': "requests are not logged by bucket; the gateway's own log is DIR/log/rgw.a.log",
+  'bucket logging': accessLogs,
   'bucket reshard': shards,
   'bucket set-min-shards': shards,
   'bucket rewrite': rewrite,
@@ -52,13 +52,17 @@ export const instead: Readonly<Record<string, string>> = {
 
   'lc reshard': "each bucket keeps its own rules: 'sepiola lc list' shows which have any",
   'oidc-provider modify': "'sepiola oidc-provider rm' and 'create' name it anew",
-  topic: noEvents,
-  notification: noEvents,
-  subscription: noEvents,
+  ...each('topic', 'dump stats', "'sepiola rados -p default.rgw.log -N notifications listomapkeys queue.TOPIC' lists the events that wait"),
+  ...each(
+    'notification',
+    'get rm',
+    "'sepiola notification list' shows them, 'aws s3api put-bucket-notification-configuration' changes them",
+  ),
+  subscription: "events are pushed to the endpoints of topics: 'sepiola topic list'",
   script: noScripts,
   'script-package': noScripts,
 
-  log: "requests are not logged by bucket; the gateway's own log is DIR/log/rgw.a.log",
+  log: accessLogs,
   ...each('metadata', 'put rm', records),
   'metadata sync': oneZone,
   'data sync': `${oneZone}: ${s3Copies}`,

@@ -87,6 +87,11 @@ const commands = {
   'lc get': [ofBucket, "Shows a bucket's lifecycle rules."],
   'lc process': ['[--bucket BUCKET] [--at DATE]', 'Removes and moves what lifecycle rules say has been there for long enough.'],
 
+  'topic list': ['', 'Lists the topics that events go to.'],
+  'topic get': ['--topic TOPIC', 'Shows one.'],
+  'topic rm': ['--topic TOPIC', 'Removes one, with the events that it has yet to deliver.'],
+  'notification list': [ofBucket, 'Shows which events of a bucket go to which topic.'],
+
   'gc list': ['[--include-all]', 'Lists the garbage whose time has come.'],
   'gc process': ['[--include-all]', 'Removes the garbage whose time has come.'],
 
@@ -186,6 +191,7 @@ export const rgwTool: Tool = {
     '--object-version': 'of one version, null or its id; else the newest',
     '--storage-class': "one of AWS's, as GLACIER, or a name of your own",
     '--data-pool': 'made if it is not there',
+    '--topic': "the topic's name",
     '--action': 'as policies name it: s3:GetObject',
     '--condition': 'what the request says, as aws:SourceIp=192.0.2.1; once for each key',
     'bucket policy test --uid': 'who asks; without it somebody who has not signed',

@@ -19,6 +19,8 @@ export interface BucketAccess {
   readonly policy: Policy | undefined
   /** The policy lets in people whom it does not name. */
   readonly isPolicyPublic: boolean
+  /** Its owner has confirmed that the policy may keep it from changing the policy. */
+  readonly bindsOwner?: boolean
   /** Undefined: the owner's alone. */
   readonly acl: readonly Grant[] | undefined
   readonly ownership: Ownership
@@ -43,7 +45,7 @@ const isObjectOwner: Decision = { allowed: true, reason: 'the requester owns the
 const isAdmin: Decision = { allowed: true, reason: 'the requester is an admin' }
 
 const owns = ({ uid, role }: Requester, owner: string): boolean => uid !== undefined && !role && uid === owner
-/** Whoever locks itself out by a policy can still take the policy away. */
+/** Whoever locks itself out by a policy can still take the policy away, unless it has confirmed that. Then another user who is an admin can. */
 const policyActions = new Set(['s3:GetBucketPolicy', 's3:PutBucketPolicy', 's3:DeleteBucketPolicy'])
 
 const stated = (allowed: boolean, found: Found): Decision => ({
@@ -59,9 +61,9 @@ export function decide(question: Question, bucket: BucketAccess | undefined, obj
   if (ownsBucket && !bucket.policy && !bucket.acl && !object?.acl && who.policies.length === 0 && !who.sessionPolicies) return isOwner
   const own = [...who.policies, ...(who.sessionPolicies ?? [])]
   const ofBucket = bucket?.policy ? [bucket.policy] : []
+  const mayMend = bucket?.bindsOwner ? who.admin && !ownsBucket : ownsBucket
   const denied =
-    findStatement(own, 'Deny', question) ??
-    (ownsBucket && policyActions.has(action) ? undefined : findStatement(ofBucket, 'Deny', question))
+    findStatement(own, 'Deny', question) ?? (mayMend && policyActions.has(action) ? undefined : findStatement(ofBucket, 'Deny', question))
   if (denied) return stated(false, denied)
   for (const policy of who.sessionPolicies ?? []) {
     if (!findStatement([policy], 'Allow', question)) return { allowed: false, reason: `${policy.name} does not allow it` }

@@ -116,6 +116,7 @@ function parseStatement(value: unknown, index: number, of: PolicyKind, variables
   const [principal, action, resource] = ['Principal', 'Action', 'Resource'].map((name) => either(value, name))
   if (!principal === (of.kind !== 'identity'))
     throw new PolicyError(principal ? 'Policy document should not specify a principal.' : 'Missing required field Principal')
+  if (principal?.not && effect === 'Allow') throw new PolicyError('NotPrincipal goes with the effect Deny alone')
   if (!action) throw new PolicyError('Missing required field Action')
   if (!resource === (of.kind !== 'trust'))
     throw new PolicyError(resource ? 'Has prohibited field Resource' : 'Missing required field Resource')

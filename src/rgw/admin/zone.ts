@@ -1,5 +1,7 @@
 // The one zone that there is, and records by their keys, as radosgw-admin zone, zonegroup and metadata print them.
+
 import { SepiolaError } from '../../base/mod.ts'
+import { settingOf } from '../bucket/settings.ts'
 import type { IoCtx } from '../rados.ts'
 import type { Store } from '../store.ts'
 import { userJson } from '../users.ts'
@@ -119,8 +121,8 @@ export async function metadataGet(store: Store, key: string): Promise<object> {
       has_instance_obj: 'false',
       quota: noQuota,
       num_shards: bucket.shards,
-      requester_pays: 'false',
-      has_website: 'false',
+      requester_pays: String(Buffer.from(settingOf(bucket, 'requestPayment') ?? '').includes('>Requester<')),
+      has_website: String(settingOf(bucket, 'website') !== undefined),
       index_type: 0,
     }
     return record(buckets, name, { bucket_info: info, attrs: [] })

@@ -243,12 +243,15 @@ export class Multipart {
       checksum?: GivenChecksum | undefined
       readonly checksumType?: string | undefined
       readonly size?: number | undefined
+      /** Looks at the upload first; throws S3Error when it must not be completed. */
+      readonly check?: ((upload: pb.RgwUpload) => Promise<void>) | undefined
       /** The key of an encrypted object: only a checksum that the parts' do not tell needs it. */
       readonly cryptKey?: ((upload: pb.RgwUpload) => Promise<Uint8Array | undefined>) | undefined
     },
   ): Promise<StoredHead> {
     const upload = await this.#find(bucket, key, uploadId)
     if (!upload) return this.#completedHead(bucket, key, uploadId)
+    await options.check?.(upload)
     const { parts: stored } = await this.listParts(bucket, key, uploadId, 0, MAX_PARTS)
     const parts = choose(stored, wanted)
     const size = parts.reduce((sum, part) => sum + part.size, 0)
@@ -269,7 +272,10 @@ export class Multipart {
     const etags = createHash('md5')
     for (const part of parts) etags.update(Buffer.from(part.etag, 'hex'))
     const manifest = encodeRecord(pb.RgwManifest, {
-      pieces: parts.map((part) => ({ ...pieceOf(part), checksum: part.checksum?.value ?? '' })),
+      pieces: parts.map((part) => ({
+        ...pieceOf(part),
+        checksum: part.checksum?.algorithm === checksum?.algorithm ? part.checksum?.value : '',
+      })),
     })
     const head: pb.RgwHead.$Properties = {
       tag: newTag(this.#context),

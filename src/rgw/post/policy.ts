@@ -4,6 +4,9 @@ import { S3Error } from '../errors.ts'
 /** Fields that need no condition: the signature's own, and what nobody reads. */
 const free = new Set(['policy', 'signature', 'x-amz-signature', 'awsaccesskeyid', 'file'])
 
+/** What a policy may escape and JSON may not. */
+const ownEscapes: Readonly<Record<string, string>> = { '\\$': '$', '\\v': '\\u000b' }
+
 const isRecord = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const invalid = (reason: string): S3Error => new S3Error('InvalidPolicyDocument', `Invalid Policy: ${reason}`)
@@ -49,7 +52,11 @@ function conditionOf(given: unknown): Condition[] {
 export function checkPolicy(encoded: string, fields: ReadonlyMap<string, string>, nowMs: number): SizeRange {
   let document: unknown
   try {
-    document = JSON.parse(Buffer.from(encoded, 'base64').toString('utf8'))
+    document = JSON.parse(
+      Buffer.from(encoded, 'base64')
+        .toString('utf8')
+        .replace(/\\./g, (pair) => ownEscapes[pair] ?? pair),
+    )
   } catch {
     throw invalid('Invalid JSON.')
   }
@@ -77,9 +84,8 @@ export function checkPolicy(encoded: string, fields: ReadonlyMap<string, string>
     if (!parts.every((part) => (kind === 'eq' ? part === value : part.startsWith(value))))
       throw refused(`Policy Condition failed: ${shown}`)
   }
-  const extra = [...fields.keys()].filter(
-    (name) => name !== 'bucket' && !free.has(name) && !name.startsWith('x-ignore-') && !named.has(name),
-  )
+  // The bucket counts as a field: a policy that named none would open all of its signer's. A checksum can only keep an upload from happening.
+  const extra = [...fields.keys()].filter((name) => !free.has(name) && !/^x-(ignore|amz-checksum)-/.test(name) && !named.has(name))
   if (extra.length > 0) throw refused(`Extra input fields: ${extra.join(', ')}`)
   return range
 }

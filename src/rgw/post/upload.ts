@@ -21,15 +21,23 @@ export interface FormUpload {
   answer(put: S3Response): S3Response
 }
 
-const asHeaders = new Set(['content-type', 'cache-control', 'content-disposition', 'content-encoding', 'content-language', 'expires'])
+const asHeaders = new Set([
+  'content-md5',
+  'content-type',
+  'cache-control',
+  'content-disposition',
+  'content-encoding',
+  'content-language',
+  'expires',
+])
 /** Of the signature, or of no meaning here: a form brings its data along. */
 const otherFields = /^x-amz-(algorithm|credential|date|signature|copy-source.*)$/
 
 const FILE_NAME = ['$', '{filename}'].join('')
 
 /** @throws S3Error for a form without a key, or one that its policy does not allow. */
-export function formUpload(request: ParsedRequest, form: Form, nowMs: number): FormUpload {
-  const fields = new Map([...form.fields].map(([name, value]) => [name, value.replaceAll(FILE_NAME, form.fileName)]))
+export function formUpload(request: ParsedRequest, form: Form, nowMs: number, protocol: string): FormUpload {
+  const fields = new Map([...form.fields].map(([name, value]) => [name, value.replaceAll(FILE_NAME, () => form.fileName)]))
   const key = fields.get('key')
   if (!key) {
     const text = "Bucket POST must contain a field named 'key'.  If it is specified, please check the order of the fields."
@@ -41,7 +49,7 @@ export function formUpload(request: ParsedRequest, form: Form, nowMs: number): F
     key,
     headers: headersOf(request, fields),
     body: range ? sized(form.file, range) : form.file,
-    answer: answerOf(request, fields, key),
+    answer: answerOf(request, fields, key, protocol),
   }
 }
 
@@ -50,6 +58,11 @@ function headersOf(request: ParsedRequest, fields: ReadonlyMap<string, string>):
   if (length === undefined) throw new S3Error('MissingContentLength')
   // The object is what is left of the body after the fields, and before whatever follows it.
   const headers = new Map([['content-length', length]])
+  // Policies and logs ask for these.
+  for (const name of ['host', 'referer', 'user-agent']) {
+    const value = request.headers.get(name)
+    if (value !== undefined) headers.set(name, value)
+  }
   for (const [name, value] of fields) {
     if (asHeaders.has(name) || (name.startsWith('x-amz-') && !otherFields.test(name))) headers.set(name, value)
   }
@@ -79,13 +92,18 @@ function sized(file: RawBody, { min, max }: SizeRange): RawBody {
   }
 }
 
-function answerOf({ bucket, headers, rawPath }: ParsedRequest, fields: ReadonlyMap<string, string>, key: string): FormUpload['answer'] {
+function answerOf(
+  { bucket, headers, rawPath }: ParsedRequest,
+  fields: ReadonlyMap<string, string>,
+  key: string,
+  protocol: string,
+): FormUpload['answer'] {
   const page = fields.get('success_action_redirect') ?? fields.get('redirect')
   const status = fields.get('success_action_status')
   return ({ headers: about }) => {
     const etag = String(about?.['etag'] ?? '')
     const path = key.split('/').map(encodeURIComponent).join('/')
-    const location = `http://${headers.get('host') ?? ''}${rawPath.replace(/\/*$/, '/')}${path}`
+    const location = `${protocol}://${headers.get('host') ?? ''}${rawPath.replace(/\/*$/, '/')}${path}`
     if (page !== undefined && URL.canParse(page)) {
       const url = new URL(page)
       for (const [name, value] of Object.entries({ bucket, key, etag })) url.searchParams.set(name, value)

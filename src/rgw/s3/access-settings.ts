@@ -7,7 +7,7 @@ import { isPublicPolicy } from '../access/public.ts'
 import { readDocument } from '../body.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
-import { accessOf, blocks, isBlocked } from '../bucket-access.ts'
+import { accessOf, BINDS_OWNER, blocks, isBlocked } from '../bucket-access.ts'
 import { S3Error } from '../errors.ts'
 import { type XmlElement, xmlDocument } from '../xml.ts'
 import { type Operation, ownBucket } from './operation.ts'
@@ -39,7 +39,8 @@ export const putBucketPolicy: Operation = async (call) => {
     throw error
   }
   if (isPublic && isBlocked(bucket, 'BlockPublicPolicy')) throw new S3Error('AccessDenied')
-  await call.store.buckets.update(call.bucket, (current) => withSetting(current, 'policy', body))
+  const binds = call.headers.get('x-amz-confirm-remove-self-bucket-access')?.toLowerCase() === 'true' ? Buffer.from('true') : undefined
+  await call.store.buckets.update(call.bucket, (current) => withSetting(withSetting(current, 'policy', body), BINDS_OWNER, binds))
   return { status: 204 }
 }
 

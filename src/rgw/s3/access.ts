@@ -6,7 +6,7 @@ import type { Bucket, Head } from '../bucket/layout.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
 import { accessOf, grantsOf } from '../bucket-access.ts'
 import { S3Error } from '../errors.ts'
-import type { Peer } from '../request.ts'
+import { type Peer, Query } from '../request.ts'
 import { actionFor } from './actions.ts'
 import type { S3Call } from './operation.ts'
 import { requestKeys } from './request-keys.ts'
@@ -110,15 +110,16 @@ export function permitHead(call: S3Call, bucket: Bucket, head: Head, asked: Aske
   return head
 }
 
-/** Tells only those of a missing object who may list the bucket. */
+/** Tells only those of a missing object, or of a delete marker, who may list its key. */
 export async function concealing<T>(call: S3Call, bucket: Bucket, asked: Asked, work: Promise<T>): Promise<T> {
   try {
     return await work
   } catch (error) {
-    if (!(error instanceof S3Error && (error.code === 'NoSuchKey' || error.code === 'NoSuchVersion'))) throw error
+    if (!(error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion', 'MethodNotAllowed'].includes(error.code))) throw error
     const decision = decisionOf(call, bucket, asked)
     if (!decision.allowed && decision.by) throw refuse(call, bucket, asked, decision.reason)
-    if (isAllowed(call, bucket, { action: 's3:ListBucket', key: '' })) throw error
+    if (isAllowed({ ...call, query: new Query([['prefix', asked.key ?? call.key]]) }, bucket, { action: 's3:ListBucket', key: '' }))
+      throw error
     throw refuse(call, bucket, asked, 'there is no such object, which only those may know who may list the bucket')
   }
 }

@@ -54,6 +54,7 @@ export const getObjectAcl: Operation = async (call) => {
 
 /** What the request grants. @param owner of the bucket or the object that it is about. */
 async function givenAcl(call: S3Call, bucket: Bucket, owner: string, body: Uint8Array): Promise<Grant[]> {
+  if (accessOf(bucket).ownership === 'BucketOwnerEnforced') throw new S3Error('AccessControlListNotSupported')
   let grants = await grantsOfHeaders(call, owner, bucket.owner)
   if (grants && body.byteLength > 0) throw new S3Error('UnexpectedContent')
   if (!grants) {

@@ -5,7 +5,7 @@ import { type ChecksumAlgorithm, checksumAlgorithms, checksumElement } from '../
 import { S3Error } from '../errors.ts'
 import { parseXml, type XmlElement, xmlDocument } from '../xml.ts'
 import { writeCondition } from './conditions.ts'
-import { cryptHeaders, objectKey } from './encryption.ts'
+import { checkGivenKey, cryptHeaders, objectKey } from './encryption.ts'
 import { announce } from './events.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { type Operation, ownBucket, protocolOf, quoted, unquoted } from './operation.ts'
@@ -40,6 +40,7 @@ export const completeMultipartUpload: Operation = async (call) => {
     checksum: headerChecksum(headers),
     checksumType: headers.get('x-amz-checksum-type')?.toUpperCase(),
     size: size === undefined ? undefined : Number(size),
+    check: ({ crypt }) => checkGivenKey(call, crypt),
     cryptKey: ({ crypt }) => objectKey(call, crypt),
   })
   await announce(call, bucket, 'ObjectCreated:CompleteMultipartUpload', head)

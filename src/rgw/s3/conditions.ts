@@ -47,13 +47,8 @@ export function writeCondition(headers: ReadonlyMap<string, string>): ((current:
   const ifMatch = headers.get('if-match')
   const ifNoneMatch = headers.get('if-none-match')
   if (ifMatch === undefined && ifNoneMatch === undefined) return undefined
-  if (ifNoneMatch !== undefined && ifNoneMatch.trim() !== '*') {
-    throw new S3Error('NotImplemented', 'A header you provided implies functionality that is not implemented: If-None-Match with an ETag', {
-      Header: 'If-None-Match',
-    })
-  }
   return (current) => {
-    if (ifNoneMatch !== undefined && current) throw failed('If-None-Match')
+    if (ifNoneMatch !== undefined && current && matches(ifNoneMatch, current.etag)) throw failed('If-None-Match')
     if (ifMatch !== undefined) {
       if (!current) throw new S3Error('NoSuchKey')
       if (!matches(ifMatch, current.etag)) throw failed('If-Match')

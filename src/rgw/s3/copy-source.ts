@@ -39,7 +39,10 @@ export async function openSource(call: S3Call): Promise<CopySource> {
   }
   const bucket = await sourceBucket(call, decoded.slice(0, slash))
   const asked = { key: decoded.slice(slash + 1), action: copiedAction(version), versionId }
-  const opened = await openObject(call, bucket, { offset: 0, length: undefined }, asked)
+  const opened = await openObject(call, bucket, { offset: 0, length: undefined }, asked).catch((error: unknown) => {
+    if (!(error instanceof S3Error && error.code === 'MethodNotAllowed')) throw error
+    throw new S3Error('InvalidRequest', 'The source of a copy request may not specifically refer to a delete marker by version id.')
+  })
   checkCopySource(call.headers, opened.head)
   checkReadable(call, opened.head)
   const cryptKey = await objectKey(call, opened.head.crypt, COPY_SOURCE)

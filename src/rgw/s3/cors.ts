@@ -104,7 +104,9 @@ export interface CorsCall {
 }
 
 /** Headers that any answer to a page's request carries, an error too: without them its script learns nothing. */
-export function corsHeaders({ method, headers, bucket, openToAll }: CorsCall): Record<string, string> {
+export function corsHeaders({ method: own, headers, bucket, openToAll }: CorsCall): Record<string, string> {
+  // As with S3, a request may ask what a preflight asks.
+  const method = headers.get('access-control-request-method') ?? own
   const origin = headers.get('origin')
   if (origin === undefined) return {}
   const rule = rulesFor(bucket, openToAll)?.find(

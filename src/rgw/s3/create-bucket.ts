@@ -1,9 +1,12 @@
 // PUT /bucket
 
+import type { pb } from '../../../proto/mod.ts'
 import { ofOwner } from '../access/acl.ts'
 import { readDocument } from '../body.ts'
 import type { BucketSettings } from '../bucket/buckets.ts'
 import type { Bucket } from '../bucket/layout.ts'
+import { keepsLocks, LOCK_SETTING } from '../bucket/locks.ts'
+import { settingOf } from '../bucket/settings.ts'
 import { aclRecord } from '../bucket-access.ts'
 import { S3Error } from '../errors.ts'
 import { isBucketName } from '../request.ts'
@@ -11,8 +14,11 @@ import { parseXml, xmlDocument } from '../xml.ts'
 import { permit } from './access.ts'
 import { ownerships } from './access-settings.ts'
 import { grantsOfHeaders } from './grantees.ts'
+import { checkTags } from './metadata.ts'
 import { newLockSetting } from './object-lock.ts'
 import { type Operation, refuseHeaders, regionOf, type S3Call } from './operation.ts'
+import { bucketTagging, tagsOf } from './tagging.ts'
+import type { Tag } from './tags.ts'
 
 const isAgain = (error: unknown): boolean => error instanceof S3Error && error.code === 'BucketAlreadyOwnedByYou'
 
@@ -36,12 +42,18 @@ async function accessSettings(call: S3Call): Promise<BucketSettings> {
 export const createBucket: Operation = async (call) => {
   const { store, user, bucket, body, headers, verified, region } = call
   permit(call, undefined)
-  if (!isBucketName(bucket)) throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
+  // No label of a host's name begins or ends with '-'. Buckets that have such a name already stay usable.
+  if (!isBucketName(bucket) || (/\.-|-\./.test(bucket) && !(await store.buckets.find(bucket))))
+    throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
   refuseHeaders(headers)
   let constraint = ''
+  let tags: Tag[] = []
   const { body: document } = await readDocument(body, headers, verified, 16_384)
   if (document.byteLength > 0) {
-    constraint = parseXml(document, 'CreateBucketConfiguration').one('LocationConstraint')?.text.trim() ?? ''
+    const configuration = parseXml(document, 'CreateBucketConfiguration')
+    configuration.refuse('Location', 'Bucket')
+    if (configuration.one('Tags')) tags = checkTags(tagsOf(configuration, 'Tags'), 'Bucket')
+    constraint = configuration.one('LocationConstraint')?.text.trim() ?? ''
     if (['us-east-1', 'default', region].includes(constraint)) constraint = ''
     // A client of one region makes buckets there alone, one of us-east-1 everywhere; who does not sign names none.
     const signed = verified.claim.scope.region || 'us-east-1'
@@ -53,6 +65,8 @@ export const createBucket: Operation = async (call) => {
     }
   }
   const access = await accessSettings(call)
+  const tagging = xmlDocument('Tagging', { TagSet: { Tag: tags.map(({ name, value }) => ({ Key: name, Value: value })) } })
+  if (tags.length > 0) access.settings?.push({ name: bucketTagging.name, document: Buffer.from(tagging) })
   const asked = headers.get('x-amz-bucket-object-lock-enabled')?.toLowerCase() ?? 'false'
   if (asked !== 'true' && asked !== 'false')
     throw new S3Error('InvalidArgument', undefined, { ArgumentName: 'x-amz-bucket-object-lock-enabled' })
@@ -72,7 +86,13 @@ export const createBucket: Operation = async (call) => {
     store.buckets.forget(bucket)
     const existing = isAgain(error) ? await store.buckets.get(bucket) : undefined
     if (!existing || regionOf(existing, region) !== 'us-east-1') throw error
-    // Which sets its ACL anew, as with AWS.
+    // But a client must not believe that it has locks, tags or an ownership that it has not.
+    const has = ({ name, document }: pb.RgwSetting.$Properties): boolean =>
+      name === LOCK_SETTING
+        ? keepsLocks(existing)
+        : Buffer.from(document ?? '').equals(settingOf(existing, name ?? '') ?? new Uint8Array(0))
+    if (!settings.settings?.every(has)) throw error
+    // It sets the ACL anew, as with AWS.
     if (existing.acl || settings.acl) await store.buckets.update(bucket, (current) => ({ ...current, acl: settings.acl ?? null }) as Bucket)
   }
   return { status: 200, headers: { location: `/${bucket}` }, body: new Uint8Array(0) }

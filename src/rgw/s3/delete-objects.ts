@@ -34,8 +34,8 @@ export const deleteObjects: Operation = async (call) => {
   const results: XmlNode[] = new Array(objects.length)
   await forEachLimit(objects.entries(), AT_A_TIME, async ([n, { key, version, demands }]) => {
     try {
-      if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
       permit(call, bucket, { key, action: actionFor('s3:DeleteObject', version || undefined) })
+      if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
       const versionId = version || undefined
       if (versionId !== undefined && versionId !== 'null' && !isVersionId(versionId)) throw new S3Error('NoSuchVersion')
       const removed = await store.objects.remove(bucket, key, removalCondition(demands), {

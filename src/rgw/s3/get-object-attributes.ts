@@ -15,10 +15,9 @@ const known = new Set(['ETag', 'Checksum', 'ObjectParts', 'StorageClass', 'Objec
 
 const PARTS_MAX = 1000
 
-/** The parts of an object, one by one where each has a checksum; as with S3, else only how many there are. */
+/** As Ceph's gateway it lists parts without checksums too, where AWS only counts them. */
 function partsOf({ head, parts: all }: OpenedObject, marker: number, max: number): XmlNode {
   const algorithm = head.checksum?.algorithm as ChecksumAlgorithm | undefined
-  if (!algorithm || !all.every(({ checksum }) => checksum)) return { PartsCount: head.parts }
   const left = all.filter(({ number }) => (number ?? 0) > marker)
   const parts = left.slice(0, max)
   return {
@@ -30,7 +29,7 @@ function partsOf({ head, parts: all }: OpenedObject, marker: number, max: number
     Part: parts.map(({ number, size, checksum }) => ({
       PartNumber: number ?? 0,
       Size: size ?? 0,
-      [checksumElement(algorithm)]: checksum ?? '',
+      ...(algorithm && checksum ? { [checksumElement(algorithm)]: checksum } : {}),
     })),
   }
 }

@@ -3,6 +3,7 @@
 import { keyStream } from '../bucket/key-stream.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
+import { type ChecksumAlgorithm, checksumHeader } from '../checksum/mod.ts'
 import { S3Error } from '../errors.ts'
 import { openObject } from './access.ts'
 import { checkRead, notModifiedHeaders, rangeHolds } from './conditions.ts'
@@ -64,9 +65,28 @@ function partNumberOf({ query, headers }: S3Call): number | undefined {
   return n
 }
 
-function responseHeaders(call: S3Call, bucket: Bucket, opened: OpenedObject, span: Span, whole: boolean): Record<string, string> {
+/** How many parts there are, and the checksum of this one. */
+function partHeaders({ head, parts }: OpenedObject, number: number, checksum: boolean): Record<string, string> {
+  const value = checksum && parts[number - 1]?.checksum
+  const { algorithm, type } = head.checksum ?? {}
+  const sum: Record<string, string> =
+    value && algorithm ? { [checksumHeader(algorithm as ChecksumAlgorithm)]: value, 'x-amz-checksum-type': type ?? '' } : {}
+  return { 'x-amz-mp-parts-count': String(head.parts), ...sum }
+}
+
+function responseHeaders(
+  call: S3Call,
+  bucket: Bucket,
+  opened: OpenedObject,
+  span: Span,
+  partNumber: number | undefined,
+): Record<string, string> {
   const { head, versionId, lock } = opened
-  const headers = objectHeaders(head, { checksum: whole && call.headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED' })
+  if (call.headers.has('x-amz-server-side-encryption'))
+    throw new S3Error('InvalidArgument', 'x-amz-server-side-encryption header is not supported for this operation.')
+  const checksum = call.headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED'
+  const headers = objectHeaders(head, { checksum: checksum && span.to - span.from === head.size })
+  if (partNumber !== undefined && head.parts > 0) Object.assign(headers, partHeaders(opened, partNumber, checksum))
   Object.assign(headers, versionHeaders(versionId), lockHeaders(lock), cryptHeaders(head.crypt), classHeaders(call, head))
   if (call.query.get('versionId') === undefined) Object.assign(headers, expirationHeader(bucket, call.key, head))
   // As with AWS: else anybody could make an address at which a public object passes for something else.
@@ -107,9 +127,7 @@ export const getObject: Operation = async (call) => {
   const key = await objectKey(call, head.crypt)
   const span = spanFor(call, opened, partNumber)
   const length = span.to - span.from
-  const whole = length === head.size
-  const answer = responseHeaders(call, bucket, opened, span, whole)
-  if (partNumber !== undefined && head.parts > 0) answer['x-amz-mp-parts-count'] = String(head.parts)
+  const answer = responseHeaders(call, bucket, opened, span, partNumber)
   const status = span.partial ? 206 : 200
   const inHead = opened.data.subarray(span.from - opened.dataOffset, span.to - opened.dataOffset)
   if (span.from >= opened.dataOffset && inHead.byteLength === length) {
@@ -128,7 +146,6 @@ export const headObject: Operation = async (call): Promise<S3Response> => {
   await objectKey(call, head.crypt)
   const span = spanFor(call, opened, partNumber)
   const length = span.to - span.from
-  const answer = responseHeaders(call, bucket, opened, span, length === head.size)
-  if (partNumber !== undefined && head.parts > 0) answer['x-amz-mp-parts-count'] = String(head.parts)
+  const answer = responseHeaders(call, bucket, opened, span, partNumber)
   return { status: span.partial ? 206 : 200, headers: answer, length }
 }

@@ -1,7 +1,20 @@
 // HEAD /bucket
-import { type Operation, ownBucket, regionOf } from './operation.ts'
+import type { Bucket } from '../bucket/layout.ts'
+import { allVersions } from '../bucket/list-versions.ts'
+import { type Operation, ownBucket, regionOf, type S3Call } from './operation.ts'
+
+/** Ceph's `read-stats`; it costs a listing of the bucket. */
+async function statsOf({ store }: S3Call, bucket: Bucket): Promise<Record<string, number>> {
+  let [objects, bytes] = [0, 0]
+  for await (const { entry, marker } of allVersions(store.context, store.index, bucket)) {
+    if (!marker) objects++
+    bytes += entry.size
+  }
+  return { 'x-rgw-object-count': objects, 'x-rgw-bytes-used': bytes }
+}
 
 export const headBucket: Operation = async (call) => {
-  const region = regionOf(await ownBucket(call), call.region)
-  return { status: 200, headers: { 'x-amz-bucket-region': region }, body: new Uint8Array(0) }
+  const bucket = await ownBucket(call)
+  const stats = call.query.get('read-stats') === 'true' ? await statsOf(call, bucket) : {}
+  return { status: 200, headers: { 'x-amz-bucket-region': regionOf(bucket, call.region), ...stats }, body: new Uint8Array(0) }
 }

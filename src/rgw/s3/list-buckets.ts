@@ -1,4 +1,5 @@
 // GET /
+import { forEachLimit } from '../../base/mod.ts'
 import { wholeNumber } from '../request.ts'
 import { xmlDocument } from '../xml.ts'
 import { permit } from './access.ts'
@@ -6,6 +7,7 @@ import { parseToken, tokenOf } from './list-objects.ts'
 import { isoTime, type Operation, ownerNode } from './operation.ts'
 
 const MAX_BUCKETS = 10_000
+const AT_A_TIME = 16
 
 /** All of them, unless the client asks for pages. */
 export const listBuckets: Operation = async (call) => {
@@ -18,14 +20,27 @@ export const listBuckets: Operation = async (call) => {
   const max = wholeNumber('max-buckets', query.get('max-buckets'), Number.POSITIVE_INFINITY, 1, MAX_BUCKETS)
   const token = query.get('continuation-token')
   const range = token === undefined ? { prefix } : { prefix, after: parseToken(token) }
-  const found = isSigned ? await store.buckets.list(user.uid, range, max + 1) : []
+  const wanted = query.get('bucket-region')
+  const listed = isSigned ? await store.buckets.list(user.uid, range, wanted ? undefined : max + 1) : []
+  // Regions are in the buckets' own records: as with AWS, only who asks for more than the plain list is told them.
+  const regions = new Map<string, string>()
+  if (wanted || prefix || token || query.has('max-buckets')) {
+    await forEachLimit(
+      listed,
+      AT_A_TIME,
+      async ({ name }) => void regions.set(name, (await store.buckets.find(name))?.region || call.region),
+    )
+  }
+  const found = wanted ? listed.filter(({ name }) => regions.get(name) === wanted) : listed
   const buckets = found.slice(0, max)
   const last = buckets.at(-1)
   return {
     status: 200,
     body: xmlDocument('ListAllMyBucketsResult', {
       Owner: ownerNode(user.uid, user.displayName),
-      Buckets: { Bucket: buckets.map(({ name, createdMs }) => ({ Name: name, CreationDate: isoTime(createdMs) })) },
+      Buckets: {
+        Bucket: buckets.map(({ name, createdMs }) => ({ Name: name, CreationDate: isoTime(createdMs), BucketRegion: regions.get(name) })),
+      },
       ContinuationToken: last && found.length > max ? tokenOf(last.name) : undefined,
       Prefix: prefix || undefined,
     }),

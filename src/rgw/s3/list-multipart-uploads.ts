@@ -4,12 +4,13 @@ import { listUploads } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'
 import { wholeNumber } from '../request.ts'
 import { xmlDocument } from '../xml.ts'
+import { ownerNames } from './list-objects.ts'
 import { encodeKey, encodingType, isoTime, type Operation, ownBucket, ownerNode } from './operation.ts'
 
 const LAST_ID = '\u{10ffff}'
 
 export const listMultipartUploads: Operation = async (call) => {
-  const { store, query, user } = call
+  const { store, query } = call
   const prefix = query.get('prefix') ?? ''
   const delimiter = query.get('delimiter') ?? ''
   const max = wholeNumber('max-uploads', query.get('max-uploads'), 1000, 0, 1000)
@@ -20,6 +21,10 @@ export const listMultipartUploads: Operation = async (call) => {
   const after = keyMarker === '' ? '' : `${keyMarker}\u0000${idMarker || LAST_ID}`
   const { uploads, commonPrefixes, truncated, last } = await listUploads(store.context, bucket, { prefix, delimiter, after, max })
   const encode = (text: string): string => encodeKey(text, encoding)
+  const owners = await ownerNames(
+    call,
+    uploads.map(({ upload }) => upload.owner),
+  )
   const at = last.lastIndexOf('\u0000')
   return {
     status: 200,
@@ -35,7 +40,7 @@ export const listMultipartUploads: Operation = async (call) => {
       MaxUploads: max,
       IsTruncated: truncated,
       Upload: uploads.map(({ key, uploadId, upload }) => {
-        const owner = ownerNode(upload.owner, upload.owner === user.uid ? user.displayName : upload.owner)
+        const owner = ownerNode(upload.owner, owners.get(upload.owner) ?? '')
         return {
           Key: encode(key),
           UploadId: uploadId,

@@ -38,6 +38,9 @@ const prefixes = ({ commonPrefixes }: Listing, encoding: string | undefined): Xm
 
 export function listParameters(call: S3Call): { prefix: string; delimiter: string; max: number; encoding: 'url' | undefined } {
   const { query } = call
+  // Ceph's: any order will do, so this one does.
+  if (query.get('allow-unordered') === 'true' && query.get('delimiter'))
+    throw new S3Error('InvalidArgument', 'allow-unordered cannot be used with a delimiter.', { ArgumentName: 'allow-unordered' })
   return {
     prefix: query.get('prefix') ?? '',
     delimiter: query.get('delimiter') ?? '',
@@ -83,10 +86,8 @@ export const listObjectsV2: Operation = async (call) => {
   const { prefix, delimiter, max, encoding } = listParameters(call)
   const { query } = call
   const token = query.get('continuation-token')
-  if (token === '')
-    throw new S3Error('InvalidArgument', 'The continuation token provided is incorrect', { ArgumentName: 'continuation-token' })
   const startAfter = query.get('start-after')
-  const after = token === undefined ? (startAfter ?? '') : parseToken(token)
+  const after = token ? parseToken(token) : (startAfter ?? '')
   const bucket = await ownBucket(call)
   const listing = await listObjects(call.store.context, call.store.index, bucket, { prefix, delimiter, after, max })
   const encode = (text: string): string => encodeKey(text, encoding)

@@ -6,10 +6,11 @@ import { wholeNumber } from '../request.ts'
 import { xmlDocument } from '../xml.ts'
 import { checkGivenKey } from './encryption.ts'
 import { abortHeaders } from './lifecycle.ts'
+import { ownerNames } from './list-objects.ts'
 import { isoTime, type Operation, ownBucket, ownerNode, quoted } from './operation.ts'
 
 export const listParts: Operation = async (call) => {
-  const { store, key, query, user } = call
+  const { store, key, query } = call
   const uploadId = query.get('uploadId') ?? ''
   const max = wholeNumber('max-parts', query.get('max-parts'), 1000, 0, 1000)
   const marker = wholeNumber('part-number-marker', query.get('part-number-marker'), 0, 0, 10_000)
@@ -17,7 +18,7 @@ export const listParts: Operation = async (call) => {
   const upload = await store.multipart.get(bucket, key, uploadId)
   await checkGivenKey(call, upload.crypt)
   const { parts, truncated } = await store.multipart.listParts(bucket, key, uploadId, marker, max)
-  const owner = ownerNode(upload.owner, upload.owner === user.uid ? user.displayName : upload.owner)
+  const owner = ownerNode(upload.owner, (await ownerNames(call, [upload.owner])).get(upload.owner) ?? '')
   return {
     status: 200,
     headers: abortHeaders(bucket, key, upload.startedMs),

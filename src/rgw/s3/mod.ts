@@ -208,7 +208,7 @@ export function route(method: string, bucket: string, key: string, query: Query,
   const name = `${method} ${sub}`
   let operation: Operation | undefined
   let action = 's3:ListAllMyBuckets'
-  if (bucket === '') operation = method === 'GET' && sub === '' ? listBuckets : undefined
+  if (bucket === '') operation = method === 'GET' && sub === '' && !query.has('usage') ? listBuckets : undefined
   else if (key === '') {
     operation = find(bucketOperations, name)
     action = bucketActions[name] ?? ''

@@ -1,10 +1,12 @@
 // Settings of which a bucket has many, each with an id (`?analytics&id=ID` and the like): kept and returned. AWS would write reports or
 // move objects by them; there is nothing here that they could change.
+import { compareUtf8 } from '../../base/mod.ts'
 import { readDocument } from '../body.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
 import { parseXml, xmlDocument } from '../xml.ts'
+import { parseToken, tokenOf } from './list-objects.ts'
 import { type Operation, ownBucket, type S3Call } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
@@ -34,7 +36,7 @@ export const namedSettings = {
 const idsOf = (bucket: Bucket, { name }: NamedSetting): string[] =>
   bucket.settings
     .flatMap((setting) => (setting.name?.startsWith(`${name}:`) ? [setting.name.slice(name.length + 1)] : []))
-    .sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
+    .sort(compareUtf8)
 
 const textOf = (bucket: Bucket, { name }: NamedSetting, id: string): string => new TextDecoder().decode(settingOf(bucket, `${name}:${id}`))
 
@@ -58,14 +60,14 @@ export const getNamed =
       return { status: 200, body: textOf(bucket, setting, id) }
     }
     const after = call.query.get('continuation-token')
-    const from = after ? ids.findIndex((one) => Buffer.compare(Buffer.from(one), Buffer.from(after, 'base64url')) > 0) : 0
-    const left = from < 0 ? [] : ids.slice(from)
+    const last = after ? parseToken(after) : ''
+    const left = ids.filter((one) => compareUtf8(one, last) > 0)
     const page = left.slice(0, PAGE)
     const isTruncated = left.length > PAGE
     const list = xmlDocument(`List${setting.root}sResult`, {
       ...(after ? { ContinuationToken: after } : {}),
       IsTruncated: isTruncated,
-      ...(isTruncated ? { NextContinuationToken: Buffer.from(page.at(-1) ?? '').toString('base64url') } : {}),
+      ...(isTruncated ? { NextContinuationToken: tokenOf(page.at(-1) ?? '') } : {}),
     })
     // Each as it was sent, without its declaration.
     const documents = page.map((one) => textOf(bucket, setting, one).replace(/^\s*<\?xml[^>]*\?>/, ''))

@@ -36,7 +36,7 @@ async function ownerAndAcl(call: S3Call, bucket: Bucket): Promise<Pick<NewObject
   const { uid, admin } = call.access.requester
   const { ownership } = accessOf(bucket)
   // What nobody has signed is the bucket owner's: somebody must be able to read it.
-  const writer = uid ?? bucket.owner
+  const writer = ownership === 'BucketOwnerEnforced' ? bucket.owner : (uid ?? bucket.owner)
   const given = speaksOfAcl(call.headers) ? await grantsOfHeaders(call, writer, bucket.owner) : undefined
   if (given) checkAcl(bucket, given)
   if (ownership === 'BucketOwnerEnforced') return { owner: bucket.owner, acl: undefined }

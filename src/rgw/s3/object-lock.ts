@@ -23,6 +23,7 @@ function defaultOf(document: XmlElement): { mode: string; days: number } | undef
   if (document.one('ObjectLockEnabled')?.text.trim() !== 'Enabled') throw new S3Error('MalformedXML')
   const retention = document.one('Rule')?.must('DefaultRetention')
   if (!retention) return undefined
+  retention.refuse('DefaultEventHold')
   const mode = modeOf(retention.one('Mode')?.text.trim())
   const [days, years] = ['Days', 'Years'].map((name) => retention.one(name)?.text.trim())
   const period = days ?? years
@@ -83,7 +84,7 @@ export function newLock({ headers, store }: S3Call, bucket: Bucket): Lock | unde
   if (mode !== undefined && until !== undefined) return { mode, retainUntilMs: untilOf(until, nowMs), legalHold }
   const usual = defaultOf(parseXml(document, 'ObjectLockConfiguration'))
   if (usual) return { mode: usual.mode, retainUntilMs: nowMs + usual.days * DAY_MS, legalHold }
-  return legalHold ? { legalHold } : undefined
+  return hold === undefined ? undefined : { legalHold }
 }
 
 /** The headers of GET and HEAD. */
@@ -95,11 +96,10 @@ export function lockHeaders(lock: Lock | undefined): Record<string, string> {
   return headers
 }
 
-/** Whether the client asks to pass over governance mode, and may. @throws S3Error AccessDenied. */
+/** Whether the client asks to pass over governance mode, and may. */
 export function bypassOf(call: S3Call, bucket: Bucket, asked: Asked = {}): boolean {
   if (call.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() !== 'true') return false
-  if (!isAllowed(call, bucket, { ...asked, action: 's3:BypassGovernanceRetention' })) throw new S3Error('AccessDenied')
-  return true
+  return isAllowed(call, bucket, { ...asked, action: 's3:BypassGovernanceRetention' })
 }
 
 /** The version that a request is about. @throws S3Error. */
@@ -132,12 +132,20 @@ export const getObjectRetention: Operation = async (call) => {
 export const putObjectRetention: Operation = async (call) => {
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const document = parseXml(body, 'Retention')
+  document.refuse('EventHold', 'EventHoldDuration')
   const [text, until] = ['Mode', 'RetainUntilDate'].map((name) => document.one(name)?.text.trim())
   const mode = modeOf(text)
   if ((text !== undefined && !mode) || (text === undefined) !== (until === undefined)) throw new S3Error('MalformedXML')
   const nowMs = call.store.context.env.clock.now()
   const next = { mode: mode ?? '', retainUntilMs: until === undefined ? 0 : untilOf(until, nowMs) }
-  const headers = await amendLock(call, (lock, bypass) => {
+  // Policies bound a retention by the keys of these headers, wherever it is asked for.
+  const asked = new Map(call.headers)
+  for (const [name, value] of [
+    ['mode', mode],
+    ['retain-until-date', until],
+  ])
+    asked.set(`x-amz-object-lock-${name}`, value ?? '')
+  const headers = await amendLock({ ...call, headers: asked }, (lock, bypass) => {
     checkRetention(lock, next, nowMs, bypass)
     return { ...lock, ...next }
   })
@@ -153,5 +161,6 @@ export const getObjectLegalHold: Operation = async (call) => {
 export const putObjectLegalHold: Operation = async (call) => {
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const legalHold = holdOf(parseXml(body, 'LegalHold').one('Status')?.text.trim())
-  return { status: 200, headers: await amendLock(call, (lock) => ({ ...lock, legalHold })), body: new Uint8Array(0) }
+  const headers = new Map(call.headers).set('x-amz-object-lock-legal-hold', legalHold ? 'ON' : 'OFF')
+  return { status: 200, headers: await amendLock({ ...call, headers }, (lock) => ({ ...lock, legalHold })), body: new Uint8Array(0) }
 }

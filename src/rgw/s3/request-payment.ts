@@ -1,9 +1,9 @@
 // Request payment (`?requestPayment`): nobody pays here; but where the requester should, others than the owner must say that they
 // would, as with S3.
 import type { Bucket } from '../bucket/layout.ts'
-import { settingOf } from '../bucket/settings.ts'
+import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
-import { xmlDocument } from '../xml.ts'
+import { parseXml, xmlDocument } from '../xml.ts'
 import type { S3Call } from './operation.ts'
 import type { Setting } from './settings.ts'
 
@@ -16,13 +16,17 @@ export const requestPayment: Setting = {
   },
 }
 
-const REQUESTER = Buffer.from('>Requester<')
+const payerOf = parsedSetting(requestPayment.name, (document) => parseXml(document, requestPayment.root).must('Payer').text)
 
-/** @throws S3Error AccessDenied for somebody else's request that does not offer to pay. */
-export function checkPayer({ user, headers, query }: S3Call, bucket: Bucket): void {
-  if (bucket.settings.length === 0 || user.uid === bucket.owner) return
-  const document = settingOf(bucket, requestPayment.name)
-  if (!document || !Buffer.from(document).includes(REQUESTER)) return
-  if ((headers.get('x-amz-request-payer') ?? query.get('x-amz-request-payer'))?.toLowerCase() !== 'requester')
+export const isCharged = ({ user }: S3Call, bucket: Bucket): boolean => user.uid !== bucket.owner && payerOf(bucket) === 'Requester'
+
+/** @throws S3Error AccessDenied for somebody else's request that does not offer to pay, or is nobody's. */
+export function checkPayer(call: S3Call, bucket: Bucket): void {
+  if (!isCharged(call, bucket)) return
+  const { headers, query, access } = call
+  if (
+    access.requester.uid === undefined ||
+    (headers.get('x-amz-request-payer') ?? query.get('x-amz-request-payer'))?.toLowerCase() !== 'requester'
+  )
     throw new S3Error('AccessDenied')
 }

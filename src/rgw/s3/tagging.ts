@@ -1,5 +1,7 @@
 // Tags of objects and of buckets: GET, PUT and DELETE of ?tagging.
+
 import type { pb } from '../../../proto/mod.ts'
+import { compareUtf8 } from '../../base/mod.ts'
 import { readDocument } from '../body.ts'
 import type { Head } from '../bucket/layout.ts'
 import { parseXml, type XmlElement, xmlDocument } from '../xml.ts'
@@ -16,13 +18,15 @@ const DOCUMENT_MAX_BYTES = 64 << 10
 export const getObjectTagging: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const { head, versionId } = await openObject(call, bucket, undefined)
-  const tags = (head.metadata?.tags ?? []).map(({ name, value }) => ({ Key: name ?? '', Value: value ?? '' }))
+  const tags = (head.metadata?.tags ?? [])
+    .map(({ name, value }) => ({ Key: name ?? '', Value: value ?? '' }))
+    .sort((a, b) => compareUtf8(a.Key, b.Key))
   return { status: 200, headers: versionHeaders(versionId), body: xmlDocument('Tagging', { TagSet: { Tag: tags } }) }
 }
 
-const tagsOf = (document: XmlElement): Tag[] =>
+export const tagsOf = (document: XmlElement, list = 'TagSet'): Tag[] =>
   document
-    .must('TagSet')
+    .must(list)
     .all('Tag')
     .map((tag) => ({ name: tag.must('Key').text, value: tag.must('Value').text }))
 

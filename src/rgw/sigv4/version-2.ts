@@ -64,7 +64,7 @@ function parseHeader({ headers }: ParsedRequest, authorization: string, nowMs: n
   }
   const own = headers.get('x-amz-date')
   const at = Date.parse(own ?? headers.get('date') ?? '')
-  if (Number.isNaN(at)) throw new S3Error('AccessDenied', 'AWS authentication requires a valid Date or x-amz-date header')
+  if (!(at >= 0)) throw new S3Error('AccessDenied', 'AWS authentication requires a valid Date or x-amz-date header')
   if (Math.abs(at - nowMs) > MAX_SKEW_MS) {
     throw new S3Error('RequestTimeTooSkewed', undefined, {
       RequestTime: own ?? headers.get('date') ?? '',

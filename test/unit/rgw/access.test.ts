@@ -229,7 +229,8 @@ describe('policies', () => {
     ])
     // A denial is for everybody: the owner, admins.
     expect([await outcome(get(owner, 'secret/a')), await outcome(get(admin, 'secret/a'))]).toEqual(['AccessDenied', 'AccessDenied'])
-    expect(await outcome(get(alice, 'public/missing'))).toBe('AccessDenied')
+    // She learns of missing keys where she may list them.
+    expect([await outcome(get(alice, 'public/missing')), await outcome(get(alice, 'missing'))]).toEqual(['NoSuchKey', 'AccessDenied'])
   })
   test('can be read and taken away by an owner whom they deny everything', async () => {
     await policy({ Effect: 'Deny', Action: 's3:*' })

@@ -149,9 +149,9 @@ describe('whatever policies say', () => {
     let allowed = 0
     for (let seed = 1; seed <= 2000; seed++) {
       const random = new SimRandom(seed, 'policies')
-      const rule = (Effect?: string): object => ({
-        Effect: Effect ?? random.pick(['Allow', 'Deny', 'Allow']),
-        [random.pick(['Principal', 'Principal', 'NotPrincipal'])]: random.pick([
+      const rule = (Effect = random.pick(['Allow', 'Deny', 'Allow'])): object => ({
+        Effect,
+        [Effect === 'Deny' && random.chance(0.4) ? 'NotPrincipal' : 'Principal']: random.pick([
           '*',
           { AWS: 'alice' },
           { AWS: 'bob' },

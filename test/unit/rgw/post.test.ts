@@ -159,3 +159,16 @@ describe('refused is', () => {
     await expect(stored('cut')).rejects.toMatchObject({ name: 'NoSuchKey' })
   })
 })
+
+test("a policy must name its bucket, may escape a dollar, and a file's name stays what it is", async () => {
+  const post = (conditions: string) => {
+    const policy = Buffer.from(`{"expiration":"2099-01-01T00:00:00Z","conditions":[${conditions}["starts-with","$key","\\$"]]}`).toString(
+      'base64',
+    )
+    const signature = createHmac('sha1', credentials.secretAccessKey).update(policy).digest('base64')
+    return send({ key: `$\{filename}`, AWSAccessKeyId: credentials.accessKeyId, policy, signature }, 'hello', '$&.txt')
+  }
+  expect((await post('')).message).toMatch(/Extra input fields: bucket/)
+  expect((await post(`{"bucket":"${Bucket}"},`)).status).toBe(204)
+  expect((await stored('$&.txt')).bytes).toHaveLength(5)
+})

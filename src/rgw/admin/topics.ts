@@ -1,0 +1,32 @@
+// Topics and buckets' notifications, as radosgw-admin shows and removes them.
+import { SepiolaError } from '../../base/mod.ts'
+import { notificationsOf } from '../events/configuration.ts'
+import { type Topic, topicArn } from '../events/topics.ts'
+import type { Store } from '../store.ts'
+import { inBucket } from './open.ts'
+
+const topicJson = ({ name, owner, attributes }: Topic): object => ({
+  owner,
+  name,
+  dest: { push_endpoint: attributes.get('push-endpoint') ?? '', push_endpoint_topic: name, persistent: true },
+  arn: topicArn(name),
+  opaqueData: attributes.get('OpaqueData') ?? '',
+})
+
+export const topicList = async ({ events }: Store): Promise<object> => ({ topics: (await events.topics.all()).map(topicJson) })
+
+/** @throws SepiolaError ENOENT. */
+export async function topicGet({ events }: Store, name: string): Promise<object> {
+  const topic = await events.topics.find(name)
+  if (!topic) throw new SepiolaError('ENOENT', `there is no topic '${name}'`)
+  return topicJson(topic)
+}
+
+/** @throws SepiolaError ENOENT. */
+export const notificationList = ({ buckets }: Store, name: string): Promise<object> =>
+  inBucket(name, async () => ({
+    notifications: notificationsOf(await buckets.get(name)).map(({ id, topicArn, events, ...filter }) => {
+      const FilterRules = Object.entries(filter).flatMap(([Name, Value]) => (Value === '' ? [] : [{ Name, Value }]))
+      return { TopicArn: topicArn, Id: id, Events: events, Filter: { S3Key: { FilterRules } } }
+    }),
+  }))
