@@ -1,36 +1,12 @@
 // S3's service model, as the newest SDK brings it, against the gateway: every operation is there or refused by name, and whatever a header or
 // parameter asks for is obeyed or refused, never dropped.
-import * as sdk from '@aws-sdk/client-s3'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { S3Error } from '../../../src/rgw/errors.ts'
 import { Query } from '../../../src/rgw/request.ts'
 import { route } from '../../../src/rgw/s3/mod.ts'
-import { type Fixture, startFixture } from './harness.ts'
-import { type Reply, sendSigned } from './wire.ts'
-
-interface Operation {
-  readonly name: string
-  readonly method: string
-  /** `/{Key+}?versions` */
-  readonly template: string
-  /** Headers and parameters that qualify it. */
-  readonly asks: readonly { readonly header?: string; readonly query?: string }[]
-}
-
-type Schema = readonly [kind: number, space: string, name: string, traits: { http?: string[] }, input: (() => unknown[]) | unknown]
-/** Kinds of schemas, as the SDK numbers them. */
-const [OPERATION, STRUCTURE] = [9, 3]
-const operations: Operation[] = Object.values(sdk as unknown as Record<string, unknown>)
-  .filter((one): one is Schema => Array.isArray(one) && one[0] === OPERATION)
-  .map(([, , name, { http = [] }, input]) => {
-    const schema = typeof input === 'function' ? (input() as unknown[]) : []
-    const members = schema[0] === STRUCTURE ? (schema[5] as unknown[]) : []
-    const asks = members.flatMap((member): Operation['asks'] => {
-      const traits = (Array.isArray(member) ? member[1] : undefined) as { httpHeader?: string; httpQuery?: string } | undefined
-      return traits?.httpHeader ? [{ header: traits.httpHeader.toLowerCase() }] : traits?.httpQuery ? [{ query: traits.httpQuery }] : []
-    })
-    return { name, method: http[0] ?? '', template: http[1] ?? '', asks }
-  })
+import { tour } from '../../support/s3-tour.ts'
+import { refusal, startFixture } from './harness.ts'
+import { callsBy, operations } from './service-model.ts'
 
 /** Answered 501; docs/s3.md says so. */
 const notThere = new Set([
@@ -102,13 +78,13 @@ const free: Readonly<Record<string, string>> = {
   'x-amz-optional-object-attributes': 'anything but RestoreStatus asks for nothing',
   'x-amz-bypass-governance-retention': 'anything but true bypasses nothing',
   'x-amz-server-side-encryption-bucket-key-enabled': 'anything but true asks for no bucket key',
-  'x-amz-confirm-remove-self-bucket-access': 'an owner always gets at the policy',
+  'x-amz-confirm-remove-self-bucket-access': 'anything but true confirms nothing',
   'if-modified-since': 'a date that is none is no condition (RFC 9110)',
   'if-unmodified-since': 'a date that is none is no condition (RFC 9110)',
   'x-amz-copy-source-if-modified-since': 'a date that is none is no condition (RFC 9110)',
   'x-amz-copy-source-if-unmodified-since': 'a date that is none is no condition (RFC 9110)',
   'x-amz-copy-source-if-none-match': 'an ETag that the source does not have',
-  'if-none-match': 'for reads: an ETag that the object does not have',
+  'if-none-match': 'an ETag that the object does not have',
   range: 'a range that is none is no range (RFC 9110)',
   prefix: 'keys that begin so',
   delimiter: 'folders by it',
@@ -125,63 +101,26 @@ const free: Readonly<Record<string, string>> = {
   'response-content-type': 'answered so',
   'response-expires': 'answered so',
   'x-amz-tagging': 'a tag of that name',
+  'content-length': "the message's own",
+  'x-amz-skip-destination-validation': 'anything but true skips nothing',
+  'x-amz-bucket-object-lock-token': 'a permission that no bucket needs',
   'x-amz-mfa': 'refused where it would be needed: no bucket can ask for it',
 }
 
-describe('headers and parameters', () => {
-  let fixture: Fixture
-  const ids = { upload: '', part: '' }
-  beforeAll(async () => {
-    fixture = await startFixture()
-    const send = async (method: string, path: string, body = '') => sendSigned(fixture, method, path, { body })
-    await send('PUT', '/bucket')
-    await send('PUT', '/bucket/k', 'hello')
-    ids.upload = /<UploadId>([^<]*)/.exec((await send('POST', '/bucket/parts?uploads')).body)?.[1] ?? ''
-  })
-  afterAll(() => fixture.stop())
-
-  /** Requests that are answered well as they are. */
-  const samples: Readonly<Record<string, () => readonly [method: string, path: string, headers?: Record<string, string>]>> = {
-    CreateBucket: () => ['PUT', '/another'],
-    HeadBucket: () => ['HEAD', '/bucket'],
-    ListBuckets: () => ['GET', '/'],
-    ListObjects: () => ['GET', '/bucket'],
-    ListObjectsV2: () => ['GET', '/bucket?list-type=2'],
-    ListObjectVersions: () => ['GET', '/bucket?versions'],
-    ListMultipartUploads: () => ['GET', '/bucket?uploads'],
-    ListParts: () => ['GET', `/bucket/parts?uploadId=${ids.upload}`],
-    CreateMultipartUpload: () => ['POST', '/bucket/more?uploads'],
-    UploadPart: () => ['PUT', `/bucket/parts?partNumber=1&uploadId=${ids.upload}`],
-    UploadPartCopy: () => ['PUT', `/bucket/parts?partNumber=2&uploadId=${ids.upload}`, { 'x-amz-copy-source': 'bucket/k' }],
-    PutObject: () => ['PUT', '/bucket/new'],
-    CopyObject: () => ['PUT', '/bucket/copy', { 'x-amz-copy-source': 'bucket/k' }],
-    GetObject: () => ['GET', '/bucket/k'],
-    HeadObject: () => ['HEAD', '/bucket/k'],
-    GetObjectAttributes: () => ['GET', '/bucket/k?attributes', { 'x-amz-object-attributes': 'ETag' }],
-    GetObjectTagging: () => ['GET', '/bucket/k?tagging'],
-    GetObjectAcl: () => ['GET', '/bucket/k?acl'],
-    GetBucketLocation: () => ['GET', '/bucket?location'],
-    DeleteObject: () => ['DELETE', '/bucket/k'],
-  }
-
-  test.each(Object.keys(samples))('%s obeys or refuses each', async (name) => {
-    const dropped: string[] = []
-    for (const { header, query } of operations.find((one) => one.name === name)?.asks ?? []) {
-      const asked = header ?? query ?? ''
-      // What makes a request one of these is in the sample; a length is the message's own.
-      if (Object.hasOwn(free, asked) || ['content-length', 'content-md5', 'encoding-type'].includes(asked)) continue
-      const [method, path, headers = {}] = (samples[name] as (typeof samples)[string])()
-      const to = query === undefined ? path : `${path}${path.includes('?') ? '&' : '?'}${query}=nonsense`
-      const send = (given: Record<string, string>, where: string): Promise<Reply> => sendSigned(fixture, method, where, { headers: given })
-      const plain = await send(headers, path)
-      expect(plain.status, `${name}: ${plain.body}`).toBeLessThan(300)
-      if (name === 'DeleteObject') await sendSigned(fixture, 'PUT', '/bucket/k', { body: 'hello' })
-      // One that is in the sample already says nothing if it is given twice.
-      if (query !== undefined && path.includes(`${query}=`)) continue
-      const { status } = await send(header === undefined ? headers : { ...headers, [header]: 'nonsense' }, to)
-      if (status < 300) dropped.push(asked)
-      if (name === 'DeleteObject') await sendSigned(fixture, 'PUT', '/bucket/k', { body: 'hello' })
+test('every operation obeys or refuses each of its headers and parameters', async () => {
+  const { s3, stop } = await startFixture()
+  onTestFinished(stop)
+  const untried = new Map(operations.filter(({ name }) => !notThere.has(name) && !elsewhere.has(name)).map((one) => [one.name, one]))
+  untried.delete('SelectObjectContent')
+  // Each call of the tour is good as it is, and is first made with nonsense in one place after another.
+  await tour(async (name, input) => {
+    for (const ask of untried.get(name)?.asks ?? []) {
+      const asked = ask.header ?? ask.query ?? ''
+      if (Object.hasOwn(free, asked)) continue
+      expect.soft((await refusal(callsBy(s3, ask)(name, input))).status, `${name} with ${asked}`).toBeOneOf([400, 403, 404, 412, 501])
     }
-    expect(dropped).toEqual([])
-  })
+    untried.delete(name)
+    return callsBy(s3)(name, input)
+  }, 'tour')
+  expect([...untried.keys()]).toEqual([])
 })

@@ -1,0 +1,55 @@
+// `aws s3api` takes the tour through every operation, against a running cluster.
+import { spawn } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { onTestFinished, test } from 'vitest'
+import { exited, run, UpCluster } from '../support/program.ts'
+import { tour } from '../support/s3-tour.ts'
+
+/** The program's own entry point, once for each line of arguments: to load it ninety times would take a minute. */
+const LOOP = `
+import contextlib, io, json, sys
+from awscli.clidriver import create_clidriver
+for line in sys.stdin:
+    said = io.StringIO()
+    with contextlib.redirect_stdout(said), contextlib.redirect_stderr(said):
+        code = create_clidriver().main(json.loads(line))
+    print(json.dumps([code, said.getvalue()]), flush=True)
+`
+const haveAws = (await run('sh', ['-c', 'python3 -c "import awscli"'])).code === 0
+const dashed = (name: string): string => name.replace(/(?<=[a-z])(?=[A-Z])/g, '-').toLowerCase()
+
+test.skipIf(!haveAws)('every operation answers as the program expects (needs awscli for python3)', async () => {
+  const cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '0'])
+  const aws = spawn('python3', ['-c', LOOP], {
+    env: { ...process.env, ...cluster.awsEnv(), AWS_PAGER: '' },
+    stdio: ['pipe', 'pipe', 'inherit'],
+  })
+  onTestFinished(async () => {
+    aws.kill()
+    await exited(aws)
+    await cluster.stop()
+  })
+  const answers = createInterface(aws.stdout)[Symbol.asyncIterator]()
+  const file = join(cluster.dir, 'body')
+  await tour(async (operation, { Body, ...input } = {}) => {
+    writeFileSync(file, String(Body ?? ''))
+    const given =
+      operation === 'GetObject' ? ['--bucket', input['Bucket'], '--key', input['Key'], file] : ['--cli-input-json', JSON.stringify(input)]
+    const args = [
+      's3api',
+      dashed(operation),
+      ...given,
+      ...(Body ? ['--body', file] : []),
+      '--endpoint-url',
+      cluster.s3.endpoint,
+      '--output',
+      'json',
+    ]
+    aws.stdin.write(`${JSON.stringify(args)}\n`)
+    const [code, said] = JSON.parse((await answers.next()).value ?? '[1, "it has ended"]')
+    if (code !== 0) throw new Error(`aws ${args.join(' ')}: ${said}`)
+    return { ...JSON.parse(said || '{}'), Body: readFileSync(file, 'utf8') }
+  }, 'tour')
+})
