@@ -4875,6 +4875,8 @@ export namespace sepiola {
     attached: string[]
     caps: RgwPair.$Properties[]
     subusers: RgwPair.$Properties[]
+    swiftKeys: RgwPair.$Properties[]
+    swiftMetadata: RgwSwiftItem.$Properties[]
     constructor(properties?: RgwUser.$Properties)
     static encode(message: RgwUser.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -4896,6 +4898,24 @@ export namespace sepiola {
       attached?: string[] | null
       caps?: RgwPair.$Properties[] | null
       subusers?: RgwPair.$Properties[] | null
+      swiftKeys?: RgwPair.$Properties[] | null
+      swiftMetadata?: RgwSwiftItem.$Properties[] | null
+    }
+  }
+  class RgwSwiftItem {
+    name: string
+    value: string
+    setter: string
+    constructor(properties?: RgwSwiftItem.$Properties)
+    static encode(message: RgwSwiftItem.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): RgwSwiftItem
+  }
+  namespace RgwSwiftItem {
+    interface $Properties {
+      name?: string | null
+      value?: string | null
+      setter?: string | null
     }
   }
   class RgwRole {
@@ -4986,6 +5006,7 @@ export namespace sepiola {
     versionedMs: number
     closed: boolean
     acl?: RgwAcl.$Properties | null
+    swiftMetadata: RgwSwiftItem.$Properties[]
     constructor(properties?: RgwBucket.$Properties)
     static encode(message: RgwBucket.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5008,6 +5029,7 @@ export namespace sepiola {
       versionedMs?: number | null
       closed?: boolean | null
       acl?: RgwAcl.$Properties | null
+      swiftMetadata?: RgwSwiftItem.$Properties[] | null
     }
   }
   class RgwGrant {
@@ -5250,6 +5272,7 @@ export namespace sepiola {
     user: RgwPair.$Properties[]
     tags: RgwPair.$Properties[]
     redirect: string
+    large?: RgwLargeObject.$Properties | null
     constructor(properties?: RgwMetadata.$Properties)
     static encode(message: RgwMetadata.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5266,6 +5289,23 @@ export namespace sepiola {
       user?: RgwPair.$Properties[] | null
       tags?: RgwPair.$Properties[] | null
       redirect?: string | null
+      large?: RgwLargeObject.$Properties | null
+    }
+  }
+  class RgwLargeObject {
+    prefix: string
+    size: number
+    etag: string
+    constructor(properties?: RgwLargeObject.$Properties)
+    static encode(message: RgwLargeObject.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): RgwLargeObject
+  }
+  namespace RgwLargeObject {
+    interface $Properties {
+      prefix?: string | null
+      size?: number | null
+      etag?: string | null
     }
   }
   class RgwCrypt {

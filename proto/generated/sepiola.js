@@ -10577,6 +10577,8 @@ class RgwUser {
     this.attached = w.NONE
     this.caps = w.NONE
     this.subusers = w.NONE
+    this.swiftKeys = w.NONE
+    this.swiftMetadata = w.NONE
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwUser, m) }
@@ -10607,6 +10609,8 @@ function writeRgwUser(m, b, p) {
   { const list = m.attached; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 250; b[p++] = 1; p = w.writeText(b, p, v) } }
   { const list = m.caps; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 130; b[p++] = 2; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   { const list = m.subusers; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 138; b[p++] = 2; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  { const list = m.swiftKeys; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  { const list = m.swiftMetadata; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 202; b[p++] = 2; s = p++; p = writeRgwSwiftItem(v, b, p); p = w.writeLength(b, s, p) } }
   return p
 }
 function readRgwUser(b, p, to) {
@@ -10630,6 +10634,44 @@ function readRgwUser(b, p, to) {
       case 250: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.attached === w.NONE) m.attached = [v]; else m.attached.push(v); continue
       case 258: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.caps === w.NONE) m.caps = [v]; else m.caps.push(v); continue
       case 266: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.subusers === w.NONE) m.subusers = [v]; else m.subusers.push(v); continue
+      case 322: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.swiftKeys === w.NONE) m.swiftKeys = [v]; else m.swiftKeys.push(v); continue
+      case 330: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwSwiftItem {
+  constructor(m) {
+    this.name = ''
+    this.value = ''
+    this.setter = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwSwiftItem, m) }
+  static decode(b) { return w.decode(readRgwSwiftItem, b) }
+}
+function writeRgwSwiftItem(m, b, p) {
+  let v, s
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.value
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  v = m.setter
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwSwiftItem(b, p, to) {
+  const m = new RgwSwiftItem()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.value = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.setter = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -10804,6 +10846,7 @@ class RgwBucket {
     this.versionedMs = 0
     this.closed = false
     this.acl = null
+    this.swiftMetadata = w.NONE
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwBucket, m) }
@@ -10840,6 +10883,7 @@ function writeRgwBucket(m, b, p) {
   if (v != null && v !== false) { b[p++] = 176; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.acl
   if (v != null) { b[p++] = 242; b[p++] = 1; s = p++; p = writeRgwAcl(v, b, p); p = w.writeLength(b, s, p) }
+  { const list = m.swiftMetadata; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwSwiftItem(v, b, p); p = w.writeLength(b, s, p) } }
   return p
 }
 function readRgwBucket(b, p, to) {
@@ -10864,6 +10908,7 @@ function readRgwBucket(b, p, to) {
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.versionedMs = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.closed = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
+      case 322: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11387,6 +11432,7 @@ class RgwMetadata {
     this.user = w.NONE
     this.tags = w.NONE
     this.redirect = ''
+    this.large = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwMetadata, m) }
@@ -11410,6 +11456,8 @@ function writeRgwMetadata(m, b, p) {
   { const list = m.tags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 66; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   v = m.redirect
   if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
+  v = m.large
+  if (v != null) { b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwLargeObject(v, b, p); p = w.writeLength(b, s, p) }
   return p
 }
 function readRgwMetadata(b, p, to) {
@@ -11428,6 +11476,43 @@ function readRgwMetadata(b, p, to) {
       case 58: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.user === w.NONE) m.user = [v]; else m.user.push(v); continue
       case 66: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.redirect = v; continue
+      case 322: e = w.readEnd(b, p, to); v = readRgwLargeObject(b, w.readTo, e); p = e; m.large = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwLargeObject {
+  constructor(m) {
+    this.prefix = ''
+    this.size = 0
+    this.etag = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwLargeObject, m) }
+  static decode(b) { return w.decode(readRgwLargeObject, b) }
+}
+function writeRgwLargeObject(m, b, p) {
+  let v, s
+  v = m.prefix
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.size
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU64(b, p, v) }
+  v = m.etag
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwLargeObject(b, p, to) {
+  const m = new RgwLargeObject()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.prefix = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.etag = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12232,4 +12317,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StoreSuperblock, StoreStats, StoreCheckpoint, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwSwiftItem, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StoreSuperblock, StoreStats, StoreCheckpoint, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

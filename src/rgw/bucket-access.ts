@@ -1,6 +1,6 @@
 // Turns the records of buckets and objects into the terms in which access is decided. A bucket's policy is read once per record, not per request.
 import type { pb } from '../../proto/mod.ts'
-import { type Grant, type Group, type Permission, permissions } from './access/acl.ts'
+import type { Grant, Group, Permission } from './access/acl.ts'
 import type { BucketAccess, Ownership } from './access/decide.ts'
 import { type Policy, parsePolicy } from './access/policy.ts'
 import { isPublicPolicy } from './access/public.ts'
@@ -12,7 +12,7 @@ export const grantsOf = (acl: pb.RgwAcl.$Properties | null | undefined): Grant[]
   acl?.grants?.map(({ id, group, permission }) => ({
     id: id || undefined,
     group: (group || undefined) as Group | undefined,
-    permission: permissions.find((one) => one === permission) as Permission,
+    permission: permission as Permission,
   })) ?? (acl ? [] : undefined)
 
 export const aclRecord = (grants: readonly Grant[]): pb.RgwAcl.$Properties => ({

@@ -18,6 +18,7 @@ import {
   bucketOfHost,
   headersOfSignedUrl,
   isBucketName,
+  isContainerName,
   KEY_MAX_BYTES,
   type ParsedRequest,
   type Peer,
@@ -33,9 +34,10 @@ import { operationName } from './s3/names.ts'
 import { protocolOf, type S3Call, type S3Response } from './s3/operation.ts'
 import { isCharged } from './s3/request-payment.ts'
 import { serveWebsite, siteBucketOf } from './s3/website-endpoint.ts'
-import { parseClaim, SigningKeys, type Verified, verifySignature } from './sigv4/authenticate.ts'
+import { parseClaim, SigningKeys, unsigned, verifySignature } from './sigv4/authenticate.ts'
 import { parseClaimV2, verifySignatureV2 } from './sigv4/version-2.ts'
 import type { Store } from './store.ts'
+import { isForSwift, mayBeForSwift } from './swift/paths.ts'
 import { boundTo, isOfForeignPage } from './unsigned.ts'
 import { anonymous, requesterOf } from './users.ts'
 import { xmlDocument } from './xml.ts'
@@ -89,6 +91,10 @@ export class Gateway implements Handler {
     const parsed = parseRequest(wire, domains)
     const site = siteOf(parsed, domains)
     const request = site === undefined ? parsed : { ...parsed, bucket: site }
+    if (mayBeForSwift(request) && (await isForSwift(request, domains, store))) {
+      const { serveSwift } = await import('./swift/mod.ts')
+      return { response: serveSwift(this.#options, request, { ...wire, peer: peerOf(wire, request, options) }), slow: false }
+    }
     if (request.headers.has('origin') || wire.method === 'OPTIONS') {
       const call = { ...request, bucket: await this.#bucketOf(request), openToAll: this.#isOpenToPages }
       if (wire.method === 'OPTIONS') return { response: Promise.resolve(preflight(call)), slow: false }
@@ -101,7 +107,9 @@ export class Gateway implements Handler {
       : isForm(request)
         ? this.#readForm(request, wire)
         : this.#readRequest(request, wire))
-    if (bucket !== '' && !isBucketName(bucket)) throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
+    // Swift makes buckets with names that S3 would refuse.
+    if (bucket !== '' && !isBucketName(bucket) && !(await this.#bucketOf(request)))
+      throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
     const keyBytes = Buffer.byteLength(asked.key)
     if (keyBytes > KEY_MAX_BYTES) {
       throw new S3Error('KeyTooLongError', undefined, { Size: String(keyBytes), MaxSizeAllowed: String(KEY_MAX_BYTES) })
@@ -195,7 +203,7 @@ export class Gateway implements Handler {
 
   /** Undefined where it is not there, or has no right name: such a request has an answer too. */
   async #bucketOf({ bucket }: ParsedRequest): Promise<Bucket | undefined> {
-    return isBucketName(bucket) ? this.#options.store.buckets.find(bucket) : undefined
+    return isContainerName(bucket) ? this.#options.store.buckets.find(bucket) : undefined
   }
 
   async #authenticate(request: ParsedRequest): Promise<Pick<Asked, 'user' | 'requester' | 'verified' | 'headers'>> {
@@ -260,20 +268,6 @@ function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Opti
     secure: peer.secure || (https && options.get('rgw_trust_forwarded_https')),
   }
 }
-
-/** A version 2 URL says nothing about the body, and neither does a form. */
-const unsigned = (accessKey: string, payloadHash = 'UNSIGNED-PAYLOAD'): Verified => ({
-  claim: {
-    accessKey,
-    scope: { date: '', region: '', service: 's3' },
-    signedHeaders: [],
-    signature: '',
-    amzDate: '',
-    payloadHash,
-    presigned: true,
-  },
-  key: new Uint8Array(0),
-})
 
 /** The error document; a HEAD gets its status alone. */
 export function errorResponse(error: unknown, wire: Pick<WireRequest, 'id' | 'method' | 'url'>): S3Response {

@@ -13,7 +13,16 @@ export {
 } from './admin/buckets.ts'
 export { checkBucket } from './admin/check.ts'
 export { garbageList } from './admin/garbage.ts'
-export { attach, attachedJson, changeCaps, removeSubuser, setSubuser, subuserNames } from './admin/identity.ts'
+export {
+  attach,
+  attachedJson,
+  changeCaps,
+  removeSubuser,
+  removeSwiftKey,
+  type SubuserChange,
+  setSubuser,
+  subuserNames,
+} from './admin/identity.ts'
 export { lifecycleGet, lifecycleList, lifecycleProcess } from './admin/lifecycle.ts'
 export { objectManifest, objectStat, putObject, reindexObject, removeObject } from './admin/objects.ts'
 export { openStore } from './admin/open.ts'

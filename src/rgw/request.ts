@@ -157,6 +157,11 @@ export const isBucketName = (name: string): boolean =>
   !/^(xn--|sthree-|amzn-s3-demo-)/.test(name) &&
   !/(-s3alias|--ol-s3|\.mrap|--x-s3|--table-s3)$/.test(name)
 
+export const CONTAINER_NAME_MAX_BYTES = 255
+/** Swift's wider rules. A name that begins with AUTH_ would be taken for an account. */
+export const isContainerName = (name: string): boolean =>
+  /^(?!AUTH_|\.\.?$)[^\p{Cc}\p{Cs}/]+$/u.test(name) && Buffer.byteLength(name) <= CONTAINER_NAME_MAX_BYTES
+
 /** A whole number from a query parameter. @throws S3Error InvalidArgument. */
 export function wholeNumber(name: string, text: string | undefined, fallback: number, min: number, max: number): number {
   if (text === undefined || text === '') return fallback

@@ -40,6 +40,10 @@ export interface User {
   readonly caps: readonly Named[]
   /** Names of its own under it, and what each may do: `read`, `write`, `readwrite` or `full`. */
   readonly subusers: readonly Named[]
+  /** The secrets with which subusers sign in to Swift, by subuser. */
+  readonly swiftKeys: readonly Named[]
+  /** The metadata of its Swift account. */
+  readonly swiftMetadata: readonly pb.RgwSwiftItem.$Properties[]
 }
 export interface UserChange {
   readonly displayName?: string | undefined
@@ -63,6 +67,8 @@ export const anonymous: User = {
   attached: [],
   caps: [],
   subusers: [],
+  swiftKeys: [],
+  swiftMetadata: [],
 }
 const requesters = new WeakMap<User, Requester>([[anonymous, { uid: undefined, admin: false, policies: [] }]])
 /** As decisions on access see a user. Its policies are read once per record. */
@@ -88,8 +94,9 @@ const decodeUser = (bytes: Uint8Array): User => {
     ...(inactive ? { inactive } : {}),
   }))
   const [policies, caps, subusers] = [record.policies, record.caps, record.subusers].map(namedOf) as [Named[], Named[], Named[]]
-  const { uid, displayName, email, suspended, maxBuckets, admin, createdMs } = record
-  return { uid, displayName, email, suspended, maxBuckets, admin, keys, createdMs, policies, attached: record.attached, caps, subusers }
+  const { uid, displayName, email, suspended, maxBuckets, admin, createdMs, attached } = record
+  const swift = { swiftKeys: namedOf(record.swiftKeys), swiftMetadata: record.swiftMetadata }
+  return { uid, displayName, email, suspended, maxBuckets, admin, keys, createdMs, policies, attached, caps, subusers, ...swift }
 }
 const encodeUser = (user: User): Uint8Array => {
   const { keys, policies, attached, caps, subusers } = user
@@ -100,14 +107,17 @@ const encodeUser = (user: User): Uint8Array => {
     attached: [...attached],
     caps: [...caps],
     subusers: [...subusers],
+    swiftKeys: [...user.swiftKeys],
+    swiftMetadata: [...user.swiftMetadata],
   })
 }
 
 const invalid = (message: string): SepiolaError => new SepiolaError('EINVAL', message)
 
+export const isUid = (uid: string): boolean => /^[^\p{Cc}/$]{1,128}$/u.test(uid)
 /** @throws SepiolaError EINVAL. */
 export function checkUid(uid: string): string {
-  if (!/^[^\p{Cc}/$]{1,128}$/u.test(uid)) throw invalid(`'${uid}' is no user id: 1 to 128 characters, no '/', '$' or control characters`)
+  if (!isUid(uid)) throw invalid(`'${uid}' is no user id: 1 to 128 characters, no '/', '$' or control characters`)
   return uid
 }
 /** @throws SepiolaError EINVAL for what no client could sign with. */
@@ -171,6 +181,8 @@ export class UserStore {
       attached: [],
       caps: [],
       subusers: [],
+      swiftKeys: [],
+      swiftMetadata: [],
     }
     if (await this.#find(uid)) throw new SepiolaError('EEXIST', `user '${uid}' exists already`)
     if (key) await this.#claimKey(key.accessKey, uid)
@@ -281,6 +293,16 @@ export class UserStore {
       const others = user.keys.filter((k) => k.accessKey !== key.accessKey)
       if (others.length >= KEYS_MAX) throw invalid(`a user has at most ${KEYS_MAX} keys`)
       return { ...user, keys: [...others, key] }
+    })
+  }
+
+  /** Gives a subuser its one Swift key, in place of any other. @throws SepiolaError ENOENT, EINVAL. */
+  setSwiftKey(uid: string, subuser: string, secretKey = this.#newKey().secretKey): Promise<User> {
+    checkKey({ accessKey: subuser, secretKey })
+    return this.update(uid, (user) => {
+      const others = user.swiftKeys.filter(({ name }) => name !== subuser)
+      if (others.length >= KEYS_MAX) throw invalid(`a user has at most ${KEYS_MAX} Swift keys`)
+      return { ...user, swiftKeys: [...others, { name: subuser, value: secretKey }] }
     })
   }
 
@@ -401,7 +423,7 @@ export const userJson = (user: User): object => ({
     secret_key: secretKey,
     ...(inactive ? { active: false } : {}),
   })),
-  swift_keys: [],
+  swift_keys: user.swiftKeys.map(({ name, value }) => ({ user: `${user.uid}:${name}`, secret_key: value })),
   caps: user.caps.map(({ name, value }) => ({ type: name, perm: value })),
   op_mask: 'read, write, delete',
   ...(user.admin ? { admin: 'true' } : {}),
@@ -410,7 +432,9 @@ export const userJson = (user: User): object => ({
   placement_tags: [],
   bucket_quota: { enabled: false, check_on_raw: false, max_size: -1, max_size_kb: 0, max_objects: -1 },
   user_quota: { enabled: false, check_on_raw: false, max_size: -1, max_size_kb: 0, max_objects: -1 },
-  temp_url_keys: [],
+  temp_url_keys: user.swiftMetadata
+    .filter(({ setter }) => setter)
+    .map(({ name, value }) => ({ key: name?.endsWith('-2') ? 1 : 0, val: value })),
   type: 'rgw',
   mfa_ids: [],
 })

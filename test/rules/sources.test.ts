@@ -114,6 +114,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     post: ['.', 's3', 'sigv4'],
     s3: ['.', 'access', 'bucket', 'checksum', 'events', 'lifecycle', 'logs', 'sigv4'],
     sigv4: ['.'],
+    swift: ['.', 'access', 'bucket', 'identity', 's3', 'sigv4'],
   },
   'src/store': { block: ['.'], memory: ['.'] },
 }

@@ -39,11 +39,11 @@ const noZones = 'there is one zone, default'
 /** What radosgw-admin takes and this cannot do; by flag, why. An empty value asks for nothing. */
 const refused: Readonly<Record<string, string>> = {
   tenant: 'users and buckets have no tenants',
-  subuser: "only 'subuser' and 'key create' take one",
+  subuser: "only 'subuser' and 'key' take one",
   caps: "'sepiola caps add' gives them",
   'generate-key': "each user is made with a key; 'sepiola key rm' removes it",
   'op-mask': "a user may read, write and delete; 'sepiola user suspend' takes it all away",
-  'temp-url-key': "the gateway speaks S3 alone: 'aws s3 presign' makes such addresses",
+  'temp-url-key': "a subuser sets it, by 'swift post -m Temp-URL-Key:KEY'",
   'account-id': 'users belong to no accounts',
   'object-version': 'this command is about an object as it is now',
   'placement-id': 'there is one placement target, default-placement',
@@ -55,7 +55,6 @@ const refused: Readonly<Record<string, string>> = {
 }
 /** Values of them that say no more than what is so. */
 const harmless: ReadonlySet<string> = new Set(['', 'default', 'default-placement', 'STANDARD', 'null', 'true'])
-const onlyS3 = 'the gateway speaks S3 alone: --key-type s3'
 
 const FLAG = /--([a-z][\w-]*)(?: ([A-Z][A-Z-]*))?/g
 const optional = /\[[^[\]]*\]/g
@@ -94,7 +93,10 @@ export function readFlags(name: Command, argv: readonly string[]): Given {
     const value = known.has(flag) ? undefined : values[flag]
     if (typeof value === 'string' && !harmless.has(value)) throw new SepiolaError('EOPNOTSUPP', `--${flag}: ${why}`)
   }
-  if ((values['key-type'] ?? 's3') !== 's3') throw new SepiolaError('EOPNOTSUPP', onlyS3)
+  const keyType = values['key-type'] ?? 's3'
+  if (keyType !== 's3' && keyType !== 'swift') throw wrongArguments(rgwTool, name, '--key-type is s3 or swift')
+  if (keyType === 'swift' && (!values['subuser'] || values['access-key'] !== undefined))
+    throw wrongArguments(rgwTool, name, 'a Swift key has a --subuser and no --access-key')
   if (values['system']) throw new SepiolaError('EOPNOTSUPP', '--system: there are no other zones whose gateways it would be for')
   if (values['secret'] !== undefined) values['secret-key'] ??= values['secret']
   const isGiven = (flag: string): boolean => values[flag] !== undefined && values[flag] !== ''

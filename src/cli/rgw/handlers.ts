@@ -29,8 +29,6 @@ import {
   removeObject,
   renameUser,
   type Store,
-  setSubuser,
-  subuserNames,
   testAccess,
   topicGet,
   topicList,
@@ -119,17 +117,6 @@ const users = {
       for (const name of owned) await working(given, io, `removing ${name}`, (work) => removeBucket(store, name, { ...work, purge: true }))
     } else if (owned.length > 0) throw new SepiolaError('ENOTEMPTY', `user '${uid}' still has buckets: --purge-data removes them, too`)
     await store.users.rm(uid)
-  },
-  'key create': (store, given) => {
-    const key = { accessKey: given.get('access-key'), secretKey: given.get('secret-key') }
-    const subuser = given.get('subuser')
-    if (subuser === undefined) return shown(store.users.addKey(given.must('uid'), key))
-    const { uid, name } = subuserNames(given.must('uid'), subuser)
-    return shown(setSubuser(store, uid, name, { key }, true))
-  },
-  'key rm': async (store, given) => {
-    const key = given.must('access-key')
-    return userJson(await store.users.removeKey(given.get('uid') ?? (await store.users.holder(key)), key))
   },
 } satisfies Partial<Record<Command, Handler>>
 

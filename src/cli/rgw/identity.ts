@@ -1,4 +1,4 @@
-// `radosgw-admin role|subuser|caps ...`: carries out the commands on identities.
+// `radosgw-admin key|role|subuser|caps ...`: carries out the commands on identities.
 import { SepiolaError } from '../../base/mod.ts'
 import {
   attach,
@@ -8,8 +8,10 @@ import {
   checkSessionLength,
   providerJson,
   removeSubuser,
+  removeSwiftKey,
   roleJson,
   type Store,
+  type SubuserChange,
   setSubuser,
   subuserNames,
   userJson,
@@ -22,23 +24,42 @@ type Handler = (store: Store, given: Given) => Promise<unknown>
 const role = (given: Given): string => given.must('role-name')
 const policy = (given: Given): string => given.must('policy-name')
 const subuser = (given: Given): { uid: string; name: string } => subuserNames(given.get('uid'), given.must('subuser'))
-/** A key is asked for by its type, or by itself. */
-function keyOf(given: Given): { accessKey?: string | undefined; secretKey?: string | undefined } | undefined {
+/** A subuser's key is for Swift, as with radosgw-admin, unless its type or an access key says otherwise. */
+function keyOf(given: Given): SubuserChange {
   const [accessKey, secretKey] = [given.get('access-key'), given.get('secret-key')]
-  const asked = given.get('key-type') === 's3' || given.has('gen-access-key') || given.has('gen-secret')
-  return asked || accessKey !== undefined || secretKey !== undefined ? { accessKey, secretKey } : undefined
+  const type = given.get('key-type') ?? (accessKey !== undefined || given.has('gen-access-key') ? 's3' : 'swift')
+  return type === 's3' ? { key: { accessKey, secretKey } } : { swiftKey: { secretKey } }
 }
+const asksForKey = (given: Given): boolean =>
+  ['key-type', 'access-key', 'secret-key', 'gen-access-key', 'gen-secret'].some((flag) => given.has(flag) || given.get(flag) !== undefined)
 
 export const identity = {
+  'key create': async (store, given) => {
+    if (given.get('subuser') === undefined) {
+      const key = { accessKey: given.get('access-key'), secretKey: given.get('secret-key') }
+      return userJson(await store.users.addKey(given.must('uid'), key))
+    }
+    const { uid, name } = subuser(given)
+    return userJson(await setSubuser(store, uid, name, keyOf(given), true))
+  },
+  'key rm': async (store, given) => {
+    const key = given.get('access-key')
+    if (key !== undefined) return userJson(await store.users.removeKey(given.get('uid') ?? (await store.users.holder(key)), key))
+    if (given.get('key-type') === 's3') throw new SepiolaError('EINVAL', 'an S3 key is named by --access-key')
+    const { uid, name } = subuser(given)
+    return userJson(await removeSwiftKey(store, uid, name))
+  },
   'caps add': async (store, given) => userJson(await changeCaps(store, given.must('uid'), given.must('caps'), true)),
   'caps rm': async (store, given) => userJson(await changeCaps(store, given.must('uid'), given.must('caps'), false)),
   'subuser create': async (store, given) => {
     const { uid, name } = subuser(given)
-    return userJson(await setSubuser(store, uid, name, { access: given.get('access'), key: keyOf(given) }))
+    const isNew = !(await store.users.info(uid)).subusers.some((one) => one.name === name)
+    const key = isNew || asksForKey(given) ? keyOf(given) : {}
+    return userJson(await setSubuser(store, uid, name, { access: given.get('access'), ...key }))
   },
   'subuser modify': async (store, given) => {
     const { uid, name } = subuser(given)
-    return userJson(await setSubuser(store, uid, name, { access: given.get('access'), key: keyOf(given) }, true))
+    return userJson(await setSubuser(store, uid, name, { access: given.get('access'), ...(asksForKey(given) && keyOf(given)) }, true))
   },
   'subuser rm': async (store, given) => {
     const { uid, name } = subuser(given)

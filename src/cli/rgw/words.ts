@@ -4,7 +4,7 @@ import type { Tool } from '../common/tool.ts'
 import { instead } from './instead.ts'
 
 const ofUser = '--uid UID'
-const ofSubuser = '--subuser SUBUSER [--uid UID] [--access ACCESS] [--access-key A] [--secret-key S]'
+const ofSubuser = '--subuser SUBUSER [--uid UID] [--access ACCESS] [--key-type TYPE] [--access-key A] [--secret-key S]'
 const ofProvider = '--provider-url URL'
 const ofRole = '--role-name ROLE'
 const ofBucket = '--bucket BUCKET'
@@ -28,10 +28,13 @@ const commands = {
   'user check': [`${ofUser} [--fix]`, "Compares the list of a user's buckets with the buckets."],
   'user stats': [`${ofUser} [--sync-stats]`, 'Shows how much a user has stored.'],
   'user rm': [`${ofUser} [--purge-data]`, 'Removes a user that owns no buckets, or with all that it owns.'],
-  'key create': [`${ofUser} [--subuser SUBUSER] [--access-key A] [--secret-key S]`, 'Gives a user one more key.'],
-  'key rm': [`--access-key A [--uid UID]`, 'Removes a key.'],
+  'key create': [
+    `${ofUser} [--access-key A] [--secret-key S]\n--subuser SUBUSER [--uid UID] [--key-type TYPE] [--access-key A] [--secret-key S]`,
+    'Gives a user one more key, or a subuser a new Swift key.',
+  ],
+  'key rm': [`--access-key A [--uid UID]\n--subuser SUBUSER [--uid UID]`, "Removes a key, or a subuser's Swift key."],
 
-  'subuser create': [ofSubuser, 'Gives a user one more name, which may do less, and a key if one is asked for.'],
+  'subuser create': [ofSubuser, 'Gives a user one more name, which may do less, and a key for it.'],
   'subuser modify': [ofSubuser, 'Changes what a subuser may do.'],
   'subuser rm': [`--subuser SUBUSER [--uid UID]`, 'Removes a subuser with its keys.'],
   'caps add': [`${ofUser} --caps CAPS`, 'Lets a user administer others over HTTP.'],
@@ -159,6 +162,7 @@ export const rgwTool: Tool = {
     'key rm --uid': 'whose key it is; found by itself',
     'user info --access-key': 'one of its keys',
     '--subuser': 'UID:NAME',
+    '--key-type': 's3 or swift; swift unless an access key is asked for',
     '--access': 'read, write, readwrite or full',
     '--caps': 'as "users=read; roles=*"',
     '--policy-arn': 'as arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess',

@@ -1,7 +1,9 @@
 // Access control lists (S3 user guide, "Access control list (ACL) overview"): who is granted what on a bucket or an object.
 import type { Requester } from './principals.ts'
 
-export type Permission = 'READ' | 'WRITE' | 'READ_ACP' | 'WRITE_ACP' | 'FULL_CONTROL'
+/** READ_OBJECTS is Swift's grant on a bucket to read the objects in it. S3 has no word for it, and FULL_CONTROL does not include it. */
+export type Permission = 'READ' | 'WRITE' | 'READ_ACP' | 'WRITE_ACP' | 'FULL_CONTROL' | 'READ_OBJECTS'
+/** Those that S3 knows. */
 export const permissions: readonly Permission[] = ['READ', 'WRITE', 'READ_ACP', 'WRITE_ACP', 'FULL_CONTROL']
 export type Group = 'AllUsers' | 'AuthenticatedUsers' | 'LogDelivery'
 
@@ -56,7 +58,7 @@ export const isPublicAcl = (grants: readonly Grant[]): boolean => grants.some(is
 export const grants = (list: readonly Grant[], permission: Permission, who: Requester, ignorePublic: boolean): boolean =>
   list.some(
     (grant) =>
-      (grant.permission === permission || grant.permission === 'FULL_CONTROL') &&
+      (grant.permission === permission || (grant.permission === 'FULL_CONTROL' && permission !== 'READ_OBJECTS')) &&
       !(ignorePublic && isPublicGrant(grant)) &&
       (grant.group === 'AllUsers' ||
         (who.uid !== undefined && (grant.group === 'AuthenticatedUsers' || (!who.role && grant.id === who.uid)))),

@@ -97,10 +97,17 @@ function byOwnerOrAcl(who: Requester, action: string, bucket: BucketAccess | und
   // What an ACL lets nobody do any more, its owner can still let somebody do.
   if (owns(who, owner) && (!list || permission.endsWith('_ACP'))) return of === 'object' && !ownsBucket ? isObjectOwner : isOwner
   if (of === 'object' && !list && ownsBucket) return isOwner
+  if (action === 's3:GetObject' && readsContainer(who, bucket, list)) return { allowed: true, reason: 'X-Container-Read grants it' }
   return grants(list ?? [], permission, who, bucket.ignorePublicAcls)
     ? { allowed: true, reason: `the ACL of the ${of} grants ${permission}` }
     : nobody(who, `the ACL of the ${of} does not grant ${permission}`)
 }
+
+/** A container's readers get the objects that its owner may read: nobody passes on more than they have. */
+const readsContainer = (who: Requester, { acl, owner, ignorePublicAcls }: BucketAccess, ofObject: ObjectAccess['acl']): boolean =>
+  acl !== undefined &&
+  grants(acl, 'READ_OBJECTS', who, ignorePublicAcls) &&
+  (!ofObject || grants(ofObject, 'READ', { uid: owner, admin: false, policies: [] }, ignorePublicAcls))
 
 const nobody = ({ role }: Requester, reason: string): Decision => ({
   allowed: false,

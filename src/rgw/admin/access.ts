@@ -15,7 +15,7 @@ import { anonymous, requesterOf } from '../users.ts'
 import { displayName } from './buckets.ts'
 import { inBucket } from './open.ts'
 
-const flags: Readonly<Record<Permission, number>> = { READ: 1, WRITE: 2, READ_ACP: 4, WRITE_ACP: 8, FULL_CONTROL: 15 }
+const flags: Readonly<Record<Permission, number>> = { READ: 1, WRITE: 2, READ_ACP: 4, WRITE_ACP: 8, FULL_CONTROL: 15, READ_OBJECTS: 16 }
 /** Ceph's numbers of groups; a grant to one is of type 2, to a user of type 0. */
 const groups = { AllUsers: 1, AuthenticatedUsers: 2, LogDelivery: 3 } as const
 

@@ -55,13 +55,14 @@ export interface SubuserChange {
   /** read, write, readwrite or full; undefined leaves it, or gives none. */
   readonly access?: string | undefined
   readonly key?: Pick<Partial<AccessKey>, 'accessKey' | 'secretKey'> | undefined
+  readonly swiftKey?: Pick<Partial<AccessKey>, 'secretKey'> | undefined
 }
 /** Makes a subuser, or changes it. @throws SepiolaError ENOENT, EINVAL. */
 export async function setSubuser(
   store: Store,
   uid: string,
   name: string,
-  { access, key }: SubuserChange,
+  { access, key, swiftKey }: SubuserChange,
   mustBeThere = false,
 ): Promise<User> {
   if (access !== undefined && !subuserPermissions.includes(access)) throw invalid(`--access is ${subuserPermissions.join(', ')}`)
@@ -71,6 +72,7 @@ export async function setSubuser(
     const others = current.subusers.filter((one) => one.name !== name)
     return { ...current, subusers: [...others, { name, value: access ?? before?.value ?? '' }] }
   })
+  if (swiftKey) return store.users.setSwiftKey(uid, name, swiftKey.secretKey)
   return key ? store.users.addKey(uid, { ...key, subuser: name }) : user
 }
 /** With its keys. @throws SepiolaError ENOENT. */
@@ -78,8 +80,16 @@ export async function removeSubuser(store: Store, uid: string, name: string): Pr
   const { keys, subusers } = await store.users.info(uid)
   if (!subusers.some((one) => one.name === name)) throw new SepiolaError('ENOENT', `user '${uid}' has no subuser '${name}'`)
   for (const key of keys.filter((one) => one.subuser === name)) await store.users.removeKey(uid, key.accessKey)
-  return store.users.update(uid, (user) => ({ ...user, subusers: user.subusers.filter((one) => one.name !== name) }))
+  return store.users.update(uid, (user) => ({ ...user, subusers: without(user.subusers, name), swiftKeys: without(user.swiftKeys, name) }))
 }
+/** @throws SepiolaError ENOENT. */
+export function removeSwiftKey(store: Store, uid: string, name: string): Promise<User> {
+  return store.users.update(uid, (user) => {
+    if (!user.swiftKeys.some((one) => one.name === name)) throw new SepiolaError('ENOENT', `'${uid}:${name}' has no Swift key`)
+    return { ...user, swiftKeys: without(user.swiftKeys, name) }
+  })
+}
+const without = (list: readonly Named[], name: string): Named[] => list.filter((one) => one.name !== name)
 
 interface Attaching {
   readonly attached: readonly string[]

@@ -22,7 +22,7 @@ import {
 import { type BucketRange, OwnedBuckets, type UserBucket } from './owned.ts'
 
 /** What a bucket has from the beginning. */
-export type BucketSettings = Pick<pb.RgwBucket.$Properties, 'acl' | 'settings' | 'versioning' | 'versionedMs'>
+export type BucketSettings = Pick<pb.RgwBucket.$Properties, 'acl' | 'settings' | 'swiftMetadata' | 'versioning' | 'versionedMs'>
 
 export class Buckets {
   readonly #context: StoreContext

@@ -39,10 +39,13 @@ async function ofUser({ users }: Store, accessKey: string): Promise<Holder> {
   const key = user?.keys.find((one) => one.accessKey === accessKey)
   if (!user || !key || key.inactive) throw unknown(accessKey)
   const { subuser } = key
-  const requester = requesterOf(user)
-  if (subuser === undefined) return { user, secret: key.secretKey, requester }
+  return { user, secret: key.secretKey, requester: subuser === undefined ? requesterOf(user) : subuserRequester(user, subuser) }
+}
+
+/** A subuser may do what its user may, as far as its permission goes. */
+export function subuserRequester(user: User, subuser: string): Requester {
   const permission = user.subusers.find(({ name }) => name === subuser)?.value ?? ''
-  return { user, secret: key.secretKey, requester: { ...requester, subuser, sessionPolicies: [subuserBound(permission)] } }
+  return { ...requesterOf(user), subuser, sessionPolicies: [subuserBound(permission)] }
 }
 
 async function ofSession({ users, roles, sessions }: Store, accessKey: string, token: string): Promise<Holder> {

@@ -45,12 +45,17 @@ export class Sessions {
     }
     return decodeRecord(pb.RgwSecret, await this.#root.read(KEY_OBJECT), 'the key of sessions').key
   }
-  async #sign(what: 'token' | 'secret', text: string): Promise<string> {
+  async #sign(what: 'token' | 'secret' | 'swift', text: string): Promise<string> {
     this.#key ??= this.#readKey()
     this.#key.catch(() => (this.#key = undefined))
     const signature = createHmac('sha256', await this.#key).update(`${what} ${text}`)
     // Without a dash at the front, which programs would take for a flag.
     return signature.digest('base64url').replace(/^-/, 'x')
+  }
+
+  /** Swift's tokens are signed with the same key. Neither kind passes for the other. */
+  signForSwift(text: string): Promise<string> {
+    return this.#sign('swift', text)
   }
 
   async issue(session: Session): Promise<Credentials> {

@@ -41,7 +41,8 @@ async function aclDocument(call: S3Call, owner: string, grants: readonly Grant[]
 export const getBucketAcl: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const grants = accessOf(bucket).ownership === 'BucketOwnerEnforced' ? undefined : grantsOf(bucket.acl)
-  return { status: 200, body: await aclDocument(call, bucket.owner, grants ?? [ofOwner(bucket.owner)]) }
+  const shown = grants?.filter(({ permission }) => permission !== 'READ_OBJECTS')
+  return { status: 200, body: await aclDocument(call, bucket.owner, shown ?? [ofOwner(bucket.owner)]) }
 }
 
 export const getObjectAcl: Operation = async (call) => {

@@ -29,7 +29,7 @@ export const copyObject: Operation = async (call) => {
   const metadataDirective = directive(call, 'x-amz-metadata-directive')
   const taggingDirective = directive(call, 'x-amz-tagging-directive')
   const condition = writeCondition(headers)
-  const given = metadataOf(headers)
+  const given = call.metadata ?? metadataOf(headers)
   const wanted = wantedAlgorithm(headers)
   const target = await ownBucket(call)
   const own = await newObject(call, target)

@@ -104,7 +104,7 @@ function spanFor({ headers }: S3Call, opened: OpenedObject, partNumber: number |
 }
 
 /** How much of the head to read along with the metadata. */
-function guess(call: S3Call, stripeSize: number): { offset: number; length: number } {
+export function guess(call: Pick<S3Call, 'headers'>, stripeSize: number): { offset: number; length: number } {
   const range = call.headers.has('if-range') ? undefined : parseRange(call.headers.get('range'))
   if (range?.first === undefined || range.first >= stripeSize) return { offset: 0, length: range ? 0 : stripeSize }
   return { offset: range.first, length: Math.min(stripeSize, (range.last ?? stripeSize) + 1) - range.first }

@@ -40,7 +40,7 @@ function timeOf(ms: number): string {
 function uriOf({ rawPath, query }: S3Call): string {
   const pairs = [...query.names()].map((name): [string, string] => [
     name,
-    /signature|security-token/i.test(name) ? 'XXXX' : (query.get(name) ?? ''),
+    /signature|temp_url_sig|security-token/i.test(name) ? 'XXXX' : (query.get(name) ?? ''),
   ])
   return pairs.length === 0 ? rawPath : `${rawPath}?${new URLSearchParams(pairs)}`
 }
@@ -53,7 +53,7 @@ function sizesOf(call: S3Call, { body, length, headers }: S3Response): [sent: nu
   return [call.method === 'HEAD' ? 0 : bytes, read ?? written]
 }
 
-/** Adds a call to its bucket's log, if that has one. @param door REST or WEBSITE. */
+/** Adds a call to its bucket's log, if that has one. @param door REST, WEBSITE or SWIFT. */
 export function logCall(call: S3Call, door: string, startedMs: number, outcome: S3Response | S3Error): void {
   const { bucket, requester, peer } = call.access
   const target = bucket && targetOf(bucket)

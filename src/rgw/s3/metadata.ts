@@ -6,8 +6,8 @@ import { strictText } from '../request.ts'
 import { httpTime, quoted } from './operation.ts'
 import { parseTagging, type Tag } from './tags.ts'
 
-const USER_METADATA_MAX_BYTES = 2048
-const standard = {
+export const USER_METADATA_MAX_BYTES = 2048
+export const standard = {
   'content-type': 'contentType',
   'cache-control': 'cacheControl',
   'content-disposition': 'contentDisposition',
@@ -88,7 +88,7 @@ const encodeWord = (value: string): string =>
   /^\p{ASCII}*$/u.test(value) ? headerText(value) : `=?UTF-8?B?${Buffer.from(value, 'utf8').toString('base64')}?=`
 
 // Headers are latin1: UTF-8 goes as its bytes, which is what clients read back; control characters cannot go at all.
-const headerText = (value: string): string => Buffer.from(value.replace(/\p{Cc}/gu, ' '), 'utf8').toString('latin1')
+export const headerText = (value: string): string => Buffer.from(value.replace(/\p{Cc}/gu, ' '), 'utf8').toString('latin1')
 
 /** The headers of GET and HEAD. @param checksum x-amz-checksum-mode is ENABLED. */
 export function objectHeaders(head: Head, options: { checksum: boolean }): Record<string, string> {

@@ -1,7 +1,7 @@
 // The types of an S3 operation: what it is given and what it answers. Each has a file beside this one.
 
 import type { Options } from '../../base/mod.ts'
-import type { Bucket } from '../bucket/layout.ts'
+import type { Bucket, Metadata } from '../bucket/layout.ts'
 import { S3Error } from '../errors.ts'
 import type { LogGatherer } from '../logs/gatherer.ts'
 import type { MasterKeys } from '../master-keys.ts'
@@ -33,6 +33,8 @@ export interface S3Call {
   readonly logs: LogGatherer
   readonly region: string
   readonly options: Options
+  /** For a new object, in place of what the headers say: Swift has metadata that no header of S3 carries. */
+  readonly metadata?: Metadata
 }
 
 export interface S3Response {

@@ -13,7 +13,7 @@ import { newVersionHeaders } from './version-ids.ts'
 export const putObject: Operation = async (call) => {
   const { store, headers, signal } = call
   refuseHeaders(headers, { locks: true })
-  const metadata = metadataOf(headers)
+  const metadata = call.metadata ?? metadataOf(headers)
   const condition = writeCondition(headers)
   const upload = openUpload(call.body, headers, call.verified, { maxBytes: call.options.get('rgw_max_put_size_bytes') })
   const bucket = await ownBucket(call)

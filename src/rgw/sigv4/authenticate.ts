@@ -215,3 +215,17 @@ export function verifySignature(head: SignedHead, claim: Claim, key: Uint8Array)
 }
 
 const presignedName = (head: SignedHead): string => head.query.find(([name]) => /^x-amz-signature$/i.test(name))?.[0] ?? ''
+
+/** A version 2 URL says nothing about the body, and neither does a form. */
+export const unsigned = (accessKey: string, payloadHash = 'UNSIGNED-PAYLOAD'): Verified => ({
+  claim: {
+    accessKey,
+    scope: { date: '', region: '', service: 's3' },
+    signedHeaders: [],
+    signature: '',
+    amzDate: '',
+    payloadHash,
+    presigned: true,
+  },
+  key: new Uint8Array(0),
+})

@@ -50,7 +50,7 @@ describe('typed as they are', () => {
   test.each<[line: string, code: number, said: RegExp]>([
     ['radosgw-admin quota set --uid a --max-size 1G', 95, /^sepiola: 'radosgw-admin quota': nothing limits what a user/],
     ['quota enable --quota-scope=user --uid=a', 95, /^sepiola: 'quota': nothing limits/],
-    ['subuser create --uid a --subuser a:swift --access full --key-type swift', 95, /S3 alone/],
+    ['subuser create --uid a --subuser a:swift --access full --key-type swift', 1, /no cluster in/],
     ['usage show --uid a', 95, /'sepiola user stats'/],
     ['caps add --uid a --caps users=read', 1, /no cluster in/],
     ['lc reshard fix', 95, /keeps its own rules/],
@@ -61,7 +61,8 @@ describe('typed as they are', () => {
     ['radosgw-admin log list', 95, /DIR\/log/],
     ['radosgw-admin pools list', 95, /zone get/],
     ['user create --uid a --display-name A --tenant t', 95, /--tenant: users and buckets have no tenants/],
-    ['key create --uid a --key-type swift', 95, /S3 alone/],
+    ['key create --uid a --key-type swift', 2, /a Swift key has a --subuser/],
+    ['key create --uid a --key-type ssh', 2, /--key-type is s3 or swift/],
     ['radosgw-admin', 2, /a command is missing; 'sepiola help radosgw-admin' lists them/],
     ['radosgw-admin usr list', 2, /did you mean 'radosgw-admin user l/],
     ['radosgw-admin frobnicate', 2, /'sepiola help radosgw-admin' lists those there are/],

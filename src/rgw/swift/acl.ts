@@ -1,0 +1,69 @@
+// X-Container-Read and X-Container-Write as grants in the bucket's ACL, where the public access block and Object Ownership find them.
+import { type Grant, ofOwner, type Permission } from '../access/acl.ts'
+import type { Bucket } from '../bucket/layout.ts'
+import { aclRecord, grantsOf } from '../bucket-access.ts'
+import { permit } from '../s3/access.ts'
+import { checkAcl } from '../s3/grantees.ts'
+import { headerText } from '../s3/metadata.ts'
+import { isUid } from '../users.ts'
+import { asS3, type Fields, type SwiftCall } from './call.ts'
+import { notImplemented, SwiftError } from './errors.ts'
+
+const ELEMENTS_MAX = 30
+
+type Side = 'read' | 'write'
+const granted: Readonly<Record<Side, readonly Permission[]>> = { read: ['READ_OBJECTS', 'READ'], write: ['WRITE'] }
+
+async function grantsOfElement({ store }: SwiftCall, side: Side, element: string): Promise<Grant[]> {
+  const to = (grantee: Omit<Grant, 'permission'>): Grant[] => granted[side].map((permission) => ({ ...grantee, permission }))
+  if (element === '*') return to({ group: 'AllUsers' })
+  if (element === '*:*') return to({ group: 'AuthenticatedUsers' })
+  if (side === 'read') {
+    if (element === '.rlistings') return [{ group: 'AllUsers', permission: 'READ' }]
+    const referrer = /^\.(?:r|ref|referr?er):(.*)$/.exec(element)?.[1]?.trim()
+    if (referrer === '*') return [{ group: 'AllUsers', permission: 'READ_OBJECTS' }]
+    if (referrer !== undefined) throw notImplemented(`x-container-read by referrer (${element})`)
+  }
+  const id = element.replace(/:\*$/, '')
+  if (!isUid(id) || !(await store.users.byUid(id))) throw new SwiftError(400, `x-container-${side}: '${element}' is no user's id.`)
+  return to({ id })
+}
+
+async function grantsOfHeader(call: SwiftCall, side: Side, text: string): Promise<Grant[]> {
+  const elements = [...new Set(text.split(',').map((one) => one.trim()))].filter((one) => one !== '')
+  if (elements.length > ELEMENTS_MAX) throw new SwiftError(400, `x-container-${side} has at most ${ELEMENTS_MAX} elements.`)
+  const grants = (await Promise.all(elements.map((element) => grantsOfElement(call, side, element)))).flat()
+  const isPublic = grants.some(({ group, permission }) => group === 'AllUsers' && permission === 'READ_OBJECTS')
+  if (elements.includes('.rlistings') && !isPublic) throw new SwiftError(400, 'x-container-read: .rlistings needs .r:* beside it.')
+  return grants
+}
+
+/** The bucket's ACL after this request. Each header replaces the grants of its own kind. @throws SwiftError, S3Error. */
+export async function changedAcl(call: SwiftCall, bucket: Bucket): Promise<Bucket['acl']> {
+  let { acl } = bucket
+  for (const side of ['read', 'write'] as const) {
+    const text = call.headers.get(`x-container-${side}`) ?? (call.headers.has(`x-remove-container-${side}`) ? '' : undefined)
+    if (text === undefined) continue
+    permit(asS3(call, 's3:PutBucketAcl'), bucket)
+    // In S3 only a policy opens all objects at once: the right to set the bucket's ACL is not enough.
+    if (side === 'read' && text !== '') permit(asS3(call, 's3:PutBucketPolicy'), bucket)
+    const given = await grantsOfHeader(call, side, text)
+    if (given.length > 0) checkAcl(bucket, given)
+    const kept = (grantsOf(acl) ?? [ofOwner(bucket.owner)]).filter(({ permission }) => !granted[side].includes(permission))
+    acl = aclRecord([...kept, ...given])
+  }
+  return acl
+}
+
+export function aclHeaders(bucket: Bucket): Fields {
+  const grants = grantsOf(bucket.acl) ?? []
+  const holders = (wanted: Permission, everybody: string): string[] =>
+    grants
+      .filter(({ permission, group }) => permission === wanted && group !== 'LogDelivery')
+      .map(({ id, group }) => id ?? (group === 'AllUsers' ? everybody : '*:*'))
+  const listings = grants.some(({ group, permission }) => group === 'AllUsers' && permission === 'READ') ? ['.rlistings'] : []
+  return {
+    'x-container-read': headerText([...holders('READ_OBJECTS', '.r:*'), ...listings].join()) || undefined,
+    'x-container-write': headerText(holders('WRITE', '*').join()) || undefined,
+  }
+}

@@ -1,0 +1,30 @@
+// Bodies of requests. Swift's clients need not say beforehand how long one is.
+import { joinChunks } from '../../base/mod.ts'
+import { type RawBody, strictText } from '../request.ts'
+import { SwiftError } from './errors.ts'
+
+/** A body that may end anywhere up to a limit. Beyond that it fails with 413. */
+export function bounded(body: RawBody, maxBytes: number): RawBody {
+  let left = maxBytes
+  return {
+    isPart: true,
+    async next() {
+      const chunk = await body.next()
+      left -= chunk?.byteLength ?? 0
+      if (left < 0) throw new SwiftError(413, `The body of this request has at most ${maxBytes} bytes.`)
+      return chunk
+    },
+  }
+}
+
+export const bodyOf = (chunks: AsyncIterator<Uint8Array, void>): RawBody => ({ next: async () => (await chunks.next()).value ?? undefined })
+
+/** @throws SwiftError 400, 413. */
+export async function readText(body: RawBody, maxBytes: number): Promise<string> {
+  const source = bounded(body, maxBytes)
+  const chunks: Uint8Array[] = []
+  for (let chunk = await source.next(); chunk; chunk = await source.next()) chunks.push(chunk)
+  const text = strictText(joinChunks(chunks))
+  if (text === undefined) throw new SwiftError(400, 'The body must be UTF-8.')
+  return text
+}

@@ -1,0 +1,97 @@
+// A Swift request, and the S3 calls that it is made of. Access is decided on those calls, so that S3's rules hold for Swift.
+import type { Requester } from '../access/principals.ts'
+import type { Bucket } from '../bucket/layout.ts'
+import { S3Error } from '../errors.ts'
+import { CONTAINER_NAME_MAX_BYTES, isContainerName, KEY_MAX_BYTES, type Peer, Query, strictText } from '../request.ts'
+import { ownBucket, type S3Call, type S3Response } from '../s3/operation.ts'
+import { unsigned } from '../sigv4/authenticate.ts'
+import { percentDecode } from '../sigv4/canonical.ts'
+import type { User } from '../users.ts'
+import { SwiftError } from './errors.ts'
+import type { Place } from './paths.ts'
+
+export interface Caller {
+  readonly user: User
+  readonly requester: Requester
+  /** Set for a TempURL: whether its key is good for a bucket. */
+  readonly tempUrlCovers?: (bucket: Bucket) => boolean
+}
+
+export interface SwiftCall
+  extends Caller,
+    Place,
+    Pick<S3Call, 'id' | 'method' | 'rawPath' | 'query' | 'headers' | 'body' | 'signal' | 'store' | 'keys' | 'logs' | 'region' | 'options'> {
+  readonly peer: Peer
+}
+export type SwiftOperation = (call: SwiftCall) => Promise<S3Response>
+
+/** Headers or parameters; one that is undefined is left out. */
+export type Fields = Readonly<Record<string, string | undefined>>
+const pairsOf = (fields: Fields = {}): [string, string][] =>
+  Object.entries(fields).filter((pair): pair is [string, string] => pair[1] !== undefined)
+
+interface Said {
+  readonly headers?: Fields
+  readonly query?: Fields
+}
+
+/** The call as S3 would have it. The client's own headers stay behind, but for two that policies ask about. */
+export function asS3(call: SwiftCall, action: string, said: Said = {}): S3Call {
+  const { claim, key } = unsigned('')
+  return {
+    ...call,
+    // To S3 a POST is a browser's form.
+    method: call.method === 'POST' ? 'PUT' : call.method,
+    bucket: call.container,
+    key: call.object,
+    query: new Query(pairsOf(said.query)),
+    headers: new Map(pairsOf({ referer: call.headers.get('referer'), 'user-agent': call.headers.get('user-agent'), ...said.headers })),
+    access: { requester: call.requester, action, peer: call.peer, decided: false },
+    verified: { claim: { ...claim, presigned: call.tempUrlCovers !== undefined }, key },
+  }
+}
+
+/** The call's container. Below one's own account every container is found, below another only those that it owns. @throws S3Error. */
+export async function containerOf({ store, account, container, requester, tempUrlCovers }: SwiftCall): Promise<Bucket> {
+  const bucket = await store.buckets.get(container)
+  if (account !== '' && account !== requester.uid && account !== bucket.owner) throw new S3Error('NoSuchBucket')
+  if (tempUrlCovers && !tempUrlCovers(bucket)) throw new S3Error('AccessDenied')
+  return bucket
+}
+
+/** The call's container, if the action is allowed there; see `ownBucket`. @throws S3Error. */
+export async function enter(call: SwiftCall, action: string, said?: Said): Promise<Bucket> {
+  await containerOf(call)
+  return ownBucket(asS3(call, action, said))
+}
+
+/** @throws SwiftError 400. */
+export function checkNames({ container, object }: Omit<Place, 'account'>): void {
+  if (!isContainerName(container))
+    throw new SwiftError(
+      400,
+      `A container's name has 1 to ${CONTAINER_NAME_MAX_BYTES} bytes, no control characters, and no AUTH_ in front.`,
+    )
+  if (Buffer.byteLength(object) > KEY_MAX_BYTES || !object.isWellFormed())
+    throw new SwiftError(400, `An object's name has at most ${KEY_MAX_BYTES} bytes of UTF-8.`)
+}
+
+/** The same call about another place: CONTAINER or CONTAINER/OBJECT, with or without a slash in front. @throws SwiftError 400. */
+export function at(call: SwiftCall, path: string): SwiftCall {
+  const [container = '', ...rest] = path.replace(/^\//, '').split('/')
+  const place = { container, object: rest.join('/') }
+  checkNames(place)
+  return { ...call, ...place }
+}
+
+/** A path as headers and bulk deletions have it. @throws SwiftError 400. */
+export function decodePath(encoded: string): string {
+  const bytes = percentDecode(Buffer.from(encoded).toString('latin1'))
+  const path = bytes && strictText(bytes)
+  if (path === undefined) throw new SwiftError(400, 'A path must be URL-encoded UTF-8.')
+  return path
+}
+export const encodePath = (path: string): string => path.split('/').map(encodeURIComponent).join('/')
+
+/** Swift's many ways to say yes. */
+export const isTrue = (text: string | undefined): boolean => /^(true|t|1|yes|y|on)$/i.test(text ?? '')

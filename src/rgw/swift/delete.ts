@@ -1,0 +1,99 @@
+// Deletions, as S3's DeleteObject and DeleteBucket: one, many at once (?bulk-delete), or a static large object with its segments.
+import { forEachLimit } from '../../base/mod.ts'
+import { S3Error } from '../errors.ts'
+import { deleteBucket } from '../s3/delete-bucket.ts'
+import { deleteObject } from '../s3/delete-object.ts'
+import type { S3Response } from '../s3/operation.ts'
+import { xmlDocument } from '../xml.ts'
+import { readText } from './bodies.ts'
+import { asS3, at, containerOf, decodePath, encodePath, enter, type SwiftCall, type SwiftOperation } from './call.ts'
+import { open } from './content.ts'
+import { refusalOf, SwiftError } from './errors.ts'
+import { type Format, formatOf, textResponse } from './formats.ts'
+import { isStatic, staticSegments } from './large.ts'
+
+export const BULK_MAX = 1000
+/** Room for the longest paths with every byte encoded. */
+const BULK_MAX_BYTES = 4 << 20
+const DELETIONS_AT_A_TIME = 16
+
+/** @param etag that the object must have. Even '*' makes a missing one an error, which it is in Swift. */
+async function remove(call: SwiftCall, etag = '*'): Promise<void> {
+  await containerOf(call)
+  if (call.object === '') await deleteBucket(asS3(call, 's3:DeleteBucket'))
+  else await deleteObject(asS3(call, 's3:DeleteObject', { headers: { 'if-match': etag } }))
+}
+
+const phrases: Readonly<Record<number, string>> = { 403: 'Forbidden', 409: 'Conflict', 412: 'Precondition Failed' }
+
+/** Deletes path by path, and keeps count. */
+class Deletions {
+  readonly errors: [path: string, status: string][] = []
+  readonly #call: SwiftCall
+  #deleted = 0
+  #missing = 0
+
+  constructor(call: SwiftCall) {
+    this.#call = call
+  }
+
+  /** @param paths URL-encoded. */
+  remove(paths: Iterable<string>, etag?: string): Promise<void> {
+    return forEachLimit(paths, DELETIONS_AT_A_TIME, async (path) => {
+      try {
+        await remove(at(this.#call, decodePath(path)), etag)
+        this.#deleted++
+      } catch (error) {
+        const { status } = refusalOf(error)
+        if (status === 404) this.#missing++
+        else this.errors.push([path, `${status} ${phrases[status] ?? 'Bad Request'}`])
+      }
+    })
+  }
+
+  /** Its status is 200 whatever has failed: the body tells. */
+  report(format: Format): S3Response {
+    const { errors } = this
+    const outcome = errors.length > 0 ? '400 Bad Request' : '200 OK'
+    const fields = { 'Number Deleted': this.#deleted, 'Number Not Found': this.#missing, 'Response Body': '', 'Response Status': outcome }
+    if (format === 'application/json') return textResponse(200, format, JSON.stringify({ ...fields, Errors: errors }))
+    if (format === 'text/plain') {
+      const lines = [...Object.entries(fields).map((pair) => pair.join(': ')), 'Errors:', ...errors.map((pair) => pair.join(', '))]
+      return textResponse(200, format, `${lines.join('\n')}\n`)
+    }
+    const elements = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name.toLowerCase().replaceAll(' ', '_'), value]))
+    const object = errors.map(([name, status]) => ({ name, status }))
+    return textResponse(200, format, xmlDocument('delete', { ...elements, errors: { object } }, ''))
+  }
+}
+
+export const deleteOne: SwiftOperation = async (call) => {
+  await remove(call, call.headers.get('if-match'))
+  return { status: 204 }
+}
+
+export const deleteMany: SwiftOperation = async (call) => {
+  if (call.requester.uid === undefined) throw new S3Error('AccessDenied')
+  const format = formatOf(call)
+  const paths: string[] = []
+  for (const [line] of (await readText(call.body, BULK_MAX_BYTES)).matchAll(/\S[^\n]*/g)) {
+    if (paths.push(line.trimEnd()) > BULK_MAX) throw new SwiftError(413, `A bulk deletion has at most ${BULK_MAX} paths.`)
+  }
+  const isContainer = (path: string): boolean => /^\/?[^/]*\/?$/.test(path)
+  const deletions = new Deletions(call)
+  await deletions.remove(paths.filter((path) => !isContainer(path)))
+  await deletions.remove(paths.filter(isContainer))
+  return deletions.report(format)
+}
+
+export const deleteWithSegments: SwiftOperation = async (call) => {
+  const format = formatOf(call)
+  await enter(call, 's3:DeleteObject')
+  const stored = await open(call)
+  if (!isStatic(stored)) throw new SwiftError(400, 'multipart-manifest=delete: this is no static large object.')
+  const deletions = new Deletions(call)
+  await deletions.remove(new Set((await staticSegments(stored)).map(({ name }) => encodePath(name))))
+  // The manifest stays as long as any segment does, so that the client can try again.
+  if (deletions.errors.length === 0) await deletions.remove([encodePath(`/${call.container}/${call.object}`)], stored.etag)
+  return deletions.report(format)
+}

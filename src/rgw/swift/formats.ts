@@ -1,0 +1,39 @@
+// The forms of Swift's answers: plain text, JSON or XML as the client asks, and its two notations of time.
+import type { S3Response } from '../s3/operation.ts'
+import type { SwiftCall } from './call.ts'
+import { SwiftError } from './errors.ts'
+
+const types = ['text/plain', 'application/json', 'application/xml', 'text/xml'] as const
+export type Format = (typeof types)[number]
+
+/** By `format`, else by Accept. @throws SwiftError 400, 406. */
+export function formatOf({ query, headers }: SwiftCall): Format {
+  const named = query.get('format')?.toLowerCase()
+  if (named) {
+    const type = types.find((one) => one.endsWith(`/${named}`))
+    if (!type) throw new SwiftError(400, 'format is plain, json or xml.')
+    return type
+  }
+  const weights = new Map<string, number>()
+  for (const part of (headers.get('accept') || '*/*').toLowerCase().split(',')) {
+    const [range = '', ...parameters] = part.split(';').map((one) => one.trim())
+    weights.set(range, Number(parameters.find((one) => one.startsWith('q='))?.slice(2) ?? 1))
+  }
+  const weight = (type: Format): number => weights.get(type) ?? weights.get(type.replace(/\/.*/, '/*')) ?? weights.get('*/*') ?? 0
+  const [best] = types
+    .filter((type) => weight(type) > 0)
+    .sort((a, b) => weight(b) - weight(a) || Number(weights.has(b)) - Number(weights.has(a)))
+  if (!best) throw new SwiftError(406, `Accept must allow one of ${types.join(', ')}.`)
+  return best
+}
+
+export const textResponse = (status: number, format: Format, body: string, headers: S3Response['headers'] = {}): S3Response => ({
+  status,
+  headers: { ...headers, 'content-type': `${format}; charset=utf-8`, 'x-content-type-options': 'nosniff' },
+  body,
+})
+
+/** As X-Timestamp has it. */
+export const timestamp = (ms: number): string => (ms / 1000).toFixed(5)
+/** As listings have it: UTC in microseconds, without a zone. */
+export const listedTime = (ms: number): string => new Date(ms).toISOString().replace('Z', '000')

@@ -1,0 +1,94 @@
+// GET and HEAD of a container: its metadata and the listing of its objects.
+import { compareUtf8, forEachLimit } from '../../base/mod.ts'
+import type { Bucket, Head } from '../bucket/layout.ts'
+import { listObjects } from '../bucket/list.ts'
+import { isAllowed } from '../s3/access.ts'
+import { quoted, type S3Response } from '../s3/operation.ts'
+import { aclHeaders } from './acl.ts'
+import { asS3, enter, type SwiftCall, type SwiftOperation } from './call.ts'
+import { STORAGE_POLICY } from './demands.ts'
+import { listedTime, timestamp } from './formats.ts'
+import { itemHeaders } from './items.ts'
+import { type ListingQuery, listingQuery, listingResponse, pageOf, type Row } from './listing.ts'
+import { contentTypeOf } from './metadata.ts'
+import { usageOf } from './usage.ts'
+
+const KEYS_AT_A_TIME = 1000
+const HEADS_AT_A_TIME = 32
+
+interface Listed {
+  readonly name: string
+  /** Undefined for a folder. */
+  readonly entry?: Pick<Head, 'etag' | 'size' | 'mtimeMs' | 'metadata'>
+}
+
+async function* walk({ store, signal }: SwiftCall, bucket: Bucket, query: ListingQuery): AsyncGenerator<Listed> {
+  const max = query.reverse ? KEYS_AT_A_TIME : Math.min(query.limit, KEYS_AT_A_TIME)
+  for (let { after } = query; ; ) {
+    signal.throwIfAborted()
+    const { entries, commonPrefixes, truncated, last } = await listObjects(store.context, store.index, bucket, { ...query, after, max })
+    const found = [...entries.map(({ key, entry }) => ({ name: key, entry })), ...commonPrefixes.map((name) => ({ name }))]
+    yield* found.sort((a, b) => compareUtf8(a.name, b.name))
+    if (!truncated) return
+    after = last
+  }
+}
+
+/** `path` lists objects alone: a folder counts only where an object has its very name. */
+async function* walkPath(call: SwiftCall, bucket: Bucket, query: ListingQuery): AsyncGenerator<Listed> {
+  for await (const { name, entry: listed } of walk(call, bucket, query)) {
+    const entry = listed ?? (await call.store.objects.peek(bucket, name, call.signal))
+    if (entry && name !== query.prefix) yield { name, entry }
+  }
+}
+
+/** The index knows neither content types nor the sizes of large objects: the heads do. */
+async function detailed({ store, signal }: SwiftCall, bucket: Bucket, page: readonly Listed[]): Promise<Row[]> {
+  const rows: Row[] = [...page]
+  await forEachLimit(page.entries(), HEADS_AT_A_TIME, async ([n, { name, entry }]) => {
+    if (!entry) return
+    const { etag, size, mtimeMs, metadata } = (await store.objects.peek(bucket, name, signal)) ?? entry
+    const details = {
+      hash: etag,
+      bytes: metadata?.large?.size || size,
+      content_type: contentTypeOf(metadata),
+      last_modified: listedTime(mtimeMs),
+    }
+    rows[n] = { name, details: metadata?.large?.etag ? { ...details, slo_etag: quoted(metadata.large.etag) } : details }
+  })
+  return rows
+}
+
+async function headersOf(call: SwiftCall, bucket: Bucket): Promise<S3Response['headers']> {
+  const may = (action: string): boolean => isAllowed(asS3(call, action), bucket, {})
+  // Whoever may list one prefix only learns nothing of the whole.
+  if (!may('s3:ListBucket')) return {}
+  const { objects, bytes } = await usageOf(call.store, bucket)
+  return {
+    ...itemHeaders(call, 'container', bucket.swiftMetadata),
+    ...(may('s3:GetBucketAcl') && aclHeaders(bucket)),
+    'x-container-object-count': objects,
+    'x-container-bytes-used': bytes,
+    'x-storage-policy': STORAGE_POLICY,
+    'x-timestamp': timestamp(bucket.createdMs),
+  }
+}
+
+export const headContainer: SwiftOperation = async (call) => ({
+  status: 204,
+  headers: await headersOf(call, await enter(call, 's3:ListBucket')),
+})
+
+export const getContainer: SwiftOperation = async (call) => {
+  const path = call.query.get('path')
+  const query = { ...listingQuery(call), ...(path !== undefined && { prefix: path.replace(/[^/]$/, '$&/'), delimiter: '/' }) }
+  const asked = {
+    prefix: path === undefined ? call.query.get('prefix') : query.prefix,
+    delimiter: query.delimiter || undefined,
+    'max-keys': String(query.limit),
+  }
+  const bucket = await enter(call, 's3:ListBucket', { query: asked })
+  const page = await pageOf((path === undefined ? walk : walkPath)(call, bucket, query), query)
+  const rows = query.format === 'text/plain' ? page : await detailed(call, bucket, page)
+  return listingResponse(call, query.format, rows, await headersOf(call, bucket))
+}

@@ -1,0 +1,74 @@
+// Reads large objects: a static one lists its segments, a dynamic one names their prefix. Each segment is opened with the rights of
+// whoever reads, and must still be the one that was listed.
+import { hash } from 'node:crypto'
+import { listObjects } from '../bucket/list.ts'
+import { spanOf } from '../s3/get-object.ts'
+import { bodyOf, readText } from './bodies.ts'
+import { at, decodePath, enter, type SwiftCall } from './call.ts'
+import { type Content, open, type Stored } from './content.ts'
+import { refusalOf, SwiftError } from './errors.ts'
+
+export const DYNAMIC_SEGMENTS_MAX = 10_000
+
+/** As a stored manifest has it. */
+export interface Segment {
+  /** /CONTAINER/OBJECT */
+  readonly name: string
+  readonly hash: string
+  readonly bytes: number
+  /** FIRST-LAST: only these of its bytes count. */
+  readonly range?: string | undefined
+  readonly content_type?: string
+  readonly last_modified?: string
+}
+
+const usedOf = ({ range, bytes }: Segment): { from: number; to: number } => spanOf(range && `bytes=${range}`, bytes)
+
+/** Size and ETag of segments in a row. */
+export const totalOf = (segments: readonly Segment[]): Omit<Content, 'read'> => ({
+  size: segments.map(usedOf).reduce((sum, { from, to }) => sum + to - from, 0),
+  etag: hash('md5', segments.map((one) => (one.range ? `${one.hash}:${one.range};` : one.hash)).join('')),
+})
+
+export const isStatic = ({ head }: Stored): boolean => Boolean(head.metadata?.large?.etag)
+
+export const staticSegments = async (manifest: Stored): Promise<Segment[]> =>
+  JSON.parse(await readText(bodyOf(manifest.read(0, manifest.size)), manifest.size)) as Segment[]
+
+async function dynamicSegments(call: SwiftCall, path: string): Promise<Segment[]> {
+  const { container, object: prefix } = at(call, decodePath(path))
+  const bucket = await enter(at(call, container), 's3:ListBucket', { query: { prefix } })
+  const query = { prefix, delimiter: '', after: '', max: DYNAMIC_SEGMENTS_MAX }
+  const { entries, truncated } = await listObjects(call.store.context, call.store.index, bucket, query)
+  if (truncated) throw new SwiftError(409, `A dynamic large object has at most ${DYNAMIC_SEGMENTS_MAX} segments.`)
+  return entries.map(({ key, entry }) => ({ name: `/${container}/${key}`, hash: entry.etag, bytes: entry.size }))
+}
+
+async function* readSegment(call: SwiftCall, segment: Segment, from: number, to: number): AsyncGenerator<Uint8Array, void> {
+  const inHead = Math.min(to, call.options.get('rgw_obj_stripe_size_bytes')) - from
+  const stored = await open(at(call, segment.name), inHead > 0 ? { offset: from, length: inHead } : undefined).catch((error: unknown) => {
+    throw refusalOf(error).status === 404 ? new SwiftError(409, `The segment ${segment.name} is gone.`) : error
+  })
+  if (stored.etag !== segment.hash || stored.size !== segment.bytes) throw new SwiftError(409, `The segment ${segment.name} has changed.`)
+  if (isStatic(stored)) throw new SwiftError(409, `The segment ${segment.name} is a large object itself.`)
+  yield* stored.read(from, to)
+}
+
+/** The segments in a row; undefined for a plain object, or when the client asks for the manifest itself. @throws SwiftError, S3Error. */
+export async function largeContent(call: SwiftCall, stored: Stored): Promise<Content | undefined> {
+  const large = stored.head.metadata?.large
+  if (!large || call.query.get('multipart-manifest') === 'get') return undefined
+  const segments = await (large.prefix ? dynamicSegments(call, large.prefix) : staticSegments(stored))
+  return {
+    ...totalOf(segments),
+    async *read(from, to) {
+      let start = 0
+      for (const segment of segments) {
+        const used = usedOf(segment)
+        const [begin, end] = [used.from + Math.max(0, from - start), Math.min(used.to, used.from + to - start)]
+        if (begin < end) yield* readSegment(call, segment, begin, end)
+        start += used.to - used.from
+      }
+    },
+  }
+}

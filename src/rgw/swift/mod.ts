@@ -1,0 +1,88 @@
+// OpenStack's Swift API on the buckets of S3: one request from its head to its answer. Loaded when the first such request comes.
+import { type S3Error, s3ErrorOf } from '../errors.ts'
+import { type ParsedRequest, Query, type WireRequest } from '../request.ts'
+import { corsHeaders, preflight } from '../s3/cors.ts'
+import { logCall } from '../s3/log-record.ts'
+import type { S3Response } from '../s3/operation.ts'
+import { anonymous, requesterOf } from '../users.ts'
+import { asS3, type Caller, checkNames, type SwiftCall } from './call.ts'
+import { refuseDemands } from './demands.ts'
+import { hasCode, refusalOf, SwiftError, unauthorized } from './errors.ts'
+import { textResponse } from './formats.ts'
+import { info } from './info.ts'
+import { targetOf } from './paths.ts'
+import { routesOf } from './routes.ts'
+import { callerOfTempUrl } from './temp-url.ts'
+import { callerOfToken, signIn } from './tokens.ts'
+
+type Services = Pick<SwiftCall, 'store' | 'keys' | 'logs' | 'region' | 'options'>
+
+const nobody: Caller = { user: anonymous, requester: requesterOf(anonymous) }
+const notAllowed = (allow: string): SwiftError => new SwiftError(405, `The methods here are ${allow}.`, { allow })
+
+async function callerOf(call: SwiftCall): Promise<Caller> {
+  if (call.query.has('temp_url_sig')) return callerOfTempUrl(call)
+  const token = call.headers.get('x-auth-token') ?? call.headers.get('x-storage-token')
+  return token === undefined ? nobody : callerOfToken(call.store, token)
+}
+
+/** Tells the access log of the call's container how the call has ended. */
+async function loggerOf(call: SwiftCall): Promise<(outcome: S3Response | S3Error) => void> {
+  const { store, container, method, query, headers } = call
+  const startedMs = store.context.env.clock.now()
+  const logged = { ...asS3(call, ''), method, query, headers }
+  if (container !== '') logged.access.bucket = await store.buckets.find(container)
+  return (outcome) => logCall(logged, 'SWIFT', startedMs, outcome)
+}
+
+async function perform(call: SwiftCall): Promise<S3Response> {
+  const routes = routesOf(call)
+  const route = routes[call.method]
+  if (!route) {
+    const allow = [...Object.keys(routes), 'OPTIONS'].join(', ')
+    if (call.method === 'OPTIONS') return { status: 200, headers: { allow } }
+    throw notAllowed(allow)
+  }
+  const [operation, ...obeyed] = route
+  refuseDemands(call, obeyed)
+  const caller = await callerOf(call)
+  const log = await loggerOf({ ...call, ...caller })
+  try {
+    const response = await operation({ ...call, ...caller })
+    log(response)
+    return response
+  } catch (error) {
+    log(error instanceof SwiftError ? { status: error.status } : s3ErrorOf(error))
+    if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(call.container)
+    throw caller === nobody && hasCode(error, 'AccessDenied') ? unauthorized('This request needs an X-Auth-Token.') : error
+  }
+}
+
+async function answer({ store, keys, logs, region, options }: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
+  const { method, headers, rawPath } = request
+  const { id, body, signal, peer } = wire
+  const target = targetOf(request)
+  if (typeof target !== 'object') {
+    if (method !== 'GET' && method !== 'HEAD') throw notAllowed('GET, HEAD')
+    return target === 'auth' ? signIn(store, headers, peer) : info(options)
+  }
+  if (target.container !== '') checkNames(target)
+  if (headers.has('origin')) {
+    const bucket = target.container === '' ? undefined : await store.buckets.find(target.container)
+    const ofPage = { method, headers, bucket, openToAll: options.get('rgw_cors_any_origin') }
+    if (method === 'OPTIONS') return preflight(ofPage)
+    wire.addHeaders(corsHeaders(ofPage))
+  }
+  const query = new Query(request.query)
+  return perform({ ...nobody, ...target, id, method, rawPath, query, headers, body, signal, peer, store, keys, logs, region, options })
+}
+
+export async function serveSwift(services: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
+  wire.addHeaders({ 'x-trans-id': wire.id, 'x-openstack-request-id': wire.id })
+  try {
+    return await answer(services, request, wire)
+  } catch (error) {
+    const { status, message, headers } = refusalOf(error)
+    return textResponse(status, 'text/plain', `${message}\n`, headers)
+  }
+}

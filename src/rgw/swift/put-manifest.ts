@@ -1,0 +1,79 @@
+// PUT ?multipart-manifest=put: checks the segments of a static large object, and stores their list.
+import { forEachLimit } from '../../base/mod.ts'
+import { parseRange, spanOf } from '../s3/get-object.ts'
+import { ownBucket, quoted, unquoted } from '../s3/operation.ts'
+import { readText } from './bodies.ts'
+import { at, type SwiftCall, type SwiftOperation } from './call.ts'
+import { jsonContent, open } from './content.ts'
+import { refusalOf, SwiftError } from './errors.ts'
+import { listedTime } from './formats.ts'
+import { type Segment, totalOf } from './large.ts'
+import { contentTypeOf, metadataOf } from './metadata.ts'
+import { checkEtag, created, putContent, writingCall } from './put-object.ts'
+
+export const STATIC_SEGMENTS_MAX = 1000
+export const MANIFEST_MAX_BYTES = 2 << 20
+const SEGMENTS_AT_A_TIME = 16
+
+const bad = (message: string): SwiftError => new SwiftError(400, message)
+
+function parseList(text: string): unknown[] {
+  let list: unknown
+  try {
+    list = JSON.parse(text)
+  } catch {
+    throw bad('The manifest must be JSON.')
+  }
+  if (!Array.isArray(list) || list.length === 0) throw bad('The manifest must be a list of one or more segments.')
+  if (list.length > STATIC_SEGMENTS_MAX) throw new SwiftError(413, `A manifest has at most ${STATIC_SEGMENTS_MAX} segments.`)
+  return list
+}
+
+/** FIRST-LAST; undefined for the whole segment. */
+function rangeOf(given: unknown, size: number): string | undefined {
+  if (given === null) return undefined
+  if (typeof given !== 'string' || !parseRange(`bytes=${given}`)) throw bad('Its range is not valid.')
+  const { from, to } = spanOf(`bytes=${given}`, size)
+  return to - from === size ? undefined : `${from}-${to - 1}`
+}
+
+async function segmentOf(call: SwiftCall, given: unknown): Promise<Segment> {
+  if (typeof given !== 'object' || given === null) throw bad('It must be a JSON object.')
+  const { path, etag = null, size_bytes: size = null, range = null, ...others } = given as Record<string, unknown>
+  const [other] = Object.keys(others)
+  if (other !== undefined) throw bad(`The field ${other} is not implemented.`)
+  const place = typeof path === 'string' ? at(call, path) : undefined
+  if (!place?.object) throw bad('Its path must be CONTAINER/OBJECT.')
+  if (place.container === call.container && place.object === call.object) throw bad('It is the manifest itself.')
+  const { head } = await open(place)
+  if (head.metadata?.large) throw bad('A large object as a segment is not implemented.')
+  if (head.size === 0) throw bad('It is empty.')
+  if (etag !== null && (typeof etag !== 'string' || unquoted(etag) !== head.etag)) throw bad('Its etag is another.')
+  if (size !== null && size !== head.size && size !== String(head.size)) throw bad('Its size is another.')
+  return {
+    name: `/${place.container}/${place.object}`,
+    hash: head.etag,
+    bytes: head.size,
+    range: rangeOf(range, head.size),
+    content_type: contentTypeOf(head.metadata),
+    last_modified: listedTime(head.mtimeMs),
+  }
+}
+
+export const putManifest: SwiftOperation = async (call) => {
+  // Whoever may not write is refused before the body is read.
+  await ownBucket(await writingCall(call, metadataOf(call)))
+  const list = parseList(await readText(call.body, MANIFEST_MAX_BYTES))
+  const segments: Segment[] = []
+  await forEachLimit(list.entries(), SEGMENTS_AT_A_TIME, async ([n, given]) => {
+    segments[n] = await segmentOf(call, given).catch((error: unknown) => {
+      throw bad(`Segment ${n + 1}: ${refusalOf(error).message}`)
+    })
+  })
+  const large = totalOf(segments)
+  checkEtag(call, large.etag)
+  const manifest = jsonContent(segments)
+  if (manifest.size > MANIFEST_MAX_BYTES) throw new SwiftError(413, `A stored manifest has at most ${MANIFEST_MAX_BYTES} bytes.`)
+  await putContent(call, metadataOf(call, { large }), manifest)
+  return created(call, quoted(large.etag))
+}

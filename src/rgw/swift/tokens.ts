@@ -1,0 +1,73 @@
+// Swift's authentication, version 1: a subuser's key buys a token. Tokens are not stored. Each says whose it is and until when, signed with
+// the key that all gateways share. The signature covers the subuser's key too, so a new key ends the tokens of the old one.
+import { hash } from 'node:crypto'
+import { subuserRequester } from '../identity/holder.ts'
+import type { Peer } from '../request.ts'
+import type { S3Call, S3Response } from '../s3/operation.ts'
+import { equalSignatures } from '../sigv4/authenticate.ts'
+import type { Store } from '../store.ts'
+import { isUid } from '../users.ts'
+import type { Caller } from './call.ts'
+import { SwiftError, unauthorized } from './errors.ts'
+
+const TOKEN_SECONDS = 86_400
+
+/** UID:SUBUSER */
+export const nameOf = ({ user, requester }: Caller): string => `${user.uid}:${requester.subuser ?? ''}`
+
+/** Swift's owner of an account is a subuser with full access. */
+export const ownsAccount = ({ user, requester }: Caller, uid: string): boolean =>
+  requester.uid === uid && user.subusers.some(({ name, value }) => name === requester.subuser && value === 'full')
+
+/** @param name UID:SUBUSER. @returns undefined unless the subuser has a Swift key. */
+export async function findSubuser({ users }: Store, name: string): Promise<{ caller: Caller; secret: string } | undefined> {
+  const [, uid = '', subuser = ''] = /^(.*):(.*)$/s.exec(name) ?? []
+  const user = isUid(uid) ? await users.byUid(uid) : undefined
+  const key = user?.swiftKeys.find((one) => one.name === subuser)
+  return user && key && { caller: { user, requester: subuserRequester(user, subuser) }, secret: key.value }
+}
+
+/** @throws SwiftError 403. */
+export function unlessSuspended(caller: Caller): Caller {
+  if (caller.user.suspended) throw new SwiftError(403, 'This user is suspended.')
+  return caller
+}
+
+async function tokenFor({ sessions }: Store, name: string, secret: string, expiresMs: number): Promise<string> {
+  const said = `AUTH_tk${Buffer.from(name).toString('base64url')}.${expiresMs}`
+  return `${said}.${await sessions.signForSwift(`${said} ${secret}`)}`
+}
+
+/** GET /auth. @throws SwiftError. */
+export async function signIn(store: Store, headers: S3Call['headers'], peer: Peer): Promise<S3Response> {
+  const name = headers.get('x-auth-user') ?? headers.get('x-storage-user') ?? ''
+  const key = headers.get('x-auth-key') ?? headers.get('x-storage-pass') ?? ''
+  const found = await findSubuser(store, name)
+  if (!found || !equalSignatures(hash('sha256', key), hash('sha256', found.secret)))
+    throw unauthorized('X-Auth-User must be UID:SUBUSER, and X-Auth-Key its Swift key.')
+  const { user } = unlessSuspended(found.caller)
+  const host = headers.get('host') ?? ''
+  if (!/^[\w.:[\]-]{1,261}$/.test(host)) throw new SwiftError(400, 'The Host header must name the gateway.')
+  const token = await tokenFor(store, name, found.secret, Math.floor(store.context.env.clock.now()) + TOKEN_SECONDS * 1000)
+  return {
+    status: 204,
+    headers: {
+      'x-storage-url': `${peer.secure ? 'https' : 'http'}://${host}/swift/v1/AUTH_${encodeURIComponent(user.uid)}`,
+      'x-auth-token': token,
+      'x-storage-token': token,
+      'x-auth-token-expires': TOKEN_SECONDS,
+      'cache-control': 'no-store',
+    },
+  }
+}
+
+/** @throws SwiftError 401, 403. */
+export async function callerOfToken(store: Store, token: string): Promise<Caller> {
+  const [, encoded = '', expires] = /^AUTH_tk([\w-]+)\.(\d{1,15})\.[\w-]+$/.exec(token) ?? []
+  const name = Buffer.from(encoded, 'base64url').toString()
+  const found = await findSubuser(store, name)
+  if (!found || !equalSignatures(token, await tokenFor(store, name, found.secret, Number(expires))))
+    throw unauthorized('The token is not valid.')
+  if (store.context.env.clock.now() > Number(expires)) throw unauthorized('The token has expired.')
+  return unlessSuspended(found.caller)
+}
