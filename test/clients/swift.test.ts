@@ -33,6 +33,6 @@ test.skipIf(!haveSwift)('swift uploads in segments, downloads, shares and delete
   const path = (await swift('tempurl GET 600 /v1/AUTH_alice/box/whole key')).trim()
   const parts = await (await fetch(`${endpoint}/swift${path}`, { headers: { range: 'bytes=0-1999999,-32' } })).text()
   expect([parts.includes(content.slice(0, 2_000_000)), parts.includes(content.slice(-32))]).toEqual([true, true])
-  await swift('delete box')
-  expect(await swift('stat')).toMatch(/Containers: 1\s+Objects: 0\s/)
+  await swift('delete --all')
+  expect(await swift('stat')).toMatch(/Containers: 0\s+Objects: 0\s/)
 })

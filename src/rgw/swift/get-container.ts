@@ -7,6 +7,7 @@ import { quoted, type S3Response } from '../s3/operation.ts'
 import { aclHeaders } from './acl.ts'
 import { asS3, enter, type SwiftCall, type SwiftOperation } from './call.ts'
 import { STORAGE_POLICY } from './demands.ts'
+import { notImplemented } from './errors.ts'
 import { listedTime, timestamp } from './formats.ts'
 import { itemHeaders } from './items.ts'
 import { type ListingQuery, listingQuery, listingResponse, pageOf, type Row } from './listing.ts'
@@ -88,6 +89,8 @@ export const getContainer: SwiftOperation = async (call) => {
     'max-keys': String(query.limit),
   }
   const bucket = await enter(call, 's3:ListBucket', { query: asked })
+  // `swift delete --all` always asks for versions. Where none were ever kept, the objects are all of them.
+  if (call.query.has('versions') && bucket.versioning !== '') throw notImplemented('The parameter versions in a bucket that keeps them')
   const page = await pageOf((path === undefined ? walk : walkPath)(call, bucket, query), query)
   const rows = query.format === 'text/plain' ? page : await detailed(call, bucket, page)
   return listingResponse(call, query.format, rows, await headersOf(call, bucket))

@@ -40,7 +40,7 @@ export function routesOf(call: SwiftCall): Readonly<Record<string, Route>> {
   }
   if (container !== '') {
     return {
-      GET: [getContainer],
+      GET: [getContainer, /^versions$/],
       HEAD: [headContainer],
       PUT: [putContainer, containerSettings],
       POST: [postContainer, containerSettings],

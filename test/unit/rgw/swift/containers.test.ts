@@ -20,6 +20,7 @@ test.each([
   ['list?path=&limit=3', 'a.txt b/ é'],
   ['list?reverse=true&limit=2', 'é d/3'],
   ['list?reverse=on&marker=d/3&end_marker=b/', 'b/c/2 b/1'],
+  ['list?versions=true&limit=1', 'a.txt'],
   ['list?limit=0', ''],
   ['?prefix=list&delimiter=-', 'list list-'],
   ['?prefix=list&marker=list&reverse=no&limit=1', 'list-a'],
