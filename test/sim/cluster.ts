@@ -238,8 +238,7 @@ export class SimCluster {
     this.world.kill(process, { powerLoss: false })
   }
 
-  async connect(process: string): Promise<Rados> {
-    const env = this.world.process(process, this.#clocks.get(process))
+  async connect(process: string, env = this.world.process(process, this.#clocks.get(process))): Promise<Rados> {
     const key = (this.keyring.get('client.admin' as EntityName) as KeyringEntry).key
     return Rados.connect(
       { monHosts: this.monHosts, name: 'client.admin', key, options: this.#options.options, log: env.log, timeoutMs: 0 },

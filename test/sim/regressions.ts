@@ -49,4 +49,5 @@ export const regressions: readonly Regression[] = [
   { workload: 'space', seed: 2003969, found: 'recovery filled a disk to the last byte' },
   { workload: 'erasure', seed: 2005741, found: 'a split was a larger transaction than the log takes' },
   ...objects('the warning of many repaired reads could not be taken away', [2021468]),
+  { workload: 's3', seed: 44, found: 'a completed upload left the listing before its record went, and held its parts for ever' },
 ]

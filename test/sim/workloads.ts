@@ -1,4 +1,5 @@
 // The kinds of runs that a campaign mixes; every kind reports on a seed in the same shape.
+
 import type { LogSink } from '../../src/env/sim/mod.ts'
 import { runFileSystemSeed } from './runs/cephfs.ts'
 import { runLostPgsSeed } from './runs/lost-pgs.ts'
@@ -6,14 +7,16 @@ import { runLostRecordsSeed } from './runs/lost-records.ts'
 import { runSeed } from './runs/objects.ts'
 import { runPoolSnapsSeed } from './runs/pool-snaps.ts'
 import { runImageSeed } from './runs/rbd.ts'
+import { runS3Seed } from './runs/s3.ts'
 import { runSpaceSeed } from './runs/space.ts'
 
-export type WorkloadName = 'objects' | 'erasure' | 'rbd' | 'cephfs' | 'space' | 'poolsnaps' | 'lostrecords' | 'lostpgs'
+export type WorkloadName = 'objects' | 'erasure' | 'rbd' | 'cephfs' | 's3' | 'space' | 'poolsnaps' | 'lostrecords' | 'lostpgs'
 export const workloadNames: readonly WorkloadName[] = [
   'objects',
   'erasure',
   'rbd',
   'cephfs',
+  's3',
   'space',
   'poolsnaps',
   'lostrecords',
@@ -58,7 +61,7 @@ export interface Outcome {
 
 /** Which kind of run a seed of a mixed campaign is: mostly objects, for everything stands on them. */
 const mixture: readonly (WorkloadName | undefined)[] = [undefined, 'erasure', undefined, 'rbd', undefined, 'poolsnaps', undefined, 'cephfs']
-export const mixed = (seed: number): WorkloadName => mixture[seed % 10] ?? (seed % 20 === 9 ? 'space' : 'objects')
+export const mixed = (seed: number): WorkloadName => mixture[seed % 10] ?? (seed % 20 === 9 ? 'space' : seed % 20 === 19 ? 's3' : 'objects')
 
 /** The command line that runs it again. */
 export function replayOf({ workload, seed, snapshots, plain, pgNum }: Job): string {
@@ -94,24 +97,19 @@ export async function runJob(job: Job, log?: LogSink): Promise<Outcome> {
 async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: LogSink): Promise<Outcome> {
   const startedMs = performance.now()
   const common = { ...(log ? { log } : {}), ...(plain ? { plain } : {}), ...(pgNum ? { pgNum } : {}) }
-  const result =
-    workload === 'rbd'
-      ? await images(seed, common)
-      : workload === 'poolsnaps'
-        ? await poolSnaps(seed, common)
-        : workload === 'cephfs'
-          ? await fileSystem(seed, common)
-          : workload === 'space'
-            ? await smallDisks(seed, common)
-            : workload === 'lostrecords'
-              ? await lost(runLostRecordsSeed, seed, common)
-              : workload === 'lostpgs'
-                ? await lost(runLostPgsSeed, seed, common)
-                : await objects(seed, {
-                    ...common,
-                    ...(snapshots === undefined ? {} : { snapshots }),
-                    ...(workload === 'erasure' ? { erasure: true } : {}),
-                  })
+  const ofObjects = { ...common, ...(snapshots === undefined ? {} : { snapshots }) }
+  const runs: Record<WorkloadName, () => Promise<Told>> = {
+    objects: () => objects(seed, ofObjects),
+    erasure: () => objects(seed, { ...ofObjects, erasure: true }),
+    rbd: () => images(seed, common),
+    cephfs: () => fileSystem(seed, common),
+    s3: () => counted(runS3Seed, seed, common),
+    space: () => smallDisks(seed, common),
+    poolsnaps: () => poolSnaps(seed, common),
+    lostrecords: () => counted(runLostRecordsSeed, seed, common),
+    lostpgs: () => counted(runLostPgsSeed, seed, common),
+  }
+  const result = await runs[workload]()
   const wallMs = performance.now() - startedMs
   const { ok, report, traceHash, virtualMs, convergedAfterMs, faults, operations, rare } = result
   const line = `${workload} seed ${seed}: ${ok ? 'ok' : 'FAILED'}, trace ${traceHash}, ${result.told}, ${(virtualMs / 1000).toFixed(1)} s in ${(wallMs / 1000).toFixed(2)} s, ${listed(faults)}`
@@ -144,7 +142,7 @@ async function smallDisks(seed: number, options: { log?: LogSink; plain?: boolea
   const r = await runSpaceSeed(seed, options)
   return { ...r, told: listed(r.operations), faults: r.faultCounts }
 }
-async function lost(run: typeof runLostRecordsSeed, seed: number, options: { log?: LogSink; plain?: boolean }): Promise<Told> {
+async function counted(run: typeof runS3Seed, seed: number, options: { log?: LogSink; plain?: boolean }): Promise<Told> {
   const r = await run(seed, options)
   return { ...r, convergedAfterMs: 0, told: listed(r.operations), faults: r.faultCounts }
 }

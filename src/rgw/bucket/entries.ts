@@ -9,7 +9,7 @@ import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../errors.ts'
 import type { StoreContext } from './context.ts'
 import { HISTORY_BASE } from './history.ts'
-import { encodeEntry, entryKey, hiddenKey, shardName, splitTagged, tombstoneKey, uploadKey, versionBytes, versionOf } from './layout.ts'
+import { encodeEntry, entryKey, hiddenKey, shardName, splitTagged, tombstoneKey, versionBytes, versionOf } from './layout.ts'
 import { BATCH_MAX, type Pending, Progress } from './pendings.ts'
 
 /** What a head has come to: `entry` undefined: it was removed. */
@@ -18,16 +18,13 @@ export interface Change {
   readonly version: number
   readonly entry: pb.RgwDirEntry.$Properties | undefined
 }
-/** Omap keys that are set or removed along with the changes, whatever these come to. */
+/** Omap keys that are set along with the changes, whatever these come to. */
 export interface Along {
-  readonly ended?: readonly string[]
   readonly abandoned?: readonly string[]
 }
 interface Complete {
   readonly pending: Pending
   readonly change: Change
-  /** Upload listed under the key that ends with this. */
-  readonly uploadId: string | undefined
 }
 
 /** Where a change of this version looks for newer ones. */
@@ -110,13 +107,11 @@ export class EntryWriter {
     this.#timer = undefined
     const batch = this.#completes.splice(0, BATCH_MAX)
     const newest = new Map<string, Change>()
-    const ended: string[] = []
-    for (const { pending, change, uploadId } of batch) {
+    for (const { change } of batch) {
       if (change.version > (newest.get(change.key)?.version ?? -1)) newest.set(change.key, change)
-      if (uploadId !== undefined) ended.push(uploadKey(pending.key, uploadId))
     }
     try {
-      await this.apply([...newest.values()], { ended })
+      await this.apply([...newest.values()])
       for (const { pending } of batch) this.#end(pending)
     } catch (error) {
       // They stay pending: listing looks at their heads, and repairs the entries once they are stale.
@@ -129,13 +124,13 @@ export class EntryWriter {
   }
 
   /** Durable once resolved. A bucket that is gone needs nothing. */
-  async apply(changes: readonly Change[], { ended = [], abandoned = [] }: Along = {}): Promise<void> {
+  async apply(changes: readonly Change[], { abandoned = [] }: Along = {}): Promise<void> {
     let left = changes
     for (let attempt = 0; attempt < RETRIES; attempt++) {
-      if (left.length + ended.length + abandoned.length === 0) return
+      if (left.length + abandoned.length === 0) return
       if (left.some(({ entry }) => !entry)) this.#tombstones = true
       try {
-        await this.#write(left, ended, abandoned)
+        await this.#write(left, abandoned)
         return
       } catch (error) {
         if (isCode(error, 'ENOENT')) return
@@ -146,9 +141,9 @@ export class EntryWriter {
     throw new Error('others are always faster')
   }
 
-  #write(changes: readonly Change[], ended: readonly string[], abandoned: readonly string[]): Promise<unknown> {
+  #write(changes: readonly Change[], abandoned: readonly string[]): Promise<unknown> {
     const set: [string, Uint8Array | string][] = abandoned.map((name) => [name, ''])
-    const removed = [...ended]
+    const removed: string[] = []
     return this.#context.pools.index.operate(this.#oid, (op) => {
       op.assertExists()
       for (const { key, version: number, entry } of changes) {

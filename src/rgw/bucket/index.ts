@@ -119,12 +119,12 @@ export class BucketIndex {
   }
 
   /** Queues the second phase; never fails. */
-  complete(bucket: Bucket, pending: Pending, outcome: Outcome, uploadId?: string): void {
+  complete(bucket: Bucket, pending: Pending, outcome: Outcome): void {
     const { key, tag } = pending
     if (outcome.kind === 'unchanged') this.#pendingsOf(bucket.id).end(key, tag)
     else {
       const change = { key, version: outcome.version, entry: outcome.kind === 'put' ? outcome.entry : undefined }
-      this.#entriesOf(bucket, key).complete({ pending, change, uploadId })
+      this.#entriesOf(bucket, key).complete({ pending, change })
     }
   }
 

@@ -326,7 +326,7 @@ export class Multipart {
     return head
   }
 
-  /** Its record, then its place in the listing. @returns whether either was there. */
+  /** Its record, then its place in the listing: a record that is not listed would hold its parts for ever. */
   async #forget(bucket: Bucket, key: string, uploadId: string): Promise<void> {
     try {
       await this.#context.pools.nonEc.remove(uploadName(bucket.id, key, uploadId))

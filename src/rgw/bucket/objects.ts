@@ -228,7 +228,7 @@ export class S3Objects {
         }
         const version = await this.#writeHead(bucket, key, head, data, expected)
         if (version !== undefined) {
-          this.#index.complete(bucket, pending, { kind: 'put', version, entry: entryOf(head) }, options.uploadId)
+          this.#index.complete(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
           return { head }
         }
         // Somebody else was faster: look again.

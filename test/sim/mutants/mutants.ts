@@ -30,6 +30,7 @@ const where =
   (name, file, find, put, also) => ({ name, file, find, put, ...(also ? { also } : {}), ...kind })
 const mutant = where({})
 const ofFiles = where({ workload: 'cephfs' })
+const ofGateways = where({ workload: 's3' })
 const ofShards = where({ workload: 'erasure' })
 const ofLostPgs = where({ workload: 'lostpgs' })
 const inTakeOvers = where({ where: ({ theme }) => theme === 'takeOvers' })
@@ -483,5 +484,30 @@ export const mutants: readonly Mutant[] = [
     'src/osd/core/vouching.ts',
     'if (isEnough) continue',
     'if (isEnough || !isEnough) continue',
+  ),
+  // --- S3 ---
+  ofGateways(
+    "a key's history is changed whatever others have made of it",
+    'src/rgw/bucket/history.ts',
+    'op.assertExists().assertVersion(now.version)',
+    'op.assertExists()',
+  ),
+  ofGateways(
+    'lifecycle removes an object that was written since it was listed',
+    'src/rgw/lifecycle/run.ts',
+    '(head) => checkSame(version, head)',
+    'undefined',
+  ),
+  ofGateways(
+    'a move gives its stripes to the object that has taken the place',
+    'src/rgw/bucket/transitions.ts',
+    'tagValue(current) !== tagValue(head)',
+    'false',
+  ),
+  ofGateways(
+    'an event overtakes one of its key that was refused',
+    'src/rgw/events/queue.ts',
+    'refused = true\n          return',
+    'refused = true\n          continue',
   ),
 ]

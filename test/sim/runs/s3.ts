@@ -1,0 +1,176 @@
+// One seed, one run of S3: gateways that write, lock and remove the same keys while lifecycle rules expire and move them, the collector works and the
+// receiver of events comes and goes. Gateways die too, beside the faults of the whole-cluster runs. At the end:
+// - what was acknowledged is there, what was removed is not, and nothing that was held has gone;
+// - listings say what heads say, and the collector has left exactly what they name;
+// - every event has arrived, those of a key in order.
+import { Options, silentLogger } from '../../../src/base/mod.ts'
+import type { Env } from '../../../src/env/mod.ts'
+import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
+import { isCode, type Rados } from '../../../src/librados/mod.ts'
+import { uploadsOf } from '../../../src/rgw/admin/usage.ts'
+import { defaultLimits } from '../../../src/rgw/bucket/context.ts'
+import { pendingEntries } from '../../../src/rgw/bucket/index.ts'
+import { allVersions } from '../../../src/rgw/bucket/list-versions.ts'
+import { S3Error } from '../../../src/rgw/errors.ts'
+import { notificationDocument } from '../../../src/rgw/events/configuration.ts'
+import { topicArn } from '../../../src/rgw/events/topics.ts'
+import { whereIsS3Object } from '../../../src/rgw/mod.ts'
+import { ensurePools } from '../../../src/rgw/rados.ts'
+import { Store } from '../../../src/rgw/store.ts'
+import { COLD, KEPT, KEYS, PLAIN, readData, SimGateway, STRIPE_BYTES } from '../clients/s3-gateway.ts'
+import { EXPIRING_BYTES, S3Ledger } from '../clients/s3-ledger.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, failing, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import type { Counts } from '../workloads.ts'
+
+const GATEWAYS = 2
+const DAY_MS = 86_400_000
+/** Gateways rely on clocks that agree within a minute, so theirs do not jump with the others. */
+const SKEW_MS_MAX = 5000
+
+export interface S3SeedResult extends Verdict {
+  readonly operations: Counts
+  readonly faultCounts: Counts
+}
+
+async function makeBuckets({ buckets, classes, events }: Store): Promise<void> {
+  const rule = (filter: string, action: string): string => `<Rule><Status>Enabled</Status><Filter>${filter}</Filter>${action}</Rule>`
+  const move = rule('', `<Transition><Days>1</Days><StorageClass>${COLD}</StorageClass></Transition>`)
+  const lifecycle = (own: string) => ({
+    name: 'lifecycle',
+    document: Buffer.from(`<LifecycleConfiguration>${move}${own}</LifecycleConfiguration>`),
+  })
+  const small = rule(`<ObjectSizeLessThan>${EXPIRING_BYTES}</ObjectSizeLessThan>`, '<Expiration><Days>1</Days></Expiration>')
+  const old = rule('<Prefix>old/</Prefix>', '<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>')
+  const told = notificationDocument([{ id: 'all', topicArn: topicArn('news'), events: ['s3:ObjectCreated:*'], prefix: '', suffix: '' }])
+  await classes.placementOf(COLD)
+  await events.topics.put('news', 'owner', new Map([['push-endpoint', 'the receiver of the run']]))
+  await buckets.create(PLAIN, 'owner', 0, '', { settings: [lifecycle(small)] })
+  await buckets.create(KEPT, 'owner', 0, '', {
+    settings: [lifecycle(old), { name: 'notification', document: Buffer.from(told) }],
+    versioning: 'Enabled',
+  })
+}
+
+/** Once every gateway is gone. @throws Error. */
+async function checkEnd(store: Store, ledger: S3Ledger): Promise<void> {
+  const { context, index, buckets } = store
+  const [plain, kept] = [await buckets.get(PLAIN), await buckets.get(KEPT)]
+  for (const bucket of [plain, kept]) {
+    for await (const { key, tag } of pendingEntries(context, bucket.id)) await index.reconcile(bucket, key, tag, { abandoned: true })
+    for await (const { key, uploadId } of uploadsOf(store, bucket)) await store.multipart.abort(bucket, key, uploadId)
+  }
+  await index.flush()
+  await store.gc.process(context.env.clock.now() + DAY_MS)
+  for (const key of KEYS) ledger.checkRead(key, ledger.tick(), await readData(store, plain, key))
+  for (const version of ledger.versions) ledger.checkVersion(version, version, await readData(store, kept, version.key, version.id))
+  const named = new Set<string>()
+  for (const bucket of [plain, kept]) {
+    for await (const { key, id, marker, entry } of allVersions(context, index, bucket)) {
+      if (marker) continue
+      const { head, extents } = await whereIsS3Object(store, bucket.name, key, id)
+      if (head.etag !== entry.etag) throw new Error(`${bucket.name}/${key} is listed as ${entry.etag} and is ${head.etag}`)
+      for (const { pool, oid } of [head, ...extents]) named.add(`${pool}/${oid}`)
+    }
+  }
+  for (const pool of [context.pools.data, await context.pools.ofStripes((await store.classes.placementOf(COLD)).pool)]) {
+    for await (const { oid } of pool.list())
+      if (!named.delete(`${pool.poolName}/${oid}`)) throw new Error(`nothing that is listed names ${pool.poolName}/${oid}`)
+  }
+  if (named.size > 0) throw new Error(`listed objects lack ${[...named]}`)
+  ledger.checkEventOrder()
+}
+
+export async function runS3Seed(seed: number, { log, plain = false }: { log?: LogSink; plain?: boolean } = {}): Promise<S3SeedResult> {
+  const random = new SimRandom(seed, 'plan')
+  const plan = planOf(seed, random, { snapshots: false, coordination: false, changePgNum: false, plain })
+  const cluster = clusterOf(seed, plan, log)
+  const { world } = cluster
+  const ledger = new S3Ledger()
+  const running = new Set<string>()
+  let [lives, stopped, isReceiverAway] = [0, false, false]
+
+  const send = async (_endpoint: string, body: string): Promise<void> => {
+    ledger.count(isReceiverAway ? 'refusedEvents' : 'events')
+    if (isReceiverAway) throw new Error('the receiver is away')
+    ledger.arrived(JSON.parse(body).Records[0].s3.object.eTag)
+  }
+  const openStore = async (env: Env, rados: Rados): Promise<Store> => {
+    const offsetMs = 1e12 + env.random.below(SKEW_MS_MAX)
+    const clock = { now: () => Math.floor(world.nowMs) + offsetMs, monotonic: () => env.clock.monotonic() }
+    const pools = await ensurePools({
+      createPool: (name) => rados.createPool(name, { pgNum: 1, size: plan.size }),
+      openPool: (name) => rados.openPool(name),
+      monCommand: (args) => rados.monCommand(args),
+    })
+    const options = new Options({ rgw_obj_stripe_size_bytes: STRIPE_BYTES })
+    return new Store({ env: { ...env, clock }, pools, options, log: silentLogger, limits: defaultLimits }, { send })
+  }
+  const storeOf = async (process: string): Promise<Store> => {
+    const env = world.process(process)
+    return openStore(env, await cluster.connect(process, env))
+  }
+  /** What a client may be told. ENOENT: the early collector has taken what a reader was still at; the end shows whether it took too much. */
+  const isAnswer = (error: unknown): boolean =>
+    error instanceof S3Error ||
+    isCode(error, 'ENOSPC', 'EDQUOT', 'ETIMEDOUT', 'ENOENT') ||
+    (plan.faults.includes('unreadable') && isCode(error, 'EIO'))
+
+  const live = async (process: string): Promise<void> => {
+    const store = await storeOf(process)
+    const own = new SimRandom(seed, process)
+    const gateway = new SimGateway(process, store, ledger, own)
+    const repeat = async (work: () => Promise<void>, pauseMsMax: number): Promise<void> => {
+      while (!stopped && running.has(process)) {
+        await work().catch((error) => (isAnswer(error) ? ledger.count(error.code) : Promise.reject(error)))
+        await world.sleep(own.float() * pauseMsMax)
+      }
+    }
+    await store.events.start()
+    await Promise.all([repeat(() => gateway.request(), 150), repeat(() => gateway.chore(), 1500)])
+  }
+  const born = (): void => {
+    const process = `client.gateway${lives++}`
+    running.add(process)
+    cluster.clients.push(process)
+    live(process).catch(failing(cluster, process))
+  }
+  world.onDeath((process) => {
+    if (running.delete(process) && !stopped) world.scheduler.after(500, undefined, 'world', born)
+  })
+
+  const lanes = new FaultLanes(cluster, random)
+  const scenario = async (): Promise<void> => {
+    await cluster.mkfs()
+    await boot(cluster, 'buckets', async (rados) => {
+      // The pool that faults are aimed at.
+      await makePool(cluster, rados, `default.rgw.buckets.${random.pick(['data', 'index'])}`, plan)
+      await makeBuckets(await storeOf('client.maker'))
+      cluster.kill('client.maker')
+    })
+    for (let n = 0; n < GATEWAYS; n++) born()
+    for (let n = 0; n < plan.faultLanes; n++) lanes.startRandom(plan.faults, plan.faultGapMsMax)
+    lanes.startEvery(6000, () => running.size > 0 && cluster.kill(random.pick([...running])))
+    lanes.startEvery(4000, () => (isReceiverAway = !isReceiverAway))
+    const end = world.nowMs + plan.workloadMs
+    await step(cluster, 'workload', () => world.nowMs >= end, plan.workloadMs + 1000)
+    await lanes.end()
+    heal(cluster)
+    ;[stopped, isReceiverAway] = [true, false]
+    await step(
+      cluster,
+      'convergence',
+      () => cluster.unconverged === undefined && running.size === GATEWAYS && ledger.hasAllEvents,
+      CONVERGE_MS_MAX,
+    )
+    for (const process of [...running]) cluster.kill(process)
+    // What they had sent still arrives.
+    await world.run(5000)
+    let checked = false
+    storeOf('client.checker')
+      .then((store) => checkEnd(store, ledger))
+      .then(() => (checked = true), failing(cluster, 'the last look'))
+    await step(cluster, 'last look', () => checked, CONVERGE_MS_MAX)
+  }
+  const verdict = await judged(seed, cluster, scenario, () => `faults ${plan.faults.join(' ')}`)
+  return { ...verdict, operations: { ...ledger.counts, gateways: lives }, faultCounts: lanes.counts }
+}
