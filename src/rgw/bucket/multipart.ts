@@ -291,9 +291,6 @@ export class Multipart {
       uploadId,
       manifestSize: chunksLength([manifest]),
     }
-    const used = new Set(parts.map(({ tag }) => tag))
-    const unused = stored.filter(({ tag }) => !used.has(tag)).map(pieceOf)
-    if (unused.length > 0) await this.#gc.defer({ bucketId: bucket.id, key, uploadId }, unused)
     const { bucket: now, pending } = await this.#objects.prepare(bucket, key, head.tag as string, 'put')
     // Where another completion or an abort has ended the upload meanwhile, its parts may be gone. From here on the pending entry protects them
     // (gc-early.ts).
@@ -315,7 +312,7 @@ export class Multipart {
       },
     })
     if (refused !== undefined && !(refused instanceof AlreadyComplete)) throw refused
-    await this.#forget(bucket, key, uploadId)
+    await this.#forget(bucket, key, uploadId, refused ? [] : parts)
     return refused instanceof AlreadyComplete ? this.#completedHead(now, key, uploadId) : written
   }
 
@@ -326,13 +323,31 @@ export class Multipart {
     return head
   }
 
-  /** Its record, then its place in the listing: a record that is not listed would hold its parts for ever. */
-  async #forget(bucket: Bucket, key: string, uploadId: string): Promise<void> {
-    try {
-      await this.#context.pools.nonEc.remove(uploadName(bucket.id, key, uploadId))
-    } catch (error) {
-      if (!isCode(error, 'ENOENT')) throw error
+  /** Logs an upload's parts for the collector and removes its record, unless a part has come between: then it begins again. */
+  async #removeRecord(bucket: Bucket, key: string, uploadId: string, used: readonly pb.RgwPart[]): Promise<void> {
+    const { nonEc } = this.#context.pools
+    const name = uploadName(bucket.id, key, uploadId)
+    const known = new Set(used.map(({ tag }) => tag))
+    for (let attempt = 0; attempt < MAX_PARTS; attempt++) {
+      try {
+        const { version } = await nonEc.stat(name)
+        const left = (await this.listParts(bucket, key, uploadId, 0, MAX_PARTS)).parts.filter(({ tag }) => !known.has(tag))
+        // The collector leaves alone what a head has come to refer to: a completed upload loses nothing by this.
+        await this.#gc.defer({ bucketId: bucket.id, key, uploadId }, left.map(pieceOf))
+        for (const { tag } of left) known.add(tag)
+        await nonEc.operate(name, (op) => op.assertExists().assertVersion(version).remove())
+        return
+      } catch (error) {
+        if (isCode(error, 'ENOENT') || (error instanceof S3Error && error.code === 'NoSuchUpload')) return
+        if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
+      }
     }
+    throw new S3Error('OperationAborted')
+  }
+
+  /** Its record, then its place in the listing: a record that is not listed would hold its parts for ever. @param used by the object that it has become. */
+  async #forget(bucket: Bucket, key: string, uploadId: string, used: readonly pb.RgwPart[] = []): Promise<void> {
+    await this.#removeRecord(bucket, key, uploadId, used)
     const shard = shardName(bucket.id, shardOf(key, bucket.shards))
     await this.#context.pools.index
       .operate(shard, (op) => op.assertExists().omapRmKeys([uploadKey(key, uploadId)]))
@@ -353,10 +368,6 @@ export class Multipart {
         throw error
       })
       if (!found.has(listed)) throw new S3Error('NoSuchUpload', undefined, { UploadId: uploadId })
-    } else {
-      const { parts } = await this.listParts(bucket, key, uploadId, 0, MAX_PARTS)
-      // The collector leaves alone what a head has come to refer to: a completed upload loses nothing by this.
-      await this.#gc.defer({ bucketId: bucket.id, key, uploadId }, parts.map(pieceOf))
     }
     await this.#forget(bucket, key, uploadId)
   }

@@ -28,7 +28,7 @@ export async function open(call: SwiftCall, want?: Want, rereads = false): Promi
   // The memory of a read is freed as soon as any part of it has been sent; that of a copy is not.
   const opened = rereads ? { ...found, data: new Uint8Array(found.data) } : found
   const { head } = opened
-  checkReadable(s3, head)
+  if (call.method !== 'HEAD' && call.method !== 'DELETE') checkReadable(s3, head)
   const key = await objectKey(s3, head.crypt)
   return { head, size: head.size, etag: head.etag, read: (from, to) => call.store.objects.read(bucket, opened, from, to, call.signal, key) }
 }

@@ -1,10 +1,12 @@
 // The cost of versions, in operations on RADOS: nothing where there are none, and no more for a key that has very many.
+
 import { expect, test } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
 import { versionId } from '../../../src/rgw/bucket/history.ts'
 import { encodeRecord, historyName } from '../../../src/rgw/bucket/layout.ts'
 import { listObjects } from '../../../src/rgw/bucket/list.ts'
 import { listVersions, type VersionQuery } from '../../../src/rgw/bucket/list-versions.ts'
+import { withSetting } from '../../../src/rgw/bucket/settings.ts'
 import { put, type Scene, scene, uploadOf } from './crashes.ts'
 
 /** The operations of a call, and of what it leaves to be done, as KIND OBJECT. */
@@ -99,4 +101,34 @@ test('a page of versions costs what it shows, however many keys there are', asyn
   const objects = await operationsOf(at, () => listObjects(store.context, store.index, bucket, { ...query, after: 'k0299' }))
   expect(objects.length).toBeLessThanOrEqual(bucket.shards + 1)
   await store.stop()
+})
+
+test('among a million versions a page and a rule cost what they cost among thirty thousand', async () => {
+  const ids = Array.from({ length: 1000 }, (_, n) => versionId(1_000_000 + n, String(n).padStart(24, '0')))
+  const pairs = ids.map((id): [string, Uint8Array] => [`v${id}`, encodeRecord(pb.RgwVersion, { id, entry: { mtimeMs: 1 } })])
+  const old =
+    '<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays><NewerNoncurrentVersions>901</NewerNoncurrentVersions></NoncurrentVersionExpiration>'
+  const rules = Buffer.from(
+    `<LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix>k0007</Prefix>${old}</Rule></LifecycleConfiguration>`,
+  )
+  const costsWith = async (keys: number): Promise<number[]> => {
+    const at = await scene()
+    const { store } = at
+    const bucket = withSetting(await store.buckets.setVersioning('b', 'Enabled'), 'lifecycle', rules)
+    for (let n = 0; n < keys; n++) {
+      const key = `k${String(n).padStart(4, '0')}`
+      for (let again = 0; again < 2; again++) await store.objects.put(bucket, key, uploadOf(Buffer.from('x')), put)
+      await store.context.pools.index.omapSet(historyName(bucket.id, key), pairs)
+    }
+    const page = () => listVersions(store.context, store.index, bucket, { prefix: '', delimiter: '', after: 'k0002', max: 20 })
+    const expire = async () => expect((await store.lifecycle.process(bucket, at.now)).versions).toBe(100)
+    // Writes to the index and the log share operations as time has it, so reads are compared.
+    const costs = [await operationsOf(at, page), await operationsOf(at, expire)].map(
+      (all) => all.filter((one) => one.startsWith('read')).length,
+    )
+    await store.stop()
+    return costs
+  }
+  const [few, many] = [await costsWith(30), await costsWith(1000)]
+  for (const n of [0, 1]) expect(many[n]).toBeLessThanOrEqual((few[n] ?? 0) * 1.2)
 })

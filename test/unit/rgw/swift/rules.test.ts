@@ -111,3 +111,14 @@ test('changes are announced', async () => {
   await owner('POST ?bulk-delete', {}, 'heard/a')
   await expect.poll(() => events, { timeout: 10_000 }).toEqual(['ObjectCreated:Put', 'ObjectCreated:Copy', 'ObjectRemoved:Delete'])
 })
+
+test('an archived object is closed to Swift too, and the access log has the request', async () => {
+  for (const name of ['archive', 'archive-logs']) await fill(name, {})
+  await s3('PUT archive/a', { 'x-amz-storage-class': 'GLACIER' }, 'A')
+  const logging = '<LoggingEnabled><TargetBucket>archive-logs</TargetBucket><ObjectRollTime>3600</ObjectRollTime></LoggingEnabled>'
+  await s3('PUT archive?logging', {}, `<BucketLoggingStatus>${logging}</BucketLoggingStatus>`)
+  expect(await status(owner('GET archive/a'))).toBe(403)
+  await s3('POST archive?logging')
+  const key = (await text(owner('GET archive-logs'))).trim()
+  expect(await text(owner(`GET archive-logs/${key}`))).toMatch(/SWIFT.GET.OBJECT a ".*" 403 InvalidObjectState/)
+})
