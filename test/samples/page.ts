@@ -8,7 +8,7 @@ import type { Sample } from '../support/pages.ts'
 import { root, run, sepiola } from '../support/program.ts'
 
 /** Ports that a new cluster and the servers listen on unless they are told otherwise: on a page they stand as they are. */
-const PORTS = { s3: '9000', nbd: '10809', sftp: '2022' } as const
+const PORTS = { s3: '9000', nbd: '10809', sftp: '2022', receiver: '8080' } as const
 const TIMEOUT_MS = 300_000
 
 /**
@@ -19,7 +19,7 @@ const commands = (ports: Readonly<Record<keyof typeof PORTS, string>>): Readonly
   npx: '#!/bin/sh\nexec "$@"\n',
   sepiola: `#!/bin/sh
 case "$1 $2 $*" in
-  *port*) ;;
+  *-port*) ;;
   'up '*) set -- "$@" --port-base 0 --s3-port ${ports.s3} ;;
   'rbd serve '*) set -- "$@" --port ${ports.nbd} ;;
   'fs serve '*) set -- "$@" --port ${ports.sftp} ;;
@@ -44,8 +44,8 @@ export interface PageRun {
 export async function runPage(samples: readonly Sample[]): Promise<PageRun> {
   const dir = mkdtempSync(join(tmpdir(), 'sepiola-page-'))
   const home = join(dir, 'home')
-  const [s3, nbd, sftp] = (await freePorts('127.0.0.1', 3)).map(String) as [string, string, string]
-  const ports = { s3, nbd, sftp }
+  const [s3, nbd, sftp, receiver] = (await freePorts('127.0.0.1', 4)).map(String) as [string, string, string, string]
+  const ports = { s3, nbd, sftp, receiver }
   const withPorts = (text: string): string =>
     Object.entries(PORTS).reduce(
       (all, [name, port]) => all.replace(new RegExp(`\\b${port}\\b`, 'g'), ports[name as keyof typeof PORTS]),
