@@ -1,0 +1,101 @@
+import type { Policy } from './access/policy.ts'
+import type { Requester } from './access/principals.ts'
+import type { Bucket } from './bucket/layout.ts'
+import { S3Error } from './errors.ts'
+import { type Holder, holderOf, tokenOf } from './identity/holder.ts'
+import { formClaim } from './post/claim.ts'
+import { bucketOfHost, headersOfSignedUrl, isContainerName, type ParsedRequest } from './request.ts'
+import { corsHeaders } from './s3/cors.ts'
+import type { S3Call } from './s3/operation.ts'
+import { parseClaim, SigningKeys, unsigned, verifySignature } from './sigv4/authenticate.ts'
+import { parseClaimV2, verifySignatureV2 } from './sigv4/version-2.ts'
+import type { Store } from './store.ts'
+import { boundTo, isOfForeignPage } from './unsigned.ts'
+import { anonymous, requesterOf } from './users.ts'
+
+export interface SenderOptions {
+  readonly store: Store
+  /** Host names below which a first label is a bucket. */
+  readonly domains: readonly string[]
+  /** The access key of whoever requests without a signature are taken for; undefined: they are nobody's. */
+  readonly unsigned?: string | undefined
+  /** Set: that holds in these buckets alone. */
+  readonly unsignedIn?: readonly string[] | undefined
+}
+
+export type Sender = Pick<S3Call, 'user' | 'verified' | 'headers'> & { readonly requester: Requester }
+
+const nobody: Holder = { user: anonymous, requester: requesterOf(anonymous), secret: '' }
+
+/** Undefined where it is not there, or has no right name: such a request has an answer too. */
+export const bucketOf = async ({ buckets }: Store, { bucket }: ParsedRequest): Promise<Bucket | undefined> =>
+  isContainerName(bucket) ? buckets.find(bucket) : undefined
+
+/** Each method throws S3Error for a signature that does not hold. */
+export class Senders {
+  readonly #options: SenderOptions
+  readonly #unsignedBound: Policy | undefined
+  readonly #signingKeys = new SigningKeys()
+
+  constructor(options: SenderOptions) {
+    this.#options = options
+    this.#unsignedBound = options.unsignedIn?.length ? boundTo(options.unsignedIn) : undefined
+  }
+
+  async ofRequest(request: ParsedRequest): Promise<Sender> {
+    const { store } = this.#options
+    const nowMs = store.context.env.clock.now()
+    const old = parseClaimV2(request, nowMs)
+    if (old) {
+      const { user, requester, secret } = await holderOf(store, old.accessKey, tokenOf(request))
+      // A version 2 signature covers metadata in the query as if it came in headers.
+      const headers = old.presigned ? headersOfSignedUrl(request) : request.headers
+      const hosted = bucketOfHost(headers.get('host') ?? '', this.#options.domains) !== undefined
+      verifySignatureV2({ ...request, headers }, old, secret, hosted)
+      return { user, requester, verified: unsigned(old.accessKey), headers }
+    }
+    const claim = parseClaim(request, nowMs)
+    if (!claim) {
+      const { user, requester } = await this.#unsigned(request)
+      const verified = unsigned('', request.headers.get('x-amz-content-sha256'))
+      return { user, requester, verified, headers: request.headers }
+    }
+    const { user, requester, secret } = await holderOf(store, claim.accessKey, tokenOf(request))
+    const verified = verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, secret, claim.scope))
+    return { user, requester, verified, headers: claim.presigned ? headersOfSignedUrl(request) : request.headers }
+  }
+
+  /** A browser's form brings its own signature. */
+  async ofForm(request: ParsedRequest, fields: ReadonlyMap<string, string>): Promise<Omit<Sender, 'headers'>> {
+    const claim = formClaim(fields)
+    const signer = claim && (await holderOf(this.#options.store, claim.accessKey, fields.get('x-amz-security-token')))
+    const { user, requester, secret } = signer ?? (await this.#unsigned(request))
+    claim?.verify(secret, this.#signingKeys)
+    return { user, requester, verified: unsigned(claim?.accessKey ?? '') }
+  }
+
+  /** Of a call of IAM, STS or SNS. @param hash of its body. */
+  async ofServiceCall(request: ParsedRequest, hash: string): Promise<Holder> {
+    const { store } = this.#options
+    const claim = parseClaim(request, store.context.env.clock.now(), hash)
+    if (!claim) return nobody
+    const holder = await holderOf(store, claim.accessKey, tokenOf(request))
+    verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, holder.secret, claim.scope))
+    if (claim.payloadHash !== hash) throw new S3Error('XAmzContentSHA256Mismatch')
+    return holder
+  }
+
+  async #unsigned(request: ParsedRequest): Promise<Holder> {
+    const { store, unsigned, unsignedIn, domains } = this.#options
+    if (unsigned === undefined || unsignedIn?.includes(request.bucket) === false) return nobody
+    const { headers } = request
+    // Rules count for the request's own method alone, not for one that it asks about.
+    const rules =
+      headers.has('origin') && !headers.has('access-control-request-method')
+        ? corsHeaders({ ...request, bucket: await bucketOf(store, request), openToAll: false })
+        : {}
+    if (isOfForeignPage(headers, domains, (rules['access-control-allow-origin'] ?? '*') !== '*')) return nobody
+    const holder = await holderOf(store, unsigned, undefined)
+    return this.#unsignedBound ? { ...holder, requester: { ...holder.requester, sessionPolicies: [this.#unsignedBound] } } : holder
+  }
+}
