@@ -1,7 +1,9 @@
 // S3's errors: the code that clients act on, its HTTP status and the sentence, as AWS documents them.
 import { SepiolaError } from '../base/mod.ts'
+import { selectErrors } from './select/codes.ts'
 
 const table = {
+  ...selectErrors,
   AccessControlListNotSupported: [400, 'The bucket does not allow ACLs'],
   AccessDenied: [403, 'Access Denied'],
   AccessForbidden: [403, 'Access Forbidden'],

@@ -363,7 +363,7 @@ export class HttpShell {
       else response.end(bytes)
       return
     }
-    response.setHeader('content-length', answer.length ?? 0)
+    if (answer.length !== undefined) response.setHeader('content-length', answer.length)
     response.writeHead(status)
     let sent = 0
     const half = answer.cut ? Math.floor((answer.length ?? 0) / 2) : Number.POSITIVE_INFINITY
@@ -373,7 +373,7 @@ export class HttpShell {
       sent += chunk.byteLength
       if (!response.write(chunk, () => giveBack(chunk))) await this.#drained(response)
     }
-    if (sent !== (answer.length ?? 0)) throw new SepiolaError('EIO', `an object ended after ${sent} of ${answer.length ?? 0} bytes`)
+    if (sent !== (answer.length ?? sent)) throw new SepiolaError('EIO', `an object ended after ${sent} of ${answer.length} bytes`)
     response.end()
   }
 

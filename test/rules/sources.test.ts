@@ -112,10 +112,12 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     lifecycle: ['.', 'bucket', 'events'],
     logs: ['.', 'access', 'bucket'],
     post: ['.', 's3', 'sigv4'],
-    s3: ['.', 'access', 'bucket', 'checksum', 'events', 'lifecycle', 'logs', 'sigv4'],
+    s3: ['.', 'access', 'bucket', 'checksum', 'events', 'lifecycle', 'logs', 'select', 'sigv4'],
+    select: ['errors.ts', 'xml.ts'],
     sigv4: ['.'],
     swift: ['.', 'access', 'bucket', 'identity', 's3', 'sigv4'],
   },
+  'src/rgw/select': { values: ['limits.ts'], formats: ['limits.ts', 'values'], sql: ['limits.ts', 'values'] },
   'src/store': { block: ['.'], memory: ['.'] },
 }
 
@@ -188,7 +190,7 @@ const pureNode: Readonly<Record<string, readonly string[]>> = {
     'Hmac',
     'KeyObject',
   ],
-  'node:zlib': ['crc32'],
+  'node:zlib': ['crc32', 'createGunzip'],
   'node:stream': ['Readable', 'Writable', 'Transform'],
   'node:stream/web': ['ReadableStream', 'WritableStream'],
   'node:events': ['EventEmitter'],

@@ -42,6 +42,7 @@ import type { Operation } from './operation.ts'
 import { putObject } from './put-object.ts'
 import { requestPayment } from './request-payment.ts'
 import { restoreObject } from './restore-object.ts'
+import { selectObjectContent } from './select-object-content.ts'
 import { deleteSetting, getSetting, putSetting } from './settings.ts'
 import { bucketTagging, deleteObjectTagging, getObjectTagging, putObjectTagging } from './tagging.ts'
 import { uploadPart, uploadPartCopy } from './upload-part.ts'
@@ -171,6 +172,7 @@ export const objectOperations = {
   'DELETE tagging': deleteObjectTagging,
   'POST restore': restoreObject,
   'GET attributes': getObjectAttributes,
+  'POST select': selectObjectContent,
   'GET retention': getObjectRetention,
   'PUT retention': putObjectRetention,
   'GET legal-hold': getObjectLegalHold,

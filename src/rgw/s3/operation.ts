@@ -40,7 +40,7 @@ export interface S3Call {
 export interface S3Response {
   readonly status: number
   readonly headers?: Readonly<Record<string, string | number | undefined>>
-  /** Text is XML. A stream needs `length`. */
+  /** Text is XML. A stream without `length` is sent in chunks. */
   readonly body?: string | Uint8Array | AsyncIterable<Uint8Array>
   /** Content-Length of a stream, or of what a HEAD stands for. */
   readonly length?: number

@@ -27,7 +27,6 @@ const notThere = new Set([
   'PutBucketReplication',
   'PutObjectAnnotation',
   'RenameObject',
-  'SelectObjectContent',
   'UpdateBucketMetadataAnnotationTableConfiguration',
   'UpdateBucketMetadataInventoryTableConfiguration',
   'UpdateBucketMetadataJournalTableConfiguration',

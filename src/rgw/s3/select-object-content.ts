@@ -1,0 +1,30 @@
+// POST /bucket/key?select: answers a query in SQL on an object, to whoever may GET that object.
+import { readDocument } from '../body.ts'
+import { openObject } from './access.ts'
+import { cryptHeaders, objectKey } from './encryption.ts'
+import { type Operation, ownBucket } from './operation.ts'
+import { checkReadable } from './restore-object.ts'
+import { versionHeaders } from './version-ids.ts'
+
+/** Room for the longest expression with every character escaped. */
+const DOCUMENT_MAX_BYTES = 2 << 20
+
+export const selectObjectContent: Operation = async (call) => {
+  const { id, store, signal } = call
+  const { env, log } = store.context
+  const bucket = await ownBucket(call)
+  // With all data of the head, which a PUT replaces at once.
+  const opened = await openObject(call, bucket, { offset: 0, length: undefined })
+  checkReadable(call, opened.head)
+  const { size, crypt } = opened.head
+  const key = await objectKey(call, crypt)
+  const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
+  // Most gateways never see a query, and need not load the engine.
+  const { select } = await import('../select/mod.ts')
+  const read = (from: number, to: number): AsyncIterable<Uint8Array> => store.objects.read(bucket, opened, from, to, signal, key)
+  return {
+    status: 200,
+    headers: { 'content-type': 'application/octet-stream', ...versionHeaders(opened.versionId), ...cryptHeaders(crypt) },
+    body: await select(body, { size, read }, { id, env, log, signal }),
+  }
+}

@@ -1,0 +1,138 @@
+// Reads CSV. It passes over a byte order mark, empty lines, comments, and the CR before a record delimiter that is LF.
+import { S3Error } from '../../errors.ts'
+import { RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
+import { Struct } from '../values/value.ts'
+import type { CsvInput, RecordReader } from './types.ts'
+import { BYTE_ORDER_MARK, decode } from './utf8.ts'
+
+export class CsvReader implements RecordReader {
+  readonly #input: CsvInput
+  readonly #delimiter: Buffer
+  /** Undefined until the header has been read. */
+  #names: readonly string[] | undefined
+  /** The beginning of a line whose end has not come. */
+  #rest: Buffer = Buffer.alloc(0)
+  /** Offsets in the object. */
+  #lineStart = 0
+  #recordStart = 0
+  /** Of a record that goes on in the next line: its whole fields, and the one whose quote is open. */
+  #fields: string[] = []
+  #open: string | undefined
+
+  constructor(input: CsvInput) {
+    this.#input = input
+    this.#delimiter = Buffer.from(input.recordDelimiter)
+    if (input.header === 'NONE') this.#names = []
+  }
+
+  get needsHeader(): boolean {
+    return this.#names === undefined
+  }
+
+  /** Reads no further than the header. */
+  readHeader(bytes: Buffer): void {
+    for (const fields of this.#records(bytes, false)) {
+      this.#takeHeader(fields)
+      return
+    }
+  }
+
+  /** The next bytes are those of a line that begins at this offset. */
+  skipTo(offset: number): void {
+    this.#rest = Buffer.alloc(0)
+    this.#lineStart = offset
+  }
+
+  *read(bytes: Buffer, isLast = false): Generator<Struct> {
+    for (const fields of this.#records(bytes, isLast)) {
+      if (this.#names) yield new Struct(this.#names, fields)
+      else this.#takeHeader(fields)
+    }
+  }
+
+  *end(): Generator<Struct> {
+    yield* this.read(Buffer.alloc(0), true)
+    if (this.#open !== undefined) throw new S3Error('CSVParsingError', `A quote in the record at byte ${this.#recordStart} is not closed.`)
+  }
+
+  #takeHeader(fields: readonly string[]): void {
+    this.#names = this.#input.header === 'USE' ? fields : []
+  }
+
+  *#records(more: Buffer, isLast: boolean): Generator<string[]> {
+    const bytes = Buffer.concat([this.#rest, more])
+    const delimiter = this.#delimiter
+    let from = 0
+    while (from < bytes.length) {
+      const found = bytes.indexOf(delimiter, from)
+      const to = found < 0 ? bytes.length : found
+      const isWhole = found >= 0 || isLast
+      if (this.#open === undefined) this.#recordStart = this.#lineStart
+      const size = this.#lineStart - this.#recordStart + to - from
+      if (size > RECORD_MAX_BYTES + (isWhole ? 0 : delimiter.length)) throw recordTooLarge('input')
+      if (!isWhole) break
+      const fields = this.#line(decode(bytes, from, to))
+      if (found >= 0 && this.#open !== undefined && !this.#input.allowsQuotedRecordDelimiter) {
+        const hint = 'If fields span lines, set AllowQuotedRecordDelimiter.'
+        throw new S3Error('CSVEscapingRecordDelimiter', `The line at byte ${this.#lineStart} ends inside quotes. ${hint}`)
+      }
+      this.#lineStart += to + delimiter.length - from
+      from = to + delimiter.length
+      if (fields) yield fields
+    }
+    this.#rest = bytes.subarray(from)
+  }
+
+  /** @returns the fields of the record that this line ends, if it ends one. */
+  #line(text: string): string[] | undefined {
+    const { recordDelimiter, fieldDelimiter, quote, comment } = this.#input
+    const hasReturn = recordDelimiter === '\n' && text.endsWith('\r')
+    const line = text.slice(this.#lineStart === 0 && text.startsWith(BYTE_ORDER_MARK) ? 1 : 0, hasReturn ? -1 : undefined)
+    if (this.#open === undefined) {
+      if (line === '' || (comment !== '' && line.startsWith(comment))) return undefined
+      if (quote === '' || !line.includes(quote)) return line.split(fieldDelimiter)
+      this.#fields = []
+    }
+    this.#splitQuoted(line)
+    if (this.#open === undefined) return this.#fields
+    this.#open += hasReturn ? '\r\n' : recordDelimiter
+    return undefined
+  }
+
+  /** A quote opens at the beginning of a field alone; elsewhere it is a character like any other. */
+  #splitQuoted(line: string): void {
+    const { fieldDelimiter, quote } = this.#input
+    for (let at = 0; at <= line.length; ) {
+      if (this.#open === undefined && line.startsWith(quote, at)) {
+        this.#open = ''
+        at += quote.length
+      }
+      if (this.#open !== undefined) at = this.#readQuoted(line, at)
+      if (at < 0) return
+      const found = line.indexOf(fieldDelimiter, at)
+      const end = found < 0 ? line.length : found
+      this.#fields.push((this.#open ?? '') + line.slice(at, end))
+      this.#open = undefined
+      at = end + fieldDelimiter.length
+    }
+  }
+
+  /** Adds to the open field. @returns the place behind the closing quote; -1 when the line has none. */
+  #readQuoted(line: string, start: number): number {
+    const { quote, quoteEscape } = this.#input
+    const markAt = (at: number): string => (line.startsWith(quote, at) ? quote : line.startsWith(quoteEscape, at) ? quoteEscape : '')
+    let from = start
+    for (let at = start; at < line.length; at++) {
+      if (line[at] !== quote[0] && line[at] !== quoteEscape[0]) continue
+      const mark = markAt(at)
+      const escaped = mark && markAt(at + mark.length)
+      if (mark !== quote && escaped === '') continue
+      this.#open += line.slice(from, at)
+      from = at + mark.length
+      if (mark === quote && escaped !== quote) return from
+      at = from + escaped.length - 1
+    }
+    this.#open += line.slice(from)
+    return -1
+  }
+}

@@ -1,0 +1,95 @@
+// Reads the records that the path behind FROM names in JSON. Only records are built, so the document around them may have any size.
+// Where the path leads nowhere, the record is MISSING.
+import { RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
+import { Name, type WildStep } from '../values/path.ts'
+import { Struct, type Value } from '../values/value.ts'
+import { type JsonListener, JsonParser } from './json-parser.ts'
+import type { RecordReader } from './types.ts'
+
+/** An open object or list on the way to records. */
+interface Passage {
+  readonly step: WildStep
+  /** The name or index of the value that comes next. */
+  key: string | number
+  hasMatched: boolean
+}
+
+function leadsOn({ step, key }: Passage): boolean {
+  if (typeof key === 'number') return step === '[*]' || step === key
+  return step === '.*' || (step instanceof Name && step.matches(key))
+}
+
+class RecordBuilder implements JsonListener {
+  readonly records: Value[] = []
+  readonly #path: readonly WildStep[]
+  readonly #passages: Passage[] = []
+  /** The open objects and lists of a record; a list has no names. */
+  readonly #building: { readonly names: string[] | undefined; readonly values: Value[] }[] = []
+  /** How deep the parser is in a value beside the path. */
+  #skipping = 0
+  #recordStart = 0
+
+  constructor(path: readonly WildStep[]) {
+    this.#path = path
+  }
+
+  token(from: number, to: number): void {
+    if (this.#building.length === 0) this.#recordStart = from
+    else if (to - this.#recordStart > RECORD_MAX_BYTES) throw recordTooLarge('input')
+  }
+
+  open(isObject: boolean): void {
+    const step = this.#path[this.#passages.length]
+    if (!this.#enter()) this.#skipping++
+    else if (step === undefined) this.#building.push({ names: isObject ? [] : undefined, values: [] })
+    else this.#passages.push({ step, key: isObject ? '' : 0, hasMatched: false })
+  }
+
+  name(name: string): void {
+    if (this.#building.length > 0) this.#building.at(-1)?.names?.push(name)
+    else if (this.#skipping === 0) (this.#passages.at(-1) as Passage).key = name
+  }
+
+  scalar(value: Value): void {
+    if (this.#enter()) this.#add(this.#passages.length === this.#path.length ? value : undefined)
+  }
+
+  close(): void {
+    const built = this.#building.pop()
+    if (built) this.#add(built.names ? new Struct(built.names, built.values) : built.values)
+    else if (this.#skipping > 0) this.#skipping--
+    else if (!this.#passages.pop()?.hasMatched) this.#add(undefined)
+  }
+
+  /** A value begins. @returns whether it is on the path, or in a record. */
+  #enter(): boolean {
+    if (this.#skipping > 0) return false
+    const passage = this.#passages.at(-1)
+    if (!passage || this.#building.length > 0) return true
+    const isOnPath = leadsOn(passage)
+    if (isOnPath && passage.hasMatched && passage.step instanceof Name) throw passage.step.ambiguous()
+    passage.hasMatched ||= isOnPath
+    if (typeof passage.key === 'number') passage.key++
+    return isOnPath
+  }
+
+  #add(value: Value): void {
+    const siblings = this.#building.at(-1)?.values ?? this.records
+    siblings.push(value)
+  }
+}
+
+/** @param path from each value at the top to the records. @param offset in the object of the first byte that it will be given. */
+export function jsonReader(path: readonly WildStep[], offset: number): RecordReader {
+  const builder = new RecordBuilder(path)
+  const parser = new JsonParser(builder, offset)
+  function* records(bytes: Buffer, isLast: boolean): Generator<Value> {
+    try {
+      parser.parse(bytes, isLast)
+    } finally {
+      // Before an error too: a query that has enough with these never meets it.
+      yield* builder.records.splice(0)
+    }
+  }
+  return { read: (bytes) => records(bytes, false), end: () => records(Buffer.alloc(0), true) }
+}

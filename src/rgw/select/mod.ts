@@ -1,0 +1,120 @@
+// S3 Select: runs a query over an object, and answers with a stream of messages.
+//
+//   bytes -> scan.ts -> formats/ (records) -> sql/query.ts (rows) -> formats/writer.ts -> event-stream.ts
+//
+// - The object is read only as fast as the client takes the result, and no further once it has gone or LIMIT is reached.
+// - An error before the first message is thrown, and so gets an HTTP status. A later one is the last message, in the place of End.
+import type { Logger } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import { s3ErrorOf } from '../errors.ts'
+import { bareMessage, type Counts, countsMessage, errorMessage, recordsMessage } from './event-stream.ts'
+import { type RowWriter, rowWriter } from './formats/writer.ts'
+import { parseSelectRequest, type SelectRequest } from './request.ts'
+import { type Source, scan } from './scan.ts'
+import { Query } from './sql/query.ts'
+import { parseStatement } from './sql/statement.ts'
+import { Turns } from './turns.ts'
+import type { Struct, Value } from './values/value.ts'
+
+/** Rows are sent once they have so many characters. */
+const BATCH_LENGTH = 64 << 10
+/** So often the client hears of a query that finds little. */
+const REPORT_MS = 2000
+
+export interface SelectCall {
+  readonly id: string
+  readonly env: Pick<Env, 'clock' | 'timers'>
+  readonly log: Logger
+  readonly signal: AbortSignal
+}
+
+/** @param document the request's body. @throws S3Error. */
+export const select = (document: Uint8Array, source: Source, call: SelectCall): Promise<AsyncIterable<Uint8Array>> =>
+  new Selection(parseSelectRequest(document), source, call).start()
+
+class Selection {
+  readonly #call: SelectCall
+  readonly #wantsProgress: boolean
+  readonly #counts: Counts = { BytesScanned: 0, BytesProcessed: 0, BytesReturned: 0 }
+  readonly #pieces: AsyncIterable<Iterable<Value>>
+  readonly #query: Query
+  readonly #write: RowWriter
+  readonly #turns: Turns
+  #batch = ''
+  #reportedMs: number
+
+  constructor(request: SelectRequest, source: Source, call: SelectCall) {
+    const statement = parseStatement(request.sql)
+    this.#call = call
+    this.#wantsProgress = request.wantsProgress
+    this.#pieces = scan(source, request, statement.from.slice(1), this.#counts)
+    this.#query = new Query(statement, request.input.format, call.env.clock.now())
+    this.#write = rowWriter(request.output)
+    this.#turns = new Turns(call.env)
+    this.#reportedMs = call.env.clock.monotonic()
+  }
+
+  async start(): Promise<AsyncIterable<Uint8Array>> {
+    const messages = this.#messages()
+    return this.#stream(await messages.next(), messages)
+  }
+
+  async *#stream(first: IteratorResult<Uint8Array>, others: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const { id, log, signal } = this.#call
+    try {
+      if (!first.done) yield first.value
+      yield* others
+    } catch (error) {
+      const known = s3ErrorOf(error)
+      if (known.status >= 500 && !signal.aborted) log.error({ id, code: known.code, err: String(error) }, 'query failed')
+      yield* this.#flush()
+      yield errorMessage(known)
+    } finally {
+      await others.return(undefined)
+    }
+  }
+
+  async *#messages(): AsyncGenerator<Uint8Array> {
+    if (!this.#query.isDone) yield* this.#search()
+    this.#add(this.#query.finish())
+    yield* this.#flush()
+    if (this.#wantsProgress) yield countsMessage('Progress', this.#counts)
+    yield countsMessage('Stats', this.#counts)
+    yield bareMessage('End')
+  }
+
+  async *#search(): AsyncGenerator<Uint8Array> {
+    for await (const records of this.#pieces) {
+      if (this.#turns.isOver) yield* this.#pause()
+      for (const record of records) {
+        this.#add(this.#query.take(record))
+        if (this.#query.isDone) return
+        if (this.#batch.length >= BATCH_LENGTH) yield* this.#flush()
+        if (this.#turns.isOver) yield* this.#pause()
+      }
+    }
+  }
+
+  async *#pause(): AsyncGenerator<Uint8Array> {
+    const { env, signal } = this.#call
+    if (env.clock.monotonic() - this.#reportedMs >= REPORT_MS) {
+      yield* this.#flush()
+      yield this.#wantsProgress ? countsMessage('Progress', this.#counts) : bareMessage('Cont')
+      this.#reportedMs = env.clock.monotonic()
+    }
+    await this.#turns.next()
+    signal.throwIfAborted()
+  }
+
+  #add(row: Struct | undefined): void {
+    if (row) this.#batch += this.#write(row)
+  }
+
+  *#flush(): Generator<Uint8Array> {
+    if (this.#batch === '') return
+    const rows = Buffer.from(this.#batch)
+    this.#batch = ''
+    this.#counts.BytesReturned += rows.length
+    yield recordsMessage(rows)
+  }
+}

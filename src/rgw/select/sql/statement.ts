@@ -1,0 +1,53 @@
+// Parses the one statement of S3 Select: SELECT, FROM, WHERE and LIMIT.
+import { S3Error } from '../../errors.ts'
+import type { Name } from '../values/path.ts'
+import { parseExpression } from './expression.ts'
+import { acceptName, parseSteps, refuseUnsupported } from './names.ts'
+import type { Column, Statement } from './syntax.ts'
+import { Tokens } from './tokens.ts'
+
+const parseAlias = (tokens: Tokens): Name | undefined =>
+  tokens.accept('AS') ? (acceptName(tokens) ?? tokens.fail('ParseExpectedIdentForAlias', 'a name')) : acceptName(tokens)
+
+function parseColumns(tokens: Tokens): Statement['columns'] {
+  if (tokens.peek().key === 'FROM') tokens.fail('ParseEmptySelect', 'something to select')
+  const columns: Column[] = []
+  do {
+    if (tokens.accept('*')) {
+      if (columns.length === 0 && tokens.peek().key !== ',') return '*'
+      throw new S3Error('ParseAsteriskIsNotAloneInSelectList', 'Beside other columns, * needs the alias of the table: s.*')
+    }
+    columns.push({ expression: parseExpression(tokens), alias: parseAlias(tokens) })
+  } while (tokens.accept(','))
+  return columns
+}
+
+function parseSource(tokens: Tokens): Pick<Statement, 'from' | 'alias'> {
+  tokens.expect('FROM', 'ParseSelectMissingFrom')
+  if (!tokens.accept('S3OBJECT')) tokens.fail('InvalidDataSource', 'S3Object')
+  const from = parseSteps(tokens)
+  if (from.length > 0 && from[0] !== '[*]') throw new S3Error('InvalidKeyPath', 'A path behind FROM begins with S3Object[*].')
+  const alias = parseAlias(tokens)
+  if (tokens.accept(',')) throw new S3Error('MultipleDataSourcesUnsupported', 'A query reads one source.')
+  return { from, alias }
+}
+
+function parseLimit(tokens: Tokens): number {
+  if (!tokens.accept('LIMIT')) return Number.POSITIVE_INFINITY
+  if (tokens.accept('-')) throw new S3Error('EvaluatorNegativeLimit', 'LIMIT cannot be negative.')
+  return tokens.wholeNumber()
+}
+
+/** @throws S3Error with one of AWS's codes of parsing. */
+export function parseStatement(sql: string): Statement {
+  const tokens = new Tokens(sql)
+  tokens.expect('SELECT')
+  const columns = parseColumns(tokens)
+  const source = parseSource(tokens)
+  const where = tokens.accept('WHERE') && parseExpression(tokens)
+  const limit = parseLimit(tokens)
+  refuseUnsupported(tokens)
+  tokens.accept(';')
+  if (tokens.peek().kind !== 'end') tokens.fail('ParseUnexpectedToken', 'the end of the query')
+  return { columns, ...source, where, limit }
+}

@@ -1,0 +1,27 @@
+// Shares the gateway's one thread. Queries wait in one line, and each turn of the event loop lets one of them work for a few milliseconds.
+import type { Env } from '../../env/mod.ts'
+
+const TURN_MS = 4
+
+const lastInLine = new WeakMap<Env['timers'], Promise<void>>()
+
+export class Turns {
+  readonly #env: Pick<Env, 'clock' | 'timers'>
+  #endMs = Number.NEGATIVE_INFINITY
+
+  constructor(env: Pick<Env, 'clock' | 'timers'>) {
+    this.#env = env
+  }
+
+  get isOver(): boolean {
+    return this.#env.clock.monotonic() >= this.#endMs
+  }
+
+  async next(): Promise<void> {
+    const { clock, timers } = this.#env
+    const turn = Promise.resolve(lastInLine.get(timers)).then(() => new Promise<void>((resolve) => timers.soon(resolve)))
+    lastInLine.set(timers, turn)
+    await turn
+    this.#endMs = clock.monotonic() + TURN_MS
+  }
+}

@@ -1,0 +1,62 @@
+// A gateway with one bucket for the tests of a file, and queries against it through AWS's SDK.
+import {
+  CreateBucketCommand,
+  PutObjectCommand,
+  type PutObjectCommandInput,
+  type S3Client,
+  SelectObjectContentCommand,
+  type SelectObjectContentCommandInput,
+  type SelectObjectContentEventStream,
+} from '@aws-sdk/client-s3'
+import { afterAll, beforeAll } from 'vitest'
+import { type Fixture, startFixture } from '../harness.ts'
+
+export type Asked = Partial<SelectObjectContentCommandInput>
+
+export const Bucket = 'tables'
+export const ALL = 'SELECT * FROM S3Object'
+export const withHeader: Asked = { InputSerialization: { CSV: { FileHeaderInfo: 'USE' } } }
+export const toJson: Asked = { OutputSerialization: { JSON: {} } }
+export const json: Asked = { InputSerialization: { JSON: { Type: 'DOCUMENT' } }, ...toJson }
+export const jsonLines: Asked = { InputSerialization: { JSON: { Type: 'LINES' } }, ...toJson }
+
+export const rowsOf = (events: readonly SelectObjectContentEventStream[]): string =>
+  Buffer.concat(events.flatMap(({ Records }) => Records?.Payload ?? [])).toString()
+
+export class Tables {
+  fixture!: Fixture
+
+  constructor(given: Parameters<typeof startFixture>[0] = {}) {
+    beforeAll(async () => {
+      this.fixture = await startFixture(given)
+      await this.fixture.s3.send(new CreateBucketCommand({ Bucket }))
+    })
+    afterAll(() => this.fixture.stop())
+  }
+
+  /** @returns the id of the version. */
+  async put(Body: string | Uint8Array, more: Partial<PutObjectCommandInput> = {}): Promise<string | undefined> {
+    return (await this.fixture.s3.send(new PutObjectCommand({ Bucket, Key: 'data', Body, ...more }))).VersionId
+  }
+
+  async *events(Expression: string, asked: Asked = {}, client = this.fixture.s3): AsyncGenerator<SelectObjectContentEventStream> {
+    const formats = { InputSerialization: { CSV: {} }, OutputSerialization: { CSV: {} } }
+    const command = new SelectObjectContentCommand({ Bucket, Key: 'data', Expression, ExpressionType: 'SQL', ...formats, ...asked })
+    yield* (await client.send(command)).Payload ?? []
+  }
+
+  /** The result of a query on what was put last; of one that is refused, its status and code. */
+  async ask(sql: string, asked?: Asked, client?: S3Client): Promise<string> {
+    try {
+      return rowsOf(await Array.fromAsync(this.events(sql, asked, client)))
+    } catch (error) {
+      const { name, $metadata } = error as Error & { $metadata?: { httpStatusCode: number } }
+      return `${$metadata?.httpStatusCode} ${name}`
+    }
+  }
+
+  async askOf(data: string | Uint8Array, sql: string, asked?: Asked): Promise<string> {
+    await this.put(data)
+    return this.ask(sql, asked)
+  }
+}
