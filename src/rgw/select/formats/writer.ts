@@ -18,7 +18,12 @@ function csvWriter({ fieldDelimiter, recordDelimiter, quote, quoteEscape, quoteF
     if (quote === '' || (quoteFields === 'ASNEEDED' && text.search(needsQuotes) < 0)) return text
     return quote + text.replace(needsEscape, (mark) => quoteEscape + mark) + quote
   }
-  return ({ values }) => values.map(field).join(fieldDelimiter)
+  return ({ values }) => {
+    let line = field(values[0])
+    // A line beyond the limit is refused, so its other fields need no work.
+    for (let i = 1; i < values.length && line.length <= RECORD_MAX_BYTES; i++) line += fieldDelimiter + field(values[i])
+    return line
+  }
 }
 
 /** The writer ends each row with the delimiter, and throws OverMaxRecordSize. */

@@ -36,6 +36,7 @@ export function trim(text: string, characters: string, side: Side): string {
 }
 
 const [ANY_ONE, ANY_RUN] = [-1, -2]
+const STEPS_PER_PATTERN_CHARACTER = 8
 
 /** The code points of a pattern, with the two above for its wildcards. */
 function likePattern(pattern: string, escaper: string | undefined): number[] {
@@ -54,6 +55,7 @@ function likePattern(pattern: string, escaper: string | undefined): number[] {
 
 /** Goes back to the last `%` alone: a regular expression would try all of them, in exponential time. */
 export function isLike(text: string, pattern: string, escaper: string | undefined, budget: Budget): boolean {
+  budget.spend(pattern.length * STEPS_PER_PATTERN_CHARACTER)
   const points = likePattern(pattern, escaper)
   let next = 0
   let afterRun = -1

@@ -35,8 +35,8 @@ export class Tables {
   }
 
   /** @returns the id of the version. */
-  async put(Body: string | Uint8Array, more: Partial<PutObjectCommandInput> = {}): Promise<string | undefined> {
-    return (await this.fixture.s3.send(new PutObjectCommand({ Bucket, Key: 'data', Body, ...more }))).VersionId
+  async put(data: string | Uint8Array, more: Partial<PutObjectCommandInput> = {}): Promise<string | undefined> {
+    return (await this.fixture.s3.send(new PutObjectCommand({ Bucket, Key: 'data', Body: Buffer.from(data), ...more }))).VersionId
   }
 
   async *events(Expression: string, asked: Asked = {}, client = this.fixture.s3): AsyncGenerator<SelectObjectContentEventStream> {
