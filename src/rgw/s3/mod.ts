@@ -59,6 +59,7 @@ const subResources = new Set([
   'append',
   'attributes',
   'cors',
+  'default-storage-class',
   'delete',
   'encryption',
   'intelligent-tiering',
@@ -186,6 +187,10 @@ export const objectOperations = {
 
 const find = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined => (Object.hasOwn(table, name) ? table[name] : undefined)
 
+/** Looks like a sub-resource, and is none of the parameters that clients send empty. */
+const isBareWord = (query: Query, name: string): boolean =>
+  query.get(name) === '' && /^(?!x-|versionId$|partNumber$)[a-z][A-Za-z-]*$/.test(name)
+
 const methods = new Set(['GET', 'HEAD', 'PUT', 'POST', 'DELETE'])
 
 export interface Route {
@@ -199,6 +204,8 @@ export interface Route {
 /** '' for none. A HEAD of a part or an upload is a HEAD of the object. */
 export function subResourceOf(method: string, query: Query): string {
   if (method !== 'HEAD') for (const name of query.names()) if (subResources.has(name)) return name
+  // A setting that is newer than this gateway: taken for the plain operation, its DELETE would remove the bucket or the object.
+  if (method === 'PUT' || method === 'DELETE') for (const name of query.names()) if (isBareWord(query, name)) return name
   return ''
 }
 

@@ -109,7 +109,7 @@ const obeyed: Record<string, RegExp> = {
   RestoreObject: /^(Days|Description|(GlacierJobParameters\.)?Tier)$/,
 }
 /** Operations that are refused whole, that keep their bytes unread, or whose options have tests of their own. */
-const apart = /Abac|Metadata|Replication|UpdateObjectEncryption|Analytics|IntelligentTiering|Inventory|Metrics|Select/
+const apart = /Abac|DefaultStorageClass|Metadata|Replication|UpdateObjectEncryption|Analytics|IntelligentTiering|Inventory|Metrics|Select/
 
 let fixture: Fixture
 const call: Call = (operation, input) =>

@@ -18,12 +18,14 @@ const notThere = new Set([
   'DeleteBucketReplication',
   'DeleteObjectAnnotation',
   'GetBucketAbac',
+  'GetBucketDefaultStorageClass',
   'GetBucketMetadataConfiguration',
   'GetBucketMetadataTableConfiguration',
   'GetObjectAnnotation',
   'GetObjectTorrent',
   'ListObjectAnnotations',
   'PutBucketAbac',
+  'PutBucketDefaultStorageClass',
   'PutBucketReplication',
   'PutObjectAnnotation',
   'RenameObject',
@@ -60,6 +62,14 @@ describe('operations', () => {
         return isTaken || (operation !== undefined) === notThere.has(name)
       })
     expect(wrong.map(({ name }) => name)).toEqual([])
+  })
+
+  test.each(['PUT', 'DELETE'])('of a later model are not taken for the plain %s', (method) => {
+    for (const key of ['', 'k']) {
+      const routed = (name: string, value = '') => route(method, 'bucket', key, new Query([[name, value]]), new Map())
+      expect(() => routed('new-setting')).toThrow(`${method} ?new-setting is not implemented.`)
+      expect(routed('x-amz-meta-empty')).toEqual(routed('attempt', '2'))
+    }
   })
 })
 
