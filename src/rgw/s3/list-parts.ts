@@ -30,7 +30,8 @@ export const listParts: Operation = async (call) => {
       Owner: owner,
       StorageClass: classOf(upload),
       PartNumberMarker: marker,
-      NextPartNumberMarker: parts.at(-1)?.number ?? marker,
+      // None behind the last part: the paginator of the SDK for JavaScript goes on while there is one, whatever IsTruncated says.
+      NextPartNumberMarker: parts.at(-1)?.number ?? (query.has('part-number-marker') ? undefined : 0),
       MaxParts: max,
       IsTruncated: truncated && max > 0,
       ChecksumAlgorithm: upload.checksumAlgorithm || undefined,
