@@ -63,7 +63,7 @@ const end = (browser: ChildProcess): Promise<void> =>
   })
 
 test('a page uploads by a presigned URL and by a form', async (context) => {
-  if (!hasProgram('chromium')) return context.skip('chromium is not installed')
+  if (!(await hasProgram('chromium'))) return context.skip('chromium is not installed')
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const put = await getSignedUrl(s3, new PutObjectCommand({ Bucket, Key: 'by-url' }), { expiresIn: 300 })
   const get = await getSignedUrl(s3, new GetObjectCommand({ Bucket, Key: 'by-url' }), { expiresIn: 300 })
