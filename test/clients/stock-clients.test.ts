@@ -1,11 +1,8 @@
 // Stock S3 clients, unchanged, against a running cluster: each passes a put/list/range/multipart/copy/presign/delete round.
 import { createHash, randomBytes } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Duplex } from 'node:stream'
-import { createServer } from 'node:tls'
 import {
   CopyObjectCommand,
   CreateBucketCommand,
@@ -21,8 +18,8 @@ import { Upload } from '@aws-sdk/lib-storage'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { Client as MinioClient } from 'minio'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { makeCertificates } from '../../cluster/setup/certificates.ts'
 import { hasProgram, run, UpCluster } from '../support/program.ts'
+import { startTlsProxy } from '../support/tls-proxy.ts'
 
 let cluster: UpCluster
 let dir: string
@@ -137,24 +134,10 @@ describe.skipIf(!haveAws)('aws', () => {
 describe.skipIf(!haveAws)('aws behind a TLS proxy', () => {
   // Over HTTPS the SDKs for Python and C++ send everything as a stream without Content-Length.
   test('uploads', async () => {
-    const { ca, cert, key } = makeCertificates('clients', ['localhost'])
-    writeFileSync(join(dir, 'ca.pem'), ca)
-    const port = Number(new URL(cluster.s3.endpoint).port)
-    const sockets = new Set<Duplex>()
-    const proxy = createServer({ cert, key }, (client) => {
-      const gateway = connect(port, '127.0.0.1')
-      for (const socket of [client, gateway]) {
-        sockets.add(socket)
-        socket.on('error', () => {})
-        socket.on('close', () => sockets.delete(socket))
-      }
-      client.pipe(gateway).pipe(client)
-    })
-    await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve))
+    const proxy = await startTlsProxy(cluster.s3.endpoint, dir)
     try {
-      const endpoint = `https://localhost:${(proxy.address() as AddressInfo).port}`
       const aws = (...args: string[]): Promise<string> =>
-        tool('aws', ['--endpoint-url', endpoint, ...args], { AWS_CA_BUNDLE: join(dir, 'ca.pem') })
+        tool('aws', ['--endpoint-url', proxy.endpoint, ...args], { AWS_CA_BUNDLE: proxy.caFile })
       await aws('s3', 'mb', 's3://tls-bucket')
       for (const name of ['small.txt', 'big.bin']) {
         await aws('s3', 'cp', name, `s3://tls-bucket/${name}`)
@@ -163,8 +146,7 @@ describe.skipIf(!haveAws)('aws behind a TLS proxy', () => {
       }
       await aws('s3', 'rb', '--force', 's3://tls-bucket')
     } finally {
-      for (const socket of sockets) socket.destroy()
-      await new Promise((resolve) => proxy.close(resolve))
+      await proxy.stop()
     }
   })
 })

@@ -1,0 +1,41 @@
+// A proxy on loopback that ends TLS and passes every byte on as it comes. Over HTTPS some SDKs send their bodies in another form.
+import { writeFileSync } from 'node:fs'
+import { type AddressInfo, connect } from 'node:net'
+import { join } from 'node:path'
+import type { Duplex } from 'node:stream'
+import { createServer } from 'node:tls'
+import { makeCertificates } from '../../cluster/setup/certificates.ts'
+
+export interface TlsProxy {
+  readonly endpoint: string
+  /** The authority of its certificate. */
+  readonly caFile: string
+  stop(): Promise<void>
+}
+
+/** @param target an address of HTTP. @param dir gets the file of the authority. */
+export async function startTlsProxy(target: string, dir: string): Promise<TlsProxy> {
+  const { ca, cert, key } = makeCertificates('clients', ['localhost'])
+  const caFile = join(dir, 'ca.pem')
+  writeFileSync(caFile, ca)
+  const { hostname, port } = new URL(target)
+  const sockets = new Set<Duplex>()
+  const proxy = createServer({ cert, key, noDelay: true }, (client) => {
+    const gateway = connect({ host: hostname, port: Number(port), noDelay: true })
+    for (const socket of [client, gateway]) {
+      sockets.add(socket)
+      socket.on('error', () => (socket === client ? gateway : client).destroy())
+      socket.on('close', () => sockets.delete(socket))
+    }
+    client.pipe(gateway).pipe(client)
+  })
+  await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve))
+  return {
+    endpoint: `https://localhost:${(proxy.address() as AddressInfo).port}`,
+    caFile,
+    async stop() {
+      for (const socket of sockets) socket.destroy()
+      await new Promise((resolve) => proxy.close(resolve))
+    },
+  }
+}
