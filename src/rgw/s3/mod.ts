@@ -203,6 +203,8 @@ export interface Route {
 
 /** '' for none. A HEAD of a part or an upload is a HEAD of the object. */
 export function subResourceOf(method: string, query: Query): string {
+  // GetPart, which would pass for ListParts.
+  if (query.has('uploadId') && query.has('part')) return 'part'
   if (method !== 'HEAD') for (const name of query.names()) if (subResources.has(name)) return name
   // A setting that is newer than this gateway: taken for the plain operation, its DELETE would remove the bucket or the object.
   if (method === 'PUT' || method === 'DELETE') for (const name of query.names()) if (isBareWord(query, name)) return name

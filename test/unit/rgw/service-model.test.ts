@@ -23,6 +23,7 @@ const notThere = new Set([
   'GetBucketMetadataTableConfiguration',
   'GetObjectAnnotation',
   'GetObjectTorrent',
+  'GetPart',
   'ListObjectAnnotations',
   'PutBucketAbac',
   'PutBucketDefaultStorageClass',

@@ -39,7 +39,7 @@ export class Tables {
     return (await this.fixture.s3.send(new PutObjectCommand({ Bucket, Key: 'data', Body: Buffer.from(data), ...more }))).VersionId
   }
 
-  async *events(Expression: string, asked: Asked = {}, client = this.fixture.s3): AsyncGenerator<SelectObjectContentEventStream> {
+  async *events(Expression: string, asked: Asked = {}, client: S3Client = this.fixture.s3): AsyncGenerator<SelectObjectContentEventStream> {
     const formats = { InputSerialization: { CSV: {} }, OutputSerialization: { CSV: {} } }
     const command = new SelectObjectContentCommand({ Bucket, Key: 'data', Expression, ExpressionType: 'SQL', ...formats, ...asked })
     yield* (await client.send(command)).Payload ?? []

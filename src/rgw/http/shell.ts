@@ -3,13 +3,13 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { Socket } from 'node:net'
-import { giveBack, type Logger, SepiolaError } from '../base/mod.ts'
-import type { Env } from '../env/mod.ts'
-import { S3Error, s3ErrorOf } from './errors.ts'
-import { errorResponse, type Handler } from './gateway.ts'
-import type { RawBody, WireRequest } from './request.ts'
-import type { S3Response } from './s3/operation.ts'
-import { xmlDocument } from './xml.ts'
+import { giveBack, type Logger, SepiolaError } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import { S3Error, s3ErrorOf } from '../errors.ts'
+import { errorResponse, type Handler } from '../gateway.ts'
+import type { RawBody, WireRequest } from '../request.ts'
+import type { S3Response } from '../s3/operation.ts'
+import { xmlDocument } from '../xml.ts'
 
 export interface HttpLimits {
   readonly maxHeaderBytes: number
