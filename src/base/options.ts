@@ -621,7 +621,7 @@ export const optionSpecs = {
   rgw_cors_any_origin: {
     type: 'boolean',
     default: true,
-    description: 'whether pages of any origin may send requests, signed as ever, to buckets that have no CORS rules',
+    description: 'whether pages of any origin may send signed requests and forms to buckets that have no CORS rules',
     takesEffect: 'at once',
   },
   rgw_remote_addr_param: {

@@ -12,6 +12,7 @@ import { readForm } from './post/form.ts'
 import { formUpload, isForm } from './post/upload.ts'
 import {
   bucketOfHost,
+  claimsSignature,
   isBucketName,
   KEY_MAX_BYTES,
   type ParsedRequest,
@@ -181,8 +182,15 @@ export class Gateway implements Handler {
     return { ...how, ...sender, headers, key, query, body, operation: async (call) => answer(await operation(call)) }
   }
 
-  /** Where requests need no signature, a page from anywhere could do everything that its reader can. */
-  #isOpenToPages({ bucket }: ParsedRequest): boolean {
+  /**
+   * Whether a bucket without CORS rules answers a page from anywhere. It does for what is signed, and for forms, which any page can send anyway: else every web
+   * site could read what is public on its visitor's machine. Where requests need no signature it never does.
+   */
+  #isOpenToPages(request: ParsedRequest): boolean {
+    const { bucket, headers, method } = request
+    const isPost = (method === 'OPTIONS' ? headers.get('access-control-request-method') : method) === 'POST' && request.query.length === 0
+    const willSign = method === 'OPTIONS' && /\bauthorization\b/i.test(headers.get('access-control-request-headers') ?? '')
+    if (!isPost && !willSign && !claimsSignature(request)) return false
     const { options, unsigned, unsignedIn } = this.#options
     return options.get('rgw_cors_any_origin') && (unsigned === undefined || unsignedIn?.includes(bucket) === false)
   }
@@ -205,10 +213,9 @@ export class Gateway implements Handler {
 }
 
 /** The bucket whose website a request visits. Who signs means a bucket that has all those labels in its name. */
-function siteOf({ bucket, headers, query }: ParsedRequest, domains: readonly string[]): string | undefined {
-  const site = headers.has('authorization') ? undefined : siteBucketOf(bucket)
-  if (site === undefined || query.some(([name]) => /^(x-amz-credential|awsaccesskeyid)$/i.test(name))) return undefined
-  return bucketOfHost(headers.get('host') ?? '', domains) === undefined ? undefined : site
+function siteOf(request: ParsedRequest, domains: readonly string[]): string | undefined {
+  if (claimsSignature(request) || bucketOfHost(request.headers.get('host') ?? '', domains) === undefined) return undefined
+  return siteBucketOf(request.bucket)
 }
 
 /** A header of a proxy counts where the options say so: anybody can send one. */

@@ -149,6 +149,10 @@ export function headersOfSignedUrl({ headers, query }: SignedHead): ReadonlyMap<
   return added.length === 0 ? headers : new Map([...headers, ...added.filter(([name]) => !headers.has(name))])
 }
 
+/** Whether a request says that it is signed, in a header or in its URL: it is refused then unless that holds. */
+export const claimsSignature = ({ headers, query }: SignedHead): boolean =>
+  headers.has('authorization') || query.some(([name]) => name === 'AWSAccessKeyId' || /^x-amz-(signature|credential)$/i.test(name))
+
 /** S3's rules for general purpose buckets. */
 export const isBucketName = (name: string): boolean =>
   /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) &&

@@ -28,7 +28,8 @@ async function nameOf({ user, store }: S3Call, uid: string): Promise<string> {
 async function aclDocument(call: S3Call, owner: string, grants: readonly Grant[]): Promise<string> {
   const names = new Map<string, string>()
   for (const uid of new Set([owner, ...grants.flatMap(({ id }) => id ?? [])])) names.set(uid, await nameOf(call, uid))
-  const list = grants.map(({ id, group, permission }) => {
+  // AWS promises no order; this is that of Ceph's gateway.
+  const list = [...grants.filter(({ group }) => group), ...grants.filter(({ group }) => !group)].map(({ id, group, permission }) => {
     const grantee = group
       ? `<Grantee ${XSI}="Group"><URI>${groupUri(group)}</URI></Grantee>`
       : `<Grantee ${XSI}="CanonicalUser"><ID>${escapeXml(id ?? '')}</ID><DisplayName>${escapeXml(names.get(id ?? '') ?? '')}</DisplayName></Grantee>`

@@ -28,7 +28,7 @@ const speaksOfAcl = (headers: S3Call['headers']): boolean => {
 export async function newObject(call: S3Call, bucket: Bucket): Promise<NewObject> {
   const { owner, acl } = await ownerAndAcl(call, bucket)
   const lock = newLock(call, bucket)
-  const storageClass = call.headers.get('x-amz-storage-class') ?? STANDARD
+  const storageClass = call.headers.get('x-amz-storage-class') || STANDARD
   return { owner, acl, lock, placement: storageClass === STANDARD ? undefined : await call.store.classes.placementOf(storageClass) }
 }
 

@@ -38,10 +38,10 @@ export const objectLock: Setting = {
   root: 'ObjectLockConfiguration',
   absent: 'ObjectLockConfigurationNotFoundError',
   check: (document, bucket) => {
-    defaultOf(document)
     if (bucket.versioning !== 'Enabled') {
       throw new S3Error('InvalidBucketState', "Versioning must be 'Enabled' on the bucket to apply a Object Lock configuration")
     }
+    defaultOf(document)
   },
 }
 /** Of a bucket that is made with locks. */

@@ -170,8 +170,8 @@ describe('ACLs', () => {
     const { Owner, Grants } = await owner.send(new GetObjectAclCommand({ Bucket, Key: 'k' }))
     expect(Owner).toEqual({ ID: 'tester', DisplayName: 'Tester' })
     expect(Grants).toEqual([
-      { Grantee: { ID: 'tester', DisplayName: 'Tester', Type: 'CanonicalUser' }, Permission: 'FULL_CONTROL' },
       { Grantee: { URI: 'http://acs.amazonaws.com/groups/global/AllUsers', Type: 'Group' }, Permission: 'READ' },
+      { Grantee: { ID: 'tester', DisplayName: 'Tester', Type: 'CanonicalUser' }, Permission: 'FULL_CONTROL' },
     ])
     await owner.send(new PutObjectAclCommand({ Bucket, Key: 'k', GrantRead: 'id="alice"', GrantReadACP: 'emailAddress=bob@example.org' }))
     expect([await outcome(get(alice, 'k')), await outcome(get(bob, 'k')), await outcome(get(owner, 'k'))]).toEqual([

@@ -37,8 +37,8 @@ const ask = (origin: string, method: string, wanted = '', path = `/${Bucket}/k`)
 const setRules = (CORSRules: CORSRule[]) => fixture.s3.send(new PutBucketCorsCommand({ Bucket, CORSConfiguration: { CORSRules } }))
 
 describe('without rules', () => {
-  test('a page of any origin may upload, and read the ETag', async () => {
-    const { status, headers } = await ask('http://localhost:5173', 'PUT', 'Content-Type, x-amz-meta-a')
+  test('a page of any origin may upload with a signature, and read the ETag', async () => {
+    const { status, headers } = await ask('http://localhost:5173', 'PUT', 'Content-Type, x-amz-meta-a', `/${Bucket}/k?X-Amz-Signature=1`)
     expect(status).toBe(200)
     expect(headers).toMatchObject({
       'access-control-allow-origin': '*',
@@ -46,15 +46,19 @@ describe('without rules', () => {
       'access-control-allow-headers': 'content-type, x-amz-meta-a',
       'access-control-expose-headers': 'ETag, *',
     })
-    expect((await ask('http://localhost:5173', 'PUT', '', '/not-made-yet')).status).toBe(200)
+    expect((await ask('http://localhost:5173', 'PUT', 'authorization', '/not-made-yet')).status).toBe(200)
+  })
+  test('it reads and writes nothing without one', async () => {
+    expect((await ask('http://a.example', 'PUT')).status).toBe(403)
+    expect((await send('GET', `/${Bucket}/k`, { origin: 'http://a.example' })).headers).not.toHaveProperty('access-control-allow-origin')
   })
   test('an option closes them', async () => {
     const closed = await startFixture({ options: { rgw_cors_any_origin: false } })
     try {
       const asked = { origin: 'http://a.example', 'access-control-request-method': 'GET' }
-      const { status, body } = await send('OPTIONS', '/b/k', asked, closed)
+      const { status, body } = await send('OPTIONS', '/b/k?X-Amz-Signature=1', asked, closed)
       expect([status, body]).toEqual([403, expect.stringContaining('CORS is not enabled for this bucket')])
-      expect((await send('GET', '/b/k', asked, closed)).headers['access-control-allow-origin']).toBeUndefined()
+      expect((await send('GET', '/b/k?X-Amz-Signature=1', asked, closed)).headers['access-control-allow-origin']).toBeUndefined()
     } finally {
       await closed.stop()
     }
