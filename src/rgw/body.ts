@@ -176,14 +176,15 @@ class CheckedBody implements Upload {
         S3ComputedContentSHA256: computed ?? '',
       })
     }
-    const digest = this.#md5?.digest()
-    if (md5 !== undefined && digest?.toString('base64') !== md5) {
+    const digest = this.#md5?.digest('hex') ?? ''
+    const calculated = md5 && Buffer.from(digest, 'hex').toString('base64')
+    if (calculated !== md5) {
       throw new S3Error('BadDigest', 'The Content-MD5 you specified did not match what we received.', {
-        ExpectedDigest: md5,
-        CalculatedDigest: digest?.toString('base64') ?? '',
+        ExpectedDigest: md5 ?? '',
+        CalculatedDigest: calculated ?? '',
       })
     }
-    this.#result = { md5: digest?.toString('hex') ?? '', checksum: this.#checkChecksum(checksum) }
+    this.#result = { md5: digest, checksum: this.#checkChecksum(checksum) }
   }
 
   #checkChecksum(declared: Expectations['checksum']): StoredChecksum | undefined {

@@ -155,7 +155,8 @@ export class Gateway implements Handler {
     const { bucket, key } = request
     const query = new Query(request.query)
     const { user, requester, verified, headers } = await this.#senders.ofRequest(request)
-    return { user, requester, verified, headers, key, query, body, ...route(method, bucket, key, query, headers) }
+    const { operation, action, slow } = route(method, bucket, key, query, headers)
+    return { user, requester, verified, headers, key, query, body, operation, action, slow }
   }
 
   async #readVisit(request: ParsedRequest, { body }: WireRequest): Promise<Asked> {

@@ -1,6 +1,6 @@
 // An HTTP request as S3 sees it: headers in UTF-8, the query decoded, bucket and key out of path or host name. No sockets here.
 import { S3Error } from './errors.ts'
-import { percentDecode, type SignedHead } from './sigv4/canonical.ts'
+import { isPlainPath, percentDecode, type SignedHead } from './sigv4/canonical.ts'
 
 export const KEY_MAX_BYTES = 1024
 const QUERY_PARAMETERS_MAX = 200
@@ -77,6 +77,7 @@ function headerText(name: string, raw: string): string {
 }
 
 function decodeText(encoded: string): string {
+  if (isPlainPath(encoded)) return encoded
   const bytes = percentDecode(encoded)
   const text = bytes && strictText(bytes)
   if (text === undefined) throw new S3Error('InvalidURI')

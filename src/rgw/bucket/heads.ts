@@ -55,15 +55,15 @@ export async function openHead(
         ? await pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR).read(want.offset, want.length), { signal })
         : [...(await pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR), { signal })), new Uint8Array(0)]
       const head = decodeRecord(pb.RgwHead, bytes, 'an object head')
-      const base = { key, oid, head, version: stat.version, data, dataOffset: want?.offset ?? 0 }
-      if (head.parts === 0) return { ...base, pieces: piecesOf(head, []), parts: [] }
+      const [version, dataOffset] = [stat.version, want?.offset ?? 0]
+      if (head.parts === 0) return { key, oid, head, version, data, dataOffset, pieces: piecesOf(head, []), parts: [] }
       const size = head.manifestSize
       const whole = want?.offset === 0 && data.byteLength >= size
       const manifest = whole
         ? data.subarray(0, size)
         : (await pool.operateRead(oid, (op) => op.assertVersion(stat.version).read(0, size), { signal }))[0]
       const parts = decodeRecord(pb.RgwManifest, manifest, 'a manifest').pieces ?? []
-      return { ...base, data: new Uint8Array(0), pieces: piecesOf(head, parts), parts }
+      return { key, oid, head, version, data: new Uint8Array(0), dataOffset, pieces: piecesOf(head, parts), parts }
     } catch (error) {
       if (isCode(error, 'ENOENT', 'ENODATA')) return undefined
       if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error

@@ -22,9 +22,13 @@ type Crypt = pb.RgwCrypt.$Properties | null | undefined
 
 const invalid = (message: string, name: string): S3Error => new S3Error('InvalidArgument', message, { ArgumentName: name })
 
+/** Made once: every GET and PUT looks for them. */
+const keyHeaders = new Map([CUSTOMER, COPY_SOURCE].map((prefix) => [prefix, ['algorithm', 'key', 'key-md5'].map((name) => prefix + name)]))
+const [KEY_ID, CONTEXT] = [`${HEADER}-aws-kms-key-id`, `${HEADER}-context`]
+
 /** The key that the client brings along, if any. @throws S3Error InvalidArgument. */
 function customerKey(headers: ReadonlyMap<string, string>, prefix: string): { key: Uint8Array; md5: string } | undefined {
-  const [algorithm, text, md5] = ['algorithm', 'key', 'key-md5'].map((name) => headers.get(prefix + name))
+  const [algorithm, text, md5] = keyHeaders.get(prefix)?.map((name) => headers.get(name)) ?? []
   if (algorithm === undefined && text === undefined && md5 === undefined) return undefined
   const requests = 'Requests specifying Server Side Encryption with Customer provided keys must provide'
   if (algorithm === undefined) throw invalid(`${requests} a valid encryption algorithm.`, `${prefix}algorithm`)
@@ -71,7 +75,7 @@ const defaultFor = parsedSetting(encryptionSetting.name, (document) => defaultOf
 
 /** What a client may say of the key beside its value; JSON in base64. */
 function contextOf(headers: ReadonlyMap<string, string>): string {
-  const text = headers.get(`${HEADER}-context`)
+  const text = headers.get(CONTEXT)
   if (text === undefined) return ''
   try {
     const context: unknown = JSON.parse(Buffer.from(text, 'base64').toString('utf8'))
@@ -102,12 +106,12 @@ export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: B
     if (standard?.blocked.includes('SSE-C')) throw new S3Error('AccessDenied', 'The bucket does not take objects with keys of customers.')
     return { key: own.key, record: { mode: 'SSE-C', keyMd5: own.md5 } }
   }
-  const keyId = headers.get(`${HEADER}-aws-kms-key-id`)
+  const keyId = headers.get(KEY_ID)
   if (asked === undefined) {
     if (keyId !== undefined) throw invalid(`${HEADER}-aws-kms-key-id needs ${HEADER}: aws:kms.`, HEADER)
-    if (!standard && !headers.has(`${HEADER}-context`)) return undefined
+    if (!standard && !headers.has(CONTEXT)) return undefined
   }
-  if (headers.has(`${HEADER}-context`) && asked !== 'aws:kms') throw invalid(`${HEADER}-context needs ${HEADER}: aws:kms.`, HEADER)
+  if (headers.has(CONTEXT) && asked !== 'aws:kms') throw invalid(`${HEADER}-context needs ${HEADER}: aws:kms.`, HEADER)
   const mode = asked === undefined ? standard?.mode : MODES.find((one) => one === asked)
   if (!mode) throw invalid('The encryption method specified is not supported', HEADER)
   if (mode === 'AES256' && keyId !== undefined) throw invalid(`${HEADER}-aws-kms-key-id needs ${HEADER}: aws:kms.`, HEADER)

@@ -15,6 +15,7 @@ export const standard = {
   'content-language': 'contentLanguage',
   expires: 'expires',
 } as const
+const standardFields = Object.entries(standard)
 
 export const REDIRECT = 'x-amz-website-redirect-location'
 const REDIRECT_MAX_BYTES = 2048
@@ -41,7 +42,7 @@ function decodeWords(value: string): string {
 /** @throws S3Error MetadataTooLarge, InvalidTag, InvalidArgument. */
 export function metadataOf(headers: ReadonlyMap<string, string>): Metadata {
   const metadata: Record<string, unknown> = {}
-  for (const [header, field] of Object.entries(standard)) {
+  for (const [header, field] of standardFields) {
     const value = headers.get(header)
     if (value === undefined) continue
     metadata[field] = field === 'contentEncoding' ? withoutChunked(value) : value
@@ -65,7 +66,7 @@ export function metadataOf(headers: ReadonlyMap<string, string>): Metadata {
   if (redirect !== undefined && (!/^(\/|https?:\/\/)/.test(redirect) || Buffer.byteLength(redirect) > REDIRECT_MAX_BYTES))
     throw new S3Error('InvalidRedirectLocation')
   const tagging = headers.get('x-amz-tagging')
-  return { ...metadata, user, redirect, tags: tagging === undefined ? [] : checkTags(parseTagging(tagging)) }
+  return Object.assign(metadata, { user, redirect, tags: tagging === undefined ? [] : checkTags(parseTagging(tagging)) })
 }
 
 /** @throws S3Error InvalidTag. */
@@ -88,7 +89,8 @@ const encodeWord = (value: string): string =>
   /^\p{ASCII}*$/u.test(value) ? headerText(value) : `=?UTF-8?B?${Buffer.from(value, 'utf8').toString('base64')}?=`
 
 // Headers are latin1: UTF-8 goes as its bytes, which is what clients read back; control characters cannot go at all.
-export const headerText = (value: string): string => Buffer.from(value.replace(/\p{Cc}/gu, ' '), 'utf8').toString('latin1')
+export const headerText = (value: string): string =>
+  /^[ -~]*$/.test(value) ? value : Buffer.from(value.replace(/\p{Cc}/gu, ' '), 'utf8').toString('latin1')
 
 /** The headers of GET and HEAD. @param checksum x-amz-checksum-mode is ENABLED. */
 export function objectHeaders(head: Head, options: { checksum: boolean }): Record<string, string> {
@@ -98,7 +100,7 @@ export function objectHeaders(head: Head, options: { checksum: boolean }): Recor
     'accept-ranges': 'bytes',
     'content-type': headerText(head.metadata?.contentType || 'binary/octet-stream'),
   }
-  for (const [header, field] of Object.entries(standard)) {
+  for (const [header, field] of standardFields) {
     const value = head.metadata?.[field]
     if (value) headers[header] = headerText(value)
   }

@@ -13,6 +13,7 @@ import { versionHeaders } from './version-ids.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 const DAY_MS = 86_400_000
+const LOCK_HEADERS = ['x-amz-object-lock-mode', 'x-amz-object-lock-retain-until-date', 'x-amz-object-lock-legal-hold']
 const DAYS_MAX = 36_500
 
 const modeOf = (text: string | undefined): 'GOVERNANCE' | 'COMPLIANCE' | undefined =>
@@ -67,7 +68,7 @@ function holdOf(text: string | undefined): boolean {
 
 /** What is to keep a new version: as the request says, else by the bucket's default. @throws S3Error. */
 export function newLock({ headers, store }: S3Call, bucket: Bucket): Lock | undefined {
-  const given = ['mode', 'retain-until-date', 'legal-hold'].map((name) => headers.get(`x-amz-object-lock-${name}`))
+  const given = LOCK_HEADERS.map((name) => headers.get(name))
   const [mode, until, hold] = given
   const document = settingOf(bucket, LOCK_SETTING)
   if (!document) {

@@ -17,14 +17,14 @@ export const putObject: Operation = async (call) => {
   const condition = writeCondition(headers)
   const upload = openUpload(call.body, headers, call.verified, { maxBytes: call.options.get('rgw_max_put_size_bytes') })
   const bucket = await ownBucket(call)
-  const own = await newObject(call, bucket)
+  const { owner, acl, lock, placement } = await newObject(call, bucket)
   const crypt = await newCrypt(call, bucket)
   if (condition) {
     // What cannot hold now is refused before the body has crossed the wire; what counts is checked again with the write.
     const current = await store.objects.peek(bucket, call.key, signal)
     condition(current)
   }
-  const head = await store.objects.put(bucket, call.key, upload, { metadata, ...own, crypt, condition, signal })
+  const head = await store.objects.put(bucket, call.key, upload, { metadata, owner, acl, lock, placement, crypt, condition, signal })
   await announce(call, bucket, call.method === 'POST' ? 'ObjectCreated:Post' : 'ObjectCreated:Put', head)
   const checksum = upload.digest().checksum
   return {

@@ -54,27 +54,46 @@ function dateOf(text: string): string | undefined {
 /** Services whose clients need not say what their body hashes to. */
 const formServices = ['iam', 'sts', 'sns']
 
-function parseHeader(head: SignedHead, authorization: string, formHash: string | undefined): Claim {
-  const complain = (message: string): S3Error =>
-    new S3Error('AuthorizationHeaderMalformed', `The authorization header is malformed; ${message}`)
+const malformed = (message: string): S3Error =>
+  new S3Error('AuthorizationHeaderMalformed', `The authorization header is malformed; ${message}`)
+
+type HeaderFields = Pick<Claim, 'accessKey' | 'scope' | 'signedHeaders' | 'signature'>
+const SIGNATURE_LENGTH = 64
+/** The last header for S3 that ended with its signature, and all before that: a client's next request mostly differs in the signature alone. */
+let last: { readonly before: string; readonly fields: HeaderFields } | undefined
+
+function readS3Fields(authorization: string): HeaderFields {
+  const [before, signature] = [authorization.slice(0, -SIGNATURE_LENGTH), authorization.slice(-SIGNATURE_LENGTH)]
+  if (last?.before === before && /^[0-9a-f]+$/.test(signature)) return { ...last.fields, signature }
+  const fields = readFields(authorization)
+  if (/, ?Signature=$/.test(before) && fields.signature === signature) last = { before, fields }
+  return fields
+}
+
+function readFields(authorization: string, services?: readonly string[]): HeaderFields {
   const fields = new Map<string, string>()
   for (const field of authorization.slice('AWS4-HMAC-SHA256'.length).split(',')) {
     const at = field.indexOf('=')
     if (at > 0) fields.set(field.slice(0, at).trim(), field.slice(at + 1).trim())
   }
   const [credential, signed, signature] = ['Credential', 'SignedHeaders', 'Signature'].map((name) => fields.get(name))
-  if (!credential) throw complain('the Credential is missing.')
-  if (!signed) throw complain('SignedHeaders is missing.')
-  if (!signature) throw complain('the Signature is missing.')
-  const { accessKey, scope } = parseCredential(credential, complain, formHash === undefined ? undefined : formServices)
+  if (!credential) throw malformed('the Credential is missing.')
+  if (!signed) throw malformed('SignedHeaders is missing.')
+  if (!signature) throw malformed('the Signature is missing.')
+  return { ...parseCredential(credential, malformed, services), signedHeaders: signed.toLowerCase().split(';'), signature }
+}
+
+function parseHeader(head: SignedHead, authorization: string, formHash: string | undefined): Claim {
+  const { accessKey, scope, signedHeaders, signature } =
+    formHash === undefined ? readS3Fields(authorization) : readFields(authorization, formServices)
   const amzDate = dateOf(head.headers.get('x-amz-date') ?? head.headers.get('date') ?? '')
   if (amzDate === undefined) throw new S3Error('AccessDenied', 'AWS authentication requires a valid Date or x-amz-date header')
-  if (!amzDate.startsWith(scope.date)) throw complain('the Credential date does not match the date of the request.')
+  if (!amzDate.startsWith(scope.date)) throw malformed('the Credential date does not match the date of the request.')
   const payloadHash = head.headers.get('x-amz-content-sha256') ?? formHash
   if (payloadHash === undefined) {
     throw new S3Error('InvalidRequest', 'Missing required header for this request: x-amz-content-sha256')
   }
-  return { accessKey, scope, signedHeaders: signed.toLowerCase().split(';'), signature, amzDate, payloadHash, presigned: false }
+  return { accessKey, scope, signedHeaders, signature, amzDate, payloadHash, presigned: false }
 }
 
 function parsePresigned(head: SignedHead, nowMs: number): Claim {

@@ -29,6 +29,9 @@ export function uriEncode(text: string | Uint8Array, keepSlash = false): string 
   return out
 }
 
+/** Most paths are their own encoding and decoding. */
+export const isPlainPath = (text: string): boolean => /^[\w./~-]*$/.test(text)
+
 /** Percent-decoding to bytes; undefined for a broken escape. */
 export function percentDecode(text: string): Buffer | undefined {
   if (!text.includes('%')) return Buffer.from(text, 'latin1')
@@ -63,9 +66,11 @@ const canonicalValue = (value: string): string => value.trim().replace(/ {2,}/g,
 
 /** @param except a query parameter that is not signed (X-Amz-Signature). */
 export function canonicalRequest(head: SignedHead, signedHeaders: readonly string[], payloadHash: string, except?: string): string {
-  const path = percentDecode(head.rawPath) ?? Buffer.from(head.rawPath, 'latin1')
-  const headers = signedHeaders.map((name) => `${name}:${canonicalValue(head.headers.get(name) ?? '')}\n`).join('')
-  return `${head.method}\n${uriEncode(path, true)}\n${canonicalQuery(head.query, except)}\n${headers}\n${signedHeaders.join(';')}\n${payloadHash}`
+  const { rawPath } = head
+  const path = isPlainPath(rawPath) ? rawPath : uriEncode(percentDecode(rawPath) ?? Buffer.from(rawPath, 'latin1'), true)
+  let headers = ''
+  for (const name of signedHeaders) headers += `${name}:${canonicalValue(head.headers.get(name) ?? '')}\n`
+  return `${head.method}\n${path}\n${canonicalQuery(head.query, except)}\n${headers}\n${signedHeaders.join(';')}\n${payloadHash}`
 }
 
 export interface Scope {
@@ -84,8 +89,11 @@ export const stringToSign = (amzDate: string, scope: Scope, canonical: string): 
   `AWS4-HMAC-SHA256\n${amzDate}\n${scopeText(scope)}\n${sha256Hex(canonical)}`
 
 const HMAC_BLOCK = 64
-/** HMAC-SHA256 (RFC 2104) of two plain hashes: node:crypto's own takes ten times as long, nearly all of it to make a key object. */
-function hmac(key: Uint8Array, text: string): Buffer {
+/**
+ * HMAC-SHA256 (RFC 2104) in hexadecimal, of two plain hashes: node:crypto's own takes ten times as long, nearly all of it to make a key object. Digests are
+ * taken as text, which spares each a buffer of its own.
+ */
+export function sign(key: Uint8Array, text: string): string {
   const short = key.byteLength > HMAC_BLOCK ? hash('sha256', key, 'buffer') : key
   const inner = Buffer.allocUnsafe(HMAC_BLOCK + Buffer.byteLength(text))
   const outer = Buffer.allocUnsafe(HMAC_BLOCK + 32)
@@ -95,14 +103,13 @@ function hmac(key: Uint8Array, text: string): Buffer {
     outer[i] = byte ^ 0x5c
   }
   inner.write(text, HMAC_BLOCK)
-  outer.set(hash('sha256', inner, 'buffer'), HMAC_BLOCK)
-  return hash('sha256', outer, 'buffer')
+  outer.write(sha256Hex(inner), HMAC_BLOCK, 'hex')
+  return sha256Hex(outer)
 }
+const hmac = (key: Uint8Array, text: string): Buffer => Buffer.from(sign(key, text), 'hex')
 
 export const signingKey = (secret: string, scope: Scope): Buffer =>
   hmac(hmac(hmac(hmac(Buffer.from(`AWS4${secret}`), scope.date), scope.region), scope.service), 'aws4_request')
-
-export const sign = (key: Uint8Array, text: string): string => hmac(key, text).toString('hex')
 
 let lastDate: { readonly text: string; readonly at: number } = { text: '', at: 0 }
 /** YYYYMMDDTHHMMSSZ to milliseconds; undefined when it is not one. The last one is remembered: many requests come in a second. */
