@@ -2,7 +2,7 @@
 import { findStatement, type Policy, parsePolicy, type Question } from '../access/policy.ts'
 import { arnOf, principalKey, type Requester, roleArn, sessionArn } from '../access/principals.ts'
 import type { XmlNode } from '../xml.ts'
-import { members, need, type ServiceAction, type ServiceCall, ServiceError } from './call.ts'
+import { need, type ServiceAction, type ServiceCall, ServiceError } from './call.ts'
 import { WEB_IDENTITY } from './holder.ts'
 import { providerArn, providerName } from './providers.ts'
 import { checkPolicy, checkSessionLength, type Role } from './roles.ts'
@@ -41,6 +41,10 @@ export async function roleSession(call: ServiceCall, uid: string): Promise<{ rol
   const name = need(call, 'RoleSessionName')
   if (!/^[\w+=,.@-]{2,64}$/.test(name))
     throw new ServiceError('ValidationError', 'RoleSessionName has 2 to 64 letters, digits and + = , . @ _ -')
+  const missing = [...call.params.keys()].find((one) =>
+    /^(PolicyArns|Tags|TransitiveTagKeys|ProvidedContexts)\.|^(SerialNumber|TokenCode)$/.test(one),
+  )
+  if (missing) throw new ServiceError('ValidationError', `${missing.split('.')[0]} is not supported for sessions.`)
   const found = await call.store.roles.brief(arn.split('/').at(-1) ?? '')
   // Whether there is such a role is nobody's business who may not act in it.
   if (!found || roleArn(found.name, found.path) !== arn.replace(/^arn:aws[a-z-]*:iam::[^:]*:/, 'arn:aws:iam:::'))
@@ -94,8 +98,6 @@ export const stsActions: Readonly<Record<string, ServiceAction>> = {
   },
   async AssumeRole(call) {
     const { requester, user, params } = call
-    if (members(call, 'PolicyArns', 'arn').length > 0)
-      throw new ServiceError('NotImplemented', 'PolicyArns are not taken: name a Policy.', 501)
     const { role, session } = await roleSession(call, user.uid)
     const keys = (name: string): readonly string[] | undefined => {
       const value =

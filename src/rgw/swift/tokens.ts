@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto'
 import { subuserRequester } from '../identity/holder.ts'
 import type { Peer } from '../request.ts'
-import type { S3Call, S3Response } from '../s3/operation.ts'
+import { protocolOf, type S3Call, type S3Response } from '../s3/operation.ts'
 import { equalSignatures } from '../sigv4/authenticate.ts'
 import type { Store } from '../store.ts'
 import { isUid } from '../users.ts'
@@ -52,7 +52,7 @@ export async function signIn(store: Store, headers: S3Call['headers'], peer: Pee
   return {
     status: 204,
     headers: {
-      'x-storage-url': `${peer.secure ? 'https' : 'http'}://${host}/swift/v1/AUTH_${encodeURIComponent(user.uid)}`,
+      'x-storage-url': `${protocolOf(headers, peer)}://${host}/swift/v1/AUTH_${encodeURIComponent(user.uid)}`,
       'x-auth-token': token,
       'x-storage-token': token,
       'x-auth-token-expires': TOKEN_SECONDS,

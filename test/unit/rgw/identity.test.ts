@@ -162,6 +162,12 @@ test('commands make subusers that may do less, capabilities, and roles', async (
   const put = (who: S3Client) => outcome(who.send(new PutObjectCommand({ Bucket: 'daves', Key: 'a', Body: 'x' })))
   const list = (who: S3Client) => outcome(who.send(new ListObjectsV2Command({ Bucket: 'daves' })))
   expect([await put(dave), await put(reader), await list(reader)]).toEqual(['accepted', 'AccessDenied', 'accepted'])
+  // Neither by credentials that it fetches, nor by topics, does it get beyond reading.
+  await iam('CreateRole', { RoleName: 'daves', AssumeRolePolicyDocument: trust('dave') })
+  const asked = { RoleArn: 'arn:aws:iam:::role/daves', RoleSessionName: 'job', Name: 'news' }
+  for (const action of ['GetSessionToken', 'AssumeRole', 'CreateTopic'])
+    expect((await sts(action, asked, { accessKey: 'READ', secret: 'readread' })).code, action).toBe('AccessDenied')
+  await iam('DeleteRole', { RoleName: 'daves' })
   expect(await run('subuser rm --subuser dave:reader')).toMatchObject({ subusers: [], keys: [{ access_key: 'DAVE' }] })
 
   const by = { accessKey: 'DAVE', secret: 'davedave' }
@@ -189,4 +195,13 @@ test('commands make subusers that may do less, capabilities, and roles', async (
   await role('role-policy', 'delete', '--policy-name', 'p')
   await role('role', 'delete')
   expect(await run('role list')).toEqual([])
+})
+
+test('a call is decided by the name that it acts on, and a session refuses what it cannot carry', async () => {
+  await fixture.rgw.users.create({ uid: 'erin', displayName: 'Erin', accessKey: 'ERIN', secretKey: 'erinerin' })
+  expect((await iam('ListAccessKeys', { UserName: 'tester', RoleName: 'erin' }, { accessKey: 'ERIN', secret: 'erinerin' })).code).toBe(
+    'AccessDenied',
+  )
+  const bound = await sts('AssumeRole', { RoleArn: 'arn:aws:iam:::role/any', RoleSessionName: 'job', 'PolicyArns.member.1.arn': 'x' })
+  expect(text(bound, 'Message')).toBe('PolicyArns is not supported for sessions.')
 })
