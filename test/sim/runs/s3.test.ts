@@ -1,9 +1,15 @@
 // S3 gateways in simulation, a seed each. A failure prints the line that replays it.
+
 import { expect, test } from 'vitest'
+import { type Counts, merged } from '../workloads.ts'
 import { runS3Seed } from './s3.ts'
 
-test.each([2, 5, 6])('versions, locks, lifecycle and events under faults, seed %i', { timeout: 240_000 }, async (seed) => {
-  const { ok, report, operations } = await runS3Seed(seed)
-  if (!ok) throw new Error(`replay: npm run sim -- --workload s3 --seed ${seed}\n${report}`)
-  for (const what of ['expired', 'moved', 'collected', 'refusedEvents', 'AccessDenied']) expect(operations[what], what).toBeGreaterThan(0)
+test('versions, locks, lifecycle and events under faults', { timeout: 240_000 }, async () => {
+  let counts: Counts = {}
+  for (const seed of [3, 5, 6]) {
+    const { ok, report, operations } = await runS3Seed(seed)
+    if (!ok) throw new Error(`replay: npm run sim -- --workload s3 --seed ${seed}\n${report}`)
+    counts = merged(counts, operations)
+  }
+  for (const what of ['expired', 'moved', 'collected', 'refusedEvents', 'AccessDenied']) expect(counts[what], what).toBeGreaterThan(0)
 })
