@@ -9,7 +9,8 @@ export default defineConfig({
     exclude: ['test/cluster/**', 'test/clients/**', 'test/samples/**'],
     testTimeout: 60_000,
     hookTimeout: 60_000,
-    maxWorkers: 2,
+    // One more than two cores: some files wait for timers and disks.
+    maxWorkers: 3,
     pool: 'forks',
     isolate: false,
     sequence: { sequencer: longestFirst(['regressions', 'sim/sim']) },

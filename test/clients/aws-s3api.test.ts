@@ -7,14 +7,17 @@ import { onTestFinished, test } from 'vitest'
 import { exited, run, UpCluster } from '../support/program.ts'
 import { tour } from '../support/s3-tour.ts'
 
-/** The program's own entry point, once for each line of arguments: to load it ninety times would take a minute. */
+/** The program's own entry point, once for each line of arguments: to load it and its models ninety times would take a minute. */
 const LOOP = `
 import contextlib, io, json, sys
 from awscli.clidriver import create_clidriver
+models = create_clidriver().session.get_component('data_loader')
 for line in sys.stdin:
+    aws = create_clidriver()
+    aws.session.register_component('data_loader', models)
     said = io.StringIO()
     with contextlib.redirect_stdout(said), contextlib.redirect_stderr(said):
-        code = create_clidriver().main(json.loads(line))
+        code = aws.main(json.loads(line))
     print(json.dumps([code, said.getvalue()]), flush=True)
 `
 const haveAws = (await run('sh', ['-c', 'python3 -c "import awscli"'])).code === 0
