@@ -89,9 +89,11 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
   const running = new Set<string>()
   let [lives, stopped, isReceiverAway] = [0, false, false]
 
+  const receiver = new SimRandom(seed, 'receiver')
   const send = async (_endpoint: string, body: string): Promise<void> => {
-    ledger.count(isReceiverAway ? 'refusedEvents' : 'events')
-    if (isReceiverAway) throw new Error('the receiver is away')
+    const refuses = isReceiverAway || (!stopped && receiver.chance(0.2))
+    ledger.count(refuses ? 'refusedEvents' : 'events')
+    if (refuses) throw new Error('the receiver is away')
     ledger.arrived(JSON.parse(body).Records[0].s3.object.eTag)
   }
   const openStore = async (env: Env, rados: Rados): Promise<Store> => {

@@ -1,5 +1,7 @@
 // A part that arrives while its upload ends is refused or collected, never left behind.
+
 import { expect, test } from 'vitest'
+import { uploadsOf } from '../../../src/rgw/admin/usage.ts'
 import { HOUR, put, scene, stripes, uploadOf } from './crashes.ts'
 import { holdBefore } from './harness.ts'
 
@@ -22,4 +24,17 @@ test.each(['aborted', 'completed'])('at any step at which the upload is %s', asy
     expect(stripes(rados)).toHaveLength(end === 'aborted' ? 0 : 1)
     await Promise.all([store.stop(), other.store.stop()])
   }
+})
+
+test('a completed upload stays listed for as long as its record is there', async () => {
+  const { rados, store, bucket } = await scene()
+  const uploadId = await store.multipart.create(bucket, 'k', put)
+  const { etag } = await store.multipart.putPart(bucket, 'k', uploadId, 1, uploadOf(Buffer.from('part')))
+  rados.fault = ({ pool, kind }) => {
+    if (kind === 'write' && pool.endsWith('non-ec')) throw new Error('the record stays')
+    return undefined
+  }
+  await expect(store.multipart.complete(bucket, 'k', uploadId, [{ number: 1, etag, checksums: new Map() }], {})).rejects.toThrow('stays')
+  await store.stop()
+  expect((await uploadsOf(store, bucket).next()).value).toMatchObject({ uploadId })
 })
