@@ -45,7 +45,7 @@ describe('one line, and no list, for what is no command', () => {
     [radosgwAdminTool, 'usr list', /did you mean 'radosgw-admin user (ls|list)'/],
     [cephTool, 'osd pol create x', /^there is no command 'osd pol create'; did you mean 'osd pool create'\?$/],
     [cephTool, 'osd frobnicate now', /^there is no command 'osd frobnicate'; 'sepiola help osd' lists those there are$/],
-  ])('%#: %s', (tool, typed, said) => {
+  ])('mistake %#', (tool, typed, said) => {
     const error = unknownCommand(tool, words(typed))
     expect(error).toBeInstanceOf(UsageError)
     expect(error.message).toMatch(said)
