@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { countBuffers, createNodeEnv, createPinoLogger, shrinkHeap } from '../../src/env/node/mod.ts'
+import { countBuffers, createNodeEnv, createPinoLogger, shrinkAfterStart } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { replaceFile } from '../directory/files.ts'
 import {
@@ -43,19 +43,6 @@ function readPartition(dir: string): Partition {
 
 /** What OSDs have in memory is mostly buffers. With 200 one under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
 const OSD_HEAP_GROWING_PERCENT = 125
-
-/** Gives back what starting took, on engines that can tell when there is time for it. */
-function shrinkOnceIdle(): void {
-  if (typeof performance.eventLoopUtilization !== 'function') return
-  let before = performance.eventLoopUtilization()
-  const timer = setInterval(() => {
-    const { utilization } = performance.eventLoopUtilization(before)
-    before = performance.eventLoopUtilization()
-    if (utilization > 0.25) return
-    clearInterval(timer)
-    shrinkHeap()
-  }, 2000).unref()
-}
 
 /**
  * Each use is on disk before the request is answered: whoever has seen a fault finds it counted, after a restart too. The same file tells whoever
@@ -174,7 +161,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     await tellParent({ ready: true })
     if (process.connected) process.disconnect()
     countBuffers(daemon.kind === 'osd' ? OSD_HEAP_GROWING_PERCENT : undefined)
-    shrinkOnceIdle()
+    shrinkAfterStart()
   } catch (error) {
     await fail('could not start', error)
   }

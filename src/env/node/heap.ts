@@ -17,9 +17,38 @@ export function countBuffers(growingPercent?: number): void {
   if (growingPercent !== undefined) setFlagsFromString(`--heap-growing-percent=${growingPercent}`)
 }
 
-/** Gives back what V8 would keep until much has come on top. It takes 0.1 s: not while there is work. */
-export function shrinkHeap(): void {
+/** Gives back what V8 would keep until much has come on top. It takes 0.1 to 0.3 s, and most optimized code is lost. */
+function shrinkHeap(): void {
   setFlagsFromString('--expose-gc')
   const gc = runInNewContext('gc') as (options: object) => unknown
   void gc({ type: 'major', execution: 'async', flavor: 'last-resort' })
+}
+
+const LOOK_EVERY_MS = 2000
+/** A tenth of a core. */
+const IDLE_CPU_MS = LOOK_EVERY_MS / 10
+/** Who has used more is at work, and needs its memory and its code. */
+const STARTING_CPU_MS = 3000
+
+function usedCpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
+}
+
+/**
+ * Gives back what starting took, at the first rest, unless work comes first. It goes by CPU: the event loop's own utilization is low under a full load of
+ * small messages, too.
+ */
+export function shrinkAfterStart(cpuMs = usedCpuMs, shrink = shrinkHeap): void {
+  const atStart = cpuMs()
+  let before = atStart
+  const timer = setInterval(() => {
+    const now = cpuMs()
+    if (now - atStart > STARTING_CPU_MS) clearInterval(timer)
+    else if (now - before < IDLE_CPU_MS) {
+      clearInterval(timer)
+      shrink()
+    }
+    before = now
+  }, LOOK_EVERY_MS).unref()
 }
