@@ -1,5 +1,5 @@
 // Reads Ceph's encoding: little-endian numbers, bytes behind their length, and sections with a version.
-import { keptName, SepiolaError } from '../../base/mod.ts'
+import { keptNameAt, SepiolaError } from '../../base/mod.ts'
 
 /** Bytes that are not what they should encode. */
 export class BadEncoding extends SepiolaError {
@@ -78,7 +78,8 @@ export class Reader {
   }
   str(): string {
     const length = this.u32()
-    return length === 0 ? '' : keptName(this.raw(length))
+    const at = this.skip(length)
+    return keptNameAt(this.#bytes, at, at + length)
   }
   /** An item takes a byte at least, so a count cannot ask for more memory than the input is worth. */
   list<T>(item: (reader: Reader) => T): T[] {

@@ -77,7 +77,9 @@ export function acceptClientOp(
     return
   }
   const pool = map.pools.get(pgid.pool)
-  const denied = refused(host, session, pgid.pool, { namespace, object: name, ...traits.wanted }) ?? sourcesRefused(host, session, traits)
+  const { read, write, classes } = traits.wanted
+  const denied =
+    refused(host, session, pgid.pool, { namespace, object: name, read, write, classes }) ?? sourcesRefused(host, session, traits)
   if (!pool || denied !== undefined) {
     reply(denied ?? -errno.ENOENT)
     return

@@ -26,7 +26,7 @@ class Ring {
       slot.oid = oid
       slot.arrivedMs = arrivedMs
       slot.tookMs = tookMs
-      slot.codes.length = steps.length
+      if (slot.codes.length !== steps.length) slot.codes.length = steps.length
       for (let i = 0; i < steps.length; i++) slot.codes[i] = steps[i]?.code ?? 0
     } else this.#slots.push({ pgid, client, reqid, oid, codes: steps.map(({ code }) => code ?? 0), arrivedMs, tookMs })
     if (++this.#next === KEPT) this.#next = 0

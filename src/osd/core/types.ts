@@ -28,7 +28,7 @@ let lastKey = ''
 export function keyOf(oid: ObjectKey): string {
   // One operation asks a dozen times in a row for the same.
   if (oid !== lastObject) {
-    lastKey = `${oid.hash.toString(36)}.${oid.namespace.length}${oid.snap === 0 ? '' : `@${oid.snap}`}:${oid.namespace}${oid.name}`
+    lastKey = `${oid.hash | 0}.${oid.namespace.length}${oid.snap === 0 ? '' : `@${oid.snap}`}:${oid.namespace}${oid.name}`
     lastObject = oid
   }
   return lastKey

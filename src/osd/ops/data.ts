@@ -1,6 +1,6 @@
 // Steps on an object's data.
 import { OpCode, pb } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, EMPTY_BYTES, MAX_ERRNO } from '../../base/mod.ts'
+import { type Chunks, chunksLength, EMPTY_BYTES, type Later, MAX_ERRNO } from '../../base/mod.ts'
 import { checksums } from './checksum.ts'
 import { fail, StepFailed, type StepResult } from './result.ts'
 import { answer, type Running, type StepTable } from './running.ts'
@@ -12,13 +12,15 @@ const EXCLUSIVE = 1
 const PIECES_MAX = 65_536
 
 /** The object's bytes as earlier steps left them; short past the end. */
-export async function bytesOf(run: Running, offset: number, length: number): Promise<Uint8Array> {
+export function bytesOf(run: Running, offset: number, length: number): Later<Uint8Array> {
   const end = Math.min(offset + length, run.size)
   if (end <= offset) return EMPTY_BYTES
   const want = end - offset
-  if (run.dataEdits.length === 0) {
-    return run.fresh ? new Uint8Array(want) : run.store.read(run.cid, run.oid, offset, want)
-  }
+  if (run.dataEdits.length > 0) return editedBytes(run, offset, end)
+  return run.fresh ? new Uint8Array(want) : run.store.read(run.cid, run.oid, offset, want)
+}
+async function editedBytes(run: Running, offset: number, end: number): Promise<Uint8Array> {
+  const want = end - offset
   const out = new Uint8Array(want)
   if (!run.fresh) out.set(await run.store.read(run.cid, run.oid, offset, want))
   for (const edit of run.dataEdits) {

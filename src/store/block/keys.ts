@@ -71,6 +71,7 @@ export const endOf = (prefix: BinaryKey, lt: BinaryKey): BinaryKey => (lt === ''
 
 // A NUL inside a text becomes 00 FF and a text ends with 00 00, so that byte order of the whole is order by text, then by the next field.
 const ordered = (text: string): BinaryKey => {
+  if (text === '') return '\0\0'
   const bytes = binary(text)
   return `${bytes.includes('\0') ? bytes.replace(zero, '\0\xff') : bytes}\0\0`
 }

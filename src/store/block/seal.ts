@@ -1,5 +1,5 @@
 // Seals values of the KV store: each ends with a checksum over key and value. LevelDB does not verify its own on every read.
-import { xxh32 } from '../../base/mod.ts'
+import { allocateBytes, xxh32 } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type BinaryKey, keyBytes } from './keys.ts'
 
@@ -7,7 +7,7 @@ export type Sealed = Uint8Array
 
 /** @param key as it is in the KV store. */
 export function seal(key: Uint8Array, value: Uint8Array): Sealed {
-  const sealed = new Uint8Array(value.length + 4)
+  const sealed = allocateBytes(value.length + 4)
   sealed.set(value)
   const sum = xxh32(value, xxh32(key))
   for (let i = 0; i < 4; i++) sealed[value.length + i] = sum >>> (8 * i)
