@@ -16,3 +16,15 @@ export function giveBack(data: Uint8Array): void {
   const { buffer } = data
   if (sole.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
 }
+
+const received = new WeakSet<ArrayBufferLike>()
+
+/** Notes that a message's data has its buffer to itself, but may be stored as it is: whoever reads it from the store must not give it back. */
+export function markReceived(data: Uint8Array): void {
+  received.add(data.buffer)
+}
+
+/** As `giveBack`, for the one who took the message, once nobody whom it handed the data to has any part of it. */
+export function giveBackReceived({ buffer }: Uint8Array): void {
+  if (received.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
+}

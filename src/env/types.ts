@@ -135,7 +135,7 @@ export interface Disk {
 export interface DiskFile {
   /** Up to `length` bytes; short only at the end of the file. */
   read(offset: number, length: number): Promise<Uint8Array>
-  /** All chunks, back to back, from `offset` on (one pwritev). */
+  /** All chunks, back to back, from `offset` on (one pwritev). It keeps none of them once it resolves. */
   write(offset: number, chunks: Chunks): Promise<void>
   /** fdatasync: what was written before this call survives power loss once it resolves. */
   sync(): Promise<void>

@@ -1,7 +1,17 @@
 // One session: its queue, the messages that the peer has not acknowledged, and the number of the last that came. It outlives connections when lossless.
 // Promise (lossless): each message reaches the peer's dispatcher exactly once and in order while both processes live.
 import { type Codec, type MessageBody, type MessageName, messageById, messageTypes, pb } from '../../proto/mod.ts'
-import { AssertionFailed, type Chunks, EMPTY_BYTES, type EntityName, type Logger, markSole, noteSums, SepiolaError } from '../base/mod.ts'
+import {
+  AssertionFailed,
+  type Chunks,
+  EMPTY_BYTES,
+  type EntityName,
+  type Logger,
+  markReceived,
+  markSole,
+  noteSums,
+  SepiolaError,
+} from '../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
 import { BadFrame, encoded, FrameType, type InFrame, type OutFrame, outFrame } from './frame.ts'
 import type { Link } from './link.ts'
@@ -275,8 +285,10 @@ export class SessionImpl implements Session {
     if (frame.seq !== this.#inSeq + 1) throw new BadFrame(`message ${frame.seq} after ${this.#inSeq}`)
     const message = decodeMessage(name, frame)
     // What an OSD has stored may be read from the same memory, as long as it has not been written to its place.
-    if (this.#host.dataStays) frame.sums && noteSums(frame.data, frame.sums)
-    else if (frame.isAlone) markSole(frame.data)
+    if (this.#host.dataStays) {
+      if (frame.sums) noteSums(frame.data, frame.sums)
+      if (frame.isAlone) markReceived(frame.data)
+    } else if (frame.isAlone) markSole(frame.data)
     this.#inSeq = frame.seq
     this.advanced = true
     this.#badFrames = 0

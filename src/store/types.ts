@@ -11,7 +11,7 @@
 //   what is not there do nothing; clone, cloneRange and rename of what is not there reject with ENOENT, createCollection of what is with EEXIST,
 //   splitCollection into what is likewise, and mergeCollection into what is not with ENOENT.
 // - A write over a part of what is damaged applies; what it leaves of that stays damaged.
-// - Bytes handed in must not change afterwards; bytes handed out may be the store's own and must not be changed.
+// - Bytes handed in must not change until the store lets go of them; bytes handed out may be the store's own and must not be changed.
 import type { Chunks } from '../base/mod.ts'
 
 /** Name of a collection: a PG ("3.1f") or "meta". */
@@ -110,7 +110,8 @@ export interface ObjectStore {
   /** Ends in order: everything queued is durable once it resolves. */
   close(): Promise<void>
 
-  queueTransaction(transaction: Transaction): Promise<void>
+  /** `letGo` is called once it is durable, but only where the store holds no part of its writes' data by then, and has handed out none. */
+  queueTransaction(transaction: Transaction, letGo?: () => void): Promise<void>
   /**
    * Brings a large write's data to the disk before its transaction is queued, so that nothing queued behind that waits for the data. Resolves
    * with what one write op takes along, or gives back; undefined where there is nothing to be won. Changes nothing that can be read.

@@ -58,6 +58,31 @@ export function objectStoreContract(name: string, harness: StoreHarness): void {
   }
 
   describe(`ObjectStore contract: ${name}`, () => {
+    test('needs nothing of data that it has let go of', async (store, { reopen }) => {
+      const writes = [
+        [0, 4096],
+        [0, 200_000],
+        [100, 200_000],
+        [4096, 1 << 20],
+      ] as const
+      const expected = new Map<string, Uint8Array>()
+      for (const [offset, length] of writes) {
+        for (const tail of [0, 4096]) {
+          const object = `${offset} ${length} ${tail}`
+          const data = pattern(length + tail)
+          expected.set(object, Buffer.concat([new Uint8Array(offset), data]))
+          const ops = [write(object, offset, data.subarray(0, length)), write(object, offset + length, data.subarray(length))]
+          const durable = store.queueTransaction(ops, () => data.fill(0))
+          const early = await store.read(cid, o(object), offset, 4096)
+          await durable
+          expect(b64(early)).toBe(b64(pattern(4096)))
+          await expectData(store, object, expected.get(object) as Uint8Array)
+        }
+      }
+      const again = await reopen()
+      for (const [object, data] of expected) await expectData(again, object, data)
+    })
+
     test('keeps names and keys of any bytes in their order; prefixes and ranges may end inside a character', async (first, under) => {
       const keys = awkwardKeys(1, 120)
       const names = keys.map(keptName)

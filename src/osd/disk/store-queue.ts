@@ -28,14 +28,14 @@ export class StoreQueue {
     this.#host = host
   }
 
-  /** Queues a transaction; `then` runs once it is durable. */
-  queue(ops: readonly StoreOp[], then?: () => void): void {
+  /** Queues a transaction; `then` runs once it is durable. `letGo`: as the store's. */
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void): void {
     const { env, store, disk, commits } = this.#host
     const seq = ++this.#queued
     if (disk.note(ops)) this.#host.look()
     if (then) this.#waiting.push({ after: seq, run: then })
     const queuedMs = env.clock.monotonic()
-    store.queueTransaction(ops).then(
+    store.queueTransaction(ops, letGo).then(
       () => {
         commits.note(queuedMs, env.clock.monotonic())
         if (env.rare('osd.commit heard late')) env.timers.after(RARE_LATE_MS, () => this.#isDurable(seq))

@@ -92,9 +92,9 @@ export class Pg {
   }
 
   // --- the store ---
-  /** Queues a transaction; `then` runs once it is durable. */
-  queue(ops: readonly StoreOp[], then?: () => void): void {
-    this.#store.queue(ops, then)
+  /** Queues a transaction; `then` runs once it is durable. `letGo`: as the store's. */
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void): void {
+    this.#store.queue(ops, then, letGo)
   }
   /** Runs once everything queued so far is durable, after everything that was so deferred before. */
   whenDurable(run: () => void): void {

@@ -1,7 +1,7 @@
 // Sends an ordered write to the other members, and takes one as a member. In a replicated pool all get the same, in an erasure-coded one each
 // its own shard. A member that a backfill has yet to bring the object to, or that lacks it, only logs the write.
 import type { MessageBody } from '../../../proto/mod.ts'
-import { compareEversion, isIntervals, unionOf } from '../../base/mod.ts'
+import { compareEversion, GIVE_BACK_MIN, giveBackReceived, isIntervals, unionOf } from '../../base/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
 import { entryFromPb, type LogEntry, LogOp, osdOf, versionFromPb } from '../core/mod.ts'
 import { type Change, changesFromPb, changesToPb, toStoreOps } from '../disk/changes.ts'
@@ -81,10 +81,11 @@ export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'Re
   const aside = entry.op === LogOp.purged || entry.op === LogOp.counted
   const { interval } = pg
   const reply = (): void => {
+    if (interval !== pg.interval) return
     const { left } = host.disk
     host.send(from, 'RepOpReply', { epoch: core.map.epoch, pg: core.pg, version: entry.version, result: 0, roomBytes: left })
   }
-  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), () => {
-    if (interval === pg.interval) reply()
-  })
+  // The store alone has the data, for a member sends it nowhere.
+  const letGo = !shards && data.length >= GIVE_BACK_MIN ? () => giveBackReceived(data) : undefined
+  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, letGo)
 }

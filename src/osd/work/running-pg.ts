@@ -43,8 +43,8 @@ export interface RunningPg {
   /** The object as the next write will find it. */
   contextOf(state: ObjectState): Later<ObjectContext>
   readObjectInfo(oid: ObjectKey): Promise<ObjectInfo | undefined>
-  /** Queues a transaction; `then` runs once it is durable. */
-  queue(ops: readonly StoreOp[], then?: () => void): void
+  /** Queues a transaction; `then` runs once it is durable. `letGo`: as the store's. */
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void): void
   /** Runs once everything queued so far is durable. */
   whenDurable(run: () => void): void
   /** Writes the PG's record, without these objects. */

@@ -40,6 +40,7 @@ interface Queued {
   readonly reject: (error: unknown) => void
   /** Told when it has taken effect. */
   readonly then: ((execution: Execution) => void) | undefined
+  readonly letGo: (() => void) | undefined
 }
 
 const readTries = 8
@@ -128,7 +129,7 @@ export class BlockStore implements ObjectStore {
     }
   }
 
-  queueTransaction(transaction: Transaction): Promise<void> {
+  queueTransaction(transaction: Transaction, letGo?: () => void): Promise<void> {
     let bytes = 512
     try {
       checkTransaction(transaction)
@@ -137,15 +138,15 @@ export class BlockStore implements ObjectStore {
       if (this.#failStop) this.#committer.fail(error)
       return Promise.reject(error)
     }
-    return this.#queue(transaction, bytes)
+    return this.#queue(transaction, bytes, undefined, letGo)
   }
 
-  #queue(ops: readonly (StoreOp | InternalOp)[], bytes: number, then?: (execution: Execution) => void): Promise<void> {
+  #queue(ops: readonly (StoreOp | InternalOp)[], bytes: number, then?: (execution: Execution) => void, letGo?: () => void): Promise<void> {
     if (this.#closed) return Promise.reject(new SepiolaError('ESHUTDOWN', 'the store is closed'))
     if (this.#committer.failure) return Promise.reject(this.#committer.failure)
     return new Promise((resolve, reject) => {
       this.#pendingBytes += bytes
-      const queued: Queued = { ops, bytes, resolve, reject, then }
+      const queued: Queued = { ops, bytes, resolve, reject, then, letGo }
       this.#push(() => this.#prepare(queued))
     })
   }
@@ -249,11 +250,15 @@ export class BlockStore implements ObjectStore {
       return
     }
     this.#preparedBytes += bytes
-    this.#committer.submit(execution.accept(++this.#transaction), (error) => {
+    const accepted = execution.accept(++this.#transaction)
+    // Blocks that go through the log are read from the caller's memory until they are in their place.
+    const letGo = accepted.blocks.size === 0 ? queued.letGo : undefined
+    this.#committer.submit(accepted, (error) => {
       this.#preparedBytes -= bytes
       this.#done(bytes)
-      if (error) queued.reject(error)
-      else queued.resolve()
+      if (error) return queued.reject(error)
+      letGo?.()
+      queued.resolve()
     })
     queued.then?.(execution)
     if (execution.layered.length > 0) {
@@ -331,7 +336,8 @@ export class BlockStore implements ObjectStore {
     return onode ?? undefined
   }
   #find(cid: CollectionId, oid: ObjectKey): Later<Onode | undefined> {
-    return whenThere(this.#ready(), () => this.#findNow(cid, oid))
+    const ready = this.#ready()
+    return ready ? ready.then(() => this.#findNow(cid, oid)) : this.#findNow(cid, oid)
   }
   async #must(cid: CollectionId, oid: ObjectKey): Promise<Onode> {
     const onode = await this.#find(cid, oid)
@@ -404,10 +410,8 @@ export class BlockStore implements ObjectStore {
     const first = Math.floor(offset / blockBytes)
     const count = Math.ceil(end / blockBytes) - first
     const skip = offset - first * blockBytes
-    return whenThere(
-      this.#state.readBlocks(onode, first, count, () => describeObject(cid, oid)),
-      (bytes) => (skip === 0 && bytes.length === end - offset ? bytes : bytes.subarray(skip, skip + end - offset)),
-    )
+    const blocks = this.#state.readBlocks(onode, first, count, () => describeObject(cid, oid))
+    return end - offset === count * blockBytes ? blocks : whenThere(blocks, (bytes) => bytes.subarray(skip, skip + end - offset))
   }
 
   async extents(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<{ offset: number; length: number }[]> {
