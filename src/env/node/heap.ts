@@ -40,6 +40,8 @@ function usedCpuMs(): number {
  * small messages, too.
  */
 export function shrinkAfterStart(cpuMs = usedCpuMs, shrink = shrinkHeap): void {
+  // An engine without this is not Node, and may lack V8's flags as well.
+  if (typeof performance.eventLoopUtilization !== 'function') return
   const atStart = cpuMs()
   let before = atStart
   const timer = setInterval(() => {

@@ -336,6 +336,7 @@ export class BlockStore implements ObjectStore {
     return onode ?? undefined
   }
   #find(cid: CollectionId, oid: ObjectKey): Later<Onode | undefined> {
+    // Not by `whenThere`, whose function would be made for every read.
     const ready = this.#ready()
     return ready ? ready.then(() => this.#findNow(cid, oid)) : this.#findNow(cid, oid)
   }

@@ -2,11 +2,11 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { shrinkAfterStart } from '../../../src/env/node/mod.ts'
 
-afterEach(() => vi.useRealTimers())
+afterEach(() => vi.useRealTimers().unstubAllGlobals())
 
 /** The looks at which it shrinks, for a process that uses so much CPU before each. */
 function shrinksAt(cpuMs: readonly number[]): number[] {
-  vi.useFakeTimers()
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   const looks: number[] = []
   let used = 5000
   let look = 0
@@ -27,4 +27,8 @@ test('it shrinks once, at the first rest', () => {
 })
 test('it shrinks neither under load nor in a pause of it', () => {
   expect(shrinksAt([450, 450, 900, 900, 900, 0, 0])).toEqual([])
+})
+test('it leaves the heap of another engine alone', () => {
+  vi.stubGlobal('performance', {})
+  expect(shrinksAt([20, 20])).toEqual([])
 })
