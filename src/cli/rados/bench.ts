@@ -10,6 +10,8 @@ export interface BenchOptions {
   readonly mode: 'write' | 'seq' | 'rand'
   readonly blockBytes: number
   readonly inFlight: number
+  /** Of writes; 0: as many as the time allows. */
+  readonly maxObjects: number
   readonly cleanup: boolean
 }
 
@@ -89,17 +91,19 @@ function print(cli: CliIo, kind: 'writes' | 'reads', size: number, { latencies, 
 }
 
 export async function runBench(io: IoCtx, options: BenchOptions, clock: Clock, cli: CliIo): Promise<number> {
-  const { mode, blockBytes, inFlight } = options
+  const { mode, blockBytes, inFlight, maxObjects } = options
   if (mode === 'write') {
     if (cli.format === 'plain') {
       cli.out(
-        `Maintaining ${inFlight} concurrent writes of ${blockBytes} bytes to objects of size ${blockBytes} for up to ${options.seconds} seconds or 0 objects\n`,
+        `Maintaining ${inFlight} concurrent writes of ${blockBytes} bytes to objects of size ${blockBytes} for up to ${options.seconds} seconds or ${maxObjects} objects\n`,
       )
     }
     const payload = new Uint8Array(blockBytes)
     for (let i = 0; i < blockBytes; i++) payload[i] = (i * 131 + (i >> 8)) & 255
     let written = 0
-    const sample = await load(clock, options, cli.signal, () => io.writeFull(objectName(written++), payload))
+    const sample = await load(clock, options, cli.signal, () =>
+      maxObjects > 0 && written >= maxObjects ? undefined : io.writeFull(objectName(written++), payload),
+    )
     print(cli, 'writes', blockBytes, sample)
     if (options.cleanup) await benchCleanup(io)
     else await io.writeFull(META_OBJECT, new TextEncoder().encode(JSON.stringify({ objectBytes: blockBytes, objects: written })))

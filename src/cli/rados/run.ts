@@ -22,6 +22,7 @@ const flags = {
   all: { type: 'boolean' },
   'block-size': { type: 'string', short: 'b' },
   concurrent: { type: 'string', short: 't' },
+  'max-objects': { type: 'string' },
   'no-cleanup': { type: 'boolean' },
   prefix: { type: 'string' },
   snapid: { type: 'string' },
@@ -89,6 +90,7 @@ export async function runRados(argv: readonly string[], cli: CliIo, connect: Con
           mode: args[1] ?? '',
           blockBytes: wholeNumber('-b', values['block-size'], 4 << 20, 1, 64 << 20),
           inFlight: wholeNumber('-t', values.concurrent, 16, 1, 4096),
+          maxObjects: wholeNumber('--max-objects', values['max-objects'], 0, 0, 2 ** 32),
           cleanup: !values['no-cleanup'],
         }
       : undefined

@@ -47,7 +47,10 @@ const ofPool: Readonly<Record<string, readonly [args: string, does: string]>> = 
   rollback: ['OBJ SNAP', 'Makes an object what it was at a snapshot.'],
   export: ['[FILE]', 'Writes all objects, of every namespace, with attributes and omap, to a new file or standard output.'],
   import: ['[FILE] [--no-overwrite] [--dry-run]', 'Reads what export wrote.'],
-  bench: ['SECONDS write|seq|rand [-b BYTES] [-t OPS] [--no-cleanup]', 'Measures writes, or reads of what a bench with --no-cleanup left.'],
+  bench: [
+    'SECONDS write|seq|rand [-b BYTES] [-t OPS] [--max-objects N] [--no-cleanup]',
+    'Measures writes, or reads of what a bench with --no-cleanup left.',
+  ],
   cleanup: ['[--prefix P]', 'Removes what bench left.'],
 }
 const others: Readonly<Record<string, readonly [args: string, does: string]>> = {
@@ -103,6 +106,7 @@ export const radosTool: Tool = {
     SECONDS: 'how long',
     '-b': 'the size of each operation, 4194304 by default',
     '-t': 'how many operations at once, 16 by default',
+    '--max-objects': 'write no more than so many',
     '--no-cleanup': 'leave the objects for seq and rand',
     '--prefix': 'only objects whose names begin so',
     POOL: "a pool's name",
