@@ -22,7 +22,7 @@ export {
 } from './directory/layout.ts'
 export { assertRunning, type DaemonState, daemonState, isAlive } from './directory/states.ts'
 export { clientTls } from './directory/tls.ts'
-export { type Faults, faultNames, faultTexts, withFault } from './faults/injected.ts'
+export { type Faults, faultNames, faultTexts, withFault, withoutFault } from './faults/injected.ts'
 export type { Partition } from './faults/partitions.ts'
 export { checkS3Faults } from './faults/s3-faults.ts'
 export { type S3Access, s3Access } from './s3.ts'

@@ -31,11 +31,15 @@ const faultKeys = {
 } as const
 export const faultNames = Object.keys(faultKeys) as (keyof typeof faultKeys)[]
 
-/** One more fault by its name on the command line: "disk-slow" with "50". @throws SepiolaError EINVAL. */
-export function withFault(faults: Faults, name: string, value: string | undefined): Faults {
+function keyOf(name: string): keyof Faults {
   if (!Object.hasOwn(faultKeys, name))
     throw new SepiolaError('EINVAL', `'${name}' is no fault: there are ${faultNames.join(', ')}, s3, clear`)
-  const key = faultKeys[name as keyof typeof faultKeys]
+  return faultKeys[name as keyof typeof faultKeys]
+}
+
+/** One more fault by its name on the command line: "disk-slow" with "50". @throws SepiolaError EINVAL. */
+export function withFault(faults: Faults, name: string, value: string | undefined): Faults {
+  const key = keyOf(name)
   if (key !== 'diskSlowMs' && key !== 'netDelayMs') {
     if (value !== undefined) throw new SepiolaError('EINVAL', `${name} takes no value, not '${value}'`)
     return { ...faults, [key]: true }
@@ -43,6 +47,11 @@ export function withFault(faults: Faults, name: string, value: string | undefine
   const ms = /^\d{1,6}$/.test(value ?? '') ? Number(value) : Number.NaN
   if (!(ms >= 1 && ms <= MS_MAX)) throw new SepiolaError('EINVAL', `${name} takes milliseconds from 1 to ${MS_MAX}, not '${value ?? ''}'`)
   return { ...faults, [key]: ms }
+}
+/** One fault less, by its name; "s3" takes all of a gateway's requests. @throws SepiolaError EINVAL. */
+export function withoutFault(faults: Faults, name: string): Faults {
+  const { [name === 's3' ? name : keyOf(name)]: _, ...others } = faults
+  return others
 }
 /** Faults as the command line names them: ["disk-slow 50"]. */
 export const faultTexts = (faults: Faults): string[] => [...machineFaults(faults), ...(faults.s3 ?? []).map(s3FaultText)]

@@ -18,6 +18,7 @@ import {
   type S3Fault,
   withAdvice,
   withFault,
+  withoutFault,
 } from '../../cluster/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
 import { Rados, RadosError } from '../librados/mod.ts'
@@ -221,7 +222,8 @@ async function runInject(
   try {
     const before = runner.faults()[name] ?? {}
     if (fault === 's3') faults = { ...before, s3: [...(before.s3 ?? []), s3FaultOf(value, values)] }
-    else faults = fault === 'clear' || fault === 'none' ? {} : withFault(before, fault, value)
+    else if (fault === 'clear' || fault === 'none') faults = value === undefined ? {} : withoutFault(before, value)
+    else faults = withFault(before, fault, value)
     await checkS3Faults(name, faults)
   } catch (error) {
     throw new UsageError(`${(error as Error).message}; usage: ${usage}`)
