@@ -25,6 +25,7 @@ export const osdShapes: Shapes = {
   'perf dump': ['logger? counter?', 'Shows what it has counted.'],
   'perf reset': ['var?', 'Counts from nothing again.'],
   bench: ['count? size?', 'Measures how fast its store writes.'],
+  injectdataerr: ['pool objname', 'Makes its copy of an object unreadable, until a repair or until it stops.'],
   clear_shards_repaired: ['count?', 'Ends the warning of too many repaired reads.'],
 }
 export const monShapes: Shapes = {

@@ -127,6 +127,8 @@ export interface ObjectStore {
   stat(cid: CollectionId, oid: ObjectKey): Promise<ObjectStat | undefined>
   /** Short at the end of the object, empty past it; holes read as zeros. @throws SepiolaError ENOENT, EIO. */
   read(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<Uint8Array>
+  /** A fault on purpose: `read` of this object fails with EIO until it is removed or replaced, or the store is closed. */
+  injectReadError(cid: CollectionId, oid: ObjectKey): void
   /** Allocated ranges within [offset, offset+length), for sparse reads. @throws SepiolaError ENOENT. */
   extents(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<{ offset: number; length: number }[]>
   /** undefined when the object or the attribute is not there. */

@@ -3,6 +3,7 @@
 import { type Chunks, chunksLength, type Later, type Logger, type Options, SepiolaError, whenThere } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { checkTransaction, describeObject, reverseBits } from '../order.ts'
+import { ReadErrors } from '../read-errors.ts'
 import type { CollectionId, ObjectKey, ObjectStat, ObjectStore, OmapRange, StagedData, StoreOp, StoreSpace, Transaction } from '../types.ts'
 import { blocksOf } from './checksum.ts'
 import { Committer } from './committer.ts'
@@ -62,6 +63,7 @@ export async function openBlockStore(env: Env, path: string, options: BlockStore
 }
 
 export class BlockStore implements ObjectStore {
+  readonly #readErrors = new ReadErrors()
   readonly #opened: StoreFiles
   readonly #committer: Committer
   readonly #mounted: Mounted
@@ -133,6 +135,7 @@ export class BlockStore implements ObjectStore {
     let bytes = 512
     try {
       checkTransaction(transaction)
+      this.#readErrors.note(transaction)
       for (const op of transaction) bytes += payloadBytes(op)
     } catch (error) {
       if (this.#failStop) this.#committer.fail(error)
@@ -385,7 +388,11 @@ export class BlockStore implements ObjectStore {
     return onode && { size: onode.size }
   }
 
+  injectReadError(cid: CollectionId, oid: ObjectKey): void {
+    this.#readErrors.add(cid, oid)
+  }
   async read(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<Uint8Array> {
+    this.#readErrors.check(cid, oid)
     for (let tries = 0; ; tries++) {
       const found = this.#find(cid, oid)
       const onode = found instanceof Promise ? await found : found

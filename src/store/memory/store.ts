@@ -4,6 +4,7 @@ import { compareUtf8, nameStartsWith, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { Damage } from '../damage.ts'
 import { checkTransaction, describeObject, omapBounds } from '../order.ts'
+import { ReadErrors } from '../read-errors.ts'
 import type { CollectionId, ObjectKey, ObjectStat, ObjectStore, OmapRange, StoreSpace, Transaction } from '../types.ts'
 import { applyTransaction, within } from './apply.ts'
 import { MemoryDisk, type MemoryObject, runUndo, type Undo } from './disk.ts'
@@ -22,6 +23,7 @@ export interface MemoryStoreOptions {
 }
 
 export class MemoryStore implements ObjectStore {
+  readonly #readErrors = new ReadErrors()
   readonly disk: MemoryDisk
   readonly #options: MemoryStoreOptions
   readonly #totalBytes: number
@@ -64,6 +66,7 @@ export class MemoryStore implements ObjectStore {
       if (this.#state === 'closed') throw new SepiolaError('ESHUTDOWN', 'the store is closed')
       if (this.#refused !== undefined) throw this.#refused
       checkTransaction(transaction)
+      this.#readErrors.note(transaction)
       applyTransaction(this.disk, transaction, this.#totalBytes, undo)
     } catch (error) {
       runUndo(undo)
@@ -130,12 +133,16 @@ export class MemoryStore implements ObjectStore {
       return object && { size: object.size }
     })
   }
+  injectReadError(cid: CollectionId, oid: ObjectKey): void {
+    this.#readErrors.add(cid, oid)
+  }
   read(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<Uint8Array> {
     return this.#answer(() => {
       const { pieces, size } = this.#must(cid, oid, 'record')
       const end = Math.min(size, offset + length)
       if (end <= offset) return new Uint8Array(0)
       const parts = within(pieces, offset, end)
+      this.#readErrors.check(cid, oid)
       if (parts.some(({ rotten }) => rotten)) throw damaged(cid, oid)
       const whole = parts.length === 1 ? parts[0] : undefined
       if (whole && whole.bytes.length === end - offset) return whole.bytes

@@ -13,6 +13,7 @@ import { scrubCommands } from '../../scrub/commands.ts'
 import type { CommandAnswer, CommandOutcome, CommandWords, PgCommand } from '../../work/pg-command.ts'
 import { bench } from './bench.ts'
 import type { CommandHost } from './host.ts'
+import { injectDataError } from './inject.ts'
 import { perfDump } from './perf.ts'
 
 interface OsdCommand {
@@ -49,6 +50,7 @@ const ofOsds: Readonly<Record<string, OsdCommand>> = {
     permission: 'rw',
     run: ({ options }, command) => ({ json: {}, text: injectArgs(options, command['injected_args']) }),
   },
+  injectdataerr: { permission: 'rw', run: async (osd, command) => ({ text: await injectDataError(osd, command) }) },
   dump_blocked_ops: { permission: 'r', run: (osd) => ({ json: opsInFlight(osd, osd.options.get('osd_op_complaint_time_ms')) }) },
   // After Ceph's, which takes OSD_TOO_MANY_REPAIRS away; here OSD_RECORDS_LOST as well.
   clear_shards_repaired: {

@@ -208,3 +208,23 @@ test('who has it whole is away: the read waits for them', async () => {
   // The third may be asked before it is a member again: which other copies were found damaged is forgotten as it becomes one.
   await allWhole(cluster, false)
 })
+
+test('a copy that injectdataerr has made unreadable is found by a deep scrub, and mended by a read', async () => {
+  const cluster = await cleanCluster()
+  const { io } = await fill(cluster)
+  const osd = cluster.acting()[0] as number
+  const { objecter } = cluster.client('client.b')
+  const inject = async (objname: string, pool = cluster.mon.map.pools.get(POOL)!.name) => {
+    const command = JSON.stringify({ prefix: 'injectdataerr', pool, objname })
+    return (await cluster.world.run(objecter.command({ osd }, command, { timeoutMs: 60_000 }))).body
+  }
+  expect(await inject('absent')).toMatchObject({ text: expect.stringContaining("has no copy of 'absent'") })
+  expect(await inject('b', 'absent')).toMatchObject({ text: "there is no pool 'absent'" })
+  expect(await inject('b')).toMatchObject({ result: 0 })
+  const { scrubber } = pgOn(cluster, osd)
+  scrubber.request('deep-scrub')
+  await cluster.world.run(() => scrubber.idle, 60_000)
+  expect(scrubber.report?.objects).toHaveLength(1)
+  expect(bytes(await cluster.world.run(io.read('b')))).toBe('another')
+  await allWhole(cluster)
+})

@@ -1,0 +1,33 @@
+// Objects whose data cannot be read, on purpose (`tell osd.N injectdataerr`). As in Ceph, nothing on the disk changes: an error lasts until the
+// object is removed or replaced, which a repair does, or until the store is closed.
+import { SepiolaError } from '../base/mod.ts'
+import type { CollectionId, ObjectKey, Transaction } from './types.ts'
+
+const OBJECTS_MAX = 1000
+
+const keyOf = (cid: CollectionId, { namespace, name, snap }: ObjectKey): string => JSON.stringify([cid, namespace, name, snap])
+
+export class ReadErrors {
+  readonly #keys = new Set<string>()
+
+  /** @throws SepiolaError EBUSY. */
+  add(cid: CollectionId, oid: ObjectKey): void {
+    if (this.#keys.size >= OBJECTS_MAX) throw new SepiolaError('EBUSY', `${OBJECTS_MAX} objects are unreadable already: repair them first`)
+    this.#keys.add(keyOf(cid, oid))
+  }
+
+  /** @throws SepiolaError EIO. */
+  check(cid: CollectionId, oid: ObjectKey): void {
+    if (this.#keys.size > 0 && this.#keys.has(keyOf(cid, oid)))
+      throw new SepiolaError('EIO', `${oid.name} in ${cid} has an injected read error`)
+  }
+
+  /** Forgets the objects that a transaction removes or replaces. */
+  note(transaction: Transaction): void {
+    if (this.#keys.size === 0) return
+    for (const op of transaction) {
+      if (op.op === 'remove') this.#keys.delete(keyOf(op.cid, op.oid))
+      else if (op.op === 'rename' || op.op === 'clone') this.#keys.delete(keyOf(op.cid, op.to))
+    }
+  }
+}
