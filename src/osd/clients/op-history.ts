@@ -1,4 +1,4 @@
-// History of clients' operations that have been answered: the last ones, the last slow ones, and sums over all. It is noted for every
+// History of clients' operations that have been answered: the last ones, and the last slow ones. It is noted for every
 // operation, so texts are made only when somebody asks.
 import { stamp } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -47,21 +47,11 @@ class Ring {
   }
 }
 
-const nothing = () => ({ count: 0, sumMs: 0, bytes: 0 })
-
 export class OpHistory {
   readonly #recent = new Ring()
   readonly #slow = new Ring()
-  #reads = nothing()
-  #writes = nothing()
 
-  /** @param bytes what a read answered. */
-  note(pgid: string, op: ClientOp, nowMs: number, complaintMs: number, bytes: number): void {
-    const tookMs = nowMs - op.arrivedMs
-    const sum = op.isWrite ? this.#writes : this.#reads
-    sum.count++
-    sum.sumMs += tookMs
-    sum.bytes += op.isWrite ? op.data.length : bytes
+  note(pgid: string, op: ClientOp, tookMs: number, complaintMs: number): void {
     this.#recent.note(pgid, op, tookMs)
     if (tookMs >= complaintMs) this.#slow.note(pgid, op, tookMs)
   }
@@ -71,30 +61,5 @@ export class OpHistory {
   }
   slow(env: Env, complaintMs: number): object {
     return { num_slow_ops: KEPT, threshold: complaintMs / 1000, ...this.#slow.list(env) }
-  }
-  reset(): void {
-    this.#reads = nothing()
-    this.#writes = nothing()
-  }
-  /** Since the OSD started, by Ceph's names of its counters. */
-  counters(): Record<string, unknown> {
-    const [r, w] = [this.#reads, this.#writes]
-    const latency = ({ count, sumMs }: { count: number; sumMs: number }) => ({
-      avgcount: count,
-      sum: sumMs / 1000,
-      avgtime: count > 0 ? sumMs / count / 1000 : 0,
-    })
-    return {
-      op: r.count + w.count,
-      op_in_bytes: w.bytes,
-      op_out_bytes: r.bytes,
-      op_latency: latency({ count: r.count + w.count, sumMs: r.sumMs + w.sumMs }),
-      op_r: r.count,
-      op_r_out_bytes: r.bytes,
-      op_r_latency: latency(r),
-      op_w: w.count,
-      op_w_in_bytes: w.bytes,
-      op_w_latency: latency(w),
-    }
   }
 }

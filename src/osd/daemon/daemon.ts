@@ -26,6 +26,7 @@ import { MapStore, newerMaps } from '../disk/map-store.ts'
 import type { Pg } from '../pg/pg.ts'
 import { RecoveryPace } from '../recovery/pace.ts'
 import { OsdScrubs } from '../scrub/osd.ts'
+import { OsdCounters } from '../work/counters.ts'
 import { LargeAnswers } from '../work/large-answers.ts'
 import { Reserver } from '../work/reserver.ts'
 import { Throttle } from '../work/throttle.ts'
@@ -77,6 +78,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   readonly disk: DiskSpace
   readonly commits = new CommitLatency()
   readonly history = new OpHistory()
+  readonly counters = new OsdCounters()
   readonly objectStore: string
   #map: OSDMap | undefined
   readonly #maps: MapStore
@@ -303,6 +305,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
     this.#sessions.follow(map)
     this.#boot.check()
     this.#reports.mapChanged(map)
+    this.counters.keepOnly(map.pools)
     this.disk.keepOnly((osd) => map.isUp(osd))
     this.#peers.mapChanged(map)
     if (this.#boot.state === 'active') this.#creator.createNew()

@@ -5,6 +5,7 @@ import type { CopyFetcher } from '../copy/fetch.ts'
 import type { CommitLatency } from '../disk/commit-latency.ts'
 import type { OsdScrubs } from '../scrub/osd.ts'
 import type { ClientOp } from '../work/client-op.ts'
+import type { OsdCounters } from '../work/counters.ts'
 import type { LargeAnswers } from '../work/large-answers.ts'
 import type { Reserver } from '../work/reserver.ts'
 import type { PgOsd } from '../work/running-pg.ts'
@@ -14,10 +15,8 @@ import type { Pg } from './pg.ts'
 export interface PgHost extends PgOsd {
   readonly commits: CommitLatency
   /** Of clients' operations. */
-  readonly history: {
-    /** `bytes`: what a read answered. */
-    note(pgid: string, op: ClientOp, nowMs: number, complaintMs: number, bytes: number): void
-  }
+  readonly history: { note(pgid: string, op: ClientOp, tookMs: number, complaintMs: number): void }
+  readonly counters: OsdCounters
   readonly answers: LargeAnswers
   readonly recoverySlots: Throttle
   /** PGs that this OSD recovers or backfills as their primary, and as another's member. */

@@ -407,11 +407,13 @@ export class PgOps {
     op.done()
   }
   #send(op: ClientOp, rval: number, version: Eversion, userVersion: number, results: readonly OpResultData[]): void {
-    const { cid, host } = this.#pg
+    const { cid, core, host } = this.#pg
     const data: Uint8Array[] = []
     for (const result of results) data.push(...result.data)
     const readBytes = op.isWrite ? 0 : chunksLength(data)
-    host.history.note(cid, op, host.env.clock.monotonic(), host.options.get('osd_op_complaint_time_ms'), readBytes)
+    const tookMs = host.env.clock.monotonic() - op.arrivedMs
+    host.history.note(cid, op, tookMs, host.options.get('osd_op_complaint_time_ms'))
+    host.counters.answered(core.pg.pool, op, tookMs, op.isWrite ? op.data.length : readBytes)
     if (op.session.closed) return
     if (host.env.rare('osd.reply lost')) {
       op.session.close()
@@ -420,7 +422,7 @@ export class PgOps {
     const sent = readBytes >= GIVE_BACK_MIN ? () => data.forEach(giveBack) : undefined
     if (op.dialect) {
       // Of an object that is not there Ceph tells the PG's version: any that it gets will be higher.
-      op.dialect.answer(rval, version, rval === -errno.ENOENT ? this.#pg.core.info.lastUserVersion : userVersion, results, sent)
+      op.dialect.answer(rval, version, rval === -errno.ENOENT ? core.info.lastUserVersion : userVersion, results, sent)
       return
     }
     const { reqid, attempt } = op

@@ -119,6 +119,13 @@ export class Pg {
     this.queue(ops)
   }
 
+  countRecovered({ objects = 0, bytes = 0, keys = 0 }): void {
+    this.counters.recovered += objects
+    this.counters.recoveredBytes += bytes
+    this.counters.recoveredKeys += keys
+    this.host.counters.recovered(this.core.pg.pool, objects, bytes)
+  }
+
   /** Its state has changed: the monitors are to hear of it. */
   publish(): void {
     this.host.publish(this)

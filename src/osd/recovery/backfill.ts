@@ -255,7 +255,7 @@ export class Backfill {
       if (theirVersion && compareEversion(version, theirVersion) === 0) continue
       await this.#copier.give([target], oid, version, interval, true)
       if (interval !== pg.interval) return
-      pg.counters.recovered++
+      pg.countRecovered({ objects: 1 })
     }
     const peer = pg.core.peerInfo.get(target)
     if (peer) peer.backfilledObjects += members.length

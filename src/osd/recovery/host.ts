@@ -14,5 +14,5 @@ export interface RecoveryHost extends MendHost, Pick<RunningPg, 'queue' | 'whenD
   }
   /** Objects received in part, by the key of their record. */
   readonly temps: Map<string, ObjectKey>
-  readonly counters: { recovered: number; recoveredBytes: number; recoveredKeys: number }
+  countRecovered(moved: { objects?: number; bytes?: number; keys?: number }): void
 }

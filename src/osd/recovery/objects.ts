@@ -135,7 +135,7 @@ export class ObjectRecovery {
           const waiting = this.#waiters.get(key)
           this.#waiters.delete(key)
           for (const resolve of waiting?.resolve ?? []) resolve()
-          pg.counters.recovered++
+          pg.countRecovered({ objects: 1 })
         } else this.#notFound(oid)
         if (!pg.core.needsRecovery) pg.publish()
         pg.run(pg.core.recoveryAdvanced())

@@ -82,8 +82,7 @@ export async function pullFrom(
     }
     await new Promise<void>((resolve) => applyPiece(pg, body, data, oid, resolve))
     if (interval !== pg.interval) return false
-    pg.counters.recoveredBytes += data.length
-    pg.counters.recoveredKeys += body.omap.length
+    pg.countRecovered({ bytes: data.length, keys: body.omap.length })
     if (body.last || body.removed) return true
     cursor.offset = body.offset + data.length
     cursor.omapAfter = body.omapLast ?? undefined

@@ -1,6 +1,8 @@
 // Pushing: the primary gives an object piece by piece to the members that lack it, all of them at a time: it is read once.
+
 import type { MessageBody } from '../../../proto/mod.ts'
 import type { Eversion } from '../../base/mod.ts'
+import { chunksLength } from '../../base/mod.ts'
 import { keyOf, type ObjectKey, versionFromPb } from '../core/mod.ts'
 import type { Exchange } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
@@ -30,8 +32,7 @@ export async function pushObject(
     await Promise.all(replies)
     if (interval !== pg.interval) return false
     if (!piece) return true
-    for (const chunk of piece.data) pg.counters.recoveredBytes += chunk.length * members.length
-    pg.counters.recoveredKeys += piece.body.omap.length * members.length
+    pg.countRecovered({ bytes: chunksLength(piece.data) * members.length, keys: piece.body.omap.length * members.length })
     if (piece.body.last) return true
     cursor.offset = piece.body.offset + (piece.data[0]?.length ?? 0)
     cursor.omapAfter = piece.body.omapLast

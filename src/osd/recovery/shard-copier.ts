@@ -80,7 +80,7 @@ export class ShardCopier implements ObjectCopier {
         const body = { ...pieceBody(offset, length, size, pairsToPb(attrs)), version: need, removed: false } as MessageBody<'PgPush'>
         await new Promise<void>((resolve) => applyPiece(pg, body, data, oid, resolve))
         if (interval !== pg.interval) return false
-        pg.counters.recoveredBytes += data.length
+        pg.countRecovered({ bytes: data.length })
         offset += length
         if (offset >= size) return true
       }
@@ -111,7 +111,7 @@ export class ShardCopier implements ObjectCopier {
       for (const member of members) host.send(member, 'PgPush', body, length > 0 ? [pieces.get(shardOf(member)) as Uint8Array] : [])
       await Promise.all(replies)
       if (interval !== pg.interval) return false
-      pg.counters.recoveredBytes += length * members.length
+      pg.countRecovered({ bytes: length * members.length })
       offset += length
       if (offset >= size) return true
     }

@@ -1,7 +1,7 @@
 // Runs commands that are given to an OSD itself, past the monitors: `ceph tell osd.N` and `ceph pg PGID COMMAND`. Each part of the OSD keeps
 // a table of its own commands; here they are found, allowed or refused, and answered.
 import type { MessageBody } from '../../../../proto/mod.ts'
-import { configCommands, errno, injectArgs, pgIdString, SepiolaError, utf8, version } from '../../../base/mod.ts'
+import { configCommands, errno, injectArgs, perfSelection, pgIdString, SepiolaError, utf8, version } from '../../../base/mod.ts'
 import type { Session } from '../../../msg/types.ts'
 import { refusedCommand } from '../../clients/access.ts'
 import { opsInFlight } from '../../clients/op-tracker.ts'
@@ -33,11 +33,11 @@ const ofOsds: Readonly<Record<string, OsdCommand>> = {
     permission: 'r',
     run: ({ history, env, options }) => ({ json: history.slow(env, options.get('osd_op_complaint_time_ms')) }),
   },
-  'perf dump': { permission: 'r', run: (osd, command) => ({ json: perfDump(osd, command) }) },
+  'perf dump': { permission: 'r', run: (osd, command) => ({ json: perfSelection(perfDump(osd), command) }) },
   'perf reset': {
     permission: 'rw',
-    run({ history }) {
-      history.reset()
+    run({ counters }) {
+      counters.reset()
       return { json: { success: 'perf reset all' } }
     },
   },

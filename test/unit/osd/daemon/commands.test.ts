@@ -65,6 +65,9 @@ describe('a command', () => {
     expect(await told({ prefix: 'dump_historic_slow_ops' })).toMatchObject({ num_ops: 0 })
     const { osd: sums } = (await told({ prefix: 'perf dump' })) as unknown as { osd: Record<string, never> }
     expect(sums).toMatchObject({ op: 31, op_w: 30, op_r: 1, op_in_bytes: 50, op_out_bytes: 1, numpg: 1, numpg_primary: 1, numpg_stray: 0 })
+    expect(await told({ prefix: 'perf dump', logger: 'pools' })).toMatchObject({
+      pools: { 1: { op_w: 30, op_w_in_bytes: 50, op_w_latency: { avgcount: 30 }, op_r: 1, op_r_out_bytes: 1, recovery_ops: 0 } },
+    })
     expect(await told({ prefix: 'perf dump', logger: 'osd', counter: 'op_w' })).toEqual({ osd: { op_w: 30 } })
     expect((await cluster.world.run(ask(client, { osd }, '{"prefix":"perf dump","logger":"toString"}'))).result).toBe(-errno.ENOENT)
   })
