@@ -21,6 +21,27 @@ let weights: DeviceWeights = new Uint32Array(0)
 let buckets: readonly (Bucket | undefined)[] = []
 let maxDevices = 0
 let chooseArgs: ChooseArgs | undefined
+let observer: Observer | undefined
+
+/** Hears of the choices of a rule as they are made. */
+export interface Observer {
+  /** The rule's next step begins. */
+  step(): void
+  /** A bucket has drawn an item for a `slot` of the step's result. `position` selects the weights of choose_args; undefined: no weights took part. */
+  drew(slot: number, bucket: Bucket, r: number, position: number | undefined, item: number): void
+  /** About the item drawn last. A bucket that a chooseleaf has descended from is judged after its device. */
+  judged(verdict: 'chosen' | 'collision' | 'rejected'): void
+}
+
+/** `doRule`, observed. */
+export function observeRule(by: Observer, ...call: Parameters<typeof doRule>): number[] {
+  observer = by
+  try {
+    return doRule(...call)
+  } finally {
+    observer = undefined
+  }
+}
 
 /**
  * The devices that `rule` selects for input `x` (32 bits), at most `numRep`. firstn results may be shorter; indep results have
@@ -52,6 +73,7 @@ export function doRule(map: CrushMap, rule: number, x: number, numRep: number, d
   const result: number[] = []
 
   for (const { op, arg1, arg2 } of steps) {
+    observer?.step()
     switch (op) {
       case RuleOp.take:
         if (arg1 >= 0 ? arg1 < maxDevices : buckets[-1 - arg1] !== undefined) {
@@ -168,10 +190,9 @@ function chooseFirstn(
         let collide = false
         if (within.items.length === 0) reject = true
         else {
-          item =
-            localFallbackTries > 0 && failedHere >= within.items.length >> 1 && failedHere > localFallbackTries
-              ? choosePerm(within, x, r)
-              : chooseItem(within, x, r, outPos)
+          const fallsBack = localFallbackTries > 0 && failedHere >= within.items.length >> 1 && failedHere > localFallbackTries
+          item = fallsBack ? choosePerm(within, x, r) : chooseItem(within, x, r, outPos)
+          observer?.drew(base + outPos, within, r, fallsBack ? undefined : outPos, item)
           if (item >= maxDevices) break descent
           const child = item < 0 ? buckets[-1 - item] : undefined
           if (item < 0 && child === undefined) break descent
@@ -214,6 +235,7 @@ function chooseFirstn(
           }
           if (!reject && !collide && itemType === 0) reject = isOut(item, x)
         }
+        observer?.judged(collide ? 'collision' : reject ? 'rejected' : 'chosen')
         if (!reject && !collide) {
           placed = true
           break descent
@@ -267,6 +289,7 @@ function chooseIndep(
         const step = within.alg === BucketAlg.uniform && inSize % numRep === 0 ? numRep + 1 : numRep
         const r = (rep + parentR + step * failed) | 0
         const item = chooseItem(within, x, r, start)
+        observer?.drew(base + rep, within, r, start, item)
         const child = item < 0 ? buckets[-1 - item] : undefined
         const itemType = child === undefined ? 0 : child.type
         if (item >= maxDevices || (item < 0 && child === undefined) || (itemType !== type && child === undefined)) {
@@ -286,7 +309,10 @@ function chooseIndep(
             break
           }
         }
-        if (collide) break
+        if (collide) {
+          observer?.judged('collision')
+          break
+        }
         if (toLeaf && leaves) {
           if (child !== undefined) {
             chooseIndep(child, x, 1, numRep, 0, leaves, base, rep, leafTries, 0, false, undefined, r)
@@ -294,6 +320,7 @@ function chooseIndep(
           } else leaves[base + rep] = item
         }
         if (itemType === 0 && isOut(item, x)) break
+        observer?.judged('chosen')
         out[base + rep] = item
         left--
         break

@@ -218,13 +218,22 @@ export class OSDMap {
     return placed
   }
 
+  /** What CRUSH is asked about a PG: the arguments of `doRule` and `traceRule`. */
+  crushCall(pool: Pool, seed: number): Parameters<typeof doRule> {
+    const { crush } = this.#parts
+    const weights = { length: this.maxOsd, at: (id: number) => this.weight(id) }
+    return [crush, pool.crushRule, placementSeed(pool, seed), pool.size, weights, crush.chooseArgsFor(pool.id)]
+  }
+  /** What CRUSH and the upmaps say, whether those OSDs are up or not. */
+  pgToUpmapped(pg: PgId): readonly number[] {
+    return this.#upmapped(this.pgToRaw(pg), pgKey(pg.pool, pg.seed))
+  }
+
   #rawOf(pool: Pool, seed: number): readonly number[] {
     const key = pgKey(pool.id, seed)
     let raw = this.#raw.get(key)
     if (!raw) {
-      const { crush } = this.#parts
-      const weights = { length: this.maxOsd, at: (id: number) => this.weight(id) }
-      raw = doRule(crush, pool.crushRule, placementSeed(pool, seed), pool.size, weights, crush.chooseArgsFor(pool.id))
+      raw = doRule(...this.crushCall(pool, seed))
       this.#raw.set(key, raw)
     }
     if (canShift(pool)) return raw.every((id) => this.exists(id)) ? raw : raw.filter((id) => this.exists(id))
