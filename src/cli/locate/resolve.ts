@@ -1,6 +1,6 @@
 // Resolves S3, image, file and object names to RADOS objects, in steps that can be shown, and run again to be timed.
 import { absent, type Rados, RadosError } from '../../librados/mod.ts'
-import type { Target } from './target.ts'
+import { parseTarget, splitOffset, type Target } from './target.ts'
 
 export interface Step {
   readonly what: string
@@ -41,6 +41,8 @@ export interface DoorOptions {
   readonly namespace: string
   readonly signal: AbortSignal
   readonly shown: number
+  /** Of an image or a file without an offset: the byte from which on objects are wanted. */
+  readonly from?: number
 }
 type DoorTarget<D extends Target['door']> = Extract<Target, { door: D }>
 
@@ -51,6 +53,20 @@ const step = (what: string, text: string, details: Readonly<Record<string, unkno
   run,
 })
 const quoted = (text: string): string => JSON.stringify(text)
+
+/** A name that ends as an offset does is taken whole first. `target`: how it was understood. */
+export async function locate(rados: Rados, text: string, options: DoorOptions): Promise<Located & { readonly target: Target }> {
+  const open = async (target: Target) => ({ ...(await openDoor(rados, target, options)), target })
+  const target = parseTarget(text)
+  if (target.door === 'rados' || splitOffset(text) === undefined) return open(target)
+  try {
+    return await open(parseTarget(text, false))
+  } catch (error) {
+    const { code } = error as { code?: string }
+    if (code !== 'ENOENT' && code !== 'EINVAL') throw error
+    return open(target)
+  }
+}
 
 export function openDoor(rados: Rados, target: Target, options: DoorOptions): Promise<Located> {
   switch (target.door) {
@@ -131,11 +147,11 @@ async function s3Door(rados: Rados, { bucket, key, offset }: DoorTarget<'s3'>): 
   }
 }
 
-async function rbdDoor(rados: Rados, { image, offset }: DoorTarget<'rbd'>, { shown }: DoorOptions): Promise<Located> {
+async function rbdDoor(rados: Rados, { image, offset }: DoorTarget<'rbd'>, { shown, from = 0 }: DoorOptions): Promise<Located> {
   const { imageSpecName, parseImageSpec, whereInImage } = await import('../../rbd/mod.ts')
   const spec = parseImageSpec(image)
   const io = await rados.openPool(spec.pool, { namespace: spec.namespace })
-  const range = offset === undefined ? {} : { offset, length: 1 }
+  const range = offset === undefined ? { offset: from } : { offset, length: 1 }
   const found = await whereInImage(io, spec.image, { snapshot: spec.snapshot, ...range, objectsMax: shown })
   if (offset !== undefined && offset >= found.size) {
     throw new RadosError('EINVAL', `byte ${offset} is beyond the end of rbd:${imageSpecName(spec)}: it has ${found.size}`)
@@ -181,11 +197,17 @@ async function rbdDoor(rados: Rados, { image, offset }: DoorTarget<'rbd'>, { sho
   }
 }
 
-async function cephfsDoor(rados: Rados, { path, offset }: DoorTarget<'cephfs'>, { fs, signal, shown }: DoorOptions): Promise<Located> {
+async function cephfsDoor(
+  rados: Rados,
+  { path, offset }: DoorTarget<'cephfs'>,
+  { fs, signal, shown, from = 0 }: DoorOptions,
+): Promise<Located> {
   const [{ FileSystem, tellMds }, { dentryPlace }] = await Promise.all([import('../../cephfs/mod.ts'), import('../../mds/mod.ts')])
   const mounted = await FileSystem.mount(rados, { ...(fs === undefined ? {} : { fs }), signal })
+  // A walk may wait for ever, and a session that is left open would hold other clients up.
+  signal.addEventListener('abort', () => void mounted.unmount().catch(() => {}), { once: true })
   try {
-    const found = await mounted.whereIs(path, offset === undefined ? { objectsMax: shown } : { offset, length: 1 })
+    const found = await mounted.whereIs(path, offset === undefined ? { offset: from, objectsMax: shown } : { offset, length: 1 })
     if (offset !== undefined && offset >= found.size) {
       throw new RadosError('EINVAL', `byte ${offset} is beyond the end of cephfs:${path}: it has ${found.size}`)
     }

@@ -4,8 +4,8 @@ import { SepiolaError } from '../../base/mod.ts'
 import type { IoCtx, ObjectPlacement, Rados } from '../../librados/mod.ts'
 import { type Globals, parseFlags } from '../common/globals.ts'
 import type { CliIo, Connect } from '../common/io.ts'
-import { type DoorOptions, type Located, type ObjectRange, openDoor } from './resolve.ts'
-import { locateUsage, parseTarget, splitOffset, type Target } from './target.ts'
+import { type Located, locate, type ObjectRange } from './resolve.ts'
+import { locateUsage, parseTarget } from './target.ts'
 
 export { locateUsage } from './target.ts'
 
@@ -40,7 +40,7 @@ export async function runLocate(argv: readonly string[], _globals: Globals, io: 
     signal: io.signal,
     shown: values.all ? Number.MAX_SAFE_INTEGER : SHOWN,
   }
-  const found = await find(rados, text, options)
+  const found = await locate(rados, text, options)
   try {
     const hops = values.trace ? await trace(rados, found) : undefined
     const ranges = values.all ? found.objects : found.objects.slice(0, SHOWN)
@@ -54,20 +54,6 @@ export async function runLocate(argv: readonly string[], _globals: Globals, io: 
     return 0
   } finally {
     await found.close?.()
-  }
-}
-
-/** A name that ends as an offset does is taken whole first. */
-async function find(rados: Rados, text: string, options: DoorOptions): Promise<Located> {
-  const target = parseTarget(text)
-  if (target.door === 'rados' || splitOffset(text) === undefined) return openDoor(rados, target, options)
-  const whole: Target = parseTarget(text, false)
-  try {
-    return await openDoor(rados, whole, options)
-  } catch (error) {
-    const { code } = error as { code?: string }
-    if (code !== 'ENOENT' && code !== 'EINVAL') throw error
-    return openDoor(rados, target, options)
   }
 }
 
