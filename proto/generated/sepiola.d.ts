@@ -469,6 +469,7 @@ export namespace sepiola {
     epoch: number
     pg?: PgId.$Properties | null
     oid?: ObjectId.$Properties | null
+    byte?: number | null
     constructor(properties?: CopyQuery.$Properties)
     static encode(message: CopyQuery.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -480,6 +481,7 @@ export namespace sepiola {
       epoch?: number | null
       pg?: PgId.$Properties | null
       oid?: ObjectId.$Properties | null
+      byte?: number | null
     }
   }
   class CopyReply {
@@ -498,6 +500,7 @@ export namespace sepiola {
     need?: Eversion.$Properties | null
     clone: number
     notBackfilled: boolean
+    diskOffset?: number | null
     constructor(properties?: CopyReply.$Properties)
     static encode(message: CopyReply.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -520,6 +523,7 @@ export namespace sepiola {
       need?: Eversion.$Properties | null
       clone?: number | null
       notBackfilled?: boolean | null
+      diskOffset?: number | null
     }
   }
   class Subscription {

@@ -1010,6 +1010,7 @@ class CopyQuery {
     this.epoch = 0
     this.pg = null
     this.oid = null
+    this.byte = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeCopyQuery, m) }
@@ -1025,6 +1026,8 @@ function writeCopyQuery(m, b, p) {
   if (v != null) { b[p++] = 26; s = p++; p = writePgId(v, b, p); p = w.writeLength(b, s, p) }
   v = m.oid
   if (v != null) { b[p++] = 34; s = p++; p = writeObjectId(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.byte
+  if (v != null) { b[p++] = 40; p = w.writeU64(b, p, v) }
   return p
 }
 function readCopyQuery(b, p, to) {
@@ -1038,6 +1041,7 @@ function readCopyQuery(b, p, to) {
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 26: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
       case 34: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.oid = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.byte = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -1061,6 +1065,7 @@ class CopyReply {
     this.need = null
     this.notBackfilled = false
     this.clone = 0
+    this.diskOffset = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeCopyReply, m) }
@@ -1097,6 +1102,8 @@ function writeCopyReply(m, b, p) {
   if (v != null && v !== false) { b[p++] = 112; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.clone
   if (v != null && v !== 0) { b[p++] = 120; p = w.writeU64(b, p, v) }
+  v = m.diskOffset
+  if (v != null) { b[p++] = 128; b[p++] = 1; p = w.writeU64(b, p, v) }
   return p
 }
 function readCopyReply(b, p, to) {
@@ -1121,6 +1128,7 @@ function readCopyReply(b, p, to) {
       case 106: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.need = v; continue
       case 112: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.notBackfilled = v; continue
       case 120: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.clone = v; continue
+      case 128: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.diskOffset = v; continue
     }
     p = w.skip(b, p, to, t)
   }

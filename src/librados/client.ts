@@ -24,7 +24,7 @@ import { Registration } from './monitors/registration.ts'
 import { clusterStats } from './monitors/stats.ts'
 import { tellMon } from './monitors/tell-mon.ts'
 import { Awaited } from './objecter/keep-alive.ts'
-import { Objecter } from './objecter/objecter.ts'
+import { Objecter, type ObjectTarget } from './objecter/objecter.ts'
 import { RadosPoolIoCtx } from './pool/rados-ioctx.ts'
 import {
   type CallOptions,
@@ -66,7 +66,8 @@ function copyFrom(reply: MessageBody<'CopyReply'>): Omit<ObjectCopy, 'osd' | 'ro
     : {}
   const pgState = reply.primary ? { pgState: reply.pgState.join('+') } : {}
   const state = reply.missing ? 'missing' : reply.notBackfilled ? 'backfill' : reply.exists ? 'ok' : 'absent'
-  return { state, ...seen, ...pgState, ...(reply.missing ? { need: versionText(reply.need) } : {}) }
+  const place = reply.diskOffset == null ? {} : { diskOffset: reply.diskOffset }
+  return { state, ...seen, ...place, ...pgState, ...(reply.missing ? { need: versionText(reply.need) } : {}) }
 }
 
 /** What the link to the monitors throws, as librados' callers expect it. */
@@ -389,9 +390,10 @@ export class Rados implements RadosClient, AsyncDisposable {
     {
       namespace = '',
       snap = 0,
+      byte,
       timeoutMs = 2000,
       signal,
-    }: { namespace?: string; snap?: number; timeoutMs?: number; signal?: AbortSignal } = {},
+    }: { namespace?: string; snap?: number; byte?: number; timeoutMs?: number; signal?: AbortSignal } = {},
   ): Promise<ObjectPlacement> {
     const location = this.locate(pool, oid, namespace)
     const map = this.osdMap
@@ -401,7 +403,7 @@ export class Rados implements RadosClient, AsyncDisposable {
       const role = osd === location.actingPrimary ? 'primary' : location.acting.includes(osd) ? 'replica' : 'stray'
       if (!map.isUp(osd)) return { osd, role, state: 'down' }
       try {
-        return { osd, role, ...copyFrom(await this.#objecter.copy(osd, target, { timeoutMs, signal })) }
+        return { osd, role, ...copyFrom(await this.#objecter.copy(osd, target, { timeoutMs, signal }, byte)) }
       } catch (error) {
         if (error instanceof RadosError && error.code === 'ETIMEDOUT') return { osd, role, state: 'no answer' }
         throw error
@@ -451,6 +453,10 @@ export class Rados implements RadosClient, AsyncDisposable {
   /** @internal The link to the monitors: it authenticates a messenger of one's own to MDSs. */
   get monClient(): MonClientApi {
     return this.#monitors
+  }
+  /** @internal The objects whose operations have not been answered, the oldest first. */
+  unanswered(): ObjectTarget[] {
+    return this.#objecter.unanswered()
   }
   /** @internal */
   get options(): Options {

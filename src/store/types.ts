@@ -131,6 +131,8 @@ export interface ObjectStore {
   injectReadError(cid: CollectionId, oid: ObjectKey): void
   /** Allocated ranges within [offset, offset+length), for sparse reads. @throws SepiolaError ENOENT. */
   extents(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<{ offset: number; length: number }[]>
+  /** Of a store with a block file: where that has a byte of an object. undefined for a hole, and for what is not there. */
+  diskOffset?(cid: CollectionId, oid: ObjectKey, byte: number): Promise<number | undefined>
   /** undefined when the object or the attribute is not there. */
   getAttr(cid: CollectionId, oid: ObjectKey, name: string): Promise<Uint8Array | undefined>
   /** @throws SepiolaError ENOENT. */

@@ -76,6 +76,8 @@ export interface ObjectCopy {
   /** Bytes. */
   readonly size?: number
   readonly mtime?: Date
+  /** Asked for a `byte` of the copy or shard: where the OSD's block file has it. Absent for a hole, and for a store in memory. */
+  readonly diskOffset?: number
   /** The PG's, as its primary has it. */
   readonly pgState?: string
 }

@@ -225,7 +225,7 @@ export class Objecter {
   }
 
   /** What one OSD has of an object. Waits while it is down: give a time. */
-  async copy(osd: number, target: ObjectTarget, options: CallOptions): Promise<MessageBody<'CopyReply'>> {
+  async copy(osd: number, target: ObjectTarget, options: CallOptions, byte?: number): Promise<MessageBody<'CopyReply'>> {
     const { pool, name, namespace, snap, key = '' } = target
     const hash = objectHash(name, namespace, key)
     const question = new Question(
@@ -235,10 +235,16 @@ export class Objecter {
         const placement = placements.ofOsd(osd)
         return info && placement && { pg: placements.map.hashToPg(info, hash), ...placement }
       },
-      (session, tid, { pg }, epoch) => session.send('CopyQuery', { tid, epoch, pg, oid: { name, namespace, hash, snap } }),
+      (session, tid, { pg }, epoch) =>
+        session.send('CopyQuery', { tid, epoch, pg, oid: { name, namespace, hash, snap }, byte: byte ?? null }),
     )
     const message = await this.#ask(question, options)
     return message.body as MessageBody<'CopyReply'>
+  }
+
+  /** The objects of the operations in flight, the oldest first. */
+  unanswered(): ObjectTarget[] {
+    return [...this.#pending.values()].flatMap((op) => (op instanceof ObjectOp ? [op.target] : []))
   }
 
   /** A command to an OSD, or to whichever is a PG's primary. @throws RadosError ENOENT (no such OSD), ETIMEDOUT. */

@@ -93,6 +93,9 @@ export class ObjectOp extends Pending {
     this.#client = client
     this.#incarnation = incarnation
   }
+  get target(): OpRequest['target'] {
+    return this.#request.target
+  }
   get object(): string {
     const { pool, namespace, name, key = '' } = this.#request.target
     return `${pool}/${namespace}\0${name}\0${key}`

@@ -58,6 +58,7 @@ async function copyOf(pg: Pg, body: MessageBody<'CopyQuery'>): Promise<object> {
     exists: info !== undefined && !info.whiteout,
     ...(info ? { version: info.version, userVersion: info.userVersion, size: info.size, mtimeMs: info.mtimeMs } : {}),
     ...(missing ? { missing: true, need: missing.need } : {}),
+    diskOffset: oid && body.byte != null ? await pg.host.store.diskOffset?.(pg.cid, oid, body.byte) : undefined,
     clone: oid?.snap ?? 0,
     notBackfilled: !isBackfilled({ ...objectFromPb(body.oid), snap: 0 }, core.info.lastBackfill),
   }

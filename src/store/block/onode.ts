@@ -5,7 +5,7 @@ import { pb } from '../../../proto/mod.ts'
 import { assert, SepiolaError } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type BinaryKey, fromKeyBytes, keyBytes, shardKey } from './keys.ts'
-import { onodeVersion, shardBlocks } from './layout.ts'
+import { blockBytes, onodeVersion, shardBlocks } from './layout.ts'
 import type { Layer } from './omap-layers.ts'
 
 export interface Onode {
@@ -58,6 +58,21 @@ export function reserveMap(onode: Onode, blocks: number): void {
 
 /** Bytes that an onode takes in memory, roughly. */
 export const onodeWeight = (onode: Onode | null | undefined): number => 512 + (onode ? onode.map.length * 8 + onode.attrs.size * 256 : 0)
+
+/** The parts of [offset, offset + length) that are no holes. */
+export function mappedRanges(onode: Onode, offset: number, length: number): { offset: number; length: number }[] {
+  const end = Math.min(onode.size, offset + length, onode.mapped * blockBytes)
+  const out: { offset: number; length: number }[] = []
+  for (let block = Math.floor(offset / blockBytes); block * blockBytes < end; block++) {
+    if (onode.map[block] === 0) continue
+    const from = Math.max(offset, block * blockBytes)
+    const to = Math.min(end, (block + 1) * blockBytes)
+    const last = out[out.length - 1]
+    if (last && last.offset + last.length === from) last.length += to - from
+    else out.push({ offset: from, length: to - from })
+  }
+  return out
+}
 
 export const shardCount = (onode: Onode): number => Math.ceil(onode.mapped / shardBlocks)
 

@@ -12,7 +12,7 @@ import { afterPrefix, type BinaryKey, binary, keyBytes, metaKey, omapPrefix, ono
 import { blockBytes, defaultTunables, firstDataBlock, type StoreTunables } from './layout.ts'
 import { type Mounted, mountState, openFiles, type StoreFiles } from './mount.ts'
 import { omapPairs, omapValues } from './omap-reads.ts'
-import type { Onode } from './onode.ts'
+import { mappedRanges, type Onode } from './onode.ts'
 import { keyIn, keysOf, type PartRange, within } from './parts.ts'
 import { Staged } from './staged.ts'
 import { spareBytes } from './state.ts'
@@ -423,18 +423,13 @@ export class BlockStore implements ObjectStore {
   }
 
   async extents(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<{ offset: number; length: number }[]> {
-    const onode = await this.#must(cid, oid)
-    const end = Math.min(onode.size, offset + length, onode.mapped * blockBytes)
-    const out: { offset: number; length: number }[] = []
-    for (let block = Math.floor(offset / blockBytes); block * blockBytes < end; block++) {
-      if (onode.map[block] === 0) continue
-      const from = Math.max(offset, block * blockBytes)
-      const to = Math.min(end, (block + 1) * blockBytes)
-      const last = out[out.length - 1]
-      if (last && last.offset + last.length === from) last.length += to - from
-      else out.push({ offset: from, length: to - from })
-    }
-    return out
+    return mappedRanges(await this.#must(cid, oid), offset, length)
+  }
+
+  async diskOffset(cid: CollectionId, oid: ObjectKey, byte: number): Promise<number | undefined> {
+    const onode = await this.#find(cid, oid)
+    const block = onode && byte < onode.size ? onode.map[Math.floor(byte / blockBytes)] : undefined
+    return block ? block * blockBytes + (byte % blockBytes) : undefined
   }
 
   async getAttr(cid: CollectionId, oid: ObjectKey, name: string): Promise<Uint8Array | undefined> {
