@@ -22,6 +22,8 @@ export const osdShapes: Shapes = {
   dump_blocked_ops: ['', 'Shows those of them that are slow.'],
   dump_historic_ops: ['', 'Shows the last operations, and how long they took.'],
   dump_historic_slow_ops: ['', 'Shows the last slow ones.'],
+  'stopwatch start': ['objname nonce?', 'Times the next operation on an object, of any client or of one.'],
+  'stopwatch stop': ['', 'Shows the stages of that operation.'],
   'perf dump': ['logger? counter?', 'Shows what it has counted.'],
   'perf reset': ['var?', 'Counts from nothing again.'],
   bench: ['count? size?', 'Measures how fast its store writes.'],

@@ -29,6 +29,7 @@ import { OsdScrubs } from '../scrub/osd.ts'
 import { OsdCounters } from '../work/counters.ts'
 import { LargeAnswers } from '../work/large-answers.ts'
 import { Reserver } from '../work/reserver.ts'
+import { Stopwatch } from '../work/stopwatch.ts'
 import { Throttle } from '../work/throttle.ts'
 import { Boot, type BootHost } from './boot.ts'
 import { outcomeOf, runCommand } from './commands/run.ts'
@@ -77,6 +78,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   readonly pgs = new Map<string, Pg>()
   readonly disk: DiskSpace
   readonly commits = new CommitLatency()
+  readonly stopwatch = new Stopwatch(() => this.env.clock.monotonic())
   readonly history = new OpHistory()
   readonly counters = new OsdCounters()
   readonly objectStore: string

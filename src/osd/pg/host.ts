@@ -9,6 +9,7 @@ import type { OsdCounters } from '../work/counters.ts'
 import type { LargeAnswers } from '../work/large-answers.ts'
 import type { Reserver } from '../work/reserver.ts'
 import type { PgOsd } from '../work/running-pg.ts'
+import type { Stopwatch } from '../work/stopwatch.ts'
 import type { Throttle } from '../work/throttle.ts'
 import type { Pg } from './pg.ts'
 
@@ -17,6 +18,7 @@ export interface PgHost extends PgOsd {
   /** Of clients' operations. */
   readonly history: { note(pgid: string, op: ClientOp, tookMs: number, complaintMs: number): void }
   readonly counters: OsdCounters
+  readonly stopwatch: Stopwatch
   readonly answers: LargeAnswers
   readonly recoverySlots: Throttle
   /** PGs that this OSD recovers or backfills as their primary, and as another's member. */

@@ -1,6 +1,8 @@
 // Writes that a primary has ordered and not every member has durable yet. They end in log order, and what waits for one runs when it ends.
 import type { Eversion } from '../../base/mod.ts'
+import { osdOf } from '../core/mod.ts'
 import type { ObjectState } from '../work/objects.ts'
+import type { MarkEvent } from '../work/stopwatch.ts'
 
 interface Write {
   readonly version: Eversion
@@ -10,6 +12,7 @@ interface Write {
   readonly waitingFor: number[]
   readonly state: ObjectState
   readonly answers: (() => void)[]
+  readonly mark?: MarkEvent | undefined
 }
 
 export class InFlightWrites {
@@ -36,6 +39,7 @@ export class InFlightWrites {
   committed(version: Eversion, member: number): void {
     const write = this.#find(version)
     if (!write) return
+    write.mark?.('commit_rec', osdOf(member))
     const at = write.waitingFor.indexOf(member)
     if (at >= 0) write.waitingFor.splice(at, 1)
     while (this.#writes.length > 0 && (this.#writes[0] as Write).waitingFor.length === 0) {

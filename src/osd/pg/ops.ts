@@ -138,6 +138,7 @@ export class PgOps {
   }
   /** It must not have had any effect when it throws: then it runs again, where damage could be mended. */
   #run(op: ClientOp, state: ObjectState, interval: object): void {
+    this.#pg.host.stopwatch.of(op)?.('started')
     const attempt = (): Later<void> => (op.isWrite ? this.#runWrite(op, state, interval) : this.#runRead(op, state, interval))
     const failed = (error: unknown): void => this.#failed(op, state, interval, error)
     try {
@@ -414,6 +415,7 @@ export class PgOps {
     const tookMs = host.env.clock.monotonic() - op.arrivedMs
     host.history.note(cid, op, tookMs, host.options.get('osd_op_complaint_time_ms'))
     host.counters.answered(core.pg.pool, op, tookMs, op.isWrite ? op.data.length : readBytes)
+    host.stopwatch.of(op)?.('done')
     if (op.session.closed) return
     if (host.env.rare('osd.reply lost')) {
       op.session.close()

@@ -63,6 +63,7 @@ export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'Re
   if (body.epoch < core.intervalSince || core.phase !== 'replica' || from !== core.now.actingPrimary) return
   const entry = entryFromPb(body.entry)
   if (compareEversion(entry.version, core.log.head) <= 0) return
+  const mark = host.stopwatch.of(entry)
   const changes = changesFromPb(body.changes, data)
   const before = body.before.map(entryFromPb)
   const log = (one: LogEntry): void => {
@@ -82,6 +83,7 @@ export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'Re
   const { interval } = pg
   const reply = (): void => {
     if (interval !== pg.interval) return
+    mark?.('commit_sent')
     const { left } = host.disk
     host.send(from, 'RepOpReply', { epoch: core.map.epoch, pg: core.pg, version: entry.version, result: 0, roomBytes: left })
   }

@@ -64,7 +64,9 @@ export class PgWrites {
     state.context = plan.context
     const { version } = entry
     const first = (before[0] ?? entry).version
-    this.inFlight.add({ version, first, waitingFor: core.actingBackfill.slice(), state, answers: [then] })
+    const mark = pg.host.stopwatch.of(entry)
+    mark?.('ordered')
+    this.inFlight.add({ version, first, waitingFor: core.actingBackfill.slice(), state, answers: [then], mark })
     const aside = entry.op === LogOp.purged || entry.op === LogOp.counted
     if (entry.op === LogOp.counted) core.info.statsInvalid = false
     else pg.counter.note(oid, plan.objects, plan.bytes)

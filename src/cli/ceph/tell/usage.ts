@@ -17,6 +17,7 @@ const words: Readonly<Record<string, string>> = {
   'clear_shards_repaired COUNT': 'how many remain counted',
   POOL: "the pool's name",
   OBJNAME: "the object's name",
+  NONCE: 'only operations of the client with this nonce: the number behind the slash of its address',
   ID: 'as the listing shows it',
   NUMBER: "the inode's number",
   PATH: 'where to begin: /',

@@ -33,6 +33,16 @@ const ofOsds: Readonly<Record<string, OsdCommand>> = {
     permission: 'r',
     run: ({ history, env, options }) => ({ json: history.slow(env, options.get('osd_op_complaint_time_ms')) }),
   },
+  'stopwatch start': {
+    permission: 'rw',
+    run({ stopwatch }, { objname, nonce }) {
+      if (typeof objname !== 'string') throw new SepiolaError('EINVAL', "stopwatch start takes an object's name")
+      if (!/^\d{1,10}$/.test(String(nonce ?? 0))) throw new SepiolaError('EINVAL', `nonce is a whole number, not '${nonce}'`)
+      stopwatch.start(objname, nonce === undefined ? undefined : Number(nonce))
+      return {}
+    },
+  },
+  'stopwatch stop': { permission: 'rw', run: ({ stopwatch }) => ({ json: { events: stopwatch.stop() } }) },
   'perf dump': { permission: 'r', run: (osd, command) => ({ json: perfSelection(perfDump(osd), command) }) },
   'perf reset': {
     permission: 'rw',
