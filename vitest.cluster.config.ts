@@ -22,7 +22,7 @@ const LONG = [
 // Real processes, stock clients and the manual's samples, on what `npm run build` made. Three files at a time: most of them wait for daemons more than they compute.
 export default defineConfig({
   test: {
-    include: ['test/cluster/**/*.test.ts', 'test/clients/**/*.test.ts', 'test/samples/**/*.test.ts'],
+    include: ['test/cluster/**/*.test.ts', 'test/clients/**/*.test.ts', 'test/samples/**/*.test.ts', 'test/browser/**/*.test.ts'],
     setupFiles: ['test/support/setup.ts'],
     testTimeout: 240_000,
     hookTimeout: 120_000,

@@ -6,7 +6,7 @@ import { longestFirst } from './test/support/longest-first.ts'
 export default defineConfig({
   test: {
     include: ['test/**/*.test.ts'],
-    exclude: ['test/cluster/**', 'test/clients/**', 'test/samples/**'],
+    exclude: ['test/cluster/**', 'test/clients/**', 'test/samples/**', 'test/browser/**'],
     setupFiles: ['test/support/setup.ts'],
     testTimeout: 60_000,
     hookTimeout: 60_000,

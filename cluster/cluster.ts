@@ -12,6 +12,8 @@ import { describeMissing, namesOf } from './bring-up/missing-daemons.ts'
 import { shareImages } from './bring-up/share-images.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './bring-up/status.ts'
 import { inlineRunner, processRunner, type Runner, stopAll } from './daemons/runner.ts'
+import { checkDashboard, chooseSettings, type DashboardAccess } from './dashboard/settings.ts'
+import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from './directory/ceph-files.ts'
 import { type Claim, claimDirectory } from './directory/claim.ts'
 import { readKey } from './directory/identity.ts'
@@ -19,6 +21,7 @@ import {
   abandonCreation,
   type ClusterLayout,
   daemonsOf,
+  followLayout,
   hasCluster,
   parseDaemonId,
   paths,
@@ -37,6 +40,7 @@ import { addOsd, type OsdPlace } from './setup/osds.ts'
 import { isPortTaken } from './setup/ports.ts'
 import { type Prepared, prepare } from './setup/prepare.ts'
 import { rebuildMonitor } from './setup/rebuild-monitor.ts'
+import { addServer } from './setup/servers.ts'
 
 /** Temporary directories of clusters inside this process: nobody else takes them away when it ends without `stop`. */
 const leftAtExit = new Set<string>()
@@ -62,11 +66,12 @@ function emitWarning(text: string): void {
  */
 export class Cluster implements AsyncDisposable {
   readonly dir: string
-  #layout: ClusterLayout
+  readonly #layout: () => ClusterLayout
   readonly mode: 'inline' | 'processes'
   readonly #runner: Runner
   readonly #temporary: boolean
   #admin: Promise<Rados> | undefined
+  #dashboard: RunningDashboard | undefined
   /** Ends what is still being started. */
   readonly #givenUp = new AbortController()
   readonly #starting = new Set<Promise<void>>()
@@ -79,16 +84,15 @@ export class Cluster implements AsyncDisposable {
 
   private constructor(dir: string, { layout, notes }: Prepared, options: ClusterOptions) {
     this.dir = dir
-    this.#layout = layout
+    this.#layout = followLayout(dir, layout)
     this.notes = notes
     this.mode = options.mode ?? 'inline'
     this.#temporary = options.dir === undefined
     const log = options.log ?? silentLogger
-    const now = (): ClusterLayout => this.#layout
     this.#runner =
       this.mode === 'processes'
-        ? processRunner(dir, now)
-        : inlineRunner(createNodeEnv({ logger: log, tls: daemonTls(dir, layout) }), dir, now, {
+        ? processRunner(dir, this.#layout)
+        : inlineRunner(createNodeEnv({ logger: log, tls: daemonTls(dir, layout) }), dir, this.#layout, {
             onFatal: (name, error) => log.error({ daemon: name, err: error.message }, 'daemon failed'),
             onS3Event: options.onS3Event,
           })
@@ -96,7 +100,7 @@ export class Cluster implements AsyncDisposable {
     else if (this.#temporary) removeAtExit(dir)
   }
   get layout(): ClusterLayout {
-    return this.#layout
+    return this.#layout()
   }
 
   /**
@@ -117,6 +121,7 @@ export class Cluster implements AsyncDisposable {
   }
   static async #attempt(options: ClusterOptions): Promise<Cluster> {
     const startedAt = performance.now()
+    checkDashboard(options.dashboard)
     await registerClasses(options)
     const dir = options.dir === undefined ? mkdtempSync(join(tmpdir(), 'sepiola-')) : resolve(options.dir)
     const env = createNodeEnv({ logger: options.log ?? silentLogger })
@@ -130,10 +135,11 @@ export class Cluster implements AsyncDisposable {
       claim = await claimDirectory(env.disk, dir)
       prepared = await prepare(env, dir, options)
       cluster = new Cluster(dir, prepared, options)
+      await cluster.#startDashboard(options)
       const risen = await bringUp(cluster.#rising(), prepared, options, () => {
         ran = true
       })
-      cluster.#layout = await shareImages(dir, cluster.layout, options.onWarning ?? emitWarning)
+      await shareImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
       cluster.startedInMs = performance.now() - startedAt
       cluster.startedHealth = risen.status.health.status
@@ -150,16 +156,24 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
+  /** Where nothing in particular was asked of it, a cluster starts without a dashboard that cannot. */
+  async #startDashboard({ dashboard, log = silentLogger, onWarning = emitWarning }: ClusterOptions): Promise<void> {
+    if (!dashboard) return
+    const served = { dir: this.dir, isInline: this.mode === 'inline', runner: this.#runner, layout: this.#layout, log }
+    try {
+      this.#dashboard = await launchDashboard(served, await chooseSettings(this.dir, this.layout, dashboard === true ? {} : dashboard))
+    } catch (error) {
+      if (dashboard !== true) throw error
+      onWarning(`the dashboard could not start: ${(error as Error).message}`)
+    }
+  }
   #rising(): Parameters<typeof bringUp>[0] {
     const cluster = this
     return {
       dir: this.dir,
       isInline: this.mode === 'inline',
       get layout() {
-        return cluster.#layout
-      },
-      set layout(next) {
-        cluster.#layout = next
+        return cluster.layout
       },
       start: (name) => this.#start(name),
       states: () => this.daemons(),
@@ -207,6 +221,15 @@ export class Cluster implements AsyncDisposable {
     return cephAccess(this.dir, this.layout)
   }
 
+  /** The address of the page, and the password that it asks for. @throws SepiolaError ENOENT without one. */
+  get dashboard(): DashboardAccess {
+    if (!this.#dashboard) throw new SepiolaError('ENOENT', 'this cluster has no dashboard: start it with { dashboard: true }')
+    return this.#dashboard.access
+  }
+  get hasDashboard(): boolean {
+    return this.#dashboard !== undefined
+  }
+
   get monHosts(): readonly string[] {
     return this.layout.monHosts
   }
@@ -250,8 +273,15 @@ export class Cluster implements AsyncDisposable {
    * @throws SepiolaError EINVAL for a place that cannot be.
    */
   async addOsd(place: OsdPlace = {}): Promise<string> {
-    const { name, layout } = await addOsd(this.dir, place, (args) => this.#command(args))
-    this.#layout = layout
+    const { name } = await addOsd(this.dir, place, (args) => this.#command(args))
+    await this.#runner.start(name)
+    return name
+  }
+
+  /** Makes one more metadata server or gateway and starts it; the first metadata server brings the file system. @returns its name. */
+  async addServer(kind: 'mds' | 'rgw'): Promise<string> {
+    if (kind !== 'mds' && kind !== 'rgw') throw new SepiolaError('EINVAL', `a server is mds or rgw, not ${JSON.stringify(kind)}`)
+    const name = await addServer(this.dir, kind, (args) => this.#command(args))
     await this.#runner.start(name)
     return name
   }
@@ -349,6 +379,7 @@ export class Cluster implements AsyncDisposable {
   /** Stops every daemon in order: gateways, metadata servers, OSDs, monitors. A temporary directory goes too. */
   async stop(): Promise<void> {
     this.#givenUp.abort()
+    await this.#dashboard?.stop()
     await this.#closeAdmin()
     await Promise.allSettled(this.#starting)
     await stopAll(this.layout, this.#runner)

@@ -1,9 +1,11 @@
 // Bundles the program for shipping into dist/: the `sepiola` command, one entry per public room, and their type declarations.
 // Does nothing when dist/ is of the sources as they are. Loading a hundred source files one by one would cost each daemon half a second; shared code goes into chunks loaded when needed.
+
 import { execFileSync } from 'node:child_process'
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build, type Plugin } from 'esbuild'
+import { buildPage } from './build-page.ts'
 import { hashSources, isFresh, noteBuilt } from './fresh.ts'
 
 const root = join(import.meta.dirname, '..')
@@ -88,6 +90,7 @@ if (import.meta.main && !isFresh(dist, sources)) {
   })
   for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' })) if (file.endsWith('.js')) restoreClassNames(join(dist, file))
   chmodSync(join(dist, 'sepiola.js'), 0o755)
+  await buildPage()
   if (withTypes) {
     execFileSync(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), '-p', join(root, 'tsconfig.build.json')], {
       stdio: 'inherit',

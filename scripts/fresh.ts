@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-const folders = ['src', 'cluster', 'proto', 'scripts']
+const folders = ['src', 'cluster', 'dashboard', 'proto', 'scripts']
 const files = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json']
 
 /** One hash over every file that a build depends on. */
@@ -12,7 +12,7 @@ export function hashSources(root: string): string {
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((f) => join(folder, f)),
   )
   const hash = createHash('sha256')
-  for (const file of [...all.filter((f) => /\.(js|ts|json)$/.test(f)), ...files].sort())
+  for (const file of [...all.filter((f) => /\.(js|tsx?|json|css|html|svg)$/.test(f)), ...files].sort())
     if (existsSync(join(root, file))) hash.update(`${file}\0`).update(readFileSync(join(root, file)))
   return hash.digest('hex')
 }

@@ -1,4 +1,5 @@
 // Starts the daemons of a prepared cluster and waits until it is well, or as well as it will get.
+
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -10,16 +11,15 @@ import { type ClusterOptions, invalid } from '../setup/options.ts'
 import { forgetPurged, makeOsd } from '../setup/osds.ts'
 import type { Prepared } from '../setup/prepare.ts'
 import { renewFileSystems } from '../setup/renew-file-systems.ts'
+import { FILE_SYSTEM, makeFirstFileSystem } from '../setup/servers.ts'
 import { cannotServe, describeMissing, type Missing, missingFor, type Ways } from './missing-daemons.ts'
 import { isServing, type Outlook, outlookOf, type PgView } from './outlook.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
 
-/** What `Cluster.start` and `sepiola up` call the file system they make. */
-export const FILE_SYSTEM = 'cephfs'
-
 /** The cluster that is being started. */
 export interface Rising extends Ways {
-  layout: ClusterLayout
+  /** As the directory has it now. */
+  readonly layout: ClusterLayout
   /** Resolves once the daemon is ready. */
   start(name: string): Promise<void>
   states(): DaemonState[]
@@ -83,8 +83,7 @@ class Start {
     let status = await this.#settle(allClean)
     ran()
     for (const place of newOsds) {
-      const { name, layout } = await makeOsd(this.#rising.dir, place, this.#rising.command)
-      this.#rising.layout = layout
+      const { name } = await makeOsd(this.#rising.dir, place, this.#rising.command)
       await this.#start(name)
     }
     // Data goes to them for as long as it takes.
@@ -145,7 +144,7 @@ class Start {
       await Promise.all(mons)
       this.#areMonitorsTried = true
       this.#assertQuorum(this.#absent())
-      rising.layout = await forgetPurged(rising.dir, rising.layout, rising.command)
+      await forgetPurged(rising.dir, rising.layout, rising.command)
       await forget(rising, gone)
       for (const [name, value] of Object.entries(options)) {
         await rising.command({ prefix: 'config set', who: 'global', name, value: String(value) })
@@ -193,15 +192,13 @@ async function pgViews({ command }: Rising): Promise<readonly PgView[]> {
 }
 
 interface FsDump {
-  readonly next_fscid: number
   readonly filesystems: readonly { readonly mdsmap: { readonly fs_name: string; readonly max_mds: number } }[]
 }
 const fsDump = ({ command }: Rising): Promise<FsDump> => askMonitors(command, { prefix: 'fs dump' })
 
-/** At every start: a creation that was interrupted is made good. Where there has ever been a file system, none is made. */
+/** At every start: a creation that was interrupted is made good. */
 async function makeFileSystem(rising: Rising): Promise<void> {
-  if (rising.layout.mdss.length === 0) return
-  if ((await fsDump(rising)).next_fscid === 1) await rising.command({ prefix: 'fs volume create', name: FILE_SYSTEM })
+  if (rising.layout.mdss.length > 0) await makeFirstFileSystem(rising.command)
 }
 
 /** @throws SepiolaError EINVAL when the file systems need more metadata servers than are left. */

@@ -5,9 +5,9 @@ import { type ClusterLayout, writeLayout } from '../directory/layout.ts'
 /** A pool that is full, paused or without its OSDs holds the start up no longer. */
 const OPERATION_MS_MAX = 5000
 
-/** @returns the layout from now on. What fails is told, and tried again at the next start. */
-export async function shareImages(dir: string, layout: ClusterLayout, warn: (text: string) => void): Promise<ClusterLayout> {
-  if (layout.sharesImages) return layout
+/** What fails is told, and tried again at the next start. */
+export async function shareImages(dir: string, layout: ClusterLayout, warn: (text: string) => void): Promise<void> {
+  if (layout.sharesImages) return
   try {
     const { upgradeImages } = await import('../../src/rbd/mod.ts')
     await using rados = await Rados.connect({ dir, options: { rados_osd_op_timeout_ms: OPERATION_MS_MAX } })
@@ -16,11 +16,8 @@ export async function shareImages(dir: string, layout: ClusterLayout, warn: (tex
       // The pools of gateways and file systems are the ones with very many objects.
       if (!['rgw', 'cephfs'].includes(io.applicationList().join())) await upgradeImages(io)
     }
-    const next = { ...layout, sharesImages: true }
-    writeLayout(dir, next)
-    return next
+    writeLayout(dir, { ...layout, sharesImages: true })
   } catch (error) {
     warn(`Ceph's clients may miss images' namespaces and the clones in them until the next start: ${(error as Error).message}`)
-    return layout
   }
 }

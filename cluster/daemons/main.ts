@@ -1,5 +1,5 @@
 // The body of a daemon's process: `sepiola daemon NAME --dir D`, started by `up`, `cluster start` and Cluster.start.
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
@@ -20,26 +20,10 @@ import { isMoved, movedText, whenAbandoned } from '../directory/owner.ts'
 import { daemonState, isAlive, logBytes, removePidFile, writePidFile } from '../directory/states.ts'
 import { daemonTls } from '../directory/tls.ts'
 import { type Faults, injectable, readFaults } from '../faults/injected.ts'
-import { type Partition, partitionable } from '../faults/partitions.ts'
+import { partitionable, readPartition } from '../faults/partitions.ts'
 import { leftOf, readUses, usesWith } from '../faults/s3-faults.ts'
-import type { DaemonMessage } from './processes.ts'
+import { tellParent } from './processes.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
-
-function tellParent(message: DaemonMessage): Promise<void> {
-  return new Promise((resolve) => {
-    if (!process.send || !process.connected) return resolve()
-    process.send(message, () => resolve())
-  })
-}
-
-function readPartition(dir: string): Partition {
-  try {
-    const value: unknown = JSON.parse(readFileSync(paths.partition(dir), 'utf8'))
-    return Array.isArray(value) ? (value as Partition) : []
-  } catch {
-    return []
-  }
-}
 
 /** What OSDs have in memory is mostly buffers. With 200 one under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
 const OSD_HEAP_GROWING_PERCENT = 125
@@ -111,7 +95,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       const faults = readFaults(paths.faults(dir))[name] ?? {}
       injected.set(faults)
       if (started?.setS3Faults) followS3Faults(dir, name, faults, started.setS3Faults)
-      control.set(readPartition(dir))
+      control.set(readPartition(paths.partition(dir)))
     }
     followFaults()
     process.on('SIGUSR2', followFaults)

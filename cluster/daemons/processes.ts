@@ -6,7 +6,7 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { processIdentity } from '../../src/env/node/mod.ts'
 import { bySignal, lastError, signalIn } from '../directory/exit-cause.ts'
 import { unwritable } from '../directory/files.ts'
-import { parseDaemonId, paths } from '../directory/layout.ts'
+import { paths } from '../directory/layout.ts'
 import { daemonState, logBytes, removePidFile } from '../directory/states.ts'
 
 /** What to run for a daemon: this program as it was shipped (this file is then bundled into a chunk of dist/), or its sources. */
@@ -47,6 +47,13 @@ function openLog(dir: string, daemon: string): number {
 /** What a daemon tells whoever starts it. */
 export type DaemonMessage = { readonly ready: true } | { readonly error: string; readonly code?: unknown }
 
+export function tellParent(message: DaemonMessage): Promise<void> {
+  return new Promise((resolve) => {
+    if (!process.send || !process.connected) return resolve()
+    process.send(message, () => resolve())
+  })
+}
+
 /** Starts a daemon and resolves once it says that it is ready. @throws SepiolaError with the daemon's own words when it ends before, or is given up. */
 export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted) throw new SepiolaError('ECANCELED', `${daemon} was given up`)
@@ -55,7 +62,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   const log = openLog(dir, daemon)
   if (ended !== undefined) writeSync(log, `${JSON.stringify({ level: 40, time: new Date(), daemon, msg: `its last run ${ended}` })}\n`)
   rmSync(paths.ended(dir, daemon), { force: true })
-  const isOsd = parseDaemonId(daemon).kind === 'osd'
+  const isOsd = daemon.startsWith('osd.')
   const command = [process.execPath, ...(isOsd ? OSD_NODE_OPTIONS : []), entryPoint(), 'daemon', daemon, '--dir', dir]
   const [program, ...args] = existsSync(SHELL) ? [SHELL, '-c', NOTE_SIGNAL, daemon, paths.ended(dir, daemon), ...command] : command
   const child = spawn(program as string, args, {

@@ -4,12 +4,12 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { S3EventListener } from '../../src/rgw/mod.ts'
 import { writeFileDurably } from '../directory/files.ts'
-import { type ClusterLayout, daemonsByPort, daemonsOf, parseDaemonId, paths } from '../directory/layout.ts'
+import { type ClusterLayout, DASHBOARD, daemonsByPort, daemonsOf, parseDaemonId, paths } from '../directory/layout.ts'
 import { disown, lostOwner } from '../directory/owner.ts'
 import { type DaemonState, daemonState, isAlive, removePidFile, writePidFile } from '../directory/states.ts'
 import { type FaultControl, type Faults, faultTexts, injectable, machineFaults, readFaults } from '../faults/injected.ts'
 import { killable } from '../faults/killable.ts'
-import { type Partition, type PartitionControl, partitionable } from '../faults/partitions.ts'
+import { type Partition, type PartitionControl, partitionable, readPartition } from '../faults/partitions.ts'
 import { isStoredFault, leftOf, readUses, stored, usesWith } from '../faults/s3-faults.ts'
 import { signalDaemon, spawnDaemon, stopDaemon, waitForEnd } from './processes.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
@@ -24,6 +24,8 @@ export interface Runner {
   pause(name: string): Promise<void>
   resume(name: string): Promise<void>
   partition(partition: Partition): Promise<void>
+  /** The partition in force. */
+  partitioned(): Partition
   /** Replaces the faults of one daemon; {}: none. They outlive the daemon's process until they are cleared. */
   inject(name: string, faults: Faults): Promise<void>
   /** Of every daemon that has any. */
@@ -64,6 +66,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       writeFileDurably(paths.partition(dir), JSON.stringify(partition))
       for (const { name } of daemonsOf(layout())) if (isAlive(daemonState(dir, name))) signalDaemon(dir, name, 'SIGUSR2')
     },
+    partitioned: () => readPartition(paths.partition(dir)),
     async inject(name, faults): Promise<void> {
       const all: Record<string, Faults> = { ...readFaults(paths.faults(dir)), [name]: faults }
       const entries = (daemon: string, own: Faults): unknown[] => [
@@ -159,8 +162,10 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
       removePidFile(dir, name)
     },
     async kill(name, signal = 'SIGKILL'): Promise<void> {
-      if (signal !== 'SIGKILL') throw new SepiolaError('EINVAL', `a daemon inside this process takes SIGKILL only, not ${signal}`)
+      if (signal !== 'SIGKILL' && signal !== 'SIGTERM')
+        throw new SepiolaError('EINVAL', `a daemon inside this process takes SIGKILL or SIGTERM, not ${signal}`)
       const daemon = held(name)
+      if (signal === 'SIGTERM') return this.stop(name)
       daemons.delete(name)
       await daemon.running.abandon?.()
       await daemon.life.kill()
@@ -180,6 +185,7 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
       partition = next
       for (const { control } of daemons.values()) control.set(partition)
     },
+    partitioned: () => partition,
     async inject(name, next): Promise<void> {
       if (faultTexts(next).length > 0) faults.set(name, next.s3 ? { ...next, s3: next.s3.map(stored) } : next)
       else faults.delete(name)
@@ -207,8 +213,9 @@ function unlessGivenUp<T>(name: string, starting: Promise<T>, signal: AbortSigna
   })
 }
 
-/** Gateways and metadata servers first, so that they finish with the cluster still there; monitors last. */
+/** The dashboard's process, gateways and metadata servers first, so that they finish with the cluster still there; monitors last. */
 export async function stopAll(layout: ClusterLayout, runner: Runner): Promise<void> {
+  await runner.stop(DASHBOARD)
   const daemons = daemonsOf(layout)
   for (const kind of ['rgw', 'mds', 'osd', 'mon'] as const) {
     await Promise.all(daemons.filter((d) => d.kind === kind).map(({ name }) => runner.stop(name)))

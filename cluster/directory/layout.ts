@@ -2,13 +2,14 @@
 //   cluster.json        identity, ports and S3 keys (0600); written last, so a directory with it is whole
 //   keyring             client.admin's key (0600)
 //   ceph.conf           for Ceph's own programs, with ceph.client.admin.keyring (ceph-files.ts)
+//   dashboard.json      the dashboard's address and password (0600)
 //   mon.a/ osd.0/ ...   each daemon's data and its own keyring
 //   run/                a JSON pid file per running daemon, and how it ended otherwise than in order; whose they are (owner.ts); the partition and
 //                       the injected faults in force
 //   tls/                authority, certificate and key, if the cluster speaks TLS, and those of the S3 endpoint
 //   log/                a log file per daemon
 //   starting            whoever starts or changes the cluster at this moment (claim.ts)
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { SepiolaError, textOf } from '../../src/base/mod.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
@@ -71,6 +72,9 @@ export interface DaemonId {
   readonly id: string
 }
 
+/** The name of the dashboard's process, in run/ and log/. */
+export const DASHBOARD = 'dashboard'
+
 export function parseDaemonId(text: string): DaemonId {
   const m = /^(mon|osd|mds|rgw)\.([A-Za-z0-9_-]{1,64})$/.exec(text)
   if (!m) throw new SepiolaError('EINVAL', `'${text}' names no daemon: expected mon.ID, osd.N, mds.ID or rgw.ID`)
@@ -97,6 +101,7 @@ export const daemonsByPort = (layout: ClusterLayout): ReadonlyMap<number, string
 export const paths = {
   layout: (dir: string) => join(dir, 'cluster.json'),
   keyring: (dir: string) => join(dir, 'keyring'),
+  dashboard: (dir: string) => join(dir, 'dashboard.json'),
   cephConf: (dir: string) => join(dir, 'ceph.conf'),
   cephKeyring: (dir: string, entity = 'client.admin') => join(dir, `ceph.${entity}.keyring`),
   data: (dir: string, daemon: string) => join(dir, daemon),
@@ -150,6 +155,23 @@ export function readLayout(dir: string): ClusterLayout {
     return layout
   } catch (cause) {
     throw new SepiolaError('EIO', `${paths.layout(dir)} is damaged: ${(cause as Error).message}`, { cause })
+  }
+}
+
+/** The layout as it is at each call, for other programs add daemons too; as it last was, where it cannot be read any more. */
+export function followLayout(dir: string, first: ClusterLayout): () => ClusterLayout {
+  let layout = first
+  let seen = ''
+  return () => {
+    try {
+      const { ino, mtimeMs, size } = statSync(paths.layout(dir))
+      const stamp = `${ino} ${mtimeMs} ${size}`
+      if (stamp !== seen) layout = readLayout(dir)
+      seen = stamp
+    } catch {
+      // The directory has been moved or removed; its daemons are still to be stopped.
+    }
+    return layout
   }
 }
 

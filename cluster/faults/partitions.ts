@@ -2,11 +2,22 @@
 //
 // Every connection has one initiator, and it knows whom it calls by the port. So a partition is enforced by initiators alone:
 // new calls across it hang until they time out, established ones carry nothing in either direction until it heals.
+import { readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Connection, Endpoint, Env, Network } from '../../src/env/mod.ts'
 
 /** Groups of daemon names; daemons in different groups cannot reach each other, whoever is in no group reaches all. */
 export type Partition = readonly (readonly string[])[]
+
+/** What run/partition.json says. */
+export function readPartition(path: string): Partition {
+  try {
+    const value: unknown = JSON.parse(readFileSync(path, 'utf8'))
+    return Array.isArray(value) ? (value as Partition) : []
+  } catch {
+    return []
+  }
+}
 
 export function separated(partition: Partition, a: string, b: string): boolean {
   const groupOf = (name: string): number => partition.findIndex((group) => group.includes(name))

@@ -3,7 +3,7 @@ import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../directory/layout.ts'
 import { type ClusterOptions, checkRange, type DaemonOptions, invalid } from './options.ts'
 import type { OsdPlace } from './osds.ts'
-import { portSeries, portsAfter } from './ports.ts'
+import { portSeries, portsAfter, portsOf } from './ports.ts'
 import { EMPTY_AGAIN } from './renew-file-systems.ts'
 import { s3SettingsOf } from './s3-settings.ts'
 import { type Location, placeByTopology } from './topology.ts'
@@ -86,15 +86,12 @@ function missingPlaces({ osds }: ClusterLayout, wanted: readonly Location[]): Os
 }
 
 /** Metadata servers and gateways keep nothing of their own: they come and go. */
-async function resize(layout: ClusterLayout, mds: number | undefined, rgw: number | undefined): Promise<ClusterLayout> {
+export async function resize(layout: ClusterLayout, mds: number | undefined, rgw: number | undefined): Promise<ClusterLayout> {
   checkRange('the number of metadata servers', mds, 0, 16)
   checkRange('the number of gateways', rgw, 0, 16)
   if (mds === 0 && layout.mdss.length > 0)
     throw invalid('this cluster has a file system, which needs a metadata server: --mds is 1 at least')
-  const taken = [
-    ...layout.mons.flatMap(({ port, grpcPort }) => [port, grpcPort]),
-    ...[layout.osds, layout.mdss, layout.rgws].flat().map(({ port }) => port),
-  ]
+  const taken = portsOf(layout)
   const resized = async (servers: ClusterLayout['rgws'], count = servers.length): Promise<ClusterLayout['rgws']> => {
     if (count <= servers.length) return servers.slice(0, count)
     const host = servers[0]?.host ?? layout.mons[0]?.host ?? '127.0.0.1'

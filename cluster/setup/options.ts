@@ -52,6 +52,8 @@ export interface ClusterOptions {
    * process; others tell topics (docs/s3-events.md).
    */
   onS3Event?: S3EventListener
+  /** Serves the page that shows and breaks the cluster, and /metrics (`cluster.dashboard`). Default false. */
+  dashboard?: boolean | DashboardOptions
   /** Options for every daemon, by Ceph's names (src/base/options.ts). */
   options?: Record<string, string | number | boolean>
   /** Whether Ceph's own clients may connect (`cluster.ceph`); kept with the cluster. Default true. */
@@ -73,6 +75,18 @@ export interface ClusterOptions {
   /** Gives up starting and stops what has been started. */
   signal?: AbortSignal
   log?: Logger
+}
+
+/** Kept with the cluster. */
+export interface DashboardOptions {
+  /** Where it listens. Default 127.0.0.1. */
+  readonly host?: string
+  /** Default: any free one. */
+  readonly port?: number
+  /** Default: a random one. */
+  readonly password?: string
+  /** Under which it is reached beside its addresses and localhost: https://NAME of a proxy. */
+  readonly origins?: readonly string[]
 }
 
 /** Files by their paths; `ca` for clients, where the certificate is neither its own authority's nor a public one. */

@@ -41,15 +41,18 @@ function locationOf(layout: ClusterLayout, { host, ...above }: OsdPlace): Readon
 
 const OTHERS_MS = 20_000
 
-/** As `makeOsd`, for a directory that others may be about to change. @throws SepiolaError EBUSY. */
-export async function addOsd(dir: string, place: OsdPlace, command: AdminCommand): Promise<{ name: string; layout: ClusterLayout }> {
+/** Changes a directory that others may be about to change. @throws SepiolaError EBUSY. */
+export async function whileClaimed<T>(dir: string, change: () => Promise<T>): Promise<T> {
   const claim = await claimDirectory(createNodeEnv().disk, dir, OTHERS_MS)
   try {
-    return await makeOsd(dir, place, command)
+    return await change()
   } finally {
     await claim.release()
   }
 }
+
+/** As `makeOsd`, in a cluster that runs. */
+export const addOsd: typeof makeOsd = (dir, place, command) => whileClaimed(dir, () => makeOsd(dir, place, command))
 
 /** Makes a place for a new OSD; it is part of the cluster's directory once this resolves, and starts like any other. */
 export async function makeOsd(dir: string, place: OsdPlace, command: AdminCommand): Promise<{ name: string; layout: ClusterLayout }> {

@@ -22,6 +22,12 @@ function tryListen(host: string, port: number): Promise<Server | undefined> {
 }
 const close = (server: Server): Promise<void> => new Promise((resolve) => server.close(() => resolve()))
 
+export async function isFree(host: string, port: number): Promise<boolean> {
+  const server = await tryListen(host, port)
+  if (server) await close(server)
+  return server !== undefined
+}
+
 /**
  * That many different free ports, below the range systems give to outgoing connections, so that a daemon finds its port free
  * again when it restarts. None of those `taken`.
@@ -68,6 +74,7 @@ const wantedBy = (layout: ClusterLayout): Wanted[] => [
   ...layout.mdss.map(({ id, host, port }): Wanted => ({ host, port, what: `mds.${id}`, flag: '--port-base' })),
   ...layout.rgws.map(({ host, port }): Wanted => ({ host, port, what: 'the S3 endpoint', flag: '--s3-port' })),
 ]
+export const portsOf = (layout: ClusterLayout): number[] => wantedBy(layout).map(({ port }) => port)
 
 /** Whether all daemons of a cluster could listen. @throws SepiolaError EINVAL, EBUSY naming a port that is taken and what wanted it. */
 export async function assertPorts(layout: ClusterLayout): Promise<void> {

@@ -3,9 +3,10 @@
 
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
+import { stopDaemon } from '../daemons/processes.ts'
 import { endAbandoned } from '../daemons/runner.ts'
 import { cephNotes } from '../directory/ceph-files.ts'
-import { type ClusterLayout, daemonsOf, hasCluster, readLayout, writeLayout } from '../directory/layout.ts'
+import { type ClusterLayout, DASHBOARD, daemonsOf, hasCluster, readLayout, writeLayout } from '../directory/layout.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import { type Changes, compare } from './changes.ts'
 import { type ClusterOptions, checkChoices, daemonOptions } from './options.ts'
@@ -81,4 +82,6 @@ async function assertStopped(dir: string, layout: ClusterLayout): Promise<void> 
       `the cluster in ${dir} is already running (${running.map((d) => d.name).join(', ')}): stop it with 'sepiola down --dir ${dir}' first`,
     )
   }
+  // It outlives daemons that were all killed.
+  await stopDaemon(dir, DASHBOARD)
 }

@@ -8,6 +8,8 @@ const commands: Readonly<Record<string, readonly [args: string, does: string]>> 
   pause: ['ID', 'Freezes a daemon (SIGSTOP).'],
   resume: ['ID', 'Lets it go on.'],
   'add-osd': ['[--host H] [--rack R]', 'Makes a new OSD and starts it; data moves to it.'],
+  'add-mds': ['', 'Makes one more metadata server and starts it; the first brings the file system.'],
+  'add-rgw': ['', 'Makes one more S3 gateway and starts it.'],
   rebuild: ['ID', 'Makes a monitor anew that nothing repairs, from what the others know.'],
   'rotate-key': ['ID', 'Gives a daemon a new key while it runs; client.admin: yourself.'],
   partition: ['GROUP GROUP...', 'Separates groups of daemons.'],

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path'
 import {
   addOsd,
+  addServer,
   checkS3Faults,
   daemonsOf,
   endAbandoned,
@@ -55,7 +56,15 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
   }
   const oneDaemon = (): string =>
     known(parseFlags(rest, {}, { min: 1, max: 1, usage: `sepiola cluster ${verb} ID` }).positionals[0] as string)
-  const runner = () => processRunner(dir, () => readLayout(dir))
+  const runner = () => io.runner ?? processRunner(dir, () => readLayout(dir))
+  const add = async (make: (rados: Rados) => Promise<string>): Promise<number> => {
+    const { connect, close } = connector(globals, io.signal)
+    const name = await connect().then(make).finally(close)
+    await runner().start(name)
+    io.out(globals.format === 'plain' ? `${name}\n` : `${JSON.stringify({ id: name })}\n`)
+    io.err(`started ${name}`)
+    return 0
+  }
   switch (verb) {
     case 'ls': {
       parseFlags(rest, {}, { min: 0, max: 0, usage: 'sepiola cluster ls' })
@@ -104,18 +113,12 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
         { host: { type: 'string' }, rack: { type: 'string' } },
         { min: 0, max: 0, usage: 'sepiola cluster add-osd [--host H] [--rack R]' },
       )
-      const { connect, close } = connector(globals, io.signal)
-      try {
-        const rados = await connect()
-        const { name } = await addOsd(dir, values, commandOf(rados))
-        await runner().start(name)
-        io.out(globals.format === 'plain' ? `${name}\n` : `${JSON.stringify({ id: name })}\n`)
-        io.err(`started ${name}`)
-      } finally {
-        await close()
-      }
-      return 0
+      return add(async (rados) => (await addOsd(dir, values, commandOf(rados))).name)
     }
+    case 'add-mds':
+    case 'add-rgw':
+      parseFlags(rest, {}, { min: 0, max: 0, usage: `sepiola cluster ${verb}` })
+      return add((rados) => addServer(dir, verb === 'add-mds' ? 'mds' : 'rgw', commandOf(rados)))
     case 'rebuild': {
       const name = oneDaemon()
       const { connect, close } = connector(globals, io.signal)

@@ -45,13 +45,13 @@ const handlers: Record<string, () => Promise<Handler>> = {
     return (argv, _globals, io) => runCrushtool(argv, io)
   },
   // One word alone is a daemon to be; for more see daemonCommand.
-  daemon: async () => {
-    const { daemonMain } = await import('../../cluster/daemons/main.ts')
-    return async (argv, globals) => {
-      await daemonMain(globals.dir, argv[0] ?? '')
+  daemon:
+    async () =>
+    async ([name = ''], { dir }) => {
+      if (name === 'dashboard') await (await import('../../cluster/dashboard/main.ts')).dashboardMain(dir)
+      else await (await import('../../cluster/daemons/main.ts')).daemonMain(dir, name)
       return new Promise<number>(() => {})
-    }
-  },
+    },
 }
 
 /** Programs of their own in Ceph. */

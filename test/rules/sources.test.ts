@@ -1,13 +1,15 @@
 // Rules over the sources themselves: who may import whom, what is banned and what to use instead, no dead files.
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
+import { PAGE_ENTRY } from '../../scripts/build-page.ts'
 
 const root = join(import.meta.dirname, '..', '..')
-const files = ['src', 'cluster', 'proto']
+const files = ['src', 'cluster', 'dashboard', 'proto']
   .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((file) => `${folder}/${file}`))
-  .filter((file) => file.endsWith('.ts') && !file.startsWith('proto/generated/'))
+  .filter((file) => /(?<!\.d)\.tsx?$/.test(file) && !file.startsWith('proto/generated/'))
   .sort()
 
 // --- the tables ---
@@ -33,6 +35,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   cephfs: [...COMMON, 'librados', 'maps', 'msg'],
   cluster: [...COMMON, 'crush', 'maps', 'msg', 'store', 'mon', 'osd', 'mds', 'librados', 'rbd', 'rgw', 'cephfs'],
   cli: [...COMMON, 'crush', 'maps', 'msg', 'store', 'mon', 'osd', 'mds', 'librados', 'rbd', 'rgw', 'cephfs', 'cluster'],
+  dashboard: [...COMMON, 'crush', 'maps', 'msg', 'store', 'mon', 'osd', 'mds', 'librados', 'rbd', 'rgw', 'cephfs', 'cluster', 'cli'],
 }
 
 /**
@@ -47,7 +50,9 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     setup: ['directory', 'daemons'],
     'bring-up': ['directory', 'setup'],
     thrash: ['s3.ts', 'directory', 'faults', 'daemons'],
+    dashboard: ['directory', 'daemons', 'setup'],
   },
+  dashboard: { contract: [], server: ['contract'], page: ['contract'], lab: ['contract'] },
   'src/base': { caps: [], checksums: ['bytes.ts', 'generated'], generated: [] },
   'src/ceph': {
     auth: ['types.ts', 'encoding'],
@@ -136,6 +141,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
 /** Imports that the table does not allow, by how the importing file's name begins, and why they are right. */
 const importExceptions: readonly { readonly file: string; readonly room: string; readonly reason: string }[] = [
   { file: 'src/librados/connect.ts', room: 'cluster', reason: 'a directory is read by those who write it; loaded only when one is named' },
+  { file: 'cluster/dashboard/', room: 'dashboard', reason: 'whoever starts a cluster starts its dashboard; loaded only then' },
 ]
 /** Files of another room that are imported by name, not through mod.ts, and why. */
 const directImports: readonly { readonly from: RegExp; readonly to: RegExp; readonly reason: string }[] = [
@@ -162,7 +168,7 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
   },
   {
     from: /^src\/cli\/command\.ts$/,
-    to: /^cluster\/daemons\/main\.ts$/,
+    to: /^cluster\/(daemons|dashboard)\/main\.ts$/,
     reason: 'a daemon loads what its kind needs, not what starts and breaks clusters',
   },
   {
@@ -177,6 +183,7 @@ const shells: readonly (readonly [prefix: string, reason: string])[] = [
   ['src/env/node/', 'the real environment'],
   ['cluster/', 'starts and breaks processes'],
   ['src/cli/', 'entry point'],
+  ['dashboard/', 'an HTTP server, and a page'],
   ['src/rgw/http/', 'the S3 gateway: an HTTP server, and the client of others'],
   ['src/mon/grpc/', 'the gRPC binding of the monitors'],
   ['src/rbd/nbd/', 'the NBD server'],
@@ -220,6 +227,9 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   'fast-xml-parser': ['src/rgw/'],
   '@fastify/busboy': ['src/rgw/post/'],
   ssh2: ['src/cephfs/sftp/'],
+  preact: ['dashboard/page/'],
+  '@preact/signals': ['dashboard/page/'],
+  uplot: ['dashboard/page/'],
 }
 
 const banned: readonly { readonly what: RegExp; readonly name: string; readonly use: string }[] = [
@@ -338,7 +348,9 @@ interface Import {
 }
 
 function importsOf(file: string): Import[] {
-  const source = blank(readFileSync(join(root, file), 'utf8'), false)
+  const text = readFileSync(join(root, file), 'utf8')
+  // The reader takes a closing tag for a pattern.
+  const source = file.endsWith('.tsx') ? text : blank(text, false)
   const found: Import[] = []
   const statement = /(?:^|\n)\s*(?:import|export)\s+(type\s+)?([^'";]*?)\s*from\s*['"]([^'"]+)['"]/g
   for (const [, typeOnly, clause = '', specifier = ''] of source.matchAll(statement)) {
@@ -435,7 +447,7 @@ describe('imports', () => {
 
   test("another room's files are imported through its mod.ts", () => {
     const publicFile = (to: string): boolean =>
-      /^(src\/\w+|cluster|proto)\/mod\.ts$/.test(to) || /^src\/(env\/(node|sim)|ceph\/encoding)\/mod\.ts$/.test(to)
+      /^(src\/\w+|cluster|dashboard|proto)\/mod\.ts$/.test(to) || /^src\/(env\/(node|sim)|ceph\/encoding)\/mod\.ts$/.test(to)
     const problems = local
       .filter((i) => roomOf(i.from) !== roomOf(target(i)) && !publicFile(target(i)))
       .filter((i) => !directImports.some(({ from, to }) => from.test(i.from) && to.test(target(i))))
@@ -492,7 +504,8 @@ describe('imports', () => {
   })
 
   test('packages are known to one place each, and declared', () => {
-    const declared = Object.keys((JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { dependencies: object }).dependencies)
+    const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { dependencies: object; devDependencies: object }
+    const declared = Object.keys(manifest.dependencies)
     const problems = outside
       .filter((i) => !i.specifier.startsWith('node:'))
       .flatMap((i) => {
@@ -500,7 +513,8 @@ describe('imports', () => {
           .split('/')
           .slice(0, i.specifier.startsWith('@') ? 2 : 1)
           .join('/')
-        if (!declared.includes(name)) return [`${i.from}: ${name} is not a dependency of package.json`]
+        const isBundled = /^dashboard\/(page|lab)\//.test(i.from) && name in manifest.devDependencies
+        if (!declared.includes(name) && !isBundled) return [`${i.from}: ${name} is not a dependency of package.json`]
         return packages[name]?.some((prefix) => i.from.startsWith(prefix)) ? [] : [`${i.from} may not import the package ${name}`]
       })
     expect(lines(problems)).toBe('')
@@ -547,8 +561,8 @@ describe('files', () => {
       reached.add(file)
       for (const i of file.startsWith('proto/generated/') ? importsOf(file) : local) if (i.from === file) visit(target(i))
     }
-    for (const entry of Object.values(entryPoints)) visit(entry)
-    expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
+    for (const entry of [...Object.values(entryPoints), PAGE_ENTRY]) visit(entry)
+    expect(lines(files.filter((file) => !reached.has(file) && roomOf(file) !== 'dashboard'))).toBe('')
   })
   test(`none is longer than ${LINES_MAX} lines`, () => {
     const long = files.filter((file) => !longFiles[file] && readFileSync(join(root, file), 'utf8').trimEnd().split('\n').length > LINES_MAX)

@@ -1,4 +1,5 @@
 // CliIo: the output, files and terminal that a command may use. Tests hand in their own.
+import type { Runner } from '../../../cluster/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 
 export interface CliIo {
@@ -21,6 +22,8 @@ export interface CliIo {
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal
   readonly format: 'plain' | 'json' | 'json-pretty'
+  /** The cluster's daemons, where the command runs inside a program that has them. Default: the processes of its directory. */
+  readonly runner?: Runner
 }
 
 export type Connect = () => Promise<Rados>

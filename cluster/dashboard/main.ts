@@ -1,0 +1,49 @@
+// The body of the dashboard's process. It is no daemon of the cluster: no fault reaches it, so that it can show and end them all.
+import { startDashboard } from '../../dashboard/mod.ts'
+import { createPinoLogger } from '../../src/env/node/mod.ts'
+import { tellParent } from '../daemons/processes.ts'
+import { processRunner } from '../daemons/runner.ts'
+import { DASHBOARD, daemonsOf, followLayout, readLayout } from '../directory/layout.ts'
+import { whenAbandoned } from '../directory/owner.ts'
+import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../directory/states.ts'
+import { readSettings } from './settings.ts'
+
+const LOOK_EVERY_MS = 1000
+/** For so long after its last use it outlives all daemons: a page that has killed them can start them again. */
+const OUTLIVES_MS = 60_000
+
+/** Runs until told to stop; the returned promise is for the start only. */
+export async function dashboardMain(dir: string): Promise<void> {
+  const log = createPinoLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' }).child({ daemon: DASHBOARD })
+  try {
+    const layout = followLayout(dir, readLayout(dir))
+    const runner = processRunner(dir, layout)
+    const settings = readSettings(dir)
+    const server = await startDashboard({
+      ...settings,
+      cluster: { dir, isInline: false, runner, log, layout, password: settings.password },
+    })
+    let isEnding = false
+    const end = (): void => {
+      if (isEnding) return
+      isEnding = true
+      void server.stop().finally(() => {
+        removePidFile(dir, DASHBOARD)
+        process.exit(0)
+      })
+    }
+    process.on('SIGTERM', end).on('SIGINT', end)
+    whenAbandoned(dir, end)
+    setInterval(() => {
+      const isNeeded =
+        server.idleMs < OUTLIVES_MS || isStarting(dir) || daemonsOf(layout()).some(({ name }) => isAlive(daemonState(dir, name)))
+      if (!isNeeded) end()
+    }, LOOK_EVERY_MS)
+    writePidFile(dir, DASHBOARD, true)
+    await tellParent({ ready: true })
+    if (process.connected) process.disconnect()
+  } catch (error) {
+    await tellParent({ error: (error as Error).message })
+    process.exit(1)
+  }
+}

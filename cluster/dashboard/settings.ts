@@ -1,0 +1,68 @@
+// The dashboard's address and password: chosen at its first start, changed by options, kept in dashboard.json.
+import { randomBytes } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { type ClusterLayout, paths } from '../directory/layout.ts'
+import { checkRange, type DashboardOptions, invalid } from '../setup/options.ts'
+import { freePorts, isFree, portsOf } from '../setup/ports.ts'
+
+export type DashboardSettings = Required<DashboardOptions>
+
+export interface DashboardAccess {
+  readonly url: string
+  readonly password: string
+}
+
+/** A cluster whose monitors have Ceph's port has its metrics at that of Ceph's exporter. */
+const CEPH_PORTS = { monitor: 6789, exporter: 9283 }
+const PASSWORD_MIN = 8
+
+/** @throws SepiolaError EINVAL. */
+export function checkDashboard(options: boolean | DashboardOptions | undefined): void {
+  if (options === undefined || typeof options === 'boolean') return
+  if (typeof options !== 'object' || options === null)
+    throw invalid(`dashboard is true, false or its settings, not ${JSON.stringify(options)}`)
+  const { host, port, password, origins = [] } = options
+  checkRange("the dashboard's port", port, 0, 65_535)
+  if (host !== undefined && (typeof host !== 'string' || host === ''))
+    throw invalid("the dashboard's host is an address, such as 127.0.0.1")
+  if (password !== undefined && (typeof password !== 'string' || password.trim().length < PASSWORD_MIN))
+    throw invalid(`the dashboard's password has ${PASSWORD_MIN} characters at least`)
+  if (!Array.isArray(origins)) throw invalid("the dashboard's origins are a list")
+  const wrong = origins.find((origin) => !/^https?:$/.test(URL.parse(origin)?.protocol ?? ''))
+  if (wrong !== undefined) throw invalid(`an origin of the dashboard is written as https://NAME[:PORT], not '${wrong}'`)
+}
+
+/** @throws SepiolaError EIO. */
+export function readSettings(dir: string): DashboardSettings {
+  const path = paths.dashboard(dir)
+  try {
+    const { host = '', port = -1, password = '', origins = [] } = JSON.parse(textOf(readFileSync(path))) as DashboardOptions
+    const settings = { host, port, password, origins }
+    checkDashboard(settings)
+    return settings
+  } catch (cause) {
+    throw new SepiolaError('EIO', `${path} cannot be read (${(cause as Error).message}): without it, it is made anew`, { cause })
+  }
+}
+
+/** A port that nobody has asked for now gives way to a free one. @throws SepiolaError EBUSY, EINVAL, EIO. */
+export async function chooseSettings(dir: string, layout: ClusterLayout, asked: DashboardOptions): Promise<DashboardSettings> {
+  const before = existsSync(paths.dashboard(dir)) ? readSettings(dir) : undefined
+  const host = asked.host ?? before?.host ?? '127.0.0.1'
+  const taken = portsOf(layout)
+  const wanted = asked.port ?? before?.port ?? (layout.mons[0]?.port === CEPH_PORTS.monitor ? CEPH_PORTS.exporter : 0)
+  const mayHave = wanted > 0 && !taken.includes(wanted) && (await isFree(host, wanted))
+  if (asked.port && !mayHave)
+    throw new SepiolaError('EBUSY', `port ${wanted} on ${host}, wanted for the dashboard, is in use: choose another with --dashboard-port`)
+  return {
+    host,
+    port: mayHave ? wanted : ((await freePorts(host, 1, taken))[0] as number),
+    password: asked.password ?? before?.password ?? randomBytes(10).toString('hex'),
+    origins: (asked.origins ?? before?.origins ?? []).map((origin) => new URL(origin).origin),
+  }
+}
+
+export function accessBy({ host, port, password }: DashboardSettings): DashboardAccess {
+  return { url: `http://${hostPort({ host: host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port })}/`, password }
+}

@@ -1,0 +1,28 @@
+// Adds a metadata server or a gateway while a cluster lives.
+import { type AdminCommand, askMonitors, ensureKey } from '../directory/keys.ts'
+import { readLayout, writeLayout } from '../directory/layout.ts'
+import { resize } from './changes.ts'
+import { whileClaimed } from './osds.ts'
+
+/** What `Cluster.start` and `sepiola up` call the file system they make. */
+export const FILE_SYSTEM = 'cephfs'
+
+/** Where there has ever been a file system, none is made. */
+export async function makeFirstFileSystem(command: AdminCommand): Promise<void> {
+  const { next_fscid } = await askMonitors<{ next_fscid: number }>(command, { prefix: 'fs dump' })
+  if (next_fscid === 1) await command({ prefix: 'fs volume create', name: FILE_SYSTEM })
+}
+
+/** It is part of the cluster's directory once this resolves, and starts like any other. @returns its name. @throws SepiolaError EINVAL, EBUSY. */
+export function addServer(dir: string, kind: 'mds' | 'rgw', command: AdminCommand): Promise<string> {
+  return whileClaimed(dir, async () => {
+    const before = readLayout(dir)
+    const count = before[`${kind}s`].length + 1
+    const layout = await (kind === 'mds' ? resize(before, count, undefined) : resize(before, undefined, count))
+    const name = `${kind}.${layout[`${kind}s`].at(-1)?.id}`
+    await ensureKey(dir, name, command)
+    if (kind === 'mds') await makeFirstFileSystem(command)
+    writeLayout(dir, layout)
+    return name
+  })
+}

@@ -1,0 +1,48 @@
+// The menu: beside the view, or on a narrow screen above it and folded.
+import { useEffect, useState } from 'preact/hooks'
+import { href, route, session, signOut } from '../kit/mod.ts'
+import { Settings } from './settings.tsx'
+import { text } from './texts.ts'
+import { type ViewName, views } from './views.ts'
+
+export function Navigation({ current }: { current: string }) {
+  const [isOpen, setOpen] = useState(false)
+  useEffect(() => setOpen(false), [route.value])
+  const names = (Object.keys(views) as ViewName[]).filter((name) => session.value?.hasCluster || views[name].isPublic)
+  return (
+    <header class="frame-side" data-open={isOpen}>
+      <button type="button" class="frame-skip" onClick={() => document.querySelector('h1')?.focus()}>
+        {text.skip}
+      </button>
+      <a class="frame-brand" href={href('')}>
+        <img src="icon.svg" alt="" width="28" height="28" /> Sepiola
+      </a>
+      <button type="button" class="frame-fold" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        {text.menu}
+      </button>
+      <nav aria-label={text.menu}>
+        {[...Map.groupBy(names, (name) => views[name].group)].map(([group, members]) => (
+          <div key={group}>
+            <small>{text.groups[group]}</small>
+            {members.map((name) => (
+              <a key={name} href={href(name)} aria-current={name === current ? 'page' : undefined}>
+                <svg viewBox="0 0 24 24" class="icon" aria-hidden="true">
+                  <path d={views[name].icon} />
+                </svg>
+                {text.views[name]}
+              </a>
+            ))}
+          </div>
+        ))}
+      </nav>
+      <div class="frame-settings row">
+        <Settings />
+        {session.value?.cluster && (
+          <button type="button" class="quiet small" onClick={signOut}>
+            {text.signOut}
+          </button>
+        )}
+      </div>
+    </header>
+  )
+}

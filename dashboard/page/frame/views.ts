@@ -1,0 +1,83 @@
+// The views, by the name that they have in the address. Each is loaded when it is first shown.
+import type { ComponentType } from 'preact'
+import type { text } from './texts.ts'
+
+export type ViewName = keyof typeof text.views
+
+export interface View {
+  readonly group: keyof typeof text.groups
+  /** A path in a square of 24. */
+  readonly icon: string
+  /** It needs neither a cluster nor a session. */
+  readonly isPublic?: boolean
+  /** `async () => (await import(...)).Component`. */
+  load?(): Promise<ComponentType>
+}
+
+export const views: Readonly<Record<ViewName, View>> = {
+  overview: {
+    group: 'watch',
+    icon: 'M3 12h4l3-7 4 14 3-7h4',
+  },
+  map: {
+    group: 'watch',
+    icon: 'M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4',
+  },
+  pgs: {
+    group: 'watch',
+    icon: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
+  },
+  charts: {
+    group: 'watch',
+    icon: 'M4 4v16h16M8 15l4-5 3 3 5-7',
+  },
+  timeline: {
+    group: 'watch',
+    icon: 'M12 3a9 9 0 1 0 .01 0M12 7v5l3 2',
+  },
+  log: {
+    group: 'watch',
+    icon: 'M4 6h16M4 12h16M4 18h10',
+  },
+  clients: {
+    group: 'watch',
+    icon: 'M4 5h16v11H4zM9 20h6M12 16v4',
+  },
+  faults: {
+    group: 'learn',
+    icon: 'M13 3 5 14h6l-1 7 9-11h-6z',
+  },
+  follow: {
+    group: 'learn',
+    icon: 'M5 3a2 2 0 1 0 .01 0M19 17a2 2 0 1 0 .01 0M7 5h8a3.5 3.5 0 0 1 0 7H9a3.5 3.5 0 0 0 0 7h8',
+  },
+  lab: {
+    group: 'learn',
+    icon: 'M9 3h6M10 3v6L4 20h16L14 9V3M7 15h10',
+    isPublic: true,
+  },
+  buckets: {
+    group: 'data',
+    icon: 'M4 6c0-3 16-3 16 0S4 9 4 6l2 13c1 2 11 2 12 0l2-13',
+  },
+  files: {
+    group: 'data',
+    icon: 'M3 5h6l2 3h10v11H3z',
+  },
+  images: {
+    group: 'data',
+    icon: 'M3 13l3-8h12l3 8v6H3zM3 13h18M7 16h1',
+  },
+  objects: {
+    group: 'data',
+    icon: 'M12 3l8 4v10l-8 4-8-4V7zM4 7l8 4 8-4M12 11v10',
+  },
+  pools: {
+    group: 'data',
+    icon: 'M12 4l9 4-9 4-9-4zM3 12l9 4 9-4M3 16l9 4 9-4',
+  },
+  users: {
+    group: 'data',
+    icon: 'M12 4a4 4 0 1 0 .01 0M4 21c1-8 15-8 16 0',
+  },
+}

@@ -1,0 +1,137 @@
+// Action: a button, and beside it the command that does the same.
+import { useId, useState } from 'preact/hooks'
+import { type CommandOutcome, shellLine, shellWord } from '../../contract/commands.ts'
+import { run, session } from './api.ts'
+import { Notice } from './components.tsx'
+import { Dialog } from './dialog.tsx'
+import { kitText } from './texts.ts'
+import { notify } from './toasts.tsx'
+
+/** Over HTTP beyond loopback browsers have no `navigator.clipboard`. */
+function copyBySelection(text: string, button: HTMLElement): void {
+  const area = Object.assign(document.createElement('textarea'), { value: text, className: 'unseen' })
+  button.after(area)
+  area.select()
+  document.execCommand('copy')
+  area.remove()
+  button.focus()
+}
+
+export function CopyButton({ text }: { text: string }) {
+  const copy = async (button: HTMLElement): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(text)
+    } catch {
+      copyBySelection(text, button)
+    }
+    notify(kitText.copied)
+  }
+  return (
+    <button type="button" class="quiet copy" title={kitText.copy} aria-label={kitText.copy} onClick={(event) => copy(event.currentTarget)}>
+      <svg viewBox="0 0 24 24" class="icon" aria-hidden="true">
+        <path d="M9 9h11v11H9zM5 15H4V4h11v1" />
+      </svg>
+    </button>
+  )
+}
+
+interface Command {
+  /** Behind the program's name. */
+  readonly words: readonly string[]
+  /** Default: sepiola. */
+  readonly program?: string
+  /** Its standard input. */
+  readonly input?: string
+}
+
+/** What is copied also names the cluster's directory, so that it works in any folder. */
+export function CommandLine({ words, program = 'sepiola', input, id }: Command & { id?: string }) {
+  const dir = session.value?.cluster?.dir
+  const pipe = input === undefined ? '' : `printf %s ${shellWord(input)} | `
+  const where = program === 'sepiola' && dir ? ['--dir', dir] : []
+  return (
+    <span class="command">
+      <code id={id}>{pipe + shellLine([program, ...words])}</code>
+      <CopyButton text={pipe + shellLine([program, ...where, ...words])} />
+    </span>
+  )
+}
+
+interface ActionProps extends Command {
+  readonly label: string
+  /** Commands that follow the first, each if the last has succeeded. */
+  readonly andThen?: readonly (readonly string[])[]
+  readonly tone?: 'primary' | 'danger'
+  readonly disabled?: boolean
+  /** Enter in its form clicks it, and it runs only if the form is valid. */
+  readonly submits?: boolean
+  /** Asked first, where something is lost for good. */
+  readonly confirm?: string
+  /** Does the work, where the server cannot run the command itself. */
+  perform?(): Promise<unknown>
+  onDone?(outcome: CommandOutcome | undefined): void
+}
+
+export function Action(props: ActionProps) {
+  const { label, words, input, program, andThen = [] } = props
+  const [phase, setPhase] = useState<'idle' | 'asking' | 'busy'>('idle')
+  const [failure, setFailure] = useState<{ of: string; message: string }>()
+  const id = useId()
+
+  async function act(): Promise<void> {
+    setPhase('busy')
+    setFailure(undefined)
+    try {
+      let outcome: CommandOutcome | undefined
+      if (props.perform) await props.perform()
+      else for (const command of [words, ...andThen]) outcome = await run(command, { input })
+      notify(`${label}: ${kitText.done}`)
+      props.onDone?.(outcome)
+    } catch (error) {
+      setFailure({ of: shellLine(words), message: (error as Error).message })
+    } finally {
+      setPhase('idle')
+    }
+  }
+  function click(event: Event & { currentTarget: HTMLButtonElement }): void {
+    event.preventDefault()
+    if (phase !== 'idle' || (props.submits && event.currentTarget.form?.reportValidity() === false)) return
+    if (props.confirm) setPhase('asking')
+    else void act()
+  }
+
+  return (
+    <div class="action">
+      <button
+        type={props.submits ? 'submit' : 'button'}
+        class={props.tone}
+        disabled={props.disabled}
+        aria-busy={phase === 'busy'}
+        aria-describedby={id}
+        onClick={click}
+      >
+        {label}
+      </button>
+      <div class="commands">
+        <CommandLine id={id} words={words} program={program} input={input} />
+        {andThen.map((next) => (
+          <CommandLine key={next.join()} words={next} program={program} />
+        ))}
+      </div>
+      {failure?.of === shellLine(words) && <Notice tone="error">{failure.message}</Notice>}
+      {phase === 'asking' && (
+        <Dialog title={label} onClose={() => setPhase('idle')}>
+          <p>{props.confirm}</p>
+          <div class="row">
+            <button type="button" class="danger" onClick={act}>
+              {label}
+            </button>
+            <button type="button" onClick={() => setPhase('idle')}>
+              {kitText.cancel}
+            </button>
+          </div>
+        </Dialog>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,31 @@
+// Dialog: the browser's modal one, which keeps the focus inside and gives it back. It is open as long as it is rendered.
+import type { ComponentChildren } from 'preact'
+import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { kitText } from './texts.ts'
+
+export function Dialog(props: { title: string; isWide?: boolean; onClose(): void; children: ComponentChildren }) {
+  const ref = useRef<HTMLDialogElement>(null)
+  const id = useId()
+  useLayoutEffect(() => {
+    const dialog = ref.current as HTMLDialogElement
+    dialog.showModal()
+    dialog.querySelector<HTMLElement>('input, select, textarea')?.focus()
+    return () => dialog.close()
+  }, [])
+  return (
+    <dialog
+      ref={ref}
+      class={props.isWide ? 'wide' : ''}
+      aria-labelledby={id}
+      onClose={(event) => event.currentTarget.isConnected && props.onClose()}
+    >
+      <div class="card-head">
+        <h2 id={id}>{props.title}</h2>
+        <button type="button" class="quiet" aria-label={kitText.close} onClick={props.onClose}>
+          ×
+        </button>
+      </div>
+      <div class="stack">{props.children}</div>
+    </dialog>
+  )
+}

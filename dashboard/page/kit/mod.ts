@@ -1,0 +1,12 @@
+// The kit that all views are made of. Colours: tokens.css. Plain elements and the classes for layout: elements.css.
+export { Action, CommandLine, CopyButton } from './action.tsx'
+export { ApiError, apiUrl, ask, checkSession, get, post, type Query, request, run, session, signIn, signOut } from './api.ts'
+export { Badge, Card, Empty, Facts, Field, Meter, Notice, Segmented, type Tone } from './components.tsx'
+export { Dialog } from './dialog.tsx'
+export { type Fetched, Loaded, useFetched } from './fetched.tsx'
+export { formatBytes, formatDate, formatDuration, formatNumber, formatTime } from './format.ts'
+export { go, href, route } from './route.ts'
+export { type Column, Table } from './table.tsx'
+export { language, texts } from './texts.ts'
+export { colour, reducedMotion, theme, themeChoice } from './theme.ts'
+export { notify, Toasts } from './toasts.tsx'

@@ -1,0 +1,18 @@
+// A signal that the browser remembers, and that all tabs of the page share.
+import { type Signal, signal } from '@preact/signals'
+
+export function stored<T extends string>(name: string, fallback: T): Signal<T> {
+  // Behind a proxy several clusters may share one origin.
+  const key = `sepiola ${new URL('.', location.href).pathname} ${name}`
+  const value = signal(fallback)
+  try {
+    value.value = (localStorage.getItem(key) as T | null) ?? fallback
+    value.subscribe((now) => (now === fallback ? localStorage.removeItem(key) : localStorage.setItem(key, now)))
+  } catch {
+    // Where storage is forbidden, the value lasts as long as the tab.
+  }
+  addEventListener('storage', (event) => {
+    if (event.key === key) value.value = (event.newValue as T | null) ?? fallback
+  })
+  return value
+}

@@ -1,0 +1,24 @@
+// The commands that the page may run, by their first words. None reads or writes a file of the machine, and none goes on without end.
+
+/** `*` is any one word. */
+const allowed: readonly string[] = [
+  'cluster ls|kill|start|pause|resume|partition|heal|inject|add-osd|add-mds|add-rgw',
+  'osd out|in|down|reweight|set|unset|scrub|deep-scrub|repair',
+  'osd pool ls|create|rm|rename|set|set-quota|application|mksnap|rmsnap',
+  'osd erasure-code-profile ls|get|set',
+  'osd crush rule ls',
+  'pg scrub|deep-scrub|repair',
+  'pg * query',
+  'df',
+  'auth ls|get|get-or-create|caps|rm',
+  'user ls|info|create|modify|suspend|enable|rm',
+  'key create|rm',
+  'rbd ls|info|du|create|resize|rename|rm|clone|flatten|children|snap',
+  'rbd pool init',
+  'rbd namespace ls',
+]
+
+const patterns = allowed.map((line) => line.split(' ').map((choices) => choices.split('|')))
+
+export const isAllowed = (words: readonly string[]): boolean =>
+  patterns.some((pattern) => pattern.every((choices, i) => i < words.length && choices.some((one) => one === '*' || one === words[i])))

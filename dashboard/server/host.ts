@@ -1,0 +1,83 @@
+// ClusterHost: the cluster as the parts of the dashboard's server reach it.
+import type { ClusterLayout, Runner } from '../../cluster/mod.ts'
+import { type Logger, SepiolaError } from '../../src/base/mod.ts'
+import type { Rados } from '../../src/librados/mod.ts'
+
+export interface ServedCluster {
+  readonly dir: string
+  /** Its daemons are inside this process. */
+  readonly isInline: boolean
+  readonly runner: Runner
+  readonly log: Logger
+  layout(): ClusterLayout
+}
+
+/** Without a quorum the monitors would be waited for without end. */
+const MONITORS_MS = 5000
+
+export class ClusterHost implements ServedCluster {
+  readonly dir: string
+  readonly isInline: boolean
+  readonly runner: Runner
+  readonly log: Logger
+  readonly layout: () => ClusterLayout
+  readonly #stopping = new AbortController()
+  /** Aborts when the server stops. */
+  readonly signal: AbortSignal = this.#stopping.signal
+  readonly #atStop: (() => unknown)[] = []
+  readonly #atChange: ((words?: readonly string[]) => void)[] = []
+  #rados: Promise<Rados> | undefined
+
+  constructor(cluster: ServedCluster) {
+    this.dir = cluster.dir
+    this.isInline = cluster.isInline
+    this.runner = cluster.runner
+    this.log = cluster.log
+    this.layout = cluster.layout
+  }
+
+  /** A connection of its own as client.admin; the caller closes it. @throws SepiolaError ETIMEDOUT, ESHUTDOWN. */
+  async connect(): Promise<Rados> {
+    const { Rados } = await import('../../src/librados/mod.ts')
+    this.signal.throwIfAborted()
+    return Rados.connect({ dir: this.dir, signal: this.signal, timeoutMs: MONITORS_MS })
+  }
+
+  /** The connection that all parts share. */
+  rados(): Promise<Rados> {
+    this.#rados ??= this.connect().catch((error) => {
+      this.#rados = undefined // the next call tries again
+      throw error
+    })
+    return this.#rados
+  }
+
+  /** A command to the monitors, and its answer in JSON. @throws RadosError, SepiolaError ETIMEDOUT. */
+  async ask<T>(command: Readonly<Record<string, unknown>>, timeoutMs = MONITORS_MS): Promise<T> {
+    const rados = await this.rados()
+    const signal = AbortSignal.timeout(timeoutMs)
+    const { rc, outs, out } = await rados.monCommand({ ...command, format: 'json' }, undefined, { signal }).catch((error) => {
+      throw signal.aborted ? new SepiolaError('ETIMEDOUT', 'the monitors do not answer: they may have no quorum') : error
+    })
+    if (rc < 0) throw (await import('../../src/librados/mod.ts')).RadosError.of(rc, outs)
+    return JSON.parse(new TextDecoder().decode(out) || 'null') as T
+  }
+
+  /** Tells that a click has changed the cluster. @param words of its command. */
+  changed(words?: readonly string[]): void {
+    for (const listener of this.#atChange) listener(words)
+  }
+  onChanged(listener: (words?: readonly string[]) => void): void {
+    this.#atChange.push(listener)
+  }
+
+  /** For what a part holds; the shared connection is still there then. */
+  onStop(release: () => unknown): void {
+    this.#atStop.push(release)
+  }
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await Promise.allSettled(this.#atStop.splice(0).map(async (release) => release()))
+    await this.#rados?.then((rados) => rados.close()).catch(() => {})
+  }
+}

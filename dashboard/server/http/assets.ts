@@ -1,0 +1,35 @@
+// Serves the files of the page, as scripts/build-page.ts made them.
+import { readFile, stat } from 'node:fs/promises'
+import { promisify } from 'node:util'
+import { gzip } from 'node:zlib'
+import { type Call, HttpError } from './route.ts'
+
+const here = import.meta.url
+/** From the sources, or from a chunk of dist/. */
+const folder = new URL(here.endsWith('.ts') ? '../../../dist/page/' : '../page/', here)
+
+const types: Readonly<Record<string, string>> = {
+  html: 'text/html; charset=utf-8',
+  js: 'text/javascript; charset=utf-8',
+  css: 'text/css; charset=utf-8',
+  txt: 'text/plain; charset=utf-8',
+  svg: 'image/svg+xml',
+}
+/** No name has a dot but before its type, so none leads out of the folder. */
+const ASSET = /^(?:[\w-]+\/)?[\w-]+\.(html|js|css|txt|svg)$/
+
+/** @throws HttpError 404. */
+export async function sendAsset({ request, response }: Call, path: string): Promise<void> {
+  const name = path || 'index.html'
+  const type = types[ASSET.exec(name)?.[1] ?? '']
+  const found = type && (await stat(new URL(name, folder)).catch(() => undefined))
+  if (!found) throw new HttpError(404, path ? `there is no /${path}` : "the page has not been built: 'npm run build' does that")
+  // npm gives all files of all versions one mtime.
+  const etag = `W/"${found.size}-${found.ctimeMs}"`
+  const headers = { 'content-type': type, 'cache-control': 'no-cache', vary: 'accept-encoding', etag }
+  if (request.headers['if-none-match'] === etag) return void response.writeHead(304, headers).end()
+  const bytes = await readFile(new URL(name, folder))
+  if (!/\bgzip\b/.test(request.headers['accept-encoding'] ?? '')) return void response.writeHead(200, headers).end(bytes)
+  const packed = await promisify(gzip)(bytes, { level: 3 })
+  response.writeHead(200, { ...headers, 'content-encoding': 'gzip' }).end(packed)
+}

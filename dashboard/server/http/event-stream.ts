@@ -1,0 +1,27 @@
+// Server-Sent Events: the response to a call stays open, and the server pushes into it.
+import type { Call } from './route.ts'
+
+export interface EventStream {
+  send(event: string, data: unknown): void
+}
+
+/** Proxies end a response that is silent for a minute. */
+const KEEP_ALIVE_MS = 15_000
+/** A reader that lags by more is cut off: it connects again, and begins with the present. */
+const UNREAD_BYTES_MAX = 16 << 20
+
+/** It lasts until the call's signal aborts. */
+export function eventStream({ response, signal }: Call): EventStream {
+  const write = (text: string): void => {
+    if (response.writableLength > UNREAD_BYTES_MAX) response.destroy()
+    else if (!signal.aborted) response.write(text)
+  }
+  // The last header keeps nginx from collecting events.
+  response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store, no-transform', 'x-accel-buffering': 'no' })
+  write('retry: 1000\n\n')
+  if (!signal.aborted) {
+    const timer = setInterval(() => write(':\n\n'), KEEP_ALIVE_MS)
+    signal.addEventListener('abort', () => clearInterval(timer))
+  }
+  return { send: (event, data) => write(`event: ${event}\ndata: ${JSON.stringify(data)}\n\n`) }
+}

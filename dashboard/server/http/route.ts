@@ -1,0 +1,84 @@
+// Route: one call of the page's API, with the ways to read a request and to refuse it.
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Refusal } from '../../contract/session.ts'
+
+export interface Call {
+  readonly request: IncomingMessage
+  readonly response: ServerResponse
+  readonly query: URLSearchParams
+  /** Aborts when the response is over: the page has gone, the session has ended, or the server stops. */
+  readonly signal: AbortSignal
+}
+
+/** Its result is sent as JSON, unless it has begun the response itself. Only a route that changes nothing may be a GET. */
+export type Route = (call: Call) => unknown
+/** By method and the path behind `api/PART/`: 'GET list'. */
+export type Routes = Readonly<Record<string, Route>>
+
+export class HttpError extends Error {
+  override readonly name = 'HttpError'
+  readonly status: number
+  constructor(status: number, message: string) {
+    super(message)
+    this.status = status
+  }
+}
+
+/** @throws HttpError 400. */
+export function required({ query }: Call, name: string): string {
+  const value = query.get(name)
+  if (value === null) throw new HttpError(400, `the parameter '${name}' is missing`)
+  return value
+}
+
+const JSON_BYTES_MAX = 1 << 20
+
+/** The body, of which the caller checks each field. @throws HttpError 400, 413. */
+export async function jsonBody({ request }: Call): Promise<Readonly<Record<string, unknown>>> {
+  const chunks: Buffer[] = []
+  let size = 0
+  for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+    size += chunk.byteLength
+    if (size > JSON_BYTES_MAX) throw new HttpError(413, `the request has more than ${JSON_BYTES_MAX} bytes`)
+    chunks.push(chunk)
+  }
+  let body: unknown
+  try {
+    body = JSON.parse(Buffer.concat(chunks).toString())
+  } catch (error) {
+    throw new HttpError(400, `the request is no JSON: ${(error as Error).message}`)
+  }
+  if (typeof body !== 'object' || body === null) throw new HttpError(400, 'the request is no JSON object')
+  return body as Record<string, unknown>
+}
+
+export function sendJson(response: ServerResponse, status: number, value: unknown): void {
+  response.writeHead(status, { 'content-type': 'application/json; charset=utf-8' }).end(JSON.stringify(value ?? null))
+}
+
+const statusOfCode: Readonly<Record<string, number>> = {
+  EINVAL: 400,
+  ENAMETOOLONG: 400,
+  EISDIR: 400,
+  ENOTDIR: 400,
+  EPERM: 403,
+  EACCES: 403,
+  EROFS: 403,
+  ENOENT: 404,
+  EEXIST: 409,
+  EBUSY: 409,
+  ENOTEMPTY: 409,
+  EFBIG: 413,
+  ESHUTDOWN: 503,
+  ETIMEDOUT: 504,
+  ENOSPC: 507,
+  EDQUOT: 507,
+}
+
+export function refusalOf(error: unknown): { readonly status: number; readonly refusal: Refusal } {
+  if (!(error instanceof Error)) return { status: 500, refusal: { error: String(error) } }
+  if (error instanceof HttpError) return { status: error.status, refusal: { error: error.message } }
+  if (error.name === 'UsageError') return { status: 400, refusal: { error: error.message } }
+  const code = 'code' in error && typeof error.code === 'string' ? error.code : undefined
+  return { status: statusOfCode[code ?? ''] ?? 500, refusal: { error: error.message, code } }
+}

@@ -1,0 +1,13 @@
+// The parts of the server. Each is loaded at its first call: a dashboard that nobody visits asks the cluster nothing.
+import type { ClusterHost } from './host.ts'
+import type { Routes } from './http/route.ts'
+
+export type Part = () => Promise<{ routes(host: ClusterHost): Routes }>
+
+/** At api/PART/NAME, for those who have signed in. */
+export const apiParts: Readonly<Record<string, Part>> = {
+  commands: () => import('./commands/mod.ts'),
+}
+
+/** At /PART, for all who reach the port; the route is 'GET PART'. */
+export const openParts: Readonly<Record<string, Part>> = {}

@@ -1,0 +1,102 @@
+// The dashboard's HTTP server: the page, and for a cluster its API and metrics.
+import { once } from 'node:events'
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { SepiolaError } from '../../src/base/mod.ts'
+import type { SessionState } from '../contract/session.ts'
+import { Api, isApiPath } from './api.ts'
+import { ClusterHost, type ServedCluster } from './host.ts'
+import { sendAsset } from './http/assets.ts'
+import { guardHeaders, OwnOrigin } from './http/origin.ts'
+import { type Call, HttpError, refusalOf, sendJson } from './http/route.ts'
+
+export interface ServerOptions {
+  readonly host: string
+  /** 0: any free one. */
+  readonly port: number
+  /** Of proxies before it. */
+  readonly origins?: readonly string[]
+  /** Absent: the laboratory alone, which needs no password. */
+  readonly cluster?: ServedCluster & { readonly password: string }
+}
+
+export interface DashboardServer {
+  readonly port: number
+  /** Since the page's last call ended; an open page always has one. Scrapes of metrics do not count. */
+  readonly idleMs: number
+  stop(): Promise<void>
+}
+
+/** An upload may take any time, but no connection is silent for longer. */
+const SILENT_MS = 600_000
+/** A query holds up to two names of 4 KiB, each byte in three. */
+const HEADER_BYTES_MAX = 64 << 10
+
+/** @throws SepiolaError EBUSY, EINVAL when it cannot listen there. */
+export async function startDashboard(options: ServerOptions): Promise<DashboardServer> {
+  const { cluster } = options
+  const origin = new OwnOrigin(options.host, options.origins ?? [])
+  const host = cluster && new ClusterHost(cluster)
+  const api = host && new Api(host, cluster.password)
+  let calls = 0
+  let usedAt = Number.NEGATIVE_INFINITY
+
+  function answer(call: Call, path: string): unknown {
+    const { headers, method } = call.request
+    origin.checkHost(headers)
+    if (!isApiPath(path)) {
+      if (method !== 'GET' && method !== 'HEAD') throw new HttpError(404, `there is no ${method} /${path}`)
+      return sendAsset(call, path)
+    }
+    origin.checkCaller(headers)
+    if (api) return api.answer(call, path)
+    if (path === 'api/session') return { hasCluster: false } satisfies SessionState
+    throw new HttpError(404, "this is the laboratory alone: 'sepiola up' starts a cluster")
+  }
+
+  async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const over = new AbortController()
+    response.once('close', () => over.abort())
+    for (const [name, value] of guardHeaders) response.setHeader(name, value)
+    const [, path = '', search] = /^\/([^?]*)(.*)$/.exec(request.url ?? '') ?? []
+    if (path.startsWith('api/')) {
+      calls++
+      response.once('close', () => {
+        calls--
+        usedAt = performance.now()
+      })
+    }
+    try {
+      const result = await answer({ request, response, query: new URLSearchParams(search), signal: over.signal }, path)
+      if (!response.headersSent) sendJson(response, 200, result)
+    } catch (error) {
+      if (over.signal.aborted) return
+      const { status, refusal } = refusalOf(error)
+      if (status === 500)
+        cluster?.log.warn({ path, err: error instanceof Error ? error.stack : refusal.error }, 'a call of the page failed')
+      if (response.headersSent) response.destroy()
+      else sendJson(response, status, refusal)
+      request.resume()
+    }
+  }
+
+  const server = createServer({ requestTimeout: 0, headersTimeout: 60_000, maxHeaderSize: HEADER_BYTES_MAX }, serve).setTimeout(SILENT_MS)
+  await listen(server, options)
+  return {
+    port: (server.address() as AddressInfo).port,
+    get idleMs() {
+      return calls > 0 ? 0 : performance.now() - usedAt
+    },
+    async stop() {
+      server.close().closeAllConnections()
+      await host?.stop()
+    },
+  }
+}
+
+async function listen(server: Server, { host, port }: ServerOptions): Promise<void> {
+  await once(server.listen({ host, port, exclusive: true }), 'listening').catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code === 'EADDRINUSE') throw new SepiolaError('EBUSY', `port ${port} on ${host} is in use by another program`, { cause })
+    throw new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })
+  })
+}

@@ -1,0 +1,31 @@
+// Bundles the dashboard's page into dist/page: the frame, a chunk for each view, and one style sheet. Run by itself, it builds nothing else.
+import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { build } from 'esbuild'
+
+export const PAGE_ENTRY = 'dashboard/page/main.tsx'
+
+const root = join(import.meta.dirname, '..')
+const outdir = join(root, 'dist', 'page')
+
+export async function buildPage(): Promise<void> {
+  const { outputFiles } = await build({
+    entryPoints: [join(root, PAGE_ENTRY)],
+    outdir,
+    write: false,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    target: ['chrome123', 'firefox128', 'safari17.5'],
+    charset: 'utf8',
+    minify: true,
+    logLevel: 'warning',
+  })
+  rmSync(outdir, { recursive: true, force: true })
+  mkdirSync(outdir, { recursive: true })
+  // main.css has the styles of all views; esbuild writes those of each once more.
+  for (const { path, contents } of outputFiles) if (!path.endsWith('.css') || basename(path) === 'main.css') writeFileSync(path, contents)
+  for (const file of ['index.html', 'icon.svg']) copyFileSync(join(root, 'dashboard', 'page', file), join(outdir, file))
+}
+
+if (import.meta.main) await buildPage()

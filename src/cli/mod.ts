@@ -1,0 +1,4 @@
+// The parts of the `sepiola` program that the dashboard runs, too.
+export { main } from './command.ts'
+export { takeGlobals } from './common/globals.ts'
+export type { CliIo } from './common/io.ts'

@@ -1,0 +1,82 @@
+// The dashboard in a real browser, and its API without one. The page is that of the last build.
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import type { AxeResults } from 'axe-core'
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
+import type { DashboardAccess } from '../../cluster/mod.ts'
+import { TOKEN_HEADER } from '../../dashboard/contract/session.ts'
+
+const chromiumPath = (process.env['PATH'] ?? '')
+  .split(delimiter)
+  .flatMap((folder) => ['chromium', 'chromium-browser'].map((name) => join(folder, name)))
+  .find(existsSync)
+export const hasChromium = chromiumPath !== undefined
+
+/** A name that does harm wherever it is not kept as text: the page would ask for an image that there is not. */
+export const MARKUP = `<img src=x onerror=alert(1)> "q" 'a' &amp; 名`
+
+export async function launchBrowser(): Promise<Browser> {
+  if (!chromiumPath) throw new Error('chromium is not on the PATH')
+  const { chromium } = await import('playwright-core')
+  return chromium.launch({ executablePath: chromiumPath, args: ['--disable-gpu', '--disable-quic'] })
+}
+
+export interface Visit {
+  readonly page: Page
+  /** Errors that nobody caught, refusals by the content security policy, markup that has acted, requests to other origins. */
+  readonly problems: string[]
+  /** Goes to a view: `show('buckets', { bucket })`. */
+  show(view: string, params?: Record<string, string>): Promise<void>
+}
+
+/** Opens the page, and signs in if there is a password. */
+export async function visit(
+  browser: Browser,
+  { url, password }: { url: string; password?: string },
+  options: BrowserContextOptions = {},
+): Promise<Visit> {
+  const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, locale: 'en-US', ...options })
+  page.setDefaultTimeout(60_000)
+  const problems: string[] = []
+  page.on('pageerror', (error) => problems.push(error.stack ?? error.message))
+  page.on('console', (message) => /Content Security Policy/i.test(message.text()) && problems.push(message.text()))
+  page.on('request', (request) => {
+    const to = new URL(request.url())
+    if (to.protocol !== 'data:' && (to.origin !== new URL(url).origin || to.pathname === '/x')) problems.push(`asked for ${to}`)
+  })
+  await page.goto(url)
+  if (password !== undefined) {
+    await page.locator('input[type=password]').fill(password)
+    await page.keyboard.press('Enter')
+    await page.locator('.frame').waitFor()
+  }
+  return {
+    page,
+    problems,
+    show: async (view, params) => void (await page.goto(new URL(`#/${view}?${new URLSearchParams(params)}`, url).href)),
+  }
+}
+
+/** What axe-core finds against WCAG 2.1 AA in the page as it is, and whether it is wider than its window. */
+export async function barriers(page: Page): Promise<string[]> {
+  if (!(await page.evaluate("'axe' in window"))) await page.evaluate((await import('axe-core')).default.source)
+  const violations = await page.evaluate<AxeResults['violations']>(
+    "axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], resultTypes: ['violations'] }).then((found) => found.violations)",
+  )
+  const isTooWide = await page.evaluate('document.documentElement.scrollWidth > innerWidth')
+  return [
+    ...violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)),
+    ...(isTooWide ? ['the page scrolls sideways'] : []),
+  ]
+}
+
+export type ApiCaller = (path: string, init?: Omit<RequestInit, 'headers'> & { headers?: Record<string, string> }) => Promise<Response>
+
+/** Signs in as the page does. @returns a `fetch` for the paths behind api/. */
+export async function apiCaller({ url, password }: DashboardAccess): Promise<ApiCaller> {
+  const response = await fetch(`${url}api/session`, { method: 'POST', body: JSON.stringify({ password }) })
+  if (!response.ok) throw new Error(await response.text())
+  const { token } = (await response.json()) as { token: string }
+  const [cookie = ''] = (response.headers.get('set-cookie') ?? '').split(';')
+  return (path, init = {}) => fetch(`${url}api/${path}`, { ...init, headers: { cookie, [TOKEN_HEADER]: token, ...init.headers } })
+}
