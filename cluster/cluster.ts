@@ -325,6 +325,11 @@ export class Cluster implements AsyncDisposable {
     await this.#runner.inject(this.#known(daemon), faults)
   }
 
+  /** Those that have been injected into a daemon. */
+  faults(daemon: string): Faults {
+    return this.#runner.faults()[this.#known(daemon)] ?? {}
+  }
+
   /** Resolves once all running OSDs are up and every PG is active+clean. @throws SepiolaError ETIMEDOUT with the last status. */
   async waitForClean({ timeoutMs = 60_000 }: { timeoutMs?: number } = {}): Promise<void> {
     const deadline = performance.now() + timeoutMs

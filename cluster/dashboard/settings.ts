@@ -46,13 +46,22 @@ export function readSettings(dir: string): DashboardSettings {
   }
 }
 
-/** A port that nobody has asked for now gives way to a free one. @throws SepiolaError EBUSY, EINVAL, EIO. */
-export async function chooseSettings(dir: string, layout: ClusterLayout, asked: DashboardOptions): Promise<DashboardSettings> {
+/**
+ * A port that nobody has asked for now gives way to a free one.
+ * @param ownPort is about to be let go.
+ * @throws SepiolaError EBUSY, EINVAL, EIO.
+ */
+export async function chooseSettings(
+  dir: string,
+  layout: ClusterLayout,
+  asked: DashboardOptions,
+  ownPort?: number,
+): Promise<DashboardSettings> {
   const before = existsSync(paths.dashboard(dir)) ? readSettings(dir) : undefined
   const host = asked.host ?? before?.host ?? '127.0.0.1'
   const taken = portsOf(layout)
   const wanted = asked.port ?? before?.port ?? (layout.mons[0]?.port === CEPH_PORTS.monitor ? CEPH_PORTS.exporter : 0)
-  const mayHave = wanted > 0 && !taken.includes(wanted) && (await isFree(host, wanted))
+  const mayHave = wanted > 0 && !taken.includes(wanted) && ((await isFree(host, wanted)) || wanted === ownPort)
   if (asked.port && !mayHave)
     throw new SepiolaError('EBUSY', `port ${wanted} on ${host}, wanted for the dashboard, is in use: choose another with --dashboard-port`)
   return {

@@ -1,4 +1,5 @@
 // Starts a cluster's dashboard where its daemons are: inside this process, or in one of its own.
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import type { ServedCluster } from '../../dashboard/mod.ts'
 import { spawnDaemon, stopDaemon } from '../daemons/processes.ts'
 import { writeFileDurably } from '../directory/files.ts'
@@ -10,16 +11,35 @@ export interface RunningDashboard {
   stop(): Promise<void>
 }
 
-/** @throws SepiolaError when it cannot listen. */
-export async function launchDashboard(cluster: ServedCluster, settings: DashboardSettings): Promise<RunningDashboard> {
-  const { dir } = cluster
-  writeFileDurably(paths.dashboard(dir), `${JSON.stringify({ formatVersion: 1, ...settings }, null, 2)}\n`)
-  const access = accessBy(settings)
-  if (cluster.isInline) {
-    const { startDashboard } = await import('../../dashboard/mod.ts')
-    const { stop } = await startDashboard({ ...settings, cluster: { ...cluster, password: settings.password } })
-    return { access, stop }
+/** Settings that it could not start with are not kept. @throws SepiolaError when it cannot listen. */
+async function startWith(
+  dir: string,
+  settings: DashboardSettings,
+  start: () => Promise<RunningDashboard['stop']>,
+): Promise<RunningDashboard> {
+  const path = paths.dashboard(dir)
+  const before = existsSync(path) ? readFileSync(path, 'utf8') : undefined
+  const text = `${JSON.stringify({ formatVersion: 1, ...settings }, null, 2)}\n`
+  if (text !== before) writeFileDurably(path, text)
+  try {
+    return { access: accessBy(settings), stop: await start() }
+  } catch (error) {
+    if (before === undefined) rmSync(path)
+    else writeFileDurably(path, before)
+    throw error
   }
-  await spawnDaemon(dir, DASHBOARD)
-  return { access, stop: () => stopDaemon(dir, DASHBOARD) }
+}
+
+export const spawnDashboard = (dir: string, settings: DashboardSettings): Promise<RunningDashboard> =>
+  startWith(dir, settings, async () => {
+    await spawnDaemon(dir, DASHBOARD)
+    return () => stopDaemon(dir, DASHBOARD)
+  })
+
+export function launchDashboard(cluster: ServedCluster, settings: DashboardSettings): Promise<RunningDashboard> {
+  if (!cluster.isInline) return spawnDashboard(cluster.dir, settings)
+  return startWith(cluster.dir, settings, async () => {
+    const { startDashboard } = await import('../../dashboard/mod.ts')
+    return (await startDashboard({ ...settings, cluster: { ...cluster, password: settings.password } })).stop
+  })
 }

@@ -13,6 +13,7 @@ const isOfPg = (words: readonly string[]): boolean => words.length > 1 && /^\d+\
 const handlers: Record<string, () => Promise<Handler>> = {
   up: async () => (await import('./up.ts')).runUp,
   down: async () => (await import('./up.ts')).runDown,
+  dashboard: async () => (await import('./dashboard.ts')).runDashboard,
   cluster: async () => (await import('./cluster.ts')).runCluster,
   rados: async () => {
     const { runRados } = await import('./rados/run.ts')

@@ -10,6 +10,7 @@ import { radosgwAdminTool, rgwTool } from './rgw/words.ts'
 const own = [
   'up',
   'down',
+  'dashboard',
   'thrash',
   'locate',
   'objectstore fsck',

@@ -11,7 +11,8 @@ export const helpText = `usage: sepiola [--dir DIR | --mon HOST:PORT,... --keyri
 Start and break a cluster
   up                 start a cluster, or restart the one in DIR, and wait for HEALTH_OK
   down               stop it
-  cluster            ls, add-osd, rotate-key, kill, start, pause, resume, partition, heal, inject: its daemons, and faults on purpose
+  dashboard          the address and password of the page that shows it live
+  cluster            ls, add-osd, add-mds, add-rgw, rotate-key, kill, start, pause, resume, partition, heal, inject: its daemons, and faults on purpose
   thrash             break the cluster for N minutes under a load whose every answer is checked
 
 Look and administer (as ceph)
@@ -55,6 +56,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   completion: async () =>
     'sepiola completion: a script for bash and zsh that completes commands; in ~/.bashrc: source <(sepiola completion)',
   down: async () => 'sepiola down [--dir D]: stops all daemons of D cleanly',
+  dashboard: async () => (await import('./dashboard.ts')).dashboardHelp,
   tell: async () =>
     Object.values((await import('./ceph/tell/usage.ts')).tellTools)
       .filter(({ name }) => name.startsWith('tell'))

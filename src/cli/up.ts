@@ -1,4 +1,5 @@
 // `sepiola up` and `sepiola down`: start a cluster of processes, and stop it.
+
 import { resolve } from 'node:path'
 import {
   Cluster,
@@ -20,9 +21,10 @@ import {
 } from '../../cluster/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
+import { dashboardFlags, dashboardFlagsHelp, dashboardLines, dashboardOptions } from './dashboard.ts'
 
 const upUsage =
-  'sepiola up [--dir D] [--mons 3] [--osds 3 | --topology FILE] [--mds 1] [--rgw 1] [--size 3] [--port-base 6789] [--s3-port 9000] [--access-key A --secret-key S] [S3-ENDPOINT] [--store block|memory] [--tls | --tls-cert F --tls-key F --tls-ca F] [--no-ceph-protocol] [--option NAME=VALUE]... [--restart] [--detach]'
+  'sepiola up [--dir D] [--mons 3] [--osds 3 | --topology FILE] [--mds 1] [--rgw 1] [--size 3] [--port-base 6789] [--s3-port 9000] [--access-key A --secret-key S] [S3-ENDPOINT] [DASHBOARD | --no-dashboard] [--store block|memory] [--tls | --tls-cert F --tls-key F --tls-ca F] [--no-ceph-protocol] [--option NAME=VALUE]... [--restart] [--detach]'
 
 export const upHelp = `${upUsage}
 The defaults are those of a new cluster. One that there is starts as it was, with what the flags change: more OSDs, other numbers of metadata servers and
@@ -38,6 +40,7 @@ S3-ENDPOINT, kept over restarts as the rest is:
   --s3-anonymous, --no-s3-anonymous   requests without a signature are the first user's: WHOEVER REACHES THE PORT MAY READ, CHANGE AND DELETE EVERYTHING.
                              Pages from elsewhere in a browser may not, unless a bucket's CORS rules name their origin.
   --s3-anonymous BUCKET,...  the same for the objects of these buckets alone, which are made if need be
+${dashboardFlagsHelp}
 Ceph's own programs connect with DIR/ceph.conf. --no-ceph-protocol shuts them out, until --ceph-protocol lets them in again.
 Without --detach the daemons end with this command, whatever ends it; --restart starts those again that die.
 A daemon of a cluster that there is may fail to start: the others serve without it, and stderr says why and what to do. The exit code is 0 then, and --format
@@ -72,6 +75,8 @@ const flags = {
   'tls-key': { type: 'string' },
   'ceph-protocol': { type: 'boolean' },
   'no-ceph-protocol': { type: 'boolean' },
+  ...dashboardFlags,
+  'no-dashboard': { type: 'boolean' },
   option: { type: 'string', multiple: true },
   restart: { type: 'boolean' },
   detach: { type: 'boolean' },
@@ -86,6 +91,8 @@ export async function runUp(argv: readonly string[], globals: Globals, io: CliIo
   if (values.topology !== undefined && values.osds !== undefined)
     throw new UsageError('--topology says how many OSDs there are: leave out --osds')
   if (values.detach && values.restart) throw new UsageError('--restart needs somebody to watch: leave out --detach')
+  const dashboard = dashboardOptions(values)
+  if (dashboard && values['no-dashboard']) throw new UsageError('--no-dashboard takes no settings of a dashboard')
   const options: Record<string, string> = {}
   for (const pair of values.option ?? []) {
     const at = pair.indexOf('=')
@@ -110,6 +117,7 @@ export async function runUp(argv: readonly string[], globals: Globals, io: CliIo
     accessKey: values['access-key'],
     secretKey: values['secret-key'],
     ...s3Options(values),
+    dashboard: dashboard ?? !values['no-dashboard'],
     options,
     cephProtocol: turned(values, 'ceph-protocol'),
     tls: tlsChoice(values, globals.tlsCa),
@@ -226,6 +234,7 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
   const serves = (kind: DaemonKind): boolean =>
     daemonsOf(layout).some((daemon) => daemon.kind === kind && !down.some(({ name }) => name === daemon.name))
   const ceph = speaksCeph(layout) ? cluster.ceph : undefined
+  const dashboard = cluster.hasDashboard ? cluster.dashboard : undefined
   if (globals.format !== 'plain') {
     const { endpoint, region, accessKeyId, secretAccessKey, caFile } = layout.rgws.length > 0 ? cluster.s3 : ({} as Partial<S3Access>)
     const s3 = endpoint === undefined ? undefined : { endpoint, region, accessKeyId, secretAccessKey, caFile }
@@ -236,6 +245,7 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
       mon_hosts: layout.monHosts,
       s3,
       ceph: ceph && { conf: ceph.conf, keyring: ceph.keyring },
+      dashboard,
       seconds: startedInMs / 1000,
       health: startedHealth,
       down: down.map(({ name, ended }) => ({ id: name, ended })),
@@ -247,6 +257,7 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
   const lines = [
     `${startedHealth} in ${(startedInMs / 1000).toFixed(1)} s: ${count('mon', 'monitor')}, ${count('osd', 'OSD')}, ${count('mds', 'metadata server')}, ${count('rgw', 'S3 gateway')} in ${cluster.dir}`,
     '',
+    ...(dashboard ? dashboardLines(dashboard).map((line) => `  ${line}`) : []),
     `  monitors    ${layout.monHosts.join(' ')}`,
     `  gRPC        ${layout.mons.map((m) => `${m.host}:${m.grpcPort}`).join(' ')}`,
     `  keyring     ${cluster.dir}/keyring`,

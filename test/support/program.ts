@@ -84,7 +84,21 @@ export class UpCluster {
   }
 
   private static async up(dir: string, args: readonly string[]): Promise<{ fsid: string; mon_hosts: string[]; s3: S3Keys }> {
-    const out = await sepiolaOk(['up', '--dir', dir, '--detach', '--port-base', '0', '--s3-port', '0', '--format', 'json', ...args])
+    const page = args.some((arg) => arg.startsWith('--dashboard')) ? [] : ['--no-dashboard']
+    const out = await sepiolaOk([
+      'up',
+      '--dir',
+      dir,
+      '--detach',
+      ...page,
+      '--port-base',
+      '0',
+      '--s3-port',
+      '0',
+      '--format',
+      'json',
+      ...args,
+    ])
     return JSON.parse(out) as { fsid: string; mon_hosts: string[]; s3: S3Keys }
   }
 

@@ -1,5 +1,7 @@
 // Action: a button, and beside it the command that does the same.
+
 import { useId, useState } from 'preact/hooks'
+import { clusterCall } from '../../contract/cluster-calls.ts'
 import { type CommandOutcome, shellLine, shellWord } from '../../contract/commands.ts'
 import { run, session } from './api.ts'
 import { Notice } from './components.tsx'
@@ -46,13 +48,14 @@ interface Command {
 
 /** What is copied also names the cluster's directory, so that it works in any folder. */
 export function CommandLine({ words, program = 'sepiola', input, id }: Command & { id?: string }) {
-  const dir = session.value?.cluster?.dir
+  const { dir, isInline } = session.value?.cluster ?? {}
+  const call = isInline && program === 'sepiola' ? clusterCall(words) : undefined
   const pipe = input === undefined ? '' : `printf %s ${shellWord(input)} | `
   const where = program === 'sepiola' && dir ? ['--dir', dir] : []
   return (
     <span class="command">
-      <code id={id}>{pipe + shellLine([program, ...words])}</code>
-      <CopyButton text={pipe + shellLine([program, ...where, ...words])} />
+      <code id={id}>{call ?? pipe + shellLine([program, ...words])}</code>
+      <CopyButton text={call ?? pipe + shellLine([program, ...where, ...words])} />
     </span>
   )
 }

@@ -7,6 +7,10 @@ export function takeFiles(argv: readonly string[]): { words: string[]; input: st
   const files: Record<string, string> = {}
   for (let i = 0; i < argv.length; i++) {
     const word = argv[i] as string
+    if (word === '--') {
+      words.push(...argv.slice(i))
+      break
+    }
     if (word === '-i' || word === '-o' || word === '--in-file' || word === '--out-file') {
       const path = argv[++i]
       if (path === undefined) throw new UsageError(`${word} needs a file name`)

@@ -17,7 +17,7 @@ export const instead: Readonly<Record<string, string>> = {
   orch: manager("'sepiola cluster' lists, starts, stops and adds daemons"),
   balancer: manager("'sepiola osd reweight-by-utilization' moves data from full OSDs to empty ones"),
   crash: manager("a daemon's last words are in its log, DIR/log/NAME.log, and 'sepiola cluster ls' shows who is dead"),
-  dashboard: noModule('sepiola status'),
+  dashboard: manager("'sepiola dashboard' prints the address of Sepiola's own"),
   device: manager("'sepiola osd metadata' shows the OSDs' disks, and smartctl their health"),
   insights: manager("'sepiola report' shows everything at once"),
   healthcheck: manager("'sepiola log last 100' shows how health has changed"),

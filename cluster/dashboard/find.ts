@@ -1,0 +1,38 @@
+// Finds the dashboard of a cluster that runs, and starts it where there is none.
+import { existsSync } from 'node:fs'
+import { SepiolaError } from '../../src/base/mod.ts'
+import { stopDaemon } from '../daemons/processes.ts'
+import { DASHBOARD, daemonsOf, paths, readLayout } from '../directory/layout.ts'
+import { assertRunning, daemonState, isAlive } from '../directory/states.ts'
+import type { DashboardOptions } from '../setup/options.ts'
+import { whileClaimed } from '../setup/osds.ts'
+import { isFree } from '../setup/ports.ts'
+import { accessBy, checkDashboard, chooseSettings, type DashboardAccess, readSettings } from './settings.ts'
+import { spawnDashboard } from './start.ts'
+
+/** @throws SepiolaError EINVAL. */
+async function ofProgram(dir: string, changes: DashboardOptions | undefined): Promise<DashboardAccess> {
+  const settings = existsSync(paths.dashboard(dir)) && readSettings(dir)
+  if (settings && !changes && !(await isFree(settings.host, settings.port))) return accessBy(settings)
+  throw new SepiolaError(
+    'EINVAL',
+    'the daemons of this cluster are inside a program, which says what its dashboard is: Cluster.start({ dashboard })',
+  )
+}
+
+/** @param changes start it anew, which ends all sessions. @throws SepiolaError ENOENT, ESHUTDOWN (the cluster), EINVAL, EBUSY (the changes). */
+export async function findDashboard(dir: string, changes?: DashboardOptions): Promise<DashboardAccess> {
+  checkDashboard(changes)
+  const layout = readLayout(dir)
+  const running = () => (isAlive(daemonState(dir, DASHBOARD)) ? readSettings(dir) : undefined)
+  const pids = daemonsOf(layout).flatMap(({ name }) => daemonState(dir, name).pid ?? [])
+  if (new Set(pids).size < pids.length) return ofProgram(dir, changes)
+  if (pids.length === 0 && !running()) await assertRunning(dir, layout)
+  return whileClaimed(dir, async () => {
+    const before = running()
+    if (before && !changes) return accessBy(before)
+    const settings = await chooseSettings(dir, layout, changes ?? {}, before?.port)
+    await stopDaemon(dir, DASHBOARD)
+    return (await spawnDashboard(dir, settings)).access
+  })
+}
