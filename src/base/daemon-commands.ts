@@ -34,6 +34,7 @@ export const monShapes: Shapes = {
   ...common,
   mon_status: ['', 'Shows how it sees the others.'],
   quorum_status: ['', 'Shows who is in the quorum.'],
+  sessions: ['', 'Lists the clients and daemons that are connected to it.'],
   ...config,
 }
 export const mdsShapes: Shapes = {
@@ -45,6 +46,7 @@ export const mdsShapes: Shapes = {
   'client evict': ['id', 'Ends the session of a client, and fences it.'],
   'cache status': ['', 'Shows how large its cache is.'],
   'dump inode': ['number', 'Shows what it knows of an inode.'],
+  'dump locks': ['', 'Lists the locks of files that clients hold or wait for.'],
   'flush journal': ['', 'Writes what the journal holds to its place.'],
   'damage ls': ['', 'Lists what it has found damaged.'],
   'scrub start': ['path scrubops', 'Looks through a tree for what is damaged.'],

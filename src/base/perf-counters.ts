@@ -48,6 +48,8 @@ export interface OsdPerfDump {
   readonly pools: Readonly<Record<string, PerfWork>>
   /** Of the data objects of RBD images, by "POOL_ID/NAMESPACE/IMAGE_ID". The pool is that of the image's header. */
   readonly images: Readonly<Record<string, PerfOps>>
+  /** What recovery and backfill have brought here, by the id of the OSD that sent it. */
+  readonly recovery_from: Readonly<Record<string, { readonly objects: number; readonly bytes: number }>>
 }
 
 /** All, or the group that the command names, or one counter of it. @throws SepiolaError ENOENT. */

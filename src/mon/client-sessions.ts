@@ -2,6 +2,7 @@
 import type { pb } from '../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, SepiolaError } from '../base/mod.ts'
 import type { Timers } from '../env/mod.ts'
+import { ANY_HOST, instanceString } from '../maps/mod.ts'
 import type { AuthServer, Message } from '../msg/mod.ts'
 import { AuthSessions } from './auth-sessions.ts'
 import type { ClientSession } from './client-session.ts'
@@ -105,6 +106,15 @@ export class ClientSessions {
       found = true
     }
     return found
+  }
+
+  /** As `tell mon.X sessions` shows them. One that has subscribed to nothing has come for a single command, such as this. */
+  list(): object[] {
+    return [...this.#requesters].map(([session, { name, host = ANY_HOST, nonce }]) => ({
+      entity_name: name,
+      addr: instanceString({ host, port: 0, nonce }),
+      subscriptions: this.#host.subscriptions.topicsOf(session),
+    }))
   }
 
   ended(session: ClientSession): void {

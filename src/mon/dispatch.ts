@@ -55,6 +55,7 @@ export interface DispatchHost {
   /** Something may be pending now: propose it soon. With `waiter`, tell when it is committed, or that this reign ended first. */
   changed(waiter?: Waiter): void
   hasPending(): boolean
+  sessions(): object[]
   toLeader(type: MessageName, body: object, data: Uint8Array): void
   toQuorum(type: MessageName, body: object, data: Uint8Array): void
   /** To an entity's sessions here or on another monitor. */
@@ -94,7 +95,7 @@ export class Dispatch {
     this.#host = host
     this.#log = log
     this.#commands = new Map(services.flatMap((s) => s.commands ?? []).map((c) => [c.prefix, c]))
-    this.#own = new Map(ownCommands(services).map((c) => [c.prefix, c]))
+    this.#own = new Map(ownCommands(services, () => host.sessions()).map((c) => [c.prefix, c]))
     for (const service of services) {
       for (const type of service.messages ?? [])
         this.#handlers.set(type, { service, everywhere: service.everywhere?.includes(type) ?? false })

@@ -459,6 +459,7 @@ export class MonitorDaemon {
         this.#proposals.soon()
       },
       hasPending: () => this.#proposals.hasPending(),
+      sessions: () => this.#clients.list(),
       toLeader: (type, body, data) => {
         if (this.#node.leader !== undefined) this.#toPeer(this.#node.leader, type, body, data)
       },

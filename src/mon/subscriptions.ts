@@ -40,6 +40,10 @@ export class Subscriptions {
     if (this.#sessions.has(session)) this.#waiting.add(session)
   }
 
+  topicsOf(session: ClientSession): string[] {
+    return [...(this.#sessions.get(session)?.keys() ?? [])]
+  }
+
   drop(session: ClientSession): void {
     this.#sessions.delete(session)
     this.#waiting.delete(session)

@@ -7,7 +7,7 @@ const ALSO_ALONE: ReadonlySet<string> = new Set(['mon_status', 'quorum_status', 
 
 const json = (value: unknown): CommandResult => ({ rc: 0, outs: '', out: JSON.stringify(value) })
 
-export function ownCommands(services: readonly MonService[]): Command[] {
+export function ownCommands(services: readonly MonService[], sessions: () => object[]): Command[] {
   const shared = services.flatMap(({ commands = [] }) => commands.filter(({ prefix }) => ALSO_ALONE.has(prefix)))
   const own: Command[] = [
     ...shared.map((command) => ({
@@ -35,6 +35,13 @@ export function ownCommands(services: readonly MonService[]): Command[] {
     args: ['injected_args*'],
     description: 'set options of this monitor alone: --OPTION VALUE ...',
     run: (request, { options }) => ({ ...json({}), outs: injectArgs(options, request.args['injected_args']) }),
+  })
+  own.push({
+    prefix: 'sessions',
+    permission: 'r',
+    args: [],
+    description: 'list the clients and daemons that are connected to this monitor',
+    run: () => json(sessions()),
   })
   const help: Command = {
     prefix: 'help',

@@ -1,5 +1,5 @@
 // Administration: JSON commands, as `ceph tell mds.NAME ...`.
-import type { pb } from '../../../proto/mod.ts'
+import { LockRule, LockType, type pb } from '../../../proto/mod.ts'
 import { mayCommandMds, negativeErrno, utf8 } from '../../base/mod.ts'
 import { pathOf } from './access.ts'
 import type { MdsCore } from './core.ts'
@@ -8,6 +8,8 @@ import { MdsError } from './errors.ts'
 
 type Reply = (rc: number, outs: string, out?: unknown) => void
 type Command = (core: MdsCore, args: Readonly<Record<string, unknown>>, reply: Reply) => void
+
+const LOCKS_LISTED_MAX = 10_000
 
 const ofSessions: Readonly<Record<'ls' | 'evict', Command>> = {
   ls: (core, _args, reply) => {
@@ -67,6 +69,21 @@ const commands: Readonly<Record<string, Command>> = {
       '',
       [...core.damages].map(([what, since]) => ({ damage_type: 'metadata', what, since })),
     ),
+  'dump locks': (core, _args, reply) => {
+    const locks = [...core.locks.all()].slice(0, LOCKS_LISTED_MAX).map(({ inode, lock, isHeld }) => ({
+      ino: inode.ino,
+      path: pathOf(inode)
+        ?.map((name) => `/${name}`)
+        .join(''),
+      client: lock.clientId,
+      rule: lock.rule === LockRule.flock ? 'flock' : 'fcntl',
+      type: lock.type === LockType.shared ? 'shared' : 'exclusive',
+      start: lock.start,
+      length: lock.length,
+      state: isHeld ? 'held' : 'waiting',
+    }))
+    reply(0, '', locks)
+  },
   'dump inode': (core, args, reply) => {
     const inode = core.cache.peek(Number(args['number']))
     if (!inode) {

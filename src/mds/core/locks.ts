@@ -81,6 +81,13 @@ export class Locks {
     this.#core.purge.consider(inode)
   }
 
+  *all(): Generator<{ inode: Inode; lock: pb.FileLock.$Properties; isHeld: boolean }> {
+    for (const [inode, { held, waiting }] of this.#states) {
+      for (const lock of held) yield { inode, lock: told(inode, lock), isHeld: true }
+      for (const { lock } of waiting) yield { inode, lock: told(inode, lock), isHeld: false }
+    }
+  }
+
   /** What stands in the way of a lock, or the lock as type unlock. */
   test(inode: Inode, lock: Lock): pb.FileLock.$Properties {
     const blocking = this.#states.get(inode)?.held.find((held) => conflict(held, lock))

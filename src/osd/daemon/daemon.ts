@@ -462,6 +462,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
     if (epoch === undefined) throw new SepiolaError('EINVAL', `an OSD does not take ${message.type}`)
     // Decoding a peer's bad message throws and closes its session; what follows from a good one must not fail.
     const handle = peerMessage(this, from, message)
+    if (message.type === 'PgPush') this.counters.received(from, message.body.last ? 1 : 0, message.data.length)
     if (handle) this.#mapWaiters.at(epoch, () => this.guard(handle))
   }
 

@@ -47,6 +47,7 @@ export class OsdCounters {
   #all = new Sums()
   readonly #pools = new Map<number, Sums>()
   readonly #images = new Map<string, Sums>()
+  readonly #senders = new Map<number, Sums>()
 
   /** @param bytes what a write brought, or a read answered. */
   answered(pool: number, { isWrite, oid }: Pick<ClientOp, 'isWrite' | 'oid'>, tookMs: number, bytes: number): void {
@@ -63,6 +64,12 @@ export class OsdCounters {
       recovered.bytes += bytes
     }
   }
+  /** A piece of recovery or backfill has come from another OSD. */
+  received(from: number, objects: number, bytes: number): void {
+    const { recovered } = sumsOf(this.#senders, from)
+    recovered.count += objects
+    recovered.bytes += bytes
+  }
 
   keepOnly(pools: ReadonlyMap<number, unknown>): void {
     for (const pool of this.#pools.keys()) if (!pools.has(pool)) this.#pools.delete(pool)
@@ -71,6 +78,7 @@ export class OsdCounters {
     this.#all = new Sums()
     this.#pools.clear()
     this.#images.clear()
+    this.#senders.clear()
   }
 
   get inAll(): PerfWork & Pick<OsdPerfDump['osd'], 'op' | 'op_in_bytes' | 'op_out_bytes' | 'op_latency'> {
@@ -80,6 +88,9 @@ export class OsdCounters {
   }
   get byPool(): OsdPerfDump['pools'] {
     return Object.fromEntries([...this.#pools].map(([pool, { work }]) => [pool, work]))
+  }
+  get bySender(): OsdPerfDump['recovery_from'] {
+    return Object.fromEntries([...this.#senders].map(([osd, { recovered }]) => [osd, { objects: recovered.count, bytes: recovered.bytes }]))
   }
   get byImage(): OsdPerfDump['images'] {
     return Object.fromEntries([...this.#images].map(([image, { ops }]) => [image, ops]))

@@ -94,7 +94,7 @@ export const RBD = {
   rename: renameImage,
   copy,
   deepCopy,
-  list: (io: IoCtx): Promise<DirectoryEntry[]> => listImages(io),
+  list: (io: IoCtx, signal?: AbortSignal): Promise<DirectoryEntry[]> => listImages(io, signal),
   usage: async (io: IoCtx, name: string, options?: UsageOptions): Promise<Usage[]> => imageUsage(io, name, await idOf(io, name), options),
   childrenOf,
   importRaw,

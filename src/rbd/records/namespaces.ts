@@ -9,10 +9,10 @@ const PREFIX = 'name_'
 const isListed = async (root: IoCtx, name: string): Promise<boolean> =>
   (await absent(root.omapGetByKeys(NAMESPACES, [PREFIX + name])))?.size === 1
 
-export async function listNamespaces(io: IoCtx): Promise<string[]> {
+export async function listNamespaces(io: IoCtx, signal?: AbortSignal): Promise<string[]> {
   const names: string[] = []
   try {
-    for await (const [key] of io.withNamespace('').omapEntries(NAMESPACES, { prefix: PREFIX })) names.push(key.slice(PREFIX.length))
+    for await (const [key] of io.withNamespace('').omapEntries(NAMESPACES, { prefix: PREFIX, signal })) names.push(key.slice(PREFIX.length))
   } catch (error) {
     if (!isCode(error, 'ENOENT')) throw error
   }

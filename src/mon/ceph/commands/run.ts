@@ -73,7 +73,7 @@ export class CephCommands {
   }
 
   #describe(tell: boolean): Uint8Array {
-    if (tell) return utf8(describeCommands(ownCommands(this.#services.all)))
+    if (tell) return utf8(describeCommands(ownCommands(this.#services.all, () => [])))
     this.#descriptions ??= utf8(describeCommands(allSignatures(this.#services.commands)))
     return this.#descriptions
   }

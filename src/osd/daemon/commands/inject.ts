@@ -5,7 +5,7 @@ import type { CommandHost } from './host.ts'
 
 /** @returns what was done, in words. @throws SepiolaError EINVAL, ENOENT. */
 export async function injectDataError(
-  { map, pgs, store, whoami }: Pick<CommandHost, 'map' | 'pgs' | 'store' | 'whoami'>,
+  { map, pgs, store, scrubs, whoami }: Pick<CommandHost, 'map' | 'pgs' | 'store' | 'scrubs' | 'whoami'>,
   { pool: poolName, objname: name }: CommandWords,
 ): Promise<string> {
   if (typeof poolName !== 'string' || typeof name !== 'string') throw new SepiolaError('EINVAL', 'injectdataerr takes a pool and an object')
@@ -18,5 +18,6 @@ export async function injectDataError(
   if (!stat) throw new SepiolaError('ENOENT', `osd.${whoami} has no copy of '${name}' in pool '${poolName}'`)
   if (stat.size === 0) throw new SepiolaError('EINVAL', `'${name}' has no bytes to damage`)
   store.injectReadError(pg.cid, oid)
+  scrubs.clog('info', `injected a read error into ${poolName}/${name}`)
   return `osd.${whoami} can no longer read its copy of '${name}' in PG ${pg.cid}`
 }

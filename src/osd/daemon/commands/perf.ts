@@ -22,5 +22,6 @@ export function perfDump(osd: CommandHost): OsdPerfDump {
     objectstore: { commit_lat: { avgtime: osd.commits.average(osd.env.clock.monotonic()) / 1000 } },
     pools: osd.counters.byPool,
     images: osd.counters.byImage,
+    recovery_from: osd.counters.bySender,
   }
 }
