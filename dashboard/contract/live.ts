@@ -1,7 +1,7 @@
 // The picture of a cluster at one moment, as every live view draws it.
 //
-// - A picture is plain JSON, and never changes. What is alike in two pictures that follow each other is the same object, at every depth: `a.crush ===
-//   b.crush`, `a.pgs[7] === b.pgs[7]`. So `===` tells what must be drawn anew, and only the rest travels (patch.ts).
+// - A picture is plain JSON, and never changes. What is alike at the same place of two pictures in a row is the same object, at every depth:
+//   `a.crush === b.crush`, `a.pgs[7] === b.pgs[7]`. So `===` tells what must be drawn anew, and only the rest travels (patch.ts).
 // - `daemons` and `partition` come from the machine, and are always fresh. The rest is the monitors' word: while they are silent, their last.
 // - Times are milliseconds since 1970, by the server's clock.
 

@@ -7,6 +7,7 @@ export type Part = () => Promise<{ routes(host: ClusterHost): Routes }>
 /** At api/PART/NAME, for those who have signed in. */
 export const apiParts: Readonly<Record<string, Part>> = {
   commands: () => import('./commands/mod.ts'),
+  live: () => import('./live/mod.ts'),
 }
 
 /** At /PART, for all who reach the port; the route is 'GET PART'. */

@@ -2,6 +2,8 @@
 import './frame.css'
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks'
 import { checkSession, Empty, Loaded, Notice, route, session, Toasts, useFetched } from '../kit/mod.ts'
+import { LiveStatus, StaleNotice } from '../live/status.tsx'
+import { TimeBar } from '../live/time-bar.tsx'
 import { Navigation } from './navigation.tsx'
 import { SignIn } from './sign-in.tsx'
 import { text } from './texts.ts'
@@ -43,7 +45,10 @@ function Frame({ name }: { name: string }) {
           <h1 ref={heading} tabIndex={-1}>
             {title}
           </h1>
+          {name !== 'lab' && <LiveStatus />}
         </div>
+        <TimeBar view={name} />
+        <StaleNotice />
         {isView(name) ? <Content key={name} view={views[name]} /> : <Empty>{text.noSuchView}</Empty>}
       </main>
     </div>

@@ -1,6 +1,14 @@
-// The state that the server pushes, as signals.
-import { computed, signal } from '@preact/signals'
+// The state that the server pushes, as signals, and the moment that the user has gone back to.
+import { batch, computed, signal } from '@preact/signals'
 import type { Picture } from '../../contract/live.ts'
+import { patched, sharing } from '../../contract/patch.ts'
+import { type ClusterEvent, EVENTS_MAX, LINES_MAX, type Line, type Numbered, type Sample, type Update } from '../../contract/recording.ts'
+import { ApiError, get, notify } from '../kit/mod.ts'
+import { listen } from './listen.ts'
+import { text } from './texts.ts'
+
+/** The server has news every second. */
+const SILENCE_MS = 20_000
 
 /** The cluster now; undefined before the first picture. */
 export const latest = signal<Picture | undefined>(undefined)
@@ -8,3 +16,72 @@ const past = signal<Picture | undefined>(undefined)
 /** What views show: now, or the moment that the user has gone back to. */
 export const picture = computed(() => past.value ?? latest.value)
 export const isPast = computed(() => past.value !== undefined)
+/** The time that the user has asked for; its picture may still be on its way. */
+export const moment = signal<number>()
+
+export const lines = signal<readonly Numbered<Line>[]>([])
+/** In the order of their times. */
+export const events = signal<readonly Numbered<ClusterEvent>[]>([])
+export const sample = signal<Sample>()
+export const isLost = signal(false)
+/** Counts the connections: between two of them, samples were missed. */
+export const connection = signal(0)
+
+function take(update: Update, isFirst: boolean): void {
+  if (isFirst) {
+    lines.value = []
+    events.value = []
+    connection.value++
+  }
+  isLost.value = false
+  latest.value = patched(latest.value, update.picture)
+  if (update.sample) sample.value = update.sample
+  if (update.lines.length > 0) lines.value = [...lines.value, ...update.lines].slice(-LINES_MAX)
+  if (update.events.length > 0) events.value = [...events.value, ...update.events].sort((a, b) => a.atMs - b.atMs).slice(-EVENTS_MAX)
+}
+
+/** Keeps the signals up to date. @returns what ends that. */
+export function connect(): () => void {
+  const end = listen<Update>('live/stream', {
+    onMessage: (update, isFirst) => batch(() => take(update, isFirst)),
+    onLost: () => (isLost.value = true),
+    silenceMs: SILENCE_MS,
+  })
+  return () => {
+    end()
+    goToNow()
+    latest.value = undefined
+    isLost.value = false
+  }
+}
+
+export function goToNow(): void {
+  batch(() => {
+    moment.value = undefined
+    past.value = undefined
+  })
+}
+
+let isFetching = false
+
+/** One picture is fetched at a time: of the moments that a slider passes meanwhile, only the last counts. */
+export async function goBackTo(ms: number): Promise<void> {
+  const at = Math.round(ms)
+  moment.value = at
+  if (isFetching) return
+  isFetching = true
+  try {
+    const found = await get<Picture>('live/moment', { at })
+    if (moment.peek() !== undefined) past.value = sharing(picture.peek(), found)
+  } catch (error) {
+    if (moment.peek() === at) {
+      notify(error instanceof ApiError && error.status === 404 ? text.forgotten : (error as Error).message, 'warn')
+      moment.value = past.peek()?.atMs
+      return
+    }
+  } finally {
+    isFetching = false
+  }
+  const wanted = moment.peek()
+  if (wanted !== undefined && wanted !== at) void goBackTo(wanted)
+}

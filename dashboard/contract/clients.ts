@@ -1,0 +1,65 @@
+// The clients of a cluster, their sessions and their locks, as GET api/live/clients pushes them. `addr` is an instance address: HOST:0/NONCE.
+
+export const ROWS_MAX = 500
+export const IMAGES_MAX = 200
+
+export interface Listing<Row> {
+  readonly rows: readonly Row[]
+  /** There are more than ROWS_MAX rows, or more than IMAGES_MAX images. */
+  readonly isCut: boolean
+  /** Of each daemon or pool that did not answer: its name and the cause. */
+  readonly problems: readonly string[]
+}
+
+export interface Clients {
+  readonly monitorSessions: Listing<MonitorSession>
+  readonly fileSessions: Listing<FileSession>
+  readonly fileLocks: Listing<FileLock>
+  readonly imageUsers: Listing<ImageUser>
+  readonly gateways: Listing<Gateway>
+  readonly blocklist: Listing<{ readonly addr: string; readonly untilMs: number }>
+}
+
+export interface MonitorSession {
+  readonly entity: string
+  readonly addr: string
+  readonly monitor: string
+  readonly subscriptions: readonly string[]
+  readonly isDashboard: boolean
+}
+export interface FileSession {
+  readonly id: number
+  readonly entity: string
+  readonly addr: string
+  readonly mds: string
+  readonly state: string
+  readonly caps: number
+}
+/** As `tell mds.ID dump locks` gives it. */
+export interface FileLock {
+  readonly ino: number
+  /** Absent: the file has no name any more. */
+  readonly path?: string
+  /** The id of a session. */
+  readonly client: number
+  readonly rule: 'flock' | 'fcntl'
+  readonly type: 'shared' | 'exclusive'
+  readonly start: number
+  /** 0: to the end. */
+  readonly length: number
+  readonly state: 'held' | 'waiting'
+}
+export interface ImageUser {
+  /** POOL/[NAMESPACE/]IMAGE */
+  readonly image: string
+  readonly entity: string
+  readonly addr: string
+  /** It watches the header, or holds such a lock. */
+  readonly role: 'watcher' | 'shared' | 'exclusive'
+}
+export interface Gateway {
+  readonly name: string
+  readonly addr: string
+  readonly endpoint: string
+  readonly sinceMs: number
+}

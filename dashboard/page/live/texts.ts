@@ -1,0 +1,50 @@
+// The words of the frame's live parts: health, what is stale, and the way back in time.
+import { texts } from '../kit/mod.ts'
+
+export const text = texts(
+  {
+    health: {
+      HEALTH_OK: 'Healthy',
+      HEALTH_WARN: 'Warning',
+      HEALTH_ERR: 'Error',
+      unknown: 'Health not known',
+      silent: 'Monitors are silent',
+    },
+    nowIs: 'Now:',
+    connecting: 'Asking the cluster…',
+    disconnected: 'Not connected',
+    lost: 'The connection to the dashboard’s server is lost, so what you see is old. The page keeps trying.',
+    stale: (since: string) =>
+      `The monitors have not answered since ${since}. Daemons and faults are up to date; health, maps, placement groups and space are the last that were known.`,
+    time: 'Time',
+    live: 'Live',
+    howToGoBack: 'Drag the slider or choose an event to go back.',
+    past: (time: string) => `Looking back at ${time}`,
+    epoch: (epoch: number) => `epoch ${epoch}`,
+    fromMap: 'This moment was not recorded: only its map is known.',
+    presentOnly: 'This view always shows the present.',
+    forgotten: 'Nothing is known of that moment any more.',
+    earlier: 'Previous event',
+    later: 'Next event',
+    toNow: 'Back to now',
+  },
+  {
+    health: { HEALTH_OK: '健康', HEALTH_WARN: '警告', HEALTH_ERR: '错误', unknown: '健康状况未知', silent: '监视器无响应' },
+    nowIs: '当前：',
+    connecting: '正在询问集群…',
+    disconnected: '未连接',
+    lost: '与仪表盘服务器的连接已断开，显示的内容已过时。页面会持续重试。',
+    stale: (since) => `监视器自 ${since} 起没有响应。守护进程和故障仍是最新的；健康状况、集群映射、归置组和空间是最后已知的状态。`,
+    time: '时间',
+    live: '实时',
+    howToGoBack: '拖动滑块或选择一个事件即可回看。',
+    past: (time) => `正在回看 ${time}`,
+    epoch: (epoch) => `版本 ${epoch}`,
+    fromMap: '这一时刻没有记录，只知道当时的集群映射。',
+    presentOnly: '此视图始终显示当前状态。',
+    forgotten: '该时刻的记录已不存在。',
+    earlier: '上一个事件',
+    later: '下一个事件',
+    toNow: '回到现在',
+  },
+)

@@ -1,0 +1,65 @@
+// Reads the counters of all OSDs that are up. An OSD has one question open at most, and a round does not wait long for it: a frozen one holds up no other.
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { OsdPerfDump } from '../../../src/base/mod.ts'
+import type { Rados } from '../../../src/librados/mod.ts'
+import type { Reading, Span } from './rates.ts'
+
+const ROUND_MS = 700
+const SILENT_MS = 1500
+const TIMEOUT_MS = 5000
+
+interface Asked {
+  isOpen: boolean
+  unansweredSinceMs?: number
+  /** An answer that comes late counts in the next round. */
+  fresh?: Reading
+  last?: Reading
+  /** It was down or not there until then: a new process has done all its work since. */
+  absentAtMs?: number
+}
+
+export class Counters {
+  readonly #osds = new Map<number, Asked>()
+  #lastRoundMs: number | undefined
+
+  isSilent(osd: number): boolean {
+    const sinceMs = this.#osds.get(osd)?.unansweredSinceMs
+    return sinceMs !== undefined && performance.now() - sinceMs > SILENT_MS
+  }
+
+  async round(rados: Rados): Promise<Span[]> {
+    const nowMs = performance.now()
+    const answers = rados.osdMap.osds.map(async ({ id, up, addr }) => {
+      const asked = this.#osds.get(id) ?? { isOpen: false, absentAtMs: this.#lastRoundMs }
+      this.#osds.set(id, asked)
+      if (!up) {
+        asked.unansweredSinceMs = undefined
+        asked.absentAtMs = nowMs
+      } else if (!asked.isOpen) await read(rados, id, addr?.nonce ?? 0, asked)
+    })
+    this.#lastRoundMs = nowMs
+    await Promise.race([Promise.all(answers), sleep(ROUND_MS, undefined, { ref: false })])
+    return [...this.#osds].flatMap(([osd, asked]) => takeSpan(osd, asked) ?? [])
+  }
+}
+
+async function read(rados: Rados, id: number, nonce: number, asked: Asked): Promise<void> {
+  asked.isOpen = true
+  asked.unansweredSinceMs ??= performance.now()
+  const answer = await rados.tellOsd(id, { prefix: 'perf dump' }, { timeoutMs: TIMEOUT_MS }).catch(() => undefined)
+  asked.isOpen = false
+  if (!answer) return
+  const { osd, pools, recovery_from } = answer.json as OsdPerfDump
+  asked.fresh = { osd, pools, recovery_from, nonce, atMs: performance.now() }
+  asked.unansweredSinceMs = undefined
+}
+
+function takeSpan(osd: number, asked: Asked): Span | undefined {
+  const { last, fresh, absentAtMs } = asked
+  if (!fresh) return undefined
+  asked.last = fresh
+  asked.fresh = asked.absentAtMs = undefined
+  const fromMs = absentAtMs !== undefined && absentAtMs < fresh.atMs ? absentAtMs : last?.atMs
+  if (fromMs === undefined) return undefined
+  return { osd, before: last?.nonce === fresh.nonce ? last : undefined, after: fresh, seconds: (fresh.atMs - fromMs) / 1000 }
+}

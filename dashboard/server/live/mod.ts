@@ -1,0 +1,63 @@
+// The routes of the live views (contract/recording.ts, contract/clients.ts). The first call begins the recording.
+import type { Clients } from '../../contract/clients.ts'
+import { sharing } from '../../contract/patch.ts'
+import type { ClusterHost } from '../host.ts'
+import { eventStream } from '../http/event-stream.ts'
+import { type Call, HttpError, type Routes, required } from '../http/route.ts'
+import { Recorder } from './recorder.ts'
+import { repeat } from './repeat.ts'
+import { updatesOf } from './updates.ts'
+
+const SURVEY_PACE = { everyMs: 3000, restMs: 500 }
+
+/** Sends what `next` gives: at once, and at each call of the result. A reader that is behind is passed over until it has caught up. */
+function pushing(call: Call, next: () => object | undefined): () => void {
+  const stream = eventStream(call)
+  const push = (): void => {
+    const news = call.response.writableNeedDrain ? undefined : next()
+    if (news) stream.send('message', news)
+  }
+  call.response.on('drain', push)
+  push()
+  return push
+}
+
+/** One survey serves all viewers, and none is made without any. */
+function clientsRoute(host: ClusterHost, recorder: Recorder): (call: Call) => void {
+  const viewers = new Set<() => void>()
+  let clients: Clients | undefined
+  async function survey(): Promise<void> {
+    const { picture } = recorder
+    if (viewers.size === 0) clients = undefined
+    if (viewers.size === 0 || !picture?.epoch) return
+    const { surveyClients } = await import('./clients.ts')
+    clients = sharing(clients, await surveyClients(await host.rados(), picture))
+    for (const push of viewers) push()
+  }
+  const wake = repeat(survey, () => SURVEY_PACE, host)
+  host.onChanged(wake)
+  return (call) => {
+    call.signal.throwIfAborted()
+    let sent: Clients | undefined
+    const push = pushing(call, () => (clients === sent ? undefined : (sent = clients)))
+    viewers.add(push)
+    call.signal.addEventListener('abort', () => viewers.delete(push))
+    wake()
+  }
+}
+
+export function routes(host: ClusterHost): Routes {
+  const recorder = new Recorder(host)
+  return {
+    'GET stream': (call) => recorder.watch(pushing(call, updatesOf(recorder)), call.signal),
+    'GET series': (call) => recorder.series.of(required(call, 'of')),
+    'GET moment': async (call) => {
+      const at = required(call, 'at')
+      if (!/^\d{1,15}$/.test(at)) throw new HttpError(400, `'at' is a time in milliseconds since 1970, not '${at}'`)
+      const picture = await recorder.pictureAt(Number(at))
+      if (!picture) throw new HttpError(404, "neither the recording nor the monitors' maps reach back to that moment")
+      return picture
+    },
+    'GET clients': clientsRoute(host, recorder),
+  }
+}

@@ -1,0 +1,29 @@
+// The samples of the last hour, packed: four bytes a value.
+import { sharing } from '../../contract/patch.ts'
+import { MEASURES, type Point, SAMPLES_KEPT_MS, type Sample } from '../../contract/recording.ts'
+
+/** Without the digits that packing and division add. */
+export const rounded = (value: number): number | null => (Number.isFinite(value) ? Number(value.toPrecision(6)) : null)
+
+export class Series {
+  readonly #rows: { atMs: number; subjects: readonly string[]; values: Float32Array }[] = []
+  #last: Sample | undefined
+
+  get last(): Sample | undefined {
+    return this.#last
+  }
+  add(sample: Sample): void {
+    const { atMs, of } = sample
+    const values = Float32Array.from(Object.values(of).flat(), (value) => value ?? Number.NaN)
+    this.#rows.push({ atMs, subjects: sharing(this.#rows.at(-1)?.subjects, Object.keys(of)), values })
+    const firstKept = this.#rows.findIndex((row) => row.atMs >= atMs - SAMPLES_KEPT_MS)
+    this.#rows.splice(0, firstKept)
+    this.#last = sample
+  }
+  of(subject: string): Point[] {
+    return this.#rows.flatMap(({ atMs, subjects, values }): Point[] => {
+      const from = subjects.indexOf(subject) * MEASURES.length
+      return from < 0 ? [] : [[atMs, ...Array.from(values.subarray(from, from + MEASURES.length), rounded)]]
+    })
+  }
+}
