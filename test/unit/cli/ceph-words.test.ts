@@ -38,7 +38,9 @@ test('no sentence stands in the way of a command, and none is without a word to 
     expect(sentence.length, name).toBeLessThan(140)
     for (const [, command] of sentence.matchAll(/'sepiola ([a-z][\w -]*?)(?: (?:--|[A-Z]|\d)[^']*)?'/g)) {
       const words = (command as string).split(' ')
-      const own = ['up', 'cluster', 'fs', 'tell', 'rados', 'objectstore'].includes(words[0] as string) || /^pg PGID/.test(command as string)
+      const own =
+        ['up', 'dashboard', 'cluster', 'fs', 'tell', 'rados', 'objectstore'].includes(words[0] as string) ||
+        /^pg PGID/.test(command as string)
       expect(own || findCommand(cephTool, words) !== undefined || words[0] === 'pg', `${name}: ${command}`).toBe(true)
     }
   }

@@ -25,7 +25,7 @@ export const instead: Readonly<Record<string, string>> = {
   nfs: manager("'sepiola fs serve --sftp' serves files to programs that have no client"),
   alerts: noModule('sepiola health detail'),
   influx: noModule('sepiola status'),
-  prometheus: noModule('sepiola status'),
+  prometheus: manager("/metrics is always there, at the address that 'sepiola dashboard' prints"),
   restful: manager('each monitor answers over gRPC: proto/api.proto'),
   telegraf: noModule('sepiola status'),
   telemetry: manager('nothing is reported to anybody'),
