@@ -67,6 +67,7 @@ export const views: Readonly<Record<ViewName, View>> = {
   images: {
     group: 'data',
     icon: 'M3 13l3-8h12l3 8v6H3zM3 13h18M7 16h1',
+    load: async () => (await import('../manage/images/view.tsx')).Images,
   },
   objects: {
     group: 'data',
@@ -75,9 +76,11 @@ export const views: Readonly<Record<ViewName, View>> = {
   pools: {
     group: 'data',
     icon: 'M12 4l9 4-9 4-9-4zM3 12l9 4 9-4M3 16l9 4 9-4',
+    load: async () => (await import('../manage/pools/view.tsx')).Pools,
   },
   users: {
     group: 'data',
     icon: 'M12 4a4 4 0 1 0 .01 0M4 21c1-8 15-8 16 0',
+    load: async () => (await import('../manage/users/view.tsx')).Users,
   },
 }

@@ -84,6 +84,9 @@ export function destSpec(
 }
 /** POOL[/NAMESPACE]. */
 export function poolSpec(values: SpecValues, positional: string | undefined): { pool: string; namespace: string } {
+  // Beside --namespace, --pool is the name of a pool as it is, which may have a slash.
+  if (positional === undefined && values.pool !== undefined && values.namespace !== undefined)
+    return { pool: values.pool, namespace: values.namespace }
   const [pool = DEFAULT_POOL, namespace = values.namespace ?? ''] = (positional ?? values.pool ?? DEFAULT_POOL).split('/')
   return { pool, namespace }
 }
