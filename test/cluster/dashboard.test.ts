@@ -1,0 +1,51 @@
+// The dashboard's process: it comes and goes with its cluster, and keeps no cluster from starting.
+import { statSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { daemonState } from '../../cluster/directory/states.ts'
+import type { DashboardAccess } from '../../cluster/mod.ts'
+import { apiCaller } from '../support/dashboard.ts'
+import { UpCluster } from '../support/program.ts'
+
+let cluster: UpCluster
+beforeAll(async () => {
+  cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '0', '--rgw', '0'])
+})
+afterAll(() => cluster?.stop())
+
+const dashboard = (...flags: string[]) => cluster.json<DashboardAccess>('dashboard', ...flags)
+
+test('it is started for a cluster that has none, and starts again the daemons that it has all killed', async () => {
+  const access = await dashboard()
+  expect(await (await fetch(access.url)).text()).toContain('<title>Sepiola')
+  expect(statSync(join(cluster.dir, 'dashboard.json')).mode & 0o777).toBe(0o600)
+  const api = await apiCaller(access)
+  for (const line of ['kill osd.0', 'kill mon.a', 'start mon.a', 'start osd.0']) {
+    const answer = await api('commands/run', { method: 'POST', body: JSON.stringify({ words: ['cluster', ...line.split(' ')] }) })
+    expect(await answer.json()).toMatchObject({ code: 0 })
+  }
+})
+
+test('a new password holds at once; down ends it; up prints another address where its port has been taken', async () => {
+  const before = await dashboard()
+  expect(await dashboard('--dashboard-password', 'a new one')).toEqual({ url: before.url, password: 'a new one' })
+  await expect(apiCaller(before)).rejects.toThrow('wrong password')
+  await cluster.ok('down')
+  expect((await cluster.run('dashboard')).stderr).toContain('is not running')
+  const taker = createServer().listen(Number(new URL(before.url).port), '127.0.0.1')
+  onTestFinished(() => void taker.close())
+  const [, url = '', password = ''] = /dashboard +(\S+)\n +password +(.+)/.exec(await cluster.ok('up', '--detach')) ?? []
+  expect([url === before.url, password]).toEqual([false, 'a new one'])
+  expect((await fetch(url)).status).toBe(200)
+})
+
+test('it ends by itself when all daemons have died and nobody looks', async () => {
+  for (const name of ['osd.0', 'mon.a']) process.kill(daemonState(cluster.dir, name).pid as number, 'SIGKILL')
+  await expect.poll(() => daemonState(cluster.dir, 'dashboard').state, { timeout: 30_000 }).toBe('stopped')
+})
+
+test('a cluster starts without it where its file is damaged', async () => {
+  writeFileSync(join(cluster.dir, 'dashboard.json'), '{')
+  expect(await cluster.run('up', '--detach')).toMatchObject({ code: 0, stderr: expect.stringContaining('dashboard.json cannot be read') })
+})
