@@ -229,6 +229,7 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   ssh2: ['src/cephfs/sftp/'],
   preact: ['dashboard/page/'],
   '@preact/signals': ['dashboard/page/'],
+  chardet: ['dashboard/page/browse/'],
   uplot: ['dashboard/page/'],
 }
 
