@@ -173,6 +173,9 @@ export class MonitorDaemon {
   get isLeader(): boolean {
     return this.#reign.isOn
   }
+  get role(): PaxosNode['role'] {
+    return this.#node.role
+  }
   get electionEpoch(): number {
     return this.#node.epoch
   }

@@ -29,6 +29,8 @@ export interface Monitor {
   readonly addr: Endpoint
   /** Where the gRPC API is served, if it is. */
   readonly grpcAddr: Endpoint | undefined
+  /** For inspection. */
+  readonly daemon: Pick<MonitorDaemon, 'role' | 'isReadable' | 'lastCommitted' | 'services'>
   readonly isLeader: boolean
   /** Odd while an election runs. */
   readonly electionEpoch: number
@@ -66,6 +68,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     name,
     addr: running.addr,
     grpcAddr: grpc?.endpoint,
+    daemon: running,
     get isLeader() {
       return running.isLeader
     },

@@ -8,7 +8,7 @@ import type { EncodedMessage } from './types.ts'
 
 /** "sepiola" and the version of the grammar. */
 export const BANNER = Uint8Array.of(0x73, 0x65, 0x70, 0x69, 0x6f, 0x6c, 0x61, 2)
-const PREAMBLE_BYTES = 40
+export const PREAMBLE_BYTES = 40
 
 /** Frame types below 16 are the messenger's own. */
 export const FrameType = { hello: 1, challenge: 2, proof: 3, ready: 4, refuse: 5, ack: 6, bye: 7 } as const

@@ -39,15 +39,18 @@ const OSD_PORT = 6800
 const MDS_PORT = 6850
 /** A memory store's disk is so many times slower at most. */
 const SLOWNESS_MAX = 30
+const OSD_CAPS = { mon: 'allow profile osd', osd: 'allow *' }
 const mdsHost = (index: number): string => `10.3.0.${index + 1}`
 const monHost = (rank: number): string => `10.1.0.${rank + 1}`
 const osdHost = (id: number): string => `10.2.0.${id + 1}`
 export const DATA = '/data'
 
 export class SimCluster {
+  /** Told of each new cluster before anything runs in it: for watching a run that makes its own. */
+  static onMade: ((cluster: SimCluster) => void) | undefined
   readonly world: SimWorld
   readonly monNames: readonly string[]
-  readonly osdIds: readonly number[]
+  osdIds: readonly number[]
   readonly monitors = new Map<string, Monitor>()
   readonly osds = new Map<number, Osd>()
   readonly mdsNames: readonly string[]
@@ -61,6 +64,8 @@ export class SimCluster {
   onAcknowledged: (() => void) | undefined
   /** Likewise, once. */
   readonly atNextAcknowledgement = new Set<() => void>()
+  /** A fault of this kind begins. */
+  onFault: ((kind: string) => void) | undefined
   /** While a disk fails, daemons may end themselves. */
   readonly failing = new Set<string>()
   /** Disks that cannot be read are among the faults. */
@@ -101,6 +106,7 @@ export class SimCluster {
       if (kind === 'osd') this.osds.delete(Number(id))
       if (kind === 'mds') this.mdss.delete(id)
     })
+    SimCluster.onMade?.(this)
   }
 
   get daemons(): string[] {
@@ -123,6 +129,11 @@ export class SimCluster {
     this.violations.push({ atMs: this.world.nowMs, what })
   }
 
+  countFault(counts: Record<string, number>, kind: string): void {
+    counts[kind] = (counts[kind] ?? 0) + 1
+    this.onFault?.(kind)
+  }
+
   acknowledged(): void {
     this.onAcknowledged?.()
     const hooks = [...this.atNextAcknowledgement]
@@ -142,7 +153,7 @@ export class SimCluster {
       void keyring.set(name as EntityName, { key: generateKey(this.#random), caps })
     add('mon.', { mon: 'allow *' })
     add('client.admin', { mon: 'allow *', osd: 'allow *', ...(this.mdsNames.length > 0 ? { mds: 'allow *' } : {}) })
-    for (const id of this.osdIds) add(`osd.${id}`, { mon: 'allow profile osd', osd: 'allow *' })
+    for (const id of this.osdIds) add(`osd.${id}`, OSD_CAPS)
     for (const name of this.mdsNames) add(`mds.${name}`, { mon: 'allow profile mds', osd: 'allow *', mds: 'allow *' })
     const monmap = {
       fsid: FSID,
@@ -193,6 +204,17 @@ export class SimCluster {
     await mkfsOsd({ env: this.world.process(process), dataDir: DATA, id, fsid: FSID, uuid, store, logBytes })
     this.world.machine(process).storage.settle()
     this.world.kill(process, { powerLoss: false })
+  }
+
+  /** Makes and starts one more OSD, once `register` has told the monitors of its keyring. */
+  async addOsd(id: number, register: (keyring: Uint8Array) => Promise<unknown>): Promise<void> {
+    const name = `osd.${id}` as EntityName
+    const entry = { key: generateKey(this.#random), caps: OSD_CAPS }
+    this.keyring.set(name, entry)
+    await register(utf8(formatKeyring(new Map([[name, entry]]))))
+    await this.mkfsOsd(id, this.emptyDisk(id))
+    this.osdIds = [...this.osdIds, id].sort((a, b) => a - b)
+    this.start(name)
   }
 
   /** Starts a daemon's next life. It listens and joins behind this call. */

@@ -251,6 +251,9 @@ export class FaultLanes {
   constructor(cluster: SimCluster, random: SimRandom, hurry = 1) {
     this.context = { cluster, random, sleep: (ms) => cluster.world.sleep(ms / hurry), busy: new Set(), beside: (work) => this.start(work) }
   }
+  count(kind: string): void {
+    this.context.cluster.countFault(this.counts, kind)
+  }
   start(lane: () => Promise<void>): void {
     this.#running++
     lane()
@@ -265,7 +268,7 @@ export class FaultLanes {
         await sleep(random.float() * gapMsMax)
         if (this.over) return
         const name = random.pick(names)
-        this.counts[name] = (this.counts[name] ?? 0) + 1
+        this.count(name)
         await (everyFault[name] as Fault)(this.context)
       }
     })

@@ -33,8 +33,18 @@ const FIRST_EPHEMERAL_PORT = 40_000
 
 type Segment = { readonly kind: 'data'; readonly bytes: Uint8Array } | { readonly kind: 'fin' | 'rst' }
 
+/** Listens in on one direction of a connection. */
+export interface StreamTap {
+  /** The bytes are the receiver's: copy what is kept. */
+  sent(bytes: Uint8Array): void
+  arrived(byteCount: number): void
+  /** Nothing more arrives, though more may be sent. */
+  ended(): void
+}
+
 /** One direction of a connection. */
 class Pipe {
+  tap: StreamTap | undefined
   readonly segments: { readonly segment: Segment; readonly readyAtMs: number }[] = []
   inFlightBytes = 0
   lastReadyAtMs = 0
@@ -91,6 +101,7 @@ class End implements Connection {
     if (this.bufferedBytes > 0 && room > 0) {
       const bytes = this.#take(Math.min(room, this.bufferedBytes))
       pipe.inFlightBytes += bytes.length
+      pipe.tap?.sent(bytes)
       this.net.send(this, { kind: 'data', bytes })
       if (this.bufferedBytes === 0) this.net.scheduler.soon(this.life, () => !this.closed && this.bufferedBytes === 0 && this.onDrain?.())
     }
@@ -151,6 +162,7 @@ class End implements Connection {
       }
       this.net.scheduler.trace(xxh32(segment.bytes))
       if (this.other.bufferedBytes > 0) this.net.scheduler.after(0, this.other.life, 'drain', () => this.other.flush())
+      this.incoming.tap?.arrived(segment.bytes.length)
       this.onData?.(segment.bytes)
       return
     }
@@ -173,6 +185,7 @@ class End implements Connection {
     this.closed = true
     this.#queue = []
     this.bufferedBytes = 0
+    this.incoming.tap?.ended()
     this.net.forget(this)
     this.net.scheduler.after(0, this.life, 'close', () => this.onClose?.(error))
   }
@@ -218,9 +231,11 @@ export class SimNetwork {
   readonly #stalled = new Set<End>()
   readonly #waiting = new Set<Attempt>()
   /** "from>to", by process name. */
-  readonly #cut = new Set<string>()
+  #cut: ReadonlySet<string> = new Set()
   /** What everything on a link takes in addition, "from>to": milliseconds, uniformly up to so many. */
   readonly slowLinks = new Map<string, number>()
+  /** Asked for each direction of every new connection, by process names. */
+  tap: ((from: string, to: string) => StreamTap) | undefined
   #nextPort = FIRST_EPHEMERAL_PORT
 
   constructor(scheduler: Scheduler, random: SimRandom, config: NetworkConfig, hostOf: (process: string) => string) {
@@ -256,13 +271,16 @@ export class SimNetwork {
 
   // --- faults ---
 
+  /** Another set after every change. */
+  get cuts(): ReadonlySet<string> {
+    return this.#cut
+  }
   isCut(from: string, to: string): boolean {
     return this.#cut.has(`${from}>${to}`)
   }
   /** The links that are cut from now on, "from>to" by process name. Whatever waited tries again, each stream after a delay of its own. */
   cutLinks(links: Iterable<string>): void {
-    this.#cut.clear()
-    for (const link of links) this.#cut.add(link)
+    this.#cut = new Set(links)
     const stalled = [...this.#stalled]
     this.#stalled.clear()
     for (const end of stalled) {
@@ -289,6 +307,7 @@ export class SimNetwork {
     for (const attempt of [...this.#waiting]) if (attempt.life === life) this.#waiting.delete(attempt)
     for (const end of this.#ends.get(life) ?? []) {
       end.closed = true
+      end.incoming.tap?.ended()
       this.#stalled.delete(end)
       const pipe = end.other.incoming
       const kept = this.random.below(pipe.segments.length + 1)
@@ -402,6 +421,7 @@ export class SimNetwork {
     })
   }
   #own(end: End): void {
+    end.incoming.tap = this.tap?.(end.other.life.process, end.life.process)
     const ends = this.#ends.get(end.life) ?? new Set()
     ends.add(end)
     this.#ends.set(end.life, ends)

@@ -34,6 +34,10 @@ const BATCH = 64
 export class Scheduler {
   nowMs = 0
   delivered = 0
+  /** The process of the last event; undefined: the world itself. */
+  lastProcess: string | undefined
+  /** Asked between any two events, perhaps more than once. A promise holds the run until it settles, and changes nothing in it. */
+  gate: (() => Promise<void> | undefined) | undefined
   /** Told of an exception that an event let escape; the default ends the run. */
   onUncaught: (life: Life | undefined, error: unknown) => void = (_, error) => {
     throw error
@@ -84,6 +88,17 @@ export class Scheduler {
 
   /** Runs until `done` says so or nothing is left before `deadlineMs`; then time stands at the deadline. Returns whether `done` did. */
   drive(done: () => boolean, deadlineMs: number): Promise<boolean> {
+    return this.gate ? this.#driveGated(done, deadlineMs) : this.#drive(done, deadlineMs)
+  }
+  async #driveGated(done: () => boolean, deadlineMs: number): Promise<boolean> {
+    for (;;) {
+      let hold: Promise<void> | undefined
+      const isDone = await this.#drive(() => (hold = this.gate?.()) !== undefined || done(), deadlineMs)
+      if (!hold) return isDone
+      await hold
+    }
+  }
+  #drive(done: () => boolean, deadlineMs: number): Promise<boolean> {
     assert(!this.#driving, 'one run at a time')
     this.#driving = true
     return new Promise((resolve, reject) => {
@@ -144,6 +159,7 @@ export class Scheduler {
         throw new Error(`livelock: ${EVENTS_AT_ONE_TIME_MAX} events at ${this.nowMs} ms, the last of ${life?.process} (${event.kind})`)
       }
       this.delivered++
+      this.lastProcess = life?.process
       this.trace(Math.round(this.nowMs * 1000))
       this.trace((kindNumber.get(event.kind) as number) * 256 + (life?.traceId ?? 0))
       event.run = undefined

@@ -208,6 +208,9 @@ export class SimWorld {
     this.scheduler.trace(life.traceId + 4096)
     return this.#envOf(life, new SimRandom(this.seed, `${name} life ${count}`), new SimRandom(this.seed, `${name} life ${count} rare`))
   }
+  get living(): Iterable<string> {
+    return this.#lives.keys()
+  }
   alive(name: string): boolean {
     return this.#lives.has(name)
   }

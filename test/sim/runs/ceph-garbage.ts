@@ -148,7 +148,7 @@ export async function runGarbageSeed(
       authenticate: () => (peer === 'mon' ? new Credentials(context).withMonitor() : rados.monitors.credentials.withOsd()),
       onRefused: () => cluster.violation(`${address.host} refuses a right handshake`),
       onReady() {
-        faultCounts[what] = (faultCounts[what] ?? 0) + 1
+        cluster.countFault(faultCounts, what)
         garbage.send(link, random, right)
       },
       onMessage: () => operations.answered++,

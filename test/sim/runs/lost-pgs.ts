@@ -70,7 +70,7 @@ export async function runLostPgsSeed(
     for (const omap of omaps.slice(0, count)) {
       const name = random.pick(Object.keys(losses).filter((one) => !ofAll || !['object', 'collection', 'maps'].includes(one)))
       ;(losses[name] as Loss)(records, omap, random)
-      faultCounts[name] = (faultCounts[name] ?? 0) + 1
+      cluster.countFault(faultCounts, name)
     }
     putRecords(cluster, `osd.${id}`, records)
   }

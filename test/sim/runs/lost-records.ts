@@ -77,6 +77,7 @@ export async function runLostRecordsSeed(
       await world.run(random.chance(0.3) ? 0 : random.float() * 1000)
       // In order, so that the store's own log has nothing left that would make the loss good.
       await world.run(cluster.stop(process), 60_000)
+      cluster.onFault?.('lostRecords')
       counts.recordsLost += lose(cluster, process, from, to)
       if (random.chance(0.5)) await world.run(random.float() * 3000)
       cluster.start(process)

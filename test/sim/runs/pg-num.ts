@@ -14,7 +14,7 @@ export function changePgNum(lanes: FaultLanes, random: SimRandom, chases: SimRan
       await sleep(random.float() * (random.chance(0.3) ? 500 : 5000))
       if (lanes.over || !pool) return
       const pgNum = random.pick(PG_NUMS)
-      lanes.counts['pgNum'] = (lanes.counts['pgNum'] ?? 0) + 1
+      lanes.count('pgNum')
       const change = (): void => cluster.command({ prefix: 'osd pool set', pool: pool.name, var: 'pg_num', val: String(pgNum) })
       if (random.chance(0.2)) await whileAway(lanes, random, change)
       else change()
@@ -32,7 +32,7 @@ async function whileAway(lanes: FaultLanes, random: SimRandom, change: () => voi
   const osd = `osd.${id}`
   if (busy.has(osd)) return
   busy.add(osd)
-  lanes.counts['pgNumMissed'] = (lanes.counts['pgNumMissed'] ?? 0) + 1
+  lanes.count('pgNumMissed')
   cluster.kill(osd)
   cluster.command({ prefix: 'osd out', ids: [String(id)] })
   await sleep(1000 + random.float() * 3000)
@@ -57,7 +57,7 @@ async function chase(lanes: FaultLanes, random: SimRandom): Promise<void> {
       await cluster.world.sleep(1)
       continue
     }
-    lanes.counts['pgChased'] = (lanes.counts['pgChased'] ?? 0) + 1
+    lanes.count('pgChased')
     begin(
       cluster,
       made.map((pg) => moveAway(cluster, random, newest, pg, pool.size)),
