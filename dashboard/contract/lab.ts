@@ -22,7 +22,7 @@ export interface LabShape {
 export const defaultShape: LabShape = { mons: 3, osds: 4, pgs: 4, size: 3 }
 /** The most of each, also after OSDs were added or PGs split. The least is 1. `text`: characters of an object's name or value. */
 export const labLimits = { mons: 5, osds: 10, pgs: 32, size: 5, actions: 500, text: 64 } as const
-/** The clients of every run in which one may act. */
+/** The clients of every run in which one may act. A third, `client.admin`, gives the commands. */
 export const labClients = ['client.alice', 'client.bob'] as const
 
 export const lessonIds = ['write', 'lost-osd', 'stale-primary', 'election', 'backfill', 'split', 'quorum'] as const

@@ -1,0 +1,66 @@
+// Checks of shapes and actions, which come from the page or from a link. Each throws a LabRefusal that names the cause.
+import { type LabAction, LabRefusal, type LabShape, labClients, labLimits, type TakenAction } from '../../../contract/lab.ts'
+import { nodeAt } from '../watch/scene.ts'
+import type { Step } from '../watch/watcher.ts'
+import { cutShort } from '../wire/values.ts'
+
+export function insist(holds: unknown, en: string, zh: string): asserts holds {
+  if (!holds) throw new LabRefusal(cutShort(en), cutShort(zh))
+}
+
+const counted = [
+  ['mons', 'monitors', '监视器'],
+  ['osds', 'OSDs', 'OSD '],
+  ['pgs', 'PGs', 'PG '],
+  ['size', 'copies', '副本'],
+] as const
+
+export function checkShape(shape: LabShape): void {
+  for (const [field, en, zh] of counted) {
+    const [count, most] = [shape[field], labLimits[field]]
+    insist(
+      Number.isInteger(count) && count >= 1 && count <= most,
+      `The laboratory takes 1 to ${most} ${en}.`,
+      `${zh}数量须在 1 到 ${most} 之间。`,
+    )
+  }
+  insist(shape.size <= shape.osds, `${shape.size} copies need as many OSDs.`, `${shape.size} 个副本需要同样多的 OSD。`)
+}
+
+/** `shape`: as the cluster began. `earlier`: the actions before this one. */
+export function checkAction(action: LabAction, at: Step, shape: LabShape, earlier: readonly TakenAction[]): void {
+  const { actions, text } = labLimits
+  insist(earlier.length < actions, `A run takes ${actions} actions at most.`, `一次运行最多 ${actions} 个操作。`)
+  const times = 1 + earlier.filter((taken) => taken.action.kind === action.kind).length
+  if (action.kind === 'add-osd') checkShape({ ...shape, osds: shape.osds + times })
+  if (action.kind === 'split') checkShape({ ...shape, pgs: shape.pgs * 2 ** times })
+  if (action.kind === 'partition') checkGroups(action.groups, at)
+  if ('daemon' in action) checkDaemon(action.kind, action.daemon, at)
+  if ('value' in action) insist(action.value.length <= text, `A value has ${text} characters at most.`, `值最多 ${text} 个字符。`)
+  if ('client' in action) {
+    const isKnown = labClients.some((name) => name === action.client)
+    insist(isKnown, `Only ${labClients.join(' and ')} read and write.`, `只有 ${labClients.join(' 和 ')} 可以读写。`)
+    insist(
+      action.object && action.object.length <= text,
+      `An object's name has 1 to ${text} characters.`,
+      `对象名须为 1 到 ${text} 个字符。`,
+    )
+  }
+}
+
+function checkGroups(groups: readonly (readonly string[])[], at: Step): void {
+  const names = groups.flat()
+  for (const name of names) insist(nodeAt(at, name), `There is no ${name}.`, `${name} 不存在。`)
+  insist(new Set(names).size === names.length, 'Nobody can be in two groups.', '同一节点不能属于两个组。')
+  insist(groups.filter((group) => group.length > 0).length > 1, 'A partition needs two groups.', '分区至少需要两个组。')
+}
+
+function checkDaemon(kind: LabAction['kind'], name: string, at: Step): void {
+  const node = nodeAt(at, name)
+  insist(node && node.kind !== 'client', `There is no daemon ${name}.`, `没有名为 ${name} 的守护进程。`)
+  if (kind === 'out' || kind === 'in') insist(node.kind === 'osd', `${name} is not an OSD.`, `${name} 不是 OSD。`)
+  if (kind === 'kill') insist(node.process !== 'dead', `${name} is dead already.`, `${name} 已经终止。`)
+  if (kind === 'start') insist(node.process === 'dead', `${name} has started already.`, `${name} 已经启动。`)
+  if (kind === 'pause') insist(node.process === 'running', `${name} is not running.`, `${name} 未在运行。`)
+  if (kind === 'resume') insist(node.process === 'paused', `${name} is not paused.`, `${name} 并未暂停。`)
+}

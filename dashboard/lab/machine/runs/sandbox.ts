@@ -1,0 +1,138 @@
+// A cluster to act on: monitors, OSDs with memory stores, one pool, two clients and an administrator. It runs for ever.
+import { fromUtf8, SepiolaError, utf8 } from '../../../../src/base/mod.ts'
+import type { Rados } from '../../../../src/librados/mod.ts'
+import { SimCluster, split } from '../../../../test/sim/cluster.ts'
+import { type LabAction, type LabShape, labClients } from '../../../contract/lab.ts'
+import type { Begun } from '../watch/operations.ts'
+import { TICK_MS, type Watcher } from '../watch/watcher.ts'
+import { pgText } from '../wire/values.ts'
+import { actionText, outcomeText } from './texts.ts'
+import type { Simulation } from './types.ts'
+
+export const ADMIN = 'client.admin'
+const POOL = 'lab'
+const COMMIT_MS = 3
+const BOOT_MS_MAX = 60_000
+/** After a split all data moves at once, and not in many small rounds. */
+const OPTIONS = { target_max_misplaced_ratio: 1 }
+
+export interface Setup extends LabShape {
+  readonly options?: Readonly<Record<string, number>>
+}
+interface Client {
+  readonly rados: Rados
+  readonly pool: Awaited<ReturnType<Rados['openPool']>>
+}
+
+export class Sandbox implements Simulation {
+  isReady = false
+  readonly #cluster: SimCluster
+  readonly #clients = new Map<string, Client>()
+  readonly #size: number
+  #osds: number
+  #pgs: number
+  #watcher!: Watcher
+
+  constructor(seed: number, { mons, osds, pgs, size, options }: Setup) {
+    this.#cluster = new SimCluster({ seed, mons, osds, store: 'memory', commitMs: COMMIT_MS, options: { ...OPTIONS, ...options } })
+    this.#size = size
+    this.#osds = osds
+    this.#pgs = pgs
+  }
+
+  async run(watch: (cluster: SimCluster) => Watcher): Promise<never> {
+    const cluster = this.#cluster
+    const { world } = cluster
+    this.#watcher = watch(cluster)
+    await cluster.mkfs()
+    cluster.startAll()
+    await this.#settle()
+    await world.run(this.#connect(), BOOT_MS_MAX)
+    await this.#settle()
+    this.isReady = true
+    this.#watcher.tell({ kind: 'process', text: { en: 'The cluster is ready', zh: '集群已就绪' } })
+    for (;;) await world.run(TICK_MS)
+  }
+  async #settle(): Promise<void> {
+    const { world } = this.#cluster
+    while (this.#cluster.unconverged) {
+      if (world.nowMs > BOOT_MS_MAX) throw new Error(`the cluster does not boot: ${this.#cluster.unconverged}`)
+      await world.run(TICK_MS)
+    }
+  }
+  async #connect(): Promise<void> {
+    for (const name of [ADMIN, ...labClients]) {
+      const rados = await this.#cluster.connect(name)
+      if (name === ADMIN) await rados.createPool(POOL, { pgNum: this.#pgs, size: this.#size })
+      this.#clients.set(name, { rados, pool: await rados.openPool(POOL) })
+      this.#watcher.clients.set(name, rados)
+    }
+  }
+
+  act(action: LabAction): void {
+    const cluster = this.#cluster
+    this.#watcher.tell({ kind: 'action', text: actionText(action) })
+    switch (action.kind) {
+      case 'write':
+      case 'read':
+        this.#operate(action)
+        break
+      case 'kill':
+      case 'start':
+        cluster[action.kind](action.daemon)
+        break
+      case 'pause':
+      case 'resume':
+        cluster.world[action.kind](action.daemon)
+        break
+      case 'partition':
+        cluster.world.partition(action.groups)
+        break
+      case 'heal':
+        cluster.world.heal()
+        break
+      case 'out':
+      case 'in': {
+        const [prefix, { id }] = [`osd ${action.kind}`, split(action.daemon)]
+        this.#administer(`${prefix} ${id}`, this.#command({ prefix, ids: [id] }))
+        break
+      }
+      case 'add-osd': {
+        const id = this.#osds++
+        const adding = cluster.addOsd(id, (keyring) => this.#command({ prefix: 'auth import' }, keyring))
+        this.#administer(`auth import osd.${id}`, adding)
+        break
+      }
+      case 'split': {
+        this.#pgs *= 2
+        const setting = this.#command({ prefix: 'osd pool set', pool: POOL, var: 'pg_num', val: String(this.#pgs) })
+        this.#administer(`osd pool set ${POOL} pg_num ${this.#pgs}`, setting)
+      }
+    }
+  }
+
+  #operate(action: LabAction & { kind: 'write' | 'read' }): void {
+    const { kind, client, object } = action
+    const { rados, pool } = this.#clients.get(client) as Client
+    const pg = pgText(rados.osdMap.objectToPg(pool.poolId, { name: object }))
+    const value = action.kind === 'write' ? action.value : undefined
+    const work = value === undefined ? pool.read(object).then(fromUtf8) : pool.writeFull(object, utf8(value))
+    void this.#follow({ client, kind, object, pg, value }, work)
+  }
+  async #command(args: Record<string, unknown>, input?: Uint8Array): Promise<void> {
+    const { rc, outs } = await (this.#clients.get(ADMIN) as Client).rados.monCommand(args, input)
+    if (rc < 0) throw new Error(outs)
+  }
+  #administer(words: string, work: Promise<void>): void {
+    void this.#follow({ client: ADMIN, kind: 'command', object: words, pg: undefined, value: undefined }, work)
+  }
+  async #follow(begun: Begun, work: Promise<unknown>): Promise<void> {
+    const { operations } = this.#watcher
+    const operation = operations.begin(begun)
+    const result = await work.then(
+      (value) => (typeof value === 'string' ? { value } : {}),
+      (error: Error) => ({ error: error instanceof SepiolaError ? error.code : error.message }),
+    )
+    this.#watcher.tell({ kind: 'operation', node: begun.client, pg: begun.pg, text: outcomeText(operations.end(operation, result)) })
+  }
+}

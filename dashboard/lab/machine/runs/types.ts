@@ -1,0 +1,15 @@
+// A simulation that the laboratory can play: each one made from the same origin goes the same way.
+import type { SimCluster } from '../../../../test/sim/cluster.ts'
+import type { LabAction, LabVerdict } from '../../../contract/lab.ts'
+import type { Watcher } from '../watch/watcher.ts'
+
+export type Outcome = Omit<LabVerdict, 'failedStep'>
+
+export interface Simulation {
+  /** Calls `watch` before the first event. Settles when the run is over, or when the scheduler's gate rejects. */
+  run(watch: (cluster: SimCluster) => Watcher): Promise<Outcome>
+  /** It has booted. */
+  readonly isReady: boolean
+  /** Called between two events, with an action that has been checked. */
+  act?(action: LabAction): void
+}

@@ -1,0 +1,30 @@
+// A run of `npm run sim`. The workloads bring images, files and S3 with them, so they are loaded only when such a run is opened.
+import { SimCluster } from '../../../../test/sim/cluster.ts'
+import { type LabOrigin, LabRefusal } from '../../../contract/lab.ts'
+import type { Simulation } from './types.ts'
+
+/** The real time in a run's line, which here would count every pause. */
+const WALL_TIME = / in [\d.]+ s(?=,)/
+
+export async function workloadOf(origin: LabOrigin & { kind: 'sim' }): Promise<Simulation> {
+  const { mixed, replayOf, runJob, workloadNames } = await import('../../../../test/sim/workloads.ts')
+  const workload = origin.workload === 'all' ? mixed(origin.seed) : workloadNames.find((name) => name === origin.workload)
+  if (!workload) {
+    throw new LabRefusal(
+      `There is no such workload. There are: ${workloadNames.join(', ')}.`,
+      `没有这种负载。可选：${workloadNames.join('、')}。`,
+    )
+  }
+  const job = { ...origin, workload }
+  return {
+    isReady: true,
+    async run(watch) {
+      // Every workload makes its cluster before it first waits.
+      SimCluster.onMade = watch
+      const running = runJob(job)
+      SimCluster.onMade = undefined
+      const { ok, line, report, traceHash } = await running
+      return { ok, command: replayOf(job), line: line.replace(WALL_TIME, ''), report, traceHash }
+    },
+  }
+}

@@ -1,0 +1,22 @@
+// The last items of a growing list, as a value. Versions share their memory, so that every step can keep its own.
+
+export class Recent<T> {
+  readonly #kept: number
+  readonly #shared: T[]
+  readonly #length: number
+
+  constructor(kept: number, shared: T[] = []) {
+    this.#kept = kept
+    this.#shared = shared
+    this.#length = shared.length
+  }
+  get items(): T[] {
+    return this.#shared.slice(Math.max(0, this.#length - this.#kept), this.#length)
+  }
+  /** Only the newest version may be added to. */
+  with(item: T): Recent<T> {
+    const shared = this.#length < 2 * this.#kept ? this.#shared : this.items
+    shared.push(item)
+    return new Recent(this.#kept, shared)
+  }
+}

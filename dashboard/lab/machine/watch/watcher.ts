@@ -1,0 +1,157 @@
+// Watches a simulated cluster between its events, and makes a step of each moment at which something can be seen.
+// It draws no random number, schedules nothing and changes no daemon: a watched run is the run that nobody watches.
+import type { OSDMap } from '../../../../src/maps/mod.ts'
+import type { SimCluster } from '../../../../test/sim/cluster.ts'
+import type { LabEvent, LabOperation } from '../../../contract/lab.ts'
+import { MessageTap, type Settle } from '../wire/tap.ts'
+import type { Decoded } from '../wire/types.ts'
+import { cutShort } from '../wire/values.ts'
+import { type News, newsOfCuts, newsOfMap, newsOfProcess, untranslated } from './news.ts'
+import { Operations } from './operations.ts'
+import { Recent } from './recent.ts'
+import { type Flight, type Moment, Traffic, type TrafficView } from './traffic.ts'
+import { areAlike, kindOf, type MapView, mapOf, NO_MAP, type ProcessView, processOf, viewOfMap, viewOfProcess } from './views.ts'
+
+/** Leases end without an event, so all processes are looked at this often. */
+export const TICK_MS = 100
+const EVENTS_LISTED = 100
+
+/** All that a frame is made of. A step shares with the one before it whatever has not changed. */
+export interface Step extends Moment {
+  readonly processes: readonly ProcessView[]
+  readonly map: MapView
+  readonly cuts: ReadonlySet<string>
+  readonly all: TrafficView
+  /** Without routine messages. */
+  readonly notable: TrafficView
+  readonly events: Recent<LabEvent>
+  readonly hasEvent: boolean
+  readonly operations: readonly LabOperation[]
+}
+
+export class Watcher {
+  readonly operations: Operations
+  /** Clients that tell of their operations themselves. Those of all others are overheard. */
+  readonly clients = new Map<string, { readonly osdMap: OSDMap }>()
+  /** The step of the first violation. */
+  failedStep: number | undefined
+  readonly #cluster: SimCluster
+  readonly #views = new Map<string, ProcessView>()
+  readonly #all = new Traffic()
+  readonly #notable = new Traffic()
+  #processes: readonly ProcessView[] | undefined
+  #map = NO_MAP
+  #cuts: ReadonlySet<string> = new Set()
+  #events = new Recent<LabEvent>(EVENTS_LISTED)
+  #last: Step | undefined
+  #messages = 0
+  #violations = 0
+
+  constructor(cluster: SimCluster) {
+    this.#cluster = cluster
+    const { world } = cluster
+    this.operations = new Operations(() => world.nowMs)
+    world.network.tap = (from, to) => new MessageTap((message) => this.#sent(from, to, message))
+    cluster.onFault = (kind) => this.tell({ kind: 'fault', text: { en: `Fault: ${kind}`, zh: `注入故障：${kind}` } })
+    // At once, for the next life may begin in the same event.
+    world.onDeath((name) => {
+      this.operations.died(name)
+      if (this.#views.has(name)) this.#lookAt(name)
+    })
+  }
+
+  /** Of the step that is in the making. */
+  get now(): Moment {
+    return { step: (this.#last?.step ?? -1) + 1, timeMs: this.#cluster.world.nowMs }
+  }
+  tell(news: News): void {
+    this.#events = this.#events.with({ ...news, ...this.now })
+  }
+
+  /** The next step, if there is anything new. The first is when a daemon has started. */
+  look(): Step | undefined {
+    const { world, monitors, osds } = this.#cluster
+    const last = this.#last
+    if (!last) return monitors.size + osds.size > 0 ? this.lookAtAll() : undefined
+    if (Math.floor(world.nowMs / TICK_MS) > Math.floor(last.timeMs / TICK_MS)) return this.lookAtAll()
+    for (const name of world.living) {
+      const known = this.#views.get(name)
+      if (name === world.scheduler.lastProcess || known?.node.process !== processOf(this.#cluster, name)) this.#lookAt(name)
+    }
+    this.#lookAtWorld()
+    const isSame = this.#processes === last.processes && this.#events === last.events && this.#all.view === last.all
+    return isSame ? undefined : this.#step()
+  }
+  lookAtAll(): Step {
+    for (const name of new Set([...this.#cluster.daemons, ...this.#cluster.world.living])) this.#lookAt(name)
+    this.#lookAtWorld()
+    return this.#step()
+  }
+
+  #step(): Step {
+    const { step, timeMs } = this.now
+    this.#processes ??= [...this.#views.values()]
+    this.#last = {
+      step,
+      timeMs,
+      processes: this.#processes,
+      map: this.#map,
+      cuts: this.#cuts,
+      all: this.#all.view,
+      notable: this.#notable.view,
+      events: this.#events,
+      hasEvent: this.#events !== this.#last?.events,
+      operations: this.operations.list,
+    }
+    return this.#last
+  }
+
+  #lookAt(name: string): void {
+    const before = this.#views.get(name)
+    const isClient = kindOf(name) === 'client'
+    const isBeingMade = !before && !isClient && !this.#cluster.daemons.includes(name)
+    if (isBeingMade) return
+    const map = this.clients.get(name)?.osdMap ?? mapOf(this.#cluster, name)
+    if (map && map.epoch > this.#map.epoch) {
+      const newer = viewOfMap(map)
+      this.tell(newsOfMap(this.#map, newer))
+      this.#map = newer
+    }
+    const view = viewOfProcess(this.#cluster, name, map?.epoch)
+    if (areAlike(before, view)) return
+    for (const news of newsOfProcess(before, view)) this.tell(news)
+    const copies = view.copies.map((copy, i) => {
+      const old = before?.copies[i]
+      return old && areAlike(old, copy) ? old : copy
+    })
+    if (isClient && view.node.process === 'dead') this.#views.delete(name)
+    else this.#views.set(name, { node: view.node, copies })
+    this.#processes = undefined
+  }
+
+  #lookAtWorld(): void {
+    const { world, violations } = this.#cluster
+    const { cuts } = world.network
+    if (cuts !== this.#cuts && cuts.size + this.#cuts.size > 0) this.tell(newsOfCuts(cuts))
+    this.#cuts = cuts
+    for (const { what } of violations.slice(this.#violations)) {
+      this.failedStep ??= this.now.step
+      this.tell({ kind: 'violation', text: untranslated(cutShort(what.split('\n')[0] ?? '')) })
+    }
+    this.#violations = violations.length
+  }
+
+  #sent(from: string, to: string, message: Decoded): Settle {
+    const flight: Flight = { id: ++this.#messages, from, to, message, sent: this.now, end: undefined }
+    this.#moved(flight)
+    return (fate) => {
+      flight.end = { fate, ...this.now }
+      this.#moved(flight)
+    }
+  }
+  #moved(flight: Flight): void {
+    this.#all.note(flight)
+    if (!flight.message.meaning.isRoutine) this.#notable.note(flight)
+    if (!this.clients.has(flight.from)) this.operations.overhear(flight)
+  }
+}

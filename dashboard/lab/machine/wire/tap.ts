@@ -1,0 +1,58 @@
+// Turns one direction of a simulated connection into messages. A message leaves with its last byte, and arrives with it.
+import type { StreamTap } from '../../../../src/env/sim/mod.ts'
+import { BANNER } from '../../../../src/msg/frame.ts'
+import { CephReader } from './ceph.ts'
+import { ofUnreadable } from './meanings.ts'
+import { SepiolaReader } from './sepiola.ts'
+import type { Decoded, StreamReader } from './types.ts'
+import { bytesText } from './values.ts'
+
+/** Told once how a message's way has ended. */
+export type Settle = (fate: 'delivered' | 'lost') => void
+
+export class MessageTap implements StreamTap {
+  readonly #onSent: (message: Decoded) => Settle
+  readonly #underWay: { readonly endsAt: number; readonly settle: Settle }[] = []
+  #reader: StreamReader | undefined
+  #sentBytes = 0
+  #readBytes = 0
+  #arrivedBytes = 0
+  #hasEnded = false
+
+  constructor(onSent: (message: Decoded) => Settle) {
+    this.#onSent = onSent
+  }
+
+  sent(bytes: Uint8Array): void {
+    if (this.#sentBytes === 0) this.#reader = bytes[0] === BANNER[0] ? new SepiolaReader() : new CephReader()
+    this.#sentBytes += bytes.length
+    this.#reader?.push(new Uint8Array(bytes))
+    for (let message = this.#next(); message; message = this.#next()) this.#leave(message)
+    if (this.#reader) return
+    const rest = this.#sentBytes - this.#readBytes
+    this.#leave({ type: 'Bytes', meaning: ofUnreadable, summary: `${rest} B`, body: { data: bytesText(bytes) }, bytes: rest })
+  }
+  arrived(byteCount: number): void {
+    this.#arrivedBytes += byteCount
+    while (this.#underWay[0] && this.#underWay[0].endsAt <= this.#arrivedBytes) this.#underWay.shift()?.settle('delivered')
+  }
+  ended(): void {
+    this.#hasEnded = true
+    for (const { settle } of this.#underWay.splice(0)) settle('lost')
+  }
+
+  #next(): Decoded | undefined {
+    try {
+      return this.#reader?.next()
+    } catch {
+      this.#reader = undefined
+      return undefined
+    }
+  }
+  #leave(message: Decoded): void {
+    this.#readBytes += message.bytes
+    const settle = this.#onSent(message)
+    if (this.#hasEnded) settle('lost')
+    else this.#underWay.push({ endsAt: this.#readBytes, settle })
+  }
+}
