@@ -8,6 +8,7 @@ export type Part = () => Promise<{ routes(host: ClusterHost): Routes }>
 export const apiParts: Readonly<Record<string, Part>> = {
   commands: () => import('./commands/mod.ts'),
   live: () => import('./live/mod.ts'),
+  follow: () => import('./follow/mod.ts'),
 }
 
 /** At /PART, for all who reach the port; the route is 'GET PART'. */

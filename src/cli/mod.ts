@@ -2,3 +2,4 @@
 export { main } from './command.ts'
 export { takeGlobals } from './common/globals.ts'
 export type { CliIo } from './common/io.ts'
+export { type Located, locate, type ObjectRange, openDoor, type Step } from './locate/resolve.ts'

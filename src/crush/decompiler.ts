@@ -135,7 +135,7 @@ function decompileRule(map: CrushMap, id: number, rule: Rule, out: string[]): vo
   out.push('}\n')
 }
 
-function decompileStep(map: CrushMap, { op, arg1, arg2 }: RuleStep): string {
+export function decompileStep(map: CrushMap, { op, arg1, arg2 }: RuleStep): string {
   if (op === RuleOp.take) {
     const shadowed = map.shadowed(arg1)
     return shadowed ? `take ${map.itemName(shadowed.bucket)} class ${map.classNames.get(shadowed.cls)}` : `take ${map.itemName(arg1)}`

@@ -50,6 +50,7 @@ export const views: Readonly<Record<ViewName, View>> = {
   follow: {
     group: 'learn',
     icon: 'M5 3a2 2 0 1 0 .01 0M19 17a2 2 0 1 0 .01 0M7 5h8a3.5 3.5 0 0 1 0 7H9a3.5 3.5 0 0 0 0 7h8',
+    load: async () => (await import('../follow/mod.ts')).Follow,
   },
   lab: {
     group: 'learn',

@@ -1,0 +1,20 @@
+// Station: one numbered stop on the way, with the reason for it beside its drawing.
+import type { ComponentChildren } from 'preact'
+
+export type StationId = 'door' | 'objects' | 'hash' | 'crush' | 'osds' | 'times' | 'copies'
+
+export const Station = ({ id, title, why, children }: { id: StationId; title: string; why: string; children: ComponentChildren }) => (
+  <section id={`follow-${id}`} class="follow-station card" aria-label={title} tabIndex={-1}>
+    <div class="stack tight">
+      <h2>{title}</h2>
+      <p class="muted">{why}</p>
+    </div>
+    <div class="stack">{children}</div>
+  </section>
+)
+
+export function showStation(id: StationId): void {
+  const station = document.getElementById(`follow-${id}`)
+  station?.focus({ preventScroll: true })
+  station?.scrollIntoView()
+}

@@ -1,0 +1,56 @@
+// Summary: the whole way in one line, which stays in sight. Each stop leads to its station.
+import type { ComponentChildren } from 'preact'
+import type { Placement, Spot, Way } from '../../contract/follow.ts'
+import { Badge } from '../kit/mod.ts'
+import { copyTone } from './osds.tsx'
+import { type Changes, hex, osdName, stateTone } from './placement.ts'
+import { type StationId, showStation } from './station.tsx'
+import { text as doorText } from './texts/doors.ts'
+import { text } from './texts/placement.ts'
+
+const Stop = ({ to, label, isChanged, children }: { to: StationId; label: string; isChanged?: boolean; children: ComponentChildren }) => (
+  <li data-to={to}>
+    <button type="button" class={isChanged ? 'follow-changed' : undefined} onClick={() => showStation(to)}>
+      <small>
+        {label}
+        {isChanged && ` · ${text.changed}`}
+      </small>
+      {children}
+    </button>
+  </li>
+)
+
+export function Summary({ way, spot, placement, changes: { first } }: { way?: Way; spot: Spot; placement?: Placement; changes: Changes }) {
+  return (
+    <ol class="follow-summary" aria-label={text.summary}>
+      {way && (
+        <Stop to="door" label={doorText.doors[way.door]}>
+          <code>{way.name}</code>
+        </Stop>
+      )}
+      <Stop to="objects" label={doorText.doors.rados}>
+        <code>{spot.oid}</code>
+      </Stop>
+      {placement && (
+        <>
+          <Stop to="hash" label={text.hash}>
+            <code>{hex(placement.hash)}</code>
+          </Stop>
+          <Stop to="crush" label={`PG ${placement.pg}`} isChanged={first?.state !== placement.state || first?.pg !== placement.pg}>
+            <Badge tone={stateTone(placement.state)}>{placement.state ?? text.noPrimary}</Badge>
+          </Stop>
+          <Stop to="osds" label={text.byCrush} isChanged={first?.acting.join() !== placement.acting.join()}>
+            <span class="row">
+              {placement.copies.map((copy) => (
+                <Badge key={copy.osd} tone={copyTone[copy.state]}>
+                  {osdName(copy.osd)}
+                  {copy.role !== 'replica' && ` ${text.roles[copy.role]}`}
+                </Badge>
+              ))}
+            </span>
+          </Stop>
+        </>
+      )}
+    </ol>
+  )
+}

@@ -1,0 +1,61 @@
+// The words of a timed read or write.
+import { texts } from '../../kit/mod.ts'
+
+export const text = texts(
+  {
+    title: 'How long it takes',
+    why: 'The client talks to the primary alone. A read ends there. A write goes on to all other copies at once, and is answered when the slowest has made it durable.',
+    shardsWhy:
+      'The client talks to the primary alone. For a read the primary fetches shards. For a write it computes them, sends each OSD its own, and answers when the slowest has made it durable.',
+    take: { read: 'Time a read', write: 'Time a write' },
+    took: { read: (time: string) => `The read took ${time}.`, write: (time: string) => `The write took ${time}.` },
+    probe: (size: string, namespace: string) =>
+      `Your data is never written to. A write puts ${size} into a probe object in the same PG (namespace ${namespace}), which is then removed.`,
+    removed: (oid: string) => `${oid} has been removed again.`,
+    notRemoved: (oid: string) => `The removal of ${oid} has not been confirmed yet.`,
+    found: 'It found',
+    noData: 'No data is stored at this place.',
+    old: 'The map has changed since.',
+    unanswered: (pg: string) => `PG ${pg} has not answered in time. A client gets no error here: it waits until the PG serves again.`,
+    client: 'Client',
+    stages: {
+      request: 'to the primary',
+      queue: 'waits its turn',
+      read: 'reads',
+      prepare: 'prepares and orders',
+      forward: 'from the primary',
+      commit: 'makes durable',
+      ack: 'acknowledges',
+      reply: 'the answer',
+    },
+    clocks: 'Each daemon measures by its own clock. The rest of a round trip is shown as half there, half back.',
+    noStages: 'The OSDs have not told their stages.',
+  },
+  {
+    title: '耗时',
+    why: '客户端只与主 OSD 通信。读取到此为止；写入会同时发往其余所有副本，最慢的一个持久化之后才应答。',
+    shardsWhy: '客户端只与主 OSD 通信。读取时由它收集分片；写入时由它算出分片并分发给各 OSD，最慢的一个持久化之后才应答。',
+    take: { read: '测一次读取', write: '测一次写入' },
+    took: { read: (time) => `读取耗时 ${time}。`, write: (time) => `写入耗时 ${time}。` },
+    probe: (size, namespace) => `你的数据绝不会被改写。测写入时，只向同一 PG 中的探测对象（命名空间 ${namespace}）写入 ${size}，随后删除。`,
+    removed: (oid) => `${oid} 已删除。`,
+    notRemoved: (oid) => `${oid} 的删除尚未得到确认。`,
+    found: '读到',
+    noData: '此处没有存储数据。',
+    old: '此后集群图已有变化。',
+    unanswered: (pg) => `PG ${pg} 未能及时应答。客户端此时不会报错，而是一直等到 PG 恢复服务。`,
+    client: '客户端',
+    stages: {
+      request: '发往主 OSD',
+      queue: '排队',
+      read: '读取',
+      prepare: '准备并定序',
+      forward: '主 OSD 转发',
+      commit: '持久化',
+      ack: '确认',
+      reply: '应答',
+    },
+    clocks: '各守护进程用自己的时钟计时；一次往返中剩余的时间按去程、回程各半显示。',
+    noStages: 'OSD 没有报告各阶段的耗时。',
+  },
+)

@@ -1,0 +1,103 @@
+// The view "Follow a byte": a name, and the stations of its way from the door down to the disks.
+import './follow.css'
+import { useComputed } from '@preact/signals'
+import { useEffect, useState } from 'preact/hooks'
+import type { Lookup, Spot } from '../../contract/follow.ts'
+import { get, Loaded, Notice, route, useFetched } from '../kit/mod.ts'
+import { latest } from '../live/store.ts'
+import { Copies } from './copies.tsx'
+import { Crush } from './crush.tsx'
+import { DoorSteps, Objects } from './door.tsx'
+import { Doors, NameForm } from './form.tsx'
+import { Hash } from './hash.tsx'
+import { Osds } from './osds.tsx'
+import { isActive, usePlacement } from './placement.ts'
+import { Station } from './station.tsx'
+import { Summary } from './summary.tsx'
+import { text as copiesText } from './texts/copies.ts'
+import { text } from './texts/doors.ts'
+import { Times } from './times.tsx'
+
+/** For a cluster that is slow, not stuck. */
+const LONG_PATIENCE_MS = 30_000
+
+export function Follow() {
+  const { params } = route.value
+  const [name, byte, namespace] = ['name', 'byte', 'namespace'].map((key) => params.get(key) || undefined)
+  const [round, setRound] = useState(0)
+  return (
+    <>
+      <NameForm name={name} byte={byte} namespace={namespace} onFollow={() => setRound(round + 1)} />
+      {name ? <Found key={`${round} ${params}`} name={name} byte={byte} namespace={namespace} /> : <Doors />}
+    </>
+  )
+}
+
+function Found({ name, byte, namespace }: { name: string; byte?: string; namespace?: string }) {
+  const [patienceMs, setPatience] = useState<number>()
+  const lookup = useFetched((signal) => get<Lookup>('follow/way', { name, byte, namespace, patienceMs }, signal), [])
+  const { stuck, way } = lookup.value ?? {}
+  const obstacles = useComputed(() => {
+    const { pgs = [], daemons = [], silence } = latest.value ?? {}
+    return [!silence, pgs.filter(({ state }) => !isActive(state)).length, ...daemons.map((one) => one.state + one.rankState)].join()
+  }).value
+  const [triedWith, setTriedWith] = useState(obstacles)
+  useEffect(() => {
+    if (!stuck || lookup.isLoading || triedWith === obstacles) return
+    setTriedWith(obstacles)
+    lookup.reload()
+  })
+  const waitLonger = (): void => {
+    setPatience(LONG_PATIENCE_MS)
+    lookup.reload()
+  }
+  return (
+    <>
+      {stuck && (
+        <Notice tone="warn">
+          {stuck.at ? text.stuckAt(stuck.at.oid, stuck.at.pool) : text.stuck} {way ? text.remembered : stuck.at && text.followsObstacle}{' '}
+          <button type="button" class="small" aria-busy={lookup.isLoading} onClick={waitLonger}>
+            {text.waitLonger}
+          </button>
+        </Notice>
+      )}
+      <Loaded from={lookup}>{(found) => <Stations {...found} />}</Loaded>
+    </>
+  )
+}
+
+/** The object that has the byte: of a clone, the last of the chain. Without any bytes, the last that the door reads. */
+function firstSpot({ way, stuck }: Lookup): Spot | undefined {
+  if (!way) return stuck?.at
+  const holders = way.objects.filter(({ hasByte }) => hasByte)
+  return (holders.find(({ isAbsent }) => !isAbsent) ?? holders[0] ?? way.objects[0] ?? way.steps.findLast(({ spot }) => spot))?.spot
+}
+
+function Stations(lookup: Lookup) {
+  const { way } = lookup
+  const [chosen, choose] = useState<Spot>()
+  const spot = chosen ?? firstSpot(lookup)
+  const { fetched, changes } = usePlacement(spot)
+  return (
+    <div class="follow-way">
+      {spot && <Summary way={way} spot={spot} placement={fetched.value} changes={changes} />}
+      {way && <DoorSteps way={way} chosen={spot} onChoose={choose} />}
+      {way && <Objects way={way} chosen={spot} onChoose={choose} />}
+      {spot && (
+        <Loaded key={JSON.stringify(spot)} from={fetched}>
+          {(placement) => (
+            <>
+              <Hash spot={spot} placement={placement} changes={changes} />
+              <Crush placement={placement} />
+              <Osds placement={placement} changes={changes} />
+              <Times spot={spot} placement={placement} />
+              <Station id="copies" title={copiesText.title} why={copiesText.why(spot.pool)}>
+                <Copies pool={spot.pool} serving={placement.acting.filter((osd) => osd >= 0).length} />
+              </Station>
+            </>
+          )}
+        </Loaded>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,126 @@
+// Looks a name up through its door with the code of `sepiola locate`, and remembers the way for when the door gets no answer.
+import { SepiolaError } from '../../../src/base/mod.ts'
+import { type Located, locate, type ObjectRange, openDoor, type Step } from '../../../src/cli/mod.ts'
+import { isCode, type Rados } from '../../../src/librados/mod.ts'
+import type { DataObject, DoorStep, Lookup, Question, StepKind, Way } from '../../contract/follow.ts'
+import { Stuck, type Visits } from './visits.ts'
+
+const REMEMBERED_MAX = 64
+/** Objects on one page of the strip; with parents and wide stripes, OBJECTS_MAX. */
+const PAGE = 8
+const OBJECTS_MAX = 48
+const HOLE_PATIENCE_MS = 500
+
+export class Lookups {
+  readonly #visits: Visits
+  /** The oldest first. */
+  readonly #remembered = new Map<string, Way>()
+
+  constructor(visits: Visits) {
+    this.#visits = visits
+  }
+
+  async find(question: Question, patienceMs: number): Promise<Lookup> {
+    const key = JSON.stringify([question.name, question.byte, question.namespace])
+    try {
+      const way = await this.#visits.run(patienceMs, (rados, signal) => wayOf(rados, question, signal))
+      this.#remembered.delete(key)
+      this.#remembered.set(key, way)
+      for (const old of [...this.#remembered.keys()].slice(0, -REMEMBERED_MAX)) this.#remembered.delete(old)
+      return { way }
+    } catch (error) {
+      if (error instanceof Stuck) return { way: this.#remembered.get(key), stuck: { at: error.at } }
+      this.#remembered.delete(key)
+      throw error
+    }
+  }
+}
+
+async function wayOf(rados: Rados, question: Question, signal: AbortSignal): Promise<Way> {
+  const options = { fs: undefined, namespace: question.namespace ?? '', signal, shown: PAGE }
+  const { target, ...first } = await locate(rados, question.name, options)
+  await first.close?.()
+  const { name, size } = first
+  const named = target.door === 'rados' ? undefined : target.offset
+  const byte = question.byte ?? named ?? 0
+  if (byte > 0 && byte >= size) throw new SepiolaError('EINVAL', `byte ${byte} is beyond the end of ${name}: it has ${size}`)
+
+  let found: Located = first
+  const from = pageStart(first.steps, byte)
+  if (target.door !== 'rados' && (named !== undefined || from > 0)) {
+    found = await openDoor(rados, { ...target, offset: undefined }, { ...options, from })
+    await found.close?.()
+  }
+  const ranges = target.door === 's3' ? pageAround(found.objects, byte) : found.objects
+  const start = ranges[0]?.at ?? 0
+  const end = ranges.reduce((most, { at, length }) => Math.max(most, at + length), 0)
+  const objects = objectsOf(ranges, byte)
+  const steps: DoorStep[] = []
+  for (const step of found.steps) steps.push(await timedStep(rados, step, target.door === 'rbd' ? (ranges[0]?.namespace ?? '') : ''))
+  return {
+    door: target.door,
+    name,
+    size,
+    byte,
+    steps,
+    objects: target.door === 'cephfs' ? await Promise.all(objects.map((object) => withHole(rados, object))) : objects,
+    count: found.count,
+    earlier: start > 0 ? start - 1 : undefined,
+    later: end > 0 && end < size ? end : undefined,
+  }
+}
+
+/** Of an image or a file: the first byte of the page of objects that has `byte`. A page is whole sets of stripes. */
+function pageStart(steps: readonly Step[], byte: number): number {
+  const layout = steps.find(({ details }) => 'object_size' in details)?.details
+  if (!layout) return 0
+  const stripes = Number(layout['stripe_count'])
+  return byte - (byte % (Math.ceil(PAGE / stripes) * stripes * Number(layout['object_size'])))
+}
+
+const holds = ({ at, length }: ObjectRange, byte: number): boolean => byte >= at && byte < at + length
+
+function pageAround(ranges: readonly ObjectRange[], byte: number): ObjectRange[] {
+  const index = Math.max(
+    0,
+    ranges.findIndex((range) => holds(range, byte)),
+  )
+  const first = index - (index % PAGE)
+  return ranges.slice(first, first + PAGE)
+}
+
+/** A striped object has many ranges. */
+function objectsOf(ranges: readonly ObjectRange[], byte: number): DataObject[] {
+  const objects = [...Map.groupBy(ranges, ({ pool, oid }) => `${pool}/${oid}`).values()].map((own): DataObject => {
+    const { pool, namespace, oid, snap, offset, at, absent = false, of } = own[0] as ObjectRange
+    const holder = own.find((range) => holds(range, byte))
+    return {
+      spot: { pool, namespace, oid, snap, offset: holder ? holder.offset + byte - holder.at : offset },
+      at,
+      bytes: own.reduce((sum, { length }) => sum + length, 0),
+      hasByte: holder !== undefined,
+      isAbsent: absent,
+      parent: of,
+    }
+  })
+  return objects.filter(({ hasByte }, i) => hasByte || i < OBJECTS_MAX)
+}
+
+/** An inode does not know its holes. An object whose PG is silent counts as there. */
+async function withHole(rados: Rados, object: DataObject): Promise<DataObject> {
+  const { pool, namespace, oid, snap } = object.spot
+  const io = (await rados.openPool(pool, { namespace })).withSnap(snap)
+  return io.stat(oid, { timeoutMs: HOLE_PATIENCE_MS }).then(
+    () => object,
+    (error) => ({ ...object, isAbsent: isCode(error, 'ENOENT') }),
+  )
+}
+
+async function timedStep({ env }: Rados, { what, details, run }: Step, doorNamespace: string): Promise<DoorStep> {
+  const step = { what: what as StepKind, details }
+  if (!run) return step
+  const began = env.clock.monotonic()
+  await run()
+  const { pool, oid, namespace = doorNamespace } = details as { pool: string; oid: string; namespace?: string }
+  return { ...step, spot: { pool, namespace, oid, snap: 0, offset: 0 }, ms: env.clock.monotonic() - began }
+}

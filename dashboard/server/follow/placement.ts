@@ -1,0 +1,71 @@
+// Follows a RADOS object by the map to its OSDs, and asks each for its copy. Waits for no PG, so that one that is inactive can be drawn.
+import { pgIdString, SepiolaError } from '../../../src/base/mod.ts'
+import { ITEM_NONE } from '../../../src/crush/mod.ts'
+import type { Rados } from '../../../src/librados/mod.ts'
+import type { OSDMap, Pool } from '../../../src/maps/mod.ts'
+import type { Copy, Placement, Spot } from '../../contract/follow.ts'
+import { NO_OSD } from '../../contract/live.ts'
+import { crushTrace } from './crush.ts'
+
+const COPY_PATIENCE_MS = 1500
+
+/** @throws SepiolaError ENOENT. */
+export function poolNamed(map: OSDMap, name: string): Pool {
+  const pool = map.poolByName(name)
+  if (!pool) throw new SepiolaError('ENOENT', `pool '${name}' does not exist`)
+  return pool
+}
+
+/** The shard that has a byte of an object, and where. */
+function inShards({ dataChunks: k, stripeWidth }: Pool, offset: number): { erasure?: Placement['erasure']; byte: number } {
+  if (!k) return { byte: offset }
+  const unit = stripeWidth / k
+  return { erasure: { k, unit, shard: Math.floor(offset / unit) % k }, byte: Math.floor(offset / stripeWidth) * unit + (offset % unit) }
+}
+
+const withHoles = (osds: readonly number[]): number[] => osds.map((osd) => (osd === ITEM_NONE ? NO_OSD : osd))
+
+export async function placementOf(rados: Rados, { pool: poolName, namespace, oid, snap, offset }: Spot): Promise<Placement> {
+  const map = rados.osdMap
+  const pool = poolNamed(map, poolName)
+  const { erasure, byte } = inShards(pool, offset)
+  const found = await rados.describeObject(poolName, oid, { namespace, snap, byte, timeoutMs: COPY_PATIENCE_MS })
+  const { pg, acting, actingPrimary: primary } = found
+  const upmapped = map.pgToUpmapped(pg)
+
+  const copyOn = (osd: number): Copy => {
+    const shard = erasure && (acting.includes(osd) ? acting : upmapped).indexOf(osd)
+    const told = found.copies.find((copy) => copy.osd === osd)
+    if (!told) return { osd, shard, role: 'away', state: 'down' }
+    const { role, state, version, need, size, clone, diskOffset } = told
+    return {
+      osd,
+      shard,
+      role: role === 'stray' ? 'incoming' : role,
+      state,
+      version,
+      need,
+      size,
+      diskOffset,
+      clone: snap === 0 ? undefined : clone,
+    }
+  }
+  return {
+    epoch: map.epoch,
+    hash: found.hash,
+    pgNum: pool.pgNum,
+    pg: pgIdString(pg),
+    seed: pg.seed,
+    state: found.copies.find(({ osd }) => osd === primary)?.pgState,
+    size: pool.size,
+    minSize: pool.minSize,
+    erasure,
+    crush: crushTrace(map, pool, pg.seed),
+    raw: withHoles(map.pgToRaw(pg)),
+    upmapped: withHoles(upmapped),
+    up: withHoles(found.up),
+    acting: withHoles(acting),
+    primary,
+    copies: [...new Set([...upmapped, ...acting])].filter((osd) => osd !== ITEM_NONE).map(copyOn),
+  }
+}

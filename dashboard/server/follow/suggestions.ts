@@ -1,0 +1,100 @@
+// Suggests names that exist and begin as what has been typed, one level at a time.
+import { FileSystem } from '../../../src/cephfs/mod.ts'
+import type { Rados } from '../../../src/librados/mod.ts'
+import { Image, RBD } from '../../../src/rbd/mod.ts'
+import { listBucket, openStore } from '../../../src/rgw/mod.ts'
+import { type Door, doorOf, doorPrefix, type Suggestion } from '../../contract/follow.ts'
+
+const SUGGESTED_MAX = 12
+/** Of a pool, a bucket or a directory, no more names are looked at. */
+const SEARCHED_MAX = 1000
+
+const folder = (name: string): Suggestion => ({ name: `${name}/`, isFolder: true })
+const leaf = (name: string): Suggestion => ({ name, isFolder: false })
+/** What stands before the first slash, if there is one. */
+const firstPart = (typed: string): string | undefined => /^([^/]+)\//.exec(typed)?.[1]
+
+/** Unmounts when the signal aborts too: a session that is left open holds other clients up. */
+export async function withFiles<T>(rados: Rados, signal: AbortSignal, use: (fs: FileSystem) => Promise<T>): Promise<T> {
+  const fs = await FileSystem.mount(rados, { signal })
+  signal.addEventListener('abort', () => void fs.unmount().catch(() => {}))
+  return use(fs).finally(() => fs.unmount())
+}
+
+const behind: Readonly<Record<Door, (rados: Rados, typed: string, signal: AbortSignal) => Promise<Suggestion[]>>> = {
+  async s3(rados, typed) {
+    // Opening the store would make its pools.
+    if (!rados.osdMap.poolByName('default.rgw.meta')) return []
+    const store = await openStore(rados.env, rados)
+    const bucket = firstPart(typed)
+    if (bucket === undefined) return (await store.buckets.names()).map(folder)
+    const key = typed.slice(bucket.length + 1).replace(/\?versionId=\w*$/, '')
+    const { objects } = await listBucket(store, bucket, justBefore(key), SUGGESTED_MAX)
+    return (objects as { name: string; instance: string; exists: string }[]).flatMap(({ name, instance, exists }, i, all) => {
+      const isOlder = all[i - 1]?.name === name
+      if (exists !== 'true' || (isOlder && name !== key)) return []
+      return [leaf(`${bucket}/${name}${isOlder ? `?versionId=${instance || 'null'}` : ''}`)]
+    })
+  },
+
+  cephfs: (rados, typed, signal) =>
+    withFiles(rados, signal, async (fs) => {
+      const directory = typed.slice(0, typed.lastIndexOf('/') + 1) || '/'
+      const found: Suggestion[] = []
+      for await (const entry of await fs.opendir(directory)) {
+        if (found.push((entry.isDirectory() ? folder : leaf)(`${directory}${entry.name}`)) >= SEARCHED_MAX) break
+      }
+      return found
+    }),
+
+  async rbd(rados, typed) {
+    const named = firstPart(typed)
+    const pools = [...rados.osdMap.pools.values()].filter(
+      ({ name, application, dataChunks }) =>
+        !dataChunks && (named === undefined ? 'rbd' in application || Object.keys(application).length === 0 : name === named),
+    )
+    const names: string[] = []
+    for (const pool of pools.slice(0, SUGGESTED_MAX)) {
+      const io = await rados.openPool(pool.id)
+      for (const { name } of await RBD.list(io)) {
+        const spec = `${pool.name}/${name}`
+        names.push(spec)
+        if (!typed.startsWith(`${spec}@`)) continue
+        const image = await Image.open(io, name, { readOnly: true })
+        for (const snapshot of image.snapshots()) names.push(`${spec}@${snapshot.name}`)
+        await image.close()
+      }
+    }
+    return names.map(leaf)
+  },
+
+  async rados(rados, typed) {
+    const pool = firstPart(typed)
+    if (pool === undefined) return rados.listPools().map(({ name }) => folder(name))
+    const found: Suggestion[] = []
+    for await (const { oid } of (await rados.openPool(pool)).list()) if (found.push(leaf(`${pool}/${oid}`)) >= SEARCHED_MAX) break
+    return found
+  },
+}
+
+/** A listing begins behind a key: this one sorts next to `key`, before it. */
+function justBefore(key: string): string {
+  const letters = [...key]
+  const last = letters.pop()?.codePointAt(0)
+  return letters.join('') + (last ? `${String.fromCodePoint(last - 1)}\u{10ffff}` : '')
+}
+
+export async function suggest(rados: Rados, typed: string, signal: AbortSignal): Promise<Suggestion[]> {
+  const door = doorOf(typed)
+  if (!door) return []
+  const prefix = doorPrefix[door]
+  const found = await behind[door](rados, typed.slice(prefix.length), signal).catch((error) => {
+    if (['ENOENT', 'ENOTDIR', 'EINVAL', 'ENAMETOOLONG'].includes(error?.code)) return []
+    throw error
+  })
+  return found
+    .map(({ name, isFolder }) => ({ name: prefix + name, isFolder }))
+    .filter(({ name }) => name.startsWith(typed))
+    .sort((a, b) => a.name.localeCompare(b.name))
+    .slice(0, SUGGESTED_MAX)
+}

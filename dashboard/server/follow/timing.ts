@@ -1,0 +1,88 @@
+// Times one real read or write, with the stopwatches of the PG's OSDs.
+//
+// - A write never goes to the user's object, but to a probe: an object in a namespace of its own, whose name falls into the same PG.
+// - The probe's removal follows its write and waits as long as it must, so a write that comes through late leaves nothing either.
+// - A PG's probe always has the same name: one that a killed server has left goes with the next.
+import { setTimeout as delay } from 'node:timers/promises'
+import { pgIdString, SepiolaError } from '../../../src/base/mod.ts'
+import { absent, isCode, type Rados } from '../../../src/librados/mod.ts'
+import { parseInstance } from '../../../src/maps/mod.ts'
+import type { OpEvent } from '../../../src/osd/mod.ts'
+import { PROBE_BYTES, PROBE_NAMESPACE, type Spot, type Timing } from '../../contract/follow.ts'
+import { stagesOf } from './stages.ts'
+
+const TELL_PATIENCE_MS = 1500
+const WAITING_MAX = 4
+const REMOVALS_MAX = 16
+const BYTES_SHOWN = 16
+
+export class Timings {
+  /** An OSD has one stopwatch, so operations are timed in turn. */
+  #last: Promise<unknown> = Promise.resolve()
+  #waiting = 0
+  #removals = 0
+
+  /** @throws SepiolaError ETIMEDOUT, EBUSY, or the OSD's refusal. */
+  async take(rados: Rados, kind: Timing['kind'], spot: Spot, timeoutMs: number): Promise<Timing> {
+    if (this.#waiting >= WAITING_MAX) throw new SepiolaError('EBUSY', 'other operations are being timed')
+    this.#waiting++
+    const timing = this.#last.then(() => (kind === 'read' ? read(rados, spot, timeoutMs) : this.#write(rados, spot, timeoutMs)))
+    this.#last = timing.catch(() => {}).then(() => this.#waiting--)
+    return timing
+  }
+
+  async #write(rados: Rados, spot: Spot, timeoutMs: number): Promise<Timing> {
+    if (this.#removals >= REMOVALS_MAX) throw new SepiolaError('EBUSY', 'earlier probes still wait for their PGs')
+    const probe = probeBeside(rados, spot)
+    const { oid } = probe
+    const io = await rados.openPool(probe.pool, { namespace: probe.namespace })
+    const written = timed(rados, probe, () => io.writeFull(oid, new Uint8Array(PROBE_BYTES).fill(0x2e), { timeoutMs }))
+    const remove = () => absent(io.withFullTry().inBackground().remove(oid, { timeoutMs: 0 }))
+    this.#removals++
+    const removed = written
+      .then(remove, remove)
+      .then(
+        () => true,
+        () => false,
+      )
+      .finally(() => this.#removals--)
+    const { totalMs, stages } = await written
+    const isRemoved = await Promise.race([removed, delay(timeoutMs, false, { ref: false })])
+    return { kind: 'write', totalMs, stages, probe: { oid, isRemoved } }
+  }
+}
+
+async function read(rados: Rados, spot: Spot, timeoutMs: number): Promise<Timing> {
+  const { pool, namespace, oid, snap, offset } = spot
+  const io = (await rados.openPool(pool, { namespace })).withSnap(snap)
+  const { result, ...times } = await timed(rados, spot, () => absent(io.read(oid, { offset, length: PROBE_BYTES, timeoutMs })))
+  return { kind: 'read', ...times, bytes: [...(result?.subarray(0, BYTES_SHOWN) ?? [])] }
+}
+
+/** Takes about as many tries as the pool has PGs. */
+function probeBeside(rados: Rados, { pool, namespace, oid }: Spot): Spot {
+  const { pg } = rados.locate(pool, oid, namespace)
+  for (let n = 0; ; n++) {
+    const name = `probe.${n}`
+    const { seed } = rados.osdMap.objectToPg(pg.pool, { name, namespace: PROBE_NAMESPACE }) ?? pg
+    if (seed === pg.seed && name !== oid) return { pool, namespace: PROBE_NAMESPACE, oid: name, snap: 0, offset: 0 }
+  }
+}
+
+async function timed<T>(rados: Rados, { pool, namespace, oid }: Spot, operate: () => Promise<T>) {
+  const { pg, acting, up } = rados.locate(pool, oid, namespace)
+  const osds = [...new Set([...acting, ...up])].filter((osd) => rados.osdMap.isUp(osd))
+  const tellAll = (prefix: string, args = {}) =>
+    Promise.all(osds.map((osd) => rados.tellOsd(osd, { prefix, ...args }, { timeoutMs: TELL_PATIENCE_MS }).catch(() => undefined)))
+  // This opens the connections too, which would else count as the operation's time.
+  await tellAll('stopwatch start', { objname: oid, nonce: parseInstance(rados.addr)?.nonce })
+  const began = rados.env.clock.monotonic()
+  const result = await operate().catch((error) => {
+    void tellAll('stopwatch stop')
+    throw isCode(error, 'ETIMEDOUT') ? new SepiolaError('ETIMEDOUT', `PG ${pgIdString(pg)}: ${(error as Error).message}`) : error
+  })
+  const totalMs = rados.env.clock.monotonic() - began
+  const told = await tellAll('stopwatch stop')
+  const events = osds.map((osd, i) => [osd, (told[i]?.json as { events: OpEvent[] } | undefined)?.events ?? []] as const)
+  return { result, totalMs, stages: stagesOf(totalMs, new Map(events)) }
+}
