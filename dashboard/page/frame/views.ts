@@ -22,10 +22,12 @@ export const views: Readonly<Record<ViewName, View>> = {
   map: {
     group: 'watch',
     icon: 'M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4',
+    load: async () => (await import('../map/view.tsx')).MapView,
   },
   pgs: {
     group: 'watch',
     icon: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
+    load: async () => (await import('../pgs/view.tsx')).PgsView,
   },
   charts: {
     group: 'watch',
@@ -46,6 +48,7 @@ export const views: Readonly<Record<ViewName, View>> = {
   faults: {
     group: 'learn',
     icon: 'M13 3 5 14h6l-1 7 9-11h-6z',
+    load: async () => (await import('../faults/view.tsx')).FaultsView,
   },
   follow: {
     group: 'learn',

@@ -1,0 +1,31 @@
+// The commands that heal a cluster, in an order in which each can work: the network and the disks, then monitors before the daemons that need them,
+// and last what has to be asked of the monitors.
+import type { Picture } from '../../contract/live.ts'
+import { hasEnded } from '../map/condition.ts'
+import { kindOf } from '../pgs/kinds.ts'
+
+export interface Cure {
+  readonly verb: 'heal' | 'clear' | 'resume' | 'start' | 'in' | 'repair'
+  /** A daemon or a PG; '' for the network. */
+  readonly of: string
+  readonly words: readonly string[]
+}
+
+export function curesOf({ partition, daemons, osds, pgs }: Pick<Picture, 'partition' | 'daemons' | 'osds' | 'pgs'>): Cure[] {
+  const cure = (verb: Cure['verb'], of: string, words = ['cluster', verb, of]): Cure => ({ verb, of, words })
+  const faultNames = (faults: readonly string[]): string[] => [...new Set(faults.map((fault) => fault.split(' ')[0] as string))]
+  return [
+    ...(partition.length > 0 ? [cure('heal', '', ['cluster', 'heal'])] : []),
+    ...daemons.flatMap(({ name, faults }) =>
+      faultNames(faults).map((fault) => cure('clear', name, ['cluster', 'inject', name, 'clear', fault])),
+    ),
+    ...daemons.filter(({ state }) => state === 'paused').map(({ name }) => cure('resume', name)),
+    ...daemons.filter(hasEnded).map(({ name }) => cure('start', name)),
+    ...osds
+      .filter(({ isIn, flags }) => !isIn && !flags.includes('destroyed'))
+      .map(({ id }) => cure('in', `osd.${id}`, ['osd', 'in', String(id)])),
+    ...pgs
+      .filter(({ state }) => kindOf(state) === 'damaged' && state.includes('inconsistent'))
+      .map(({ id }) => cure('repair', id, ['pg', 'repair', id])),
+  ]
+}

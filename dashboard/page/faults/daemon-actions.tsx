@@ -1,0 +1,92 @@
+// The clicks that break and heal one daemon, or all of a bucket. A button turns into its own undoing, so the focus stays where it is.
+import { useState } from 'preact/hooks'
+import type { CrushNode, Daemon } from '../../contract/live.ts'
+import { Action, Card, Notice, Segmented } from '../kit/mod.ts'
+import { latest } from '../live/store.ts'
+import { hasEnded } from '../map/condition.ts'
+import { InThePresent } from './present.tsx'
+import { text } from './texts.ts'
+
+const DISK_FAULTS = ['disk-slow', 'disk-full', 'disk-error'] as const
+const NET_FAULTS = ['net-delay', 'net-drop'] as const
+const DELAYS_MS = [20, 200, 2000]
+
+function Injections({ daemon: { name, kind, faults } }: { daemon: Daemon }) {
+  const [ms, setMs] = useState(200)
+  const hasDisk = kind === 'osd' || kind === 'mon'
+  return (
+    <>
+      <div class="card-head">
+        <h3>{hasDisk ? text.diskAndNetwork : text.network}</h3>
+        <Segmented label={text.delay} value={ms} onChange={(to) => setMs(to)} choices={DELAYS_MS.map((one) => [one, `${one} ms`])} />
+      </div>
+      {[...(hasDisk ? DISK_FAULTS : []), ...NET_FAULTS].map((fault) => {
+        const isInForce = faults.some((one) => one.startsWith(fault))
+        const how = isInForce ? ['clear', fault] : fault === 'disk-slow' || fault === 'net-delay' ? [fault, String(ms)] : [fault]
+        return (
+          <Action
+            key={fault}
+            label={(isInForce ? text.relieve : text.inject)[fault]}
+            tone={isInForce ? 'primary' : undefined}
+            words={['cluster', 'inject', name, ...how]}
+          />
+        )
+      })}
+    </>
+  )
+}
+
+function ProcessActions({ daemon }: { daemon: Daemon }) {
+  const { name } = daemon
+  const [isOver, isPaused] = [hasEnded(daemon), daemon.state === 'paused']
+  const life = isOver ? 'start' : 'kill'
+  const freeze = isPaused ? 'resume' : 'pause'
+  return (
+    <>
+      <Action label={text.verbs[life]} tone={isOver ? 'primary' : 'danger'} words={['cluster', life, name]} />
+      <Action label={text.verbs.stop} disabled={isOver || isPaused} words={['cluster', 'kill', name, '--signal', 'TERM']} />
+      <Action label={text.verbs[freeze]} tone={isPaused ? 'primary' : undefined} disabled={isOver} words={['cluster', freeze, name]} />
+    </>
+  )
+}
+
+/** @param name osd.1, mon.a. @param isBrief leaves out the faults of disk and network. */
+export function DaemonActions({ name, isBrief }: { name: string; isBrief?: boolean }) {
+  const now = latest.value
+  if (!now) return null
+  const daemon = now.daemons.find((one) => one.name === name)
+  const osd = now.osds.find(({ id }) => `osd.${id}` === name)
+  const mark = osd?.isIn ? 'out' : 'in'
+  return (
+    <InThePresent key={name}>
+      {daemon ? <ProcessActions daemon={daemon} /> : <Notice>{text.notHere(name)}</Notice>}
+      {osd && <Action label={text.verbs[mark]} tone={osd.isIn ? undefined : 'primary'} words={['osd', mark, String(osd.id)]} />}
+      {daemon && !isBrief && <Injections daemon={daemon} />}
+      {daemon?.ended && (
+        <Notice tone="warn">
+          {name}: {daemon.ended}
+        </Notice>
+      )}
+    </InThePresent>
+  )
+}
+
+/** Each OSD is a command of its own, and all are shown. */
+const AT_ONCE_MAX = 16
+
+export function BucketActions({ bucket, osds }: { bucket: CrushNode; osds: readonly number[] }) {
+  const names = new Set(osds.map((id) => `osd.${id}`))
+  const daemons = latest.value?.daemons.filter(({ name }) => names.has(name)) ?? []
+  if (daemons.length === 0 || daemons.length > AT_ONCE_MAX) return null
+  const alive = daemons.filter((daemon) => !hasEnded(daemon))
+  const verb = alive.length > 0 ? 'kill' : 'start'
+  const [first = [], ...others] = (alive.length > 0 ? alive : daemons).map(({ name }) => ['cluster', verb, name])
+  return (
+    <Card title={`${bucket.type} ${bucket.name}`}>
+      <InThePresent>
+        <Action label={text.ofBucket[verb]} tone={verb === 'kill' ? 'danger' : 'primary'} words={first} andThen={others} />
+        {bucket.type === 'host' && <Action label={text.add.osd} words={['cluster', 'add-osd', `--host=${bucket.name}`]} />}
+      </InThePresent>
+    </Card>
+  )
+}

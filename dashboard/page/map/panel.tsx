@@ -1,0 +1,30 @@
+// Panel: the details of what has been chosen. It takes the focus, which brings it into sight on a phone, and gives it back when it is closed.
+import type { ComponentChildren } from 'preact'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { Card } from '../kit/mod.ts'
+import { text } from './texts.ts'
+
+export function Panel({ title, onClose, children }: { title: string; onClose(): void; children: ComponentChildren }) {
+  const ref = useRef<HTMLDivElement>(null)
+  const [opener] = useState(document.activeElement as HTMLElement | null)
+  useLayoutEffect(() => ref.current?.querySelector('button')?.focus(), [])
+  const close = (): void => {
+    onClose()
+    opener?.focus()
+  }
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: the key comes from the controls inside
+    <div ref={ref} onKeyDown={({ key }) => key === 'Escape' && close()}>
+      <Card
+        title={title}
+        actions={
+          <button type="button" class="quiet small" aria-label={text.close} onClick={close}>
+            ×
+          </button>
+        }
+      >
+        {children}
+      </Card>
+    </div>
+  )
+}

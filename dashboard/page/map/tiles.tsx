@@ -1,0 +1,121 @@
+// Tiles: buckets inside each other, down to their OSDs. The more OSDs are in sight, the less is said of each: a card, a chip with its number, a dot.
+import type { Osd } from '../../contract/live.ts'
+import { formatBytes, formatNumber, href } from '../kit/mod.ts'
+import { type Condition, conditions } from './condition.ts'
+import { text } from './texts.ts'
+import type { Part } from './tree.ts'
+
+/** In pixels, as map.css has them: an OSD with its gap, and what a bucket adds around its content. */
+const sizes = { cards: { osd: 132, rim: 34 }, chips: { osd: 42, rim: 22 }, dots: { osd: 14, rim: 14 } } as const
+type Density = keyof typeof sizes
+export const densityOf = ({ all }: Part): Density => (all.length <= 30 ? 'cards' : all.length <= 240 ? 'chips' : 'dots')
+
+export interface Scene {
+  readonly density: Density
+  /** The bucket that has been entered. */
+  readonly at?: string
+  readonly selected?: number
+  osd(id: number): Osd
+  condition(id: number): Condition
+}
+
+type Space = Pick<Osd, 'usedBytes' | 'totalBytes'>
+export const percentOf = ({ usedBytes, totalBytes }: Space): number => (totalBytes > 0 ? Math.round((100 * usedBytes) / totalBytes) : 0)
+export const spaceText = (space: Space): string =>
+  space.totalBytes > 0 ? text.used(formatBytes(space.usedBytes), formatBytes(space.totalBytes)) : text.noSpace
+export const spaceOf = ({ all }: Part, { osd }: Scene): Space => ({
+  usedBytes: all.reduce((sum, id) => sum + osd(id).usedBytes, 0),
+  totalBytes: all.reduce((sum, id) => sum + osd(id).totalBytes, 0),
+})
+
+/** The width that each of these needs to be about as wide as high. */
+function widthOf(parts: readonly Part[], density: Density): number {
+  const { osd, rim } = sizes[density]
+  const widths = parts.map(({ own, parts: inner }) =>
+    Math.max(
+      Math.min(own.length, Math.ceil(Math.sqrt(2 * own.length))) * osd,
+      Math.ceil(0.6 * Math.sqrt(inner.length)) * widthOf(inner, density),
+    ),
+  )
+  return Math.max(64, osd, ...widths) + rim
+}
+
+/** Not a component: a thousand of those cost more than a frame. */
+function osdTile(id: number, scene: Scene) {
+  const { density } = scene
+  const [osd, condition] = [scene.osd(id), scene.condition(id)]
+  const { tone, sign } = conditions[condition]
+  const percent = percentOf(osd)
+  const label = `osd.${id} · ${text.conditions[condition]}${osd.totalBytes > 0 ? ` · ${percent}%` : ''}`
+  return (
+    <a
+      key={id}
+      class={`map-osd tone-${tone}`}
+      href={href('map', { at: scene.at, osd: id })}
+      title={label}
+      aria-label={density === 'cards' ? undefined : label}
+      aria-current={id === scene.selected || undefined}
+      // The keyboard reaches a dot by entering its bucket.
+      tabIndex={density === 'dots' && scene.at === undefined ? -1 : undefined}
+      data-anchor={id}
+      style={{ '--used': `${percent}%` }}
+    >
+      {density === 'cards' ? (
+        <>
+          <b>osd.{id}</b>
+          <span>
+            {sign} {text.conditions[condition]}
+          </span>
+          <small>{text.pgCount(formatNumber(osd.pgs))}</small>
+          <small>{spaceText(osd)}</small>
+        </>
+      ) : density === 'chips' ? (
+        `${sign}${id}`
+      ) : (
+        sign
+      )}
+    </a>
+  )
+}
+
+function Bucket({ part, scene }: { part: Part; scene: Scene }) {
+  const { bucket, all } = part
+  const well = all.filter((id) => scene.condition(id) === 'up').length
+  const isLost = all.length > 0 && all.every((id) => scene.condition(id).startsWith('down'))
+  const isTerse = scene.density === 'dots' && part.parts.length === 0
+  const space = spaceOf(part, scene)
+  return (
+    <div class={`map-bucket ${isLost ? 'map-lost' : ''}`} data-anchor={bucket?.id}>
+      <a
+        class="map-bucket-head"
+        href={href('map', { at: bucket?.name })}
+        title={`${bucket?.type} ${bucket?.name} · ${text.well(well, all.length)}`}
+      >
+        {!isTerse && <small>{bucket?.type}</small>}
+        <b>{bucket?.name}</b>
+        {!isTerse && (
+          <small class={well < all.length ? 'map-unwell' : ''}>
+            {well}/{all.length}
+            {space.totalBytes > 0 && ` · ${percentOf(space)}%`}
+          </small>
+        )}
+      </a>
+      <Tiles part={part} scene={scene} />
+    </div>
+  )
+}
+
+export function Tiles({ part: { parts, own }, scene }: { part: Part; scene: Scene }) {
+  return (
+    <>
+      {parts.length > 0 && (
+        <div class="map-parts" style={{ '--part': `${widthOf(parts, scene.density)}px` }}>
+          {parts.map((part) => (
+            <Bucket key={part.bucket?.id} part={part} scene={scene} />
+          ))}
+        </div>
+      )}
+      {own.length > 0 && <div class="map-osds">{own.map((id) => osdTile(id, scene))}</div>}
+    </>
+  )
+}

@@ -1,0 +1,31 @@
+// Finds objects of which a copy can be damaged: those among the first of a pool that have bytes.
+import { pgIdString, SepiolaError } from '../../../src/base/mod.ts'
+import { absent, type Rados } from '../../../src/librados/mod.ts'
+import type { PlacedObject } from '../../contract/faults.ts'
+import type { ClusterHost } from '../host.ts'
+import type { Routes } from '../http/route.ts'
+
+const LOOKED_AT_MAX = 200
+const OFFERED_MAX = 30
+const PATIENCE_MS = 8000
+
+async function objectsOf(rados: Rados, pool: string, signal: AbortSignal): Promise<PlacedObject[]> {
+  const io = await rados.openPool(pool)
+  const found: PlacedObject[] = []
+  let lookedAt = 0
+  for await (const { oid: name } of io.list({ signal })) {
+    const pg = rados.osdMap.objectToPg(io.poolId, { name })
+    if (pg && (await absent(io.stat(name, { signal })))?.size) found.push({ name, pg: pgIdString(pg) })
+    if (found.length === OFFERED_MAX || ++lookedAt === LOOKED_AT_MAX) break
+  }
+  return found
+}
+
+export const routes = (host: ClusterHost): Routes => ({
+  'GET objects': async ({ query, signal }) => {
+    const late = AbortSignal.timeout(PATIENCE_MS)
+    return objectsOf(await host.rados(), query.get('pool') ?? '', AbortSignal.any([signal, late])).catch((error) => {
+      throw late.aborted ? new SepiolaError('ETIMEDOUT', 'the pool cannot be listed: some of its PGs do not answer') : error
+    })
+  },
+})
