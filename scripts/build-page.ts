@@ -2,6 +2,7 @@
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { build } from 'esbuild'
+import { buildLab } from './build-lab.ts'
 
 export const PAGE_ENTRY = 'dashboard/page/main.tsx'
 
@@ -26,6 +27,7 @@ export async function buildPage(): Promise<void> {
   // main.css has the styles of all views; esbuild writes those of each once more.
   for (const { path, contents } of outputFiles) if (!path.endsWith('.css') || basename(path) === 'main.css') writeFileSync(path, contents)
   for (const file of ['index.html', 'icon.svg']) copyFileSync(join(root, 'dashboard', 'page', file), join(outdir, file))
+  await buildLab(outdir)
 }
 
 if (import.meta.main) await buildPage()

@@ -3,12 +3,13 @@ import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-const folders = ['src', 'cluster', 'dashboard', 'proto', 'scripts']
+/** The laboratory is built of the simulator's workloads too. */
+export const sourceFolders = ['src', 'cluster', 'dashboard', 'proto', 'scripts', 'test/sim', 'test/support']
 const files = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json']
 
 /** One hash over every file that a build depends on. */
 export function hashSources(root: string): string {
-  const all = folders.flatMap((folder) =>
+  const all = sourceFolders.flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((f) => join(folder, f)),
   )
   const hash = createHash('sha256')

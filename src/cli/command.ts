@@ -35,6 +35,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
       return 0
     }
   },
+  lab: async () => (await import('./lab.ts')).runLab,
   thrash: async () => (await import('./thrash.ts')).runThrash,
   locate: async () => (await import('./locate/run.ts')).runLocate,
   objectstore: async () => {

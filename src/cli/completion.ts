@@ -12,6 +12,7 @@ const own = [
   'down',
   'dashboard',
   'thrash',
+  'lab',
   'locate',
   'objectstore fsck',
   'objectstore list',

@@ -32,6 +32,7 @@ Use it
   locate             the way from an S3, image, file or object name to its bytes and copies, step by step
 
 Offline
+  lab                simulated clusters in the browser, step by step, with lessons
   crushtool          compile, decompile and test CRUSH maps
   objectstore        fsck, list and export an OSD's store
 
@@ -62,6 +63,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
       .filter(({ name }) => name.startsWith('tell'))
       .map((tool) => toolHelp(tool, []))
       .join('\n'),
+  lab: async () => (await import('./lab.ts')).labUsage,
   thrash: async () => (await import('./thrash.ts')).thrashUsage,
   locate: async () => (await import('./locate/target.ts')).locateUsage,
   objectstore: async () => (await import('./objectstore.ts')).objectstoreUsage,

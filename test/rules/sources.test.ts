@@ -52,7 +52,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     thrash: ['s3.ts', 'directory', 'faults', 'daemons'],
     dashboard: ['directory', 'daemons', 'setup'],
   },
-  dashboard: { contract: [], server: ['contract'], page: ['contract'], lab: ['contract'] },
+  dashboard: { contract: [], server: ['contract'], page: ['contract', 'lab/lessons/catalogue.ts'], lab: ['contract'] },
   'src/base': { caps: [], checksums: ['bytes.ts', 'generated'], generated: [] },
   'src/ceph': {
     auth: ['types.ts', 'encoding'],
@@ -140,6 +140,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
 
 /** Imports that the table does not allow, by how the importing file's name begins, and why they are right. */
 const importExceptions: readonly { readonly file: string; readonly room: string; readonly reason: string }[] = [
+  { file: 'src/cli/lab.ts', room: 'dashboard', reason: 'serves the page without a cluster' },
   { file: 'src/librados/connect.ts', room: 'cluster', reason: 'a directory is read by those who write it; loaded only when one is named' },
   { file: 'cluster/dashboard/', room: 'dashboard', reason: 'whoever starts a cluster starts its dashboard; loaded only then' },
 ]
@@ -231,6 +232,11 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   '@preact/signals': ['dashboard/page/'],
   chardet: ['dashboard/page/browse/'],
   uplot: ['dashboard/page/'],
+  '@noble/hashes': ['dashboard/lab/runtime/'],
+  '@noble/ciphers': ['dashboard/lab/runtime/'],
+  buffer: ['dashboard/lab/runtime/'],
+  events: ['dashboard/lab/runtime/'],
+  'crc-32': ['dashboard/lab/runtime/'],
 }
 
 const banned: readonly { readonly what: RegExp; readonly name: string; readonly use: string }[] = [

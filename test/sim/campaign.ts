@@ -11,7 +11,7 @@ export interface CampaignOptions {
   /** A seed that takes longer (wall clock) has failed. */
   readonly resultMsMax?: number
   /** Called as each seed ends. */
-  readonly onOutcome?: (outcome: Outcome) => void
+  readonly onOutcome?: (outcome: Outcome, job: Job) => void
   /** Ends the campaign early, between seeds, when it says so. */
   readonly enough?: () => boolean
   readonly workerModule: string
@@ -35,7 +35,7 @@ export async function runCampaign(jobs: readonly Job[], options: CampaignOptions
       const gone = typeof answer === 'string'
       const outcome = gone ? failedBy(job, answer, performance.now() - startedMs) : answer.outcome
       summary.take(job, outcome)
-      options.onOutcome?.(outcome)
+      options.onOutcome?.(outcome, job)
       if (gone || answer.residentBytes > WORKER_BYTES_MAX) {
         worker.kill('SIGKILL')
         worker = undefined

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { type Answer, runCampaign } from './campaign.ts'
 import { regressions } from './regressions.ts'
-import { type Job, mixed, type Outcome, replayOf, runJob, type WorkloadName, workloadNames } from './workloads.ts'
+import { type Job, laboratoryLine, mixed, type Outcome, replayOf, runJob, type WorkloadName, workloadNames } from './workloads.ts'
 
 const USAGE = `usage: npm run sim -- --seed N | --seeds COUNT [--from FIRST] [--workers W] [--workload ${workloadNames.join('|')}|all] [--out FILE] [--twice-every N] [--seconds-max S] [--until-failure]\n`
 /** One seed in so many runs twice. */
@@ -67,9 +67,9 @@ function campaignJobs(): Job[] {
     ...(every > 0 && (from + i) % every === 0 ? { twice: true } : {}),
   }))
 }
-function print(outcome: Outcome): void {
+function print(outcome: Outcome, job: Job): void {
   if (!values.quiet || !outcome.ok) process.stdout.write(`${outcome.line}\n`)
-  if (!outcome.ok) process.stdout.write(`${outcome.report}\n`)
+  if (!outcome.ok) process.stdout.write(`${outcome.report}\n${laboratoryLine(job, outcome)}\n`)
 }
 
 if (values.worker) {
@@ -91,8 +91,8 @@ if (values.worker) {
   const summary = await runCampaign(campaignJobs(), {
     workers: Math.max(1, wholeNumber(values.workers, '--workers')),
     resultMsMax: 1000 * wholeNumber(values['seconds-max'], '--seconds-max'),
-    onOutcome: (outcome) => {
-      print(outcome)
+    onOutcome: (outcome, job) => {
+      print(outcome, job)
       failed ||= !outcome.ok
     },
     enough: () => interrupted || (failed && values['until-failure']),
@@ -110,7 +110,7 @@ if (values.worker) {
       }
     : undefined
   const outcome = await runJob(job, sink)
-  print(outcome)
+  print(outcome, job)
   process.stdout.write(outcome.ok ? 'passed\n' : `failed; replay: ${replayOf(job)}\n`)
   process.exitCode = outcome.ok ? 0 : 1
 }

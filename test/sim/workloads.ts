@@ -1,5 +1,6 @@
 // The kinds of runs that a campaign mixes; every kind reports on a seed in the same shape.
 
+import { labLink, workloadNames } from '../../dashboard/contract/lab-seeds.ts'
 import type { LogSink } from '../../src/env/sim/mod.ts'
 import { runGarbageSeed } from './runs/ceph-garbage.ts'
 import { runFileSystemSeed } from './runs/cephfs.ts'
@@ -11,22 +12,7 @@ import { runImageSeed } from './runs/rbd.ts'
 import { runS3Seed } from './runs/s3.ts'
 import { runSpaceSeed } from './runs/space.ts'
 
-export const workloadNames = [
-  'objects',
-  'erasure',
-  'rbd',
-  'cephfs',
-  's3',
-  'space',
-  'poolsnaps',
-  'lostrecords',
-  'lostpgs',
-  'ceph-objects',
-  'ceph-erasure',
-  'ceph-poolsnaps',
-  'ceph-space',
-  'ceph-garbage',
-] as const
+export { workloadNames }
 export type WorkloadName = (typeof workloadNames)[number]
 
 export interface RunOptions {
@@ -86,6 +72,10 @@ export function replayOf({ workload, seed, snapshots, plain, pgNum }: Job): stri
   ]
   return `npm run sim --${flags.join('')} --seed ${seed}`
 }
+
+/** The line that leads to a run in the laboratory. */
+export const laboratoryLine = (job: Job, { traceHash }: Pick<Outcome, 'traceHash'>): string =>
+  `step through it while 'npm run lab' runs: ${labLink({ kind: 'sim', ...job }, { trace: traceHash })}`
 
 export function merged(a: Counts, b: Counts): Counts {
   const sum: Record<string, number> = { ...a }

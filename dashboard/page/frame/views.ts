@@ -59,6 +59,7 @@ export const views: Readonly<Record<ViewName, View>> = {
     group: 'learn',
     icon: 'M9 3h6M10 3v6L4 20h16L14 9V3M7 15h10',
     isPublic: true,
+    load: async () => (await import('../lab/view.tsx')).Laboratory,
   },
   buckets: {
     group: 'data',

@@ -11,6 +11,7 @@ const plain: ReadonlySet<string> = new Set([
   'down',
   'cluster',
   'thrash',
+  'lab',
   'rados',
   'locate',
   'objectstore',

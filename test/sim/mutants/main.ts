@@ -33,7 +33,7 @@ if (values.list) {
 const folder = mkdtempSync(join(tmpdir(), 'sepiola-mutants-'))
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(1))
-for (const name of ['src', 'proto', 'cluster', 'scripts', 'test', 'package.json'])
+for (const name of ['src', 'proto', 'cluster', 'dashboard', 'scripts', 'test', 'package.json'])
   cpSync(join(root, name), join(folder, name), { recursive: true })
 symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
 

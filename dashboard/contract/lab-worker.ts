@@ -1,0 +1,7 @@
+// The messages between the page and the laboratory's worker. Each request gets one answer, in order, and may get progress before it.
+import type { LabFrame, LabProgress, LabRequest, Words } from './lab.ts'
+
+export const WORKER_FILE = 'lab-worker.js'
+
+export type ToWorker = LabRequest | { readonly kind: 'interrupt' }
+export type FromWorker = { readonly progress: LabProgress } | { readonly frame: LabFrame } | { readonly refusal: Words }

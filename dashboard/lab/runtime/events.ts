@@ -1,0 +1,2 @@
+// `node:events` for a worker: an open file of the file system is an emitter.
+export { EventEmitter } from 'events'

@@ -1,0 +1,15 @@
+// `process` for a worker: the one event that the simulator's checks listen to. A browser tells of it some events later than Node does.
+
+type Listener = (reason: unknown) => void
+const listeners = new Set<Listener>()
+const scope = globalThis as unknown as EventTarget
+
+scope.addEventListener('unhandledrejection', (event) => {
+  if (listeners.size > 0) event.preventDefault()
+  for (const listener of listeners) listener((event as Event & { readonly reason: unknown }).reason)
+})
+
+export const process = {
+  on: (_event: 'unhandledRejection', listener: Listener): void => void listeners.add(listener),
+  off: (_event: 'unhandledRejection', listener: Listener): void => void listeners.delete(listener),
+}

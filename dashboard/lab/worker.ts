@@ -1,0 +1,19 @@
+// The laboratory's Web Worker: serves the page's requests from one machine. scripts/build-lab.ts bundles it with runtime/ in place of Node.
+import { LabRefusal, type Words } from '../contract/lab.ts'
+import type { FromWorker, ToWorker } from '../contract/lab-worker.ts'
+import { LabMachine } from './machine/mod.ts'
+
+const page = globalThis as unknown as { postMessage(message: FromWorker): void; onmessage(event: { data: ToWorker }): void }
+const machine = new LabMachine((progress) => page.postMessage({ progress }))
+
+const wordsOf = (error: unknown): Words =>
+  error instanceof LabRefusal ? error.words : { en: `The simulator failed: ${error}`, zh: `模拟器出错：${error}` }
+
+page.onmessage = async ({ data }) => {
+  if (data.kind === 'interrupt') return machine.interrupt()
+  try {
+    page.postMessage({ frame: await machine.handle(data) })
+  } catch (error) {
+    page.postMessage({ refusal: wordsOf(error) })
+  }
+}

@@ -1,0 +1,37 @@
+// The tones and signs of messages and phases, and the form of virtual time.
+import type { LabCopy, LabMessage, LabTopic } from '../../contract/lab.ts'
+import type { Tone } from '../kit/mod.ts'
+
+const topicTones: Readonly<Record<LabTopic, Tone>> = {
+  client: 'accent',
+  replication: 'ok',
+  peering: 'warn',
+  recovery: 'warn',
+  paxos: 'info',
+  map: 'info',
+  heartbeat: 'neutral',
+  other: 'neutral',
+}
+export const messageTone = ({ fate, topic }: LabMessage): Tone => (fate === 'lost' || fate === 'held' ? 'error' : topicTones[topic])
+export const fateSigns: Readonly<Record<LabMessage['fate'], string>> = { flying: '', held: '‖ ', delivered: '✓ ', lost: '× ' }
+
+export const roles = {
+  primary: { sign: '★', tone: 'ok' },
+  replica: { sign: '●', tone: 'ok' },
+  peering: { sign: '◆', tone: 'warn' },
+  behind: { sign: '↓', tone: 'info' },
+  stuck: { sign: '!', tone: 'error' },
+  stray: { sign: '○', tone: 'neutral' },
+} as const satisfies Record<string, { sign: string; tone: Tone }>
+export type Role = keyof typeof roles
+
+export function roleOf({ phase, missing, isBackfilling }: LabCopy): Role {
+  if (phase === 'active') return 'primary'
+  if (phase === 'replica') return missing > 0 || isBackfilling ? 'behind' : 'replica'
+  if (phase === 'down' || phase === 'incomplete') return 'stuck'
+  return phase === 'stray' ? 'stray' : 'peering'
+}
+
+/** A message takes a fraction of a millisecond. */
+export const clock = (ms: number): string => `${(ms / 1000).toFixed(4)} s`
+export const shortName = (node: string): string => node.replace(/^client\.(?!\d)/, '')

@@ -1,0 +1,55 @@
+// The lists of what has happened up to this step, newest first: events, and the clients' operations.
+import type { LabOperation } from '../../../contract/lab.ts'
+import { Badge, Card, Empty, formatDuration } from '../../kit/mod.ts'
+import { clock, shortName } from '../look.ts'
+import type { Shown } from '../player.ts'
+import { say, text } from '../texts.ts'
+import { Scroll } from './scroll.tsx'
+
+const outcomeTones = { waiting: 'warn', done: 'ok', failed: 'error' } as const
+
+export const Events = ({ player, frame }: Shown) => (
+  <Card title={text.events} class="lab-events">
+    <Scroll>
+      {frame.events.toReversed().map((event, i) => (
+        <button
+          key={i}
+          type="button"
+          tabIndex={-1}
+          class="lab-line"
+          data-kind={event.kind}
+          data-now={event.step === frame.step}
+          onClick={() => player.seek(event.step)}
+        >
+          <small>{clock(event.timeMs)}</small>
+          <span class="name">{say(event.text)}</span>
+        </button>
+      ))}
+    </Scroll>
+  </Card>
+)
+
+export function OperationLine({ operation }: { operation: LabOperation }) {
+  const { client, kind, object, value, pg, outcome, error, startMs, endMs } = operation
+  const details = [shortName(client), pg && `PG ${pg}`, endMs !== undefined && formatDuration(endMs - startMs)]
+  return (
+    <p class="lab-operation">
+      <span>
+        {text.operationKinds[kind]} <b class="name">{object}</b> <code class="name">{value}</code>
+      </span>
+      <Badge tone={outcomeTones[outcome]}>{error ?? text.outcomes[outcome]}</Badge>
+      <small>{details.filter(Boolean).join(' · ')}</small>
+    </p>
+  )
+}
+
+export const Operations = ({ frame: { operations } }: Shown) => (
+  <Card title={text.operations}>
+    <Scroll>
+      {operations.length === 0 && <Empty />}
+      {operations.toReversed().map((operation) => (
+        <OperationLine key={operation.id} operation={operation} />
+      ))}
+    </Scroll>
+  </Card>
+)

@@ -1,0 +1,95 @@
+// Sequence: the last messages as a sequence diagram, a line for each; or as a list, where the lanes would not fit.
+import { useState } from 'preact/hooks'
+import type { LabMessage } from '../../../contract/lab.ts'
+import { Card, Empty, Segmented } from '../../kit/mod.ts'
+import { clock, fateSigns, messageTone, shortName } from '../look.ts'
+import type { Shown } from '../player.ts'
+import { text } from '../texts.ts'
+import { Scroll } from './scroll.tsx'
+
+function Arrow({ message, lanes }: { message: LabMessage; lanes: readonly string[] }) {
+  const [from, to] = [lanes.indexOf(message.from), lanes.indexOf(message.to)]
+  const percent = (count: number): string => `${(100 * count) / lanes.length}%`
+  return (
+    <span class="lab-lanes" aria-hidden="true">
+      <span
+        class="lab-arrow"
+        data-fate={message.fate}
+        data-leftwards={to < from}
+        style={{ left: percent(Math.min(from, to) + 0.5), width: percent(Math.abs(to - from)) }}
+      >
+        {fateSigns[message.fate]}
+        {message.type}
+      </span>
+    </span>
+  )
+}
+
+export function Sequence({ player, frame }: Shown) {
+  const [form, setForm] = useState(() => (innerWidth < 640 || frame.run.origin.kind === 'sim' ? 'list' : 'diagram'))
+  const [filter, setFilter] = useState('')
+  const words = filter.toLowerCase().split(' ')
+  const messages = frame.messages
+    .filter(({ from, to, type, summary }) => words.every((word) => `${from} ${to} ${type} ${summary}`.toLowerCase().includes(word)))
+    .sort((a, b) => a.id - b.id)
+  const daemons = frame.nodes.flatMap(({ name, kind }) => (kind === 'client' ? [] : [name]))
+  const lanes = [...new Set([...daemons, ...messages.flatMap(({ from, to }) => [from, to]).sort()])]
+  const isDiagram = form === 'diagram'
+  const choices = (
+    <>
+      <input
+        type="search"
+        aria-label={text.filter}
+        placeholder={text.filter}
+        value={filter}
+        onInput={(event) => setFilter(event.currentTarget.value)}
+      />
+      <label>
+        <input
+          type="checkbox"
+          defaultChecked={frame.showsRoutine}
+          onChange={(event) => player.simulator.ask({ kind: 'show', routine: event.currentTarget.checked })}
+        />{' '}
+        {text.routine}
+      </label>
+      <Segmented<string> label={text.messages} value={form} choices={Object.entries(text.forms)} onChange={setForm} />
+    </>
+  )
+  return (
+    <Card title={text.messages} actions={choices}>
+      <Scroll end={`${form} ${messages.at(-1)?.id}`}>
+        <div class="lab-sequence" data-form={form} style={{ '--lanes': lanes.length }}>
+          {isDiagram && (
+            <div class="lab-heads" aria-hidden="true">
+              {lanes.map((name) => (
+                <b key={name} title={name}>
+                  {shortName(name)}
+                </b>
+              ))}
+            </div>
+          )}
+          {messages.length === 0 && <Empty />}
+          {messages.map((message) => (
+            <button
+              key={message.id}
+              type="button"
+              tabIndex={-1}
+              class={`lab-line tone-${messageTone(message)}`}
+              title={message.summary}
+              aria-pressed={message.id === frame.inspected?.id}
+              data-now={(message.endStep ?? message.sentStep) === frame.step}
+              onClick={() => player.inspect(message.id)}
+            >
+              <small>{clock(message.sentMs)}</small>
+              {isDiagram && <Arrow message={message} lanes={lanes} />}
+              <span class={isDiagram ? 'unseen' : 'name'}>
+                <b>{message.type}</b> {message.from} → {message.to} <span class="muted">{message.summary}</span>{' '}
+                {message.fate !== 'delivered' && <i>{text.fates[message.fate]}</i>}
+              </span>
+            </button>
+          ))}
+        </div>
+      </Scroll>
+    </Card>
+  )
+}

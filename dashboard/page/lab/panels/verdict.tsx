@@ -1,0 +1,41 @@
+// Verdict: how a run of `npm run sim` has ended, and whether it is the run that its link was made of.
+import { Badge, Card, CopyButton, Facts, Notice } from '../../kit/mod.ts'
+import { clock } from '../look.ts'
+import type { Shown } from '../player.ts'
+import { text } from '../texts.ts'
+import { Scroll } from './scroll.tsx'
+
+export function Verdict({ player, frame: { verdict }, trace }: Shown & { trace: string | undefined }) {
+  if (!verdict) {
+    const progress = player.simulator.progress.value
+    return (
+      <Card title={text.verdict} class="lab-guide">
+        <p class="muted">{text.noVerdictYet}</p>
+        <button type="button" class="primary" onClick={() => (progress ? player.pause() : player.finish())}>
+          {progress ? text.stopAt(clock(progress.timeMs)) : text.runToEnd}
+        </button>
+      </Card>
+    )
+  }
+  const { ok, command, report, traceHash, failedStep } = verdict
+  return (
+    <Card title={text.verdict} class="lab-guide" actions={<Badge tone={ok ? 'ok' : 'error'}>{ok ? text.passed : text.failed}</Badge>}>
+      <span class="command">
+        <code>{command}</code>
+        <CopyButton text={command} />
+      </span>
+      <Facts items={[[text.trace, traceHash]]} />
+      {trace && <Notice tone={trace === traceHash ? 'info' : 'warn'}>{trace === traceHash ? text.samePath : text.otherPath(trace)}</Notice>}
+      {!ok && (
+        <Scroll>
+          <pre>{report}</pre>
+        </Scroll>
+      )}
+      {failedStep !== undefined && (
+        <button type="button" onClick={() => player.seek(failedStep)}>
+          {text.toViolation}
+        </button>
+      )}
+    </Card>
+  )
+}

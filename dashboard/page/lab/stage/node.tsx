@@ -1,0 +1,60 @@
+// StageNode: a monitor, OSD or client on the stage. An OSD has a slot for every PG, so that the copies of one PG stand in a line.
+import type { LabFrame, LabNode } from '../../../contract/lab.ts'
+import { roleOf, roles, shortName } from '../look.ts'
+import { text } from '../texts.ts'
+
+/** With more PGs than these, a slot loses its phase, then its id. */
+const [WITH_PHASE_MAX, WITH_ID_MAX] = [6, 12]
+
+function stateOf({ name, kind, process, state, osd }: LabNode, { operations }: LabFrame): string {
+  const marks = osd ? [osd.up ? 'up' : 'down', osd.in ? 'in' : 'out'] : []
+  if (process !== 'running') return [text.processes[process], ...marks].join(' · ')
+  if (kind === 'client')
+    return operations.some((one) => one.client === name && one.outcome === 'waiting') ? text.outcomes.waiting : text.idle
+  return osd ? marks.join(' · ') : state
+}
+
+function Slots({ osd, frame: { pgs }, focus }: { osd: string; frame: LabFrame; focus: readonly string[] }) {
+  const detail = pgs.length <= WITH_PHASE_MAX ? 'phase' : pgs.length <= WITH_ID_MAX ? 'id' : 'sign'
+  return (
+    // The table of phases says the same to a screen reader.
+    <span class="lab-slots" data-detail={detail} aria-hidden="true">
+      {pgs.map(({ id, copies }) => {
+        const copy = copies.find((one) => one.osd === osd)
+        if (!copy) return <span key={id} />
+        const { sign, tone } = roles[roleOf(copy)]
+        return (
+          <span key={id} class={`tone-${tone}`} title={`${id} ${copy.phase}`} data-focus={focus.includes(id)}>
+            <b>{sign}</b>
+            {detail !== 'sign' && id}
+            {detail === 'phase' && <i>{copy.phase}</i>}
+          </span>
+        )
+      })}
+    </span>
+  )
+}
+
+export function StageNode({ node, frame, isPressed, onPress }: { node: LabNode; frame: LabFrame; isPressed: boolean; onPress(): void }) {
+  const { lesson } = frame
+  const focus = (!lesson?.isTakenOver && lesson?.chapters[lesson.chapter]?.focus) || []
+  return (
+    <button
+      type="button"
+      class="lab-node"
+      data-node={node.name}
+      data-kind={node.kind}
+      data-process={node.process}
+      data-focus={focus.includes(node.name)}
+      aria-pressed={isPressed}
+      onClick={onPress}
+    >
+      <span>
+        {node.state === 'leader' && <span aria-hidden="true">★ </span>}
+        {shortName(node.name)} {node.epoch !== undefined && <small title={text.mapEpoch}>e{node.epoch}</small>}
+      </span>
+      <small>{stateOf(node, frame)}</small>
+      {node.kind === 'osd' && <Slots osd={node.name} frame={frame} focus={focus} />}
+    </button>
+  )
+}

@@ -1,0 +1,41 @@
+// `sepiola lab`: serves the dashboard's laboratory alone, until it is interrupted. The clusters in it run in the browser.
+import { once } from 'node:events'
+import { defaultShape, LAB_ADDRESS, type LabOrigin, labLink, startDashboard, workloadNames } from '../../dashboard/mod.ts'
+import { hostPort, SepiolaError } from '../base/mod.ts'
+import { type Globals, parseFlags } from './common/globals.ts'
+import { type CliIo, UsageError } from './common/io.ts'
+
+export const labUsage = `sepiola lab [--port ${LAB_ADDRESS.port}] [--host ${LAB_ADDRESS.host}] [--workload W] [--seed N]
+    serves the laboratory and prints its address: simulated clusters in the browser, step by step, with lessons. It needs no cluster.
+    --seed opens a cluster to play with; with --workload, that run of the simulator's tests. --port 0 takes any free port.
+    Workloads: ${workloadNames.join(', ')}`
+
+const flags = { port: { type: 'string' }, host: { type: 'string' }, workload: { type: 'string' }, seed: { type: 'string' } } as const
+
+function wholeNumber(flag: string, text: string, max: number): number {
+  if (!/^\d+$/.test(text) || Number(text) > max) throw new UsageError(`${flag} takes a whole number from 0 to ${max}, not '${text}'`)
+  return Number(text)
+}
+
+function originOf({ workload, seed: typed }: { workload?: string; seed?: string }): LabOrigin | undefined {
+  const seed = wholeNumber('--seed', typed ?? '1', Number.MAX_SAFE_INTEGER)
+  if (workload === undefined) return typed === undefined ? undefined : { kind: 'cluster', seed, ...defaultShape }
+  if (!workloadNames.some((name) => name === workload))
+    throw new UsageError(`--workload takes ${workloadNames.join(', ')}, not '${workload}'`)
+  return { kind: 'sim', seed, workload }
+}
+
+export async function runLab(argv: readonly string[], _globals: Globals, io: CliIo): Promise<number> {
+  const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: labUsage })
+  const origin = originOf(values)
+  const host = values.host || LAB_ADDRESS.host
+  const port = wholeNumber('--port', values.port ?? `${LAB_ADDRESS.port}`, 65_535)
+  const server = await startDashboard({ host, port }).catch((cause: SepiolaError) => {
+    throw cause.code === 'EBUSY' ? new SepiolaError('EBUSY', `${cause.message}: choose another with --port`, { cause }) : cause
+  })
+  const url = labLink(origin, { at: hostPort({ host: ['0.0.0.0', '::'].includes(host) ? 'localhost' : host, port: server.port }) })
+  io.out(io.format === 'plain' ? `The laboratory is at ${url}\nCtrl-C stops it.\n` : `${JSON.stringify({ url })}\n`)
+  if (!io.signal.aborted) await once(io.signal, 'abort')
+  await server.stop()
+  return 0
+}
