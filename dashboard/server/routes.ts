@@ -7,6 +7,7 @@ export type Part = () => Promise<{ routes(host: ClusterHost): Routes }>
 /** At api/PART/NAME, for those who have signed in. */
 export const apiParts: Readonly<Record<string, Part>> = {
   faults: () => import('./faults/mod.ts'),
+  browse: () => import('./browse/mod.ts'),
   commands: () => import('./commands/mod.ts'),
   live: () => import('./live/mod.ts'),
   follow: () => import('./follow/mod.ts'),

@@ -153,6 +153,11 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
     reason: 'the SFTP server loads an SSH library, which the file system does not need',
   },
   {
+    from: /^dashboard\/server\/browse\/buckets\//,
+    to: /^src\/rgw\/(xml|sigv4\/canonical)\.ts$/,
+    reason: "the gateway's client signs and parses as the gateway does, which is nothing for those who start one",
+  },
+  {
     from: /^src\/rbd\/streams\//,
     to: /^src\/librados\/pool\/stream-reader\.ts$/,
     reason: 'exports of images and of pools are read alike, which is nothing for those who use librados',

@@ -64,10 +64,12 @@ export const views: Readonly<Record<ViewName, View>> = {
   buckets: {
     group: 'data',
     icon: 'M4 6c0-3 16-3 16 0S4 9 4 6l2 13c1 2 11 2 12 0l2-13',
+    load: async () => (await import('../browse/buckets/view.tsx')).BucketsView,
   },
   files: {
     group: 'data',
     icon: 'M3 5h6l2 3h10v11H3z',
+    load: async () => (await import('../browse/files/view.tsx')).FilesView,
   },
   images: {
     group: 'data',
@@ -77,6 +79,7 @@ export const views: Readonly<Record<ViewName, View>> = {
   objects: {
     group: 'data',
     icon: 'M12 3l8 4v10l-8 4-8-4V7zM4 7l8 4 8-4M12 11v10',
+    load: async () => (await import('../browse/objects/view.tsx')).ObjectsView,
   },
   pools: {
     group: 'data',

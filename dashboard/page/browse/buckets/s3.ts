@@ -1,0 +1,47 @@
+// Changes of buckets: each is a call to the server, with the `aws` command that does the same.
+import { signal } from '@preact/signals'
+import type { Pair, Versioning } from '../../../contract/browse.ts'
+import { type Query, request } from '../../kit/mod.ts'
+import { type Command, option } from '../door.ts'
+
+export type Key = { readonly bucket: string; readonly key: string; readonly version?: string }
+
+export const endpoint = signal('')
+export const aws = (...words: string[]): Command => ({ program: 'aws', words: [...words, '--endpoint-url', endpoint.value] })
+export const s3Url = ({ bucket, key }: Key): string => `s3://${bucket}/${key}`
+
+const keyOptions = ({ bucket, key, version }: Key): string[] => [
+  '--bucket',
+  bucket,
+  ...option('key', key),
+  ...option('version-id', version),
+]
+const change = (command: Command, method: string, route: string, query: Query, body?: object) => ({
+  ...command,
+  perform: () => request(`browse/buckets/${route}`, query, { method, body: JSON.stringify(body) }),
+})
+
+export const makeBucket = (bucket: string) => change(aws('s3', 'mb', `s3://${bucket}`), 'PUT', 'bucket', { bucket })
+export const removeBucket = (bucket: string) => change(aws('s3', 'rb', `s3://${bucket}`), 'DELETE', 'bucket', { bucket })
+export const makeFolder = (folder: Key) => change(aws('s3api', 'put-object', ...keyOptions(folder)), 'PUT', 'content', folder)
+
+export function setVersioning(bucket: string, status: Versioning) {
+  const command = aws('s3api', 'put-bucket-versioning', '--bucket', bucket, '--versioning-configuration', `Status=${status}`)
+  return change(command, 'PUT', 'versioning', { bucket, status })
+}
+
+export const removeFolder = (bucket: string, prefix: string) =>
+  change(aws('s3', 'rm', '--recursive', s3Url({ bucket, key: prefix })), 'DELETE', 'folder', { bucket, prefix })
+
+export const remove = (key: Key) =>
+  change(key.version ? aws('s3api', 'delete-object', ...keyOptions(key)) : aws('s3', 'rm', s3Url(key)), 'DELETE', 'content', key)
+
+export function restore({ bucket, key, version }: Key) {
+  const command = aws('s3api', 'copy-object', ...keyOptions({ bucket, key }), '--copy-source', `${bucket}/${key}?versionId=${version}`)
+  return change(command, 'POST', 'restore', { bucket, key, version })
+}
+
+export function setTags(key: Key, tags: readonly Pair[]) {
+  const tagging = JSON.stringify({ TagSet: tags.map(([Key, Value]) => ({ Key, Value })) })
+  return change(aws('s3api', 'put-object-tagging', ...keyOptions(key), '--tagging', tagging), 'PUT', 'tags', key, { tags })
+}

@@ -1,0 +1,154 @@
+// The browser of buckets: all of them, or a folder of one. #/buckets?bucket=B&prefix=P&key=K&version=V
+import { signal } from '@preact/signals'
+import type { BucketEntry, Entry, Versioning } from '../../../contract/browse.ts'
+import { Action, Badge, Card, type Column, formatDate, get, go, href, Loaded, route, useFetched } from '../../kit/mod.ts'
+import { changed, changes, useAnswer } from '../door.ts'
+import { Browser, type Crumb, Section } from '../parts/layout.tsx'
+import { entryColumns, Listing } from '../parts/listing.tsx'
+import { EntryLink, Name } from '../parts/name.tsx'
+import { Prompt } from '../parts/prompt.tsx'
+import { text } from '../texts.ts'
+import type { Destination } from '../uploads/queue.ts'
+import { KeyPanel } from './key.tsx'
+import { LinkButton } from './link.tsx'
+import { aws, endpoint, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
+import { s3Text } from './texts.ts'
+
+const showsDeleted = signal(false)
+const folderOf = (key: string): string => key.slice(0, key.lastIndexOf('/') + 1)
+const VersioningBadge = ({ of }: { of: Versioning }) => <Badge tone={of === 'Enabled' ? 'ok' : 'neutral'}>{s3Text.versionings[of]}</Badge>
+
+function AllBuckets() {
+  const columns: Column<BucketEntry>[] = [
+    { title: text.name, cell: ({ name }) => <EntryLink kind="folder" name={name} to={href('buckets', { bucket: name })} /> },
+    { title: text.owner, cell: ({ owner }) => <Name of={owner} /> },
+    { title: s3Text.versioning, cell: ({ versioning }) => <VersioningBadge of={versioning} /> },
+    { title: s3Text.created, isNumber: true, isMinor: true, cell: ({ createdMs }) => <span class="muted">{formatDate(createdMs)}</span> },
+  ]
+  const name = { label: text.name, hint: s3Text.nameRule, pattern: '[a-z0-9][a-z0-9.\\-]{1,61}[a-z0-9]' }
+  const create = (bucket: string) => ({ ...makeBucket(bucket), after: () => go('buckets', { bucket }) })
+  return (
+    <Browser
+      crumbs={[[s3Text.all, href('buckets')]]}
+      tools={<Prompt label={s3Text.create} class="primary" fields={[name]} change={create} />}
+    >
+      <p class="muted">
+        {s3Text.intro} <code>{endpoint.value}</code>
+      </p>
+      <Listing route="buckets/all" query={{}} columns={columns} empty={s3Text.noBuckets} />
+    </Browser>
+  )
+}
+
+function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
+  const versioning = useAnswer<Versioning>('buckets/versioning', { bucket })
+  const isOn = versioning.value === 'Enabled'
+  const after = (): void => go('buckets', prefix === '' ? {} : { bucket, prefix: folderOf(prefix.slice(0, -1)) })
+  return (
+    <Card title={<Name of={s3Url({ bucket, key: prefix })} />}>
+      <Section title={s3Text.versioning}>
+        <Loaded from={versioning}>
+          {(state) => (
+            <>
+              <p class="muted">
+                <VersioningBadge of={state} /> {isOn ? s3Text.keepsVersions : s3Text.keepsNone}
+              </p>
+              <Action
+                label={isOn ? s3Text.suspend : s3Text.enable}
+                {...setVersioning(bucket, isOn ? 'Suspended' : 'Enabled')}
+                onDone={changed}
+              />
+            </>
+          )}
+        </Loaded>
+      </Section>
+      <Section title={s3Text.link}>
+        <p class="muted">{s3Text.uploadLinkHint}</p>
+        <div class="row">
+          <LinkButton method="PUT" target={{ bucket, key: prefix }} />
+        </div>
+      </Section>
+      <Section>
+        {prefix === '' ? (
+          <div class="row">
+            <Prompt label={s3Text.remove} warning={s3Text.askRemove(bucket)} change={() => ({ ...removeBucket(bucket), after })} />
+            <Prompt
+              label={s3Text.purge}
+              warning={s3Text.askPurge(bucket)}
+              change={() => ({ words: ['bucket', 'rm', `--bucket=${bucket}`, '--purge-objects'], after })}
+            />
+          </div>
+        ) : (
+          <div class="row">
+            <Prompt
+              label={text.deleteFolder}
+              warning={text.askDeleteFolder(prefix)}
+              change={() => ({ ...removeFolder(bucket, prefix), after })}
+            />
+          </div>
+        )}
+      </Section>
+    </Card>
+  )
+}
+
+function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: string; chosen?: string; version?: string }) {
+  const crumbs: Crumb[] = [
+    [s3Text.all, href('buckets')],
+    [bucket, href('buckets', { bucket })],
+    ...[...prefix.matchAll(/[^/]*\//g)].map(
+      ({ 0: part, index }): Crumb => [part.slice(0, -1), href('buckets', { bucket, prefix: prefix.slice(0, index) + part })],
+    ),
+  ]
+  const destination: Destination = (name) => {
+    const query = { bucket, key: prefix + name }
+    return { door: 'buckets', query, command: aws('s3', 'cp', `./${name}`, s3Url(query)) }
+  }
+  const create = (name: string) => makeFolder({ bucket, key: `${prefix}${name.replace(/^\/+|\/+$/g, '')}/` })
+  return (
+    <Browser
+      crumbs={crumbs}
+      destination={destination}
+      tools={<Prompt label={text.newFolder} fields={[{ label: text.name }]} change={create} />}
+      panel={
+        chosen ? (
+          <KeyPanel key={chosen} target={{ bucket, key: chosen, version }} prefix={prefix} />
+        ) : (
+          <BucketPanel bucket={bucket} prefix={prefix} />
+        )
+      }
+    >
+      <Listing<Entry>
+        route="buckets/list"
+        query={{ bucket, prefix, deleted: showsDeleted.value }}
+        columns={entryColumns(({ kind, name }) => href('buckets', { bucket, [kind === 'folder' ? 'prefix' : 'key']: prefix + name }))}
+        isCurrent={({ name }) => prefix + name === chosen}
+        empty={text.emptyFolder}
+      >
+        <label class="row">
+          <input type="checkbox" checked={showsDeleted.value} onChange={(event) => (showsDeleted.value = event.currentTarget.checked)} />
+          {s3Text.showDeleted}
+        </label>
+      </Listing>
+    </Browser>
+  )
+}
+
+export function BucketsView() {
+  const { bucket, prefix: given = '', key, version } = Object.fromEntries(route.value.params)
+  const prefix = folderOf(key ?? given)
+  const gateway = useFetched(async () => (endpoint.value = (await get<string | null>('browse/buckets/endpoint')) ?? ''), [], changes.value)
+  if (gateway.value === '')
+    return (
+      <Card title={s3Text.noGateway}>
+        <Action label={s3Text.addGateway} tone="primary" words={['cluster', 'add-rgw']} onDone={changed} />
+      </Card>
+    )
+  return (
+    <Loaded from={gateway}>
+      {() =>
+        bucket ? <Folder key={`${bucket}/${prefix}`} bucket={bucket} prefix={prefix} chosen={key} version={version} /> : <AllBuckets />
+      }
+    </Loaded>
+  )
+}

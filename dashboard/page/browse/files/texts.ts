@@ -1,0 +1,37 @@
+// The words of the browser of files.
+import { texts } from '../../kit/mod.ts'
+
+export const fsText = texts(
+  {
+    root: 'File system',
+    none: 'This cluster has no file system. It comes with the first metadata server.',
+    addMds: 'Add a metadata server',
+    newLink: 'New link',
+    target: 'Points to',
+    openTarget: 'Go to its target',
+    dangling: 'This link leads nowhere.',
+    mode: 'Permissions',
+    inode: 'Inode',
+    links: 'Hard links',
+    rename: 'Rename',
+    renameHint: 'A path moves it: ../old/notes.txt',
+    taken: (path: string) => `“${path}” exists already. Choose another name, or delete it first.`,
+    snapshotHint: 'A snapshot keeps this folder and all below it as they are now.',
+  },
+  {
+    root: '文件系统',
+    none: '此集群没有文件系统。添加第一个元数据服务器时会自动创建。',
+    addMds: '添加元数据服务器',
+    newLink: '新建链接',
+    target: '指向',
+    openTarget: '打开目标',
+    dangling: '此链接的目标不存在。',
+    mode: '权限',
+    inode: '索引节点',
+    links: '硬链接数',
+    rename: '重命名',
+    renameHint: '输入路径即可移动，例如 ../old/notes.txt',
+    taken: (path) => `“${path}”已存在。请换一个名称，或先将其删除。`,
+    snapshotHint: '快照会保留此文件夹及其下全部内容此刻的状态。',
+  },
+)

@@ -1,0 +1,115 @@
+// The layout of a browser: a listing, and beside it a panel on the chosen item or on the folder. On a phone the item takes the listing's place.
+import '../browse.css'
+import type { ComponentChildren } from 'preact'
+import { useEffect, useRef } from 'preact/hooks'
+import type { Value } from '../../../contract/browse.ts'
+import { apiUrl, Card, formatBytes, href, type Query } from '../../kit/mod.ts'
+import type { Item } from '../door.ts'
+import { text } from '../texts.ts'
+import type { Destination } from '../uploads/queue.ts'
+import { UploadButton, Uploads, useDrop } from '../uploads/uploads.tsx'
+import { Name } from './name.tsx'
+
+export type Crumb = readonly [name: string, link: string]
+
+export function Browser(props: {
+  crumbs: readonly Crumb[]
+  /** Absent: nothing can be uploaded here. */
+  destination?: Destination
+  tools?: ComponentChildren
+  panel?: ComponentChildren
+  children: ComponentChildren
+}) {
+  const { crumbs, destination } = props
+  const here = useRef<HTMLAnchorElement>(null)
+  const isDropping = useDrop(destination)
+  // The link that led here is gone, and the focus with it.
+  useEffect(() => {
+    if (document.activeElement === document.body) here.current?.focus()
+  }, [])
+  return (
+    <>
+      <Uploads />
+      <div class="browse">
+        <Card class={`browse-list ${isDropping ? 'browse-dropping' : ''}`}>
+          <div class="card-head">
+            <nav class="browse-crumbs" aria-label={text.path}>
+              {crumbs.map(([name, link], at) => (
+                <a key={link} href={link} {...(at === crumbs.length - 1 && { ref: here, 'aria-current': 'location' as const })}>
+                  <Name of={name} />
+                </a>
+              ))}
+            </nav>
+            <div class="row">
+              {props.tools}
+              {destination && <UploadButton destination={destination} />}
+            </div>
+          </div>
+          {props.children}
+          {destination && <small class="browse-hint">{text.dropHint}</small>}
+        </Card>
+        {props.panel}
+      </div>
+    </>
+  )
+}
+
+/** Takes the focus, and gives it back to its row. @param back the address without the item. */
+export function ItemPanel({ name, back, children }: { name: string; back: string; children: ComponentChildren }) {
+  const heading = useRef<HTMLHeadingElement>(null)
+  useEffect(() => {
+    const row = document.querySelector<HTMLElement>('.browse-list tr[aria-current] a')
+    heading.current?.focus()
+    return () => void requestAnimationFrame(() => document.activeElement === document.body && row?.focus())
+  }, [])
+  return (
+    <section class="card browse-item" aria-label={text.details}>
+      <div class="card-head">
+        <h2 ref={heading} tabIndex={-1}>
+          <Name of={name} />
+        </h2>
+        <a class="button quiet small" href={back}>
+          {text.close}
+        </a>
+      </div>
+      {children}
+    </section>
+  )
+}
+
+export const Section = ({ title, children }: { title?: string; children: ComponentChildren }) => (
+  <div class="stack tight browse-section">
+    {title && <h3>{title}</h3>}
+    {children}
+  </div>
+)
+
+/** @param follow the parameters of the view that follows a byte. */
+export const ItemLinks = ({ item, follow, children }: { item: Item; follow?: Query; children?: ComponentChildren }) => (
+  <div class="row">
+    <a class="button primary" href={apiUrl(`browse/${item.door}/content`, item.query)} download>
+      {text.download}
+    </a>
+    {children}
+    {follow && (
+      <a class="button" href={href('follow', follow)}>
+        {text.follow}
+      </a>
+    )}
+  </div>
+)
+
+export const Values = ({ values }: { values: readonly Value[] }) => (
+  <dl class="facts">
+    {values.map(({ name, shown, size, isText }) => (
+      <div key={name}>
+        <dt>
+          <Name of={name} />
+        </dt>
+        <dd>
+          <span class={isText ? 'name' : 'mono'}>{shown}</span> {!isText && <small>({formatBytes(size)})</small>}
+        </dd>
+      </div>
+    ))}
+  </dl>
+)

@@ -1,0 +1,86 @@
+// Listing: the table of a folder, a pool or all buckets, with its search, and the columns that they share.
+import type { ComponentChildren } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
+import type { Entry } from '../../../contract/browse.ts'
+import { Badge, type Column, formatBytes, formatDate, type Query, Table } from '../../kit/mod.ts'
+import { changed } from '../door.ts'
+import { text } from '../texts.ts'
+import { EntryLink, Name } from './name.tsx'
+import { Paged } from './paged.tsx'
+
+const TYPING_MS = 250
+
+export const entryColumns = <T extends Entry>(linkOf: (entry: T) => string): Column<T>[] => [
+  {
+    title: text.name,
+    cell: (entry) => (
+      <>
+        <EntryLink kind={entry.kind} name={entry.name} to={linkOf(entry)} />
+        {entry.target && (
+          <small>
+            {' '}
+            → <Name of={entry.target} />
+          </small>
+        )}
+      </>
+    ),
+  },
+  {
+    title: text.size,
+    isNumber: true,
+    cell: ({ kind, size }) => (kind === 'deleted' ? <Badge>{text.kinds.deleted}</Badge> : size !== undefined && formatBytes(size)),
+  },
+  {
+    title: text.modified,
+    isNumber: true,
+    isMinor: true,
+    cell: ({ modifiedMs }) => modifiedMs !== undefined && <span class="muted">{formatDate(modifiedMs)}</span>,
+  },
+]
+
+export function Listing<T extends { name: string; namespace?: string; locator?: string }>(props: {
+  route: string
+  query: Query
+  columns: readonly Column<T>[]
+  empty: string
+  isCurrent?(entry: T): boolean
+  /** Further filters. */
+  children?: ComponentChildren
+}) {
+  const [typed, setTyped] = useState('')
+  const [search, setSearch] = useState('')
+  useEffect(() => {
+    const timer = setTimeout(setSearch, TYPING_MS, typed)
+    return () => clearTimeout(timer)
+  }, [typed])
+  return (
+    <>
+      <div class="row browse-filters">
+        <input
+          type="search"
+          autocapitalize="off"
+          aria-label={text.search}
+          placeholder={text.search}
+          value={typed}
+          onInput={(event) => setTyped(event.currentTarget.value)}
+        />
+        {props.children}
+        <button type="button" class="quiet" onClick={changed}>
+          {text.refresh}
+        </button>
+      </div>
+      <Paged<T> route={props.route} query={{ ...props.query, search }}>
+        {(entries) => (
+          <Table
+            label={text.contents}
+            columns={props.columns}
+            rows={entries}
+            rowKey={({ name, namespace, locator }) => JSON.stringify([name, namespace, locator])}
+            isCurrent={props.isCurrent}
+            empty={search ? text.noMatch : props.empty}
+          />
+        )}
+      </Paged>
+    </>
+  )
+}

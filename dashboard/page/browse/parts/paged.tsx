@@ -1,0 +1,57 @@
+// Paged: one page of a listing of any length, with the way to the next and back. The browser holds no more than that page.
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import type { Page } from '../../../contract/browse.ts'
+import { get, Loaded, type Query, useFetched } from '../../kit/mod.ts'
+import { changes } from '../door.ts'
+import { text } from '../texts.ts'
+
+interface Props<T> {
+  readonly route: string
+  readonly query: Query
+  children(entries: readonly T[]): ComponentChildren
+}
+
+function Pages<T>({ route, query, children }: Props<T>) {
+  const [cursors, setCursors] = useState<readonly string[]>([])
+  const [isSearching, setSearching] = useState(false)
+  async function load(signal: AbortSignal): Promise<Page<T>> {
+    setSearching(false)
+    for (let cursor = cursors.at(-1); ; setSearching(true)) {
+      const page = await get<Page<T>>(`browse/${route}`, { ...query, cursor }, signal)
+      if (page.entries.length > 0 || page.next === undefined) return page
+      cursor = page.next
+    }
+  }
+  // The last page stays until the next has come, and the buttons with it.
+  const page = useFetched(load, [], `${changes.value} ${cursors.length}`)
+  const next = page.value?.next
+  return (
+    <>
+      {(next !== undefined || cursors.length > 0) && (
+        <div class="row browse-pager">
+          <output class="muted">{text.page(cursors.length + 1)}</output>
+          <button type="button" class="small" disabled={cursors.length === 0} onClick={() => setCursors(cursors.slice(0, -1))}>
+            {text.previous}
+          </button>
+          <button
+            type="button"
+            class="small"
+            disabled={next === undefined}
+            aria-busy={page.isLoading}
+            onClick={() => page.isLoading || setCursors([...cursors, next ?? ''])}
+          >
+            {text.next}
+          </button>
+        </div>
+      )}
+      {page.isLoading && isSearching ? (
+        <output class="empty">{text.searching}</output>
+      ) : (
+        <Loaded from={page}>{({ entries }) => children(entries)}</Loaded>
+      )}
+    </>
+  )
+}
+
+export const Paged = <T,>(props: Props<T>) => <Pages key={JSON.stringify(props.query)} {...props} />

@@ -1,0 +1,30 @@
+// The files of a drop, with those in its folders, each under its path.
+
+export interface Picked {
+  readonly name: string
+  readonly file: File
+}
+
+async function* below(entry: FileSystemEntry): AsyncGenerator<Picked> {
+  if (entry.isFile) {
+    const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject))
+    yield { name: entry.fullPath.slice(1), file }
+    return
+  }
+  const reader = (entry as FileSystemDirectoryEntry).createReader()
+  const read = (): Promise<FileSystemEntry[]> => new Promise((resolve, reject) => reader.readEntries(resolve, reject))
+  for (let children = await read(); children.length > 0; children = await read()) for (const child of children) yield* below(child)
+}
+
+/** Stops when it has more than `max`. */
+export async function droppedFiles({ items }: DataTransfer, max: number): Promise<Picked[]> {
+  // A drop is readable only during its event.
+  const roots = [...items].map((item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }))
+  const picked: Picked[] = []
+  for (const { entry, file } of roots) {
+    if (entry?.isDirectory) {
+      for await (const one of below(entry)) if (picked.push(one) > max) return picked
+    } else if (file) picked.push({ name: file.name, file })
+  }
+  return picked
+}

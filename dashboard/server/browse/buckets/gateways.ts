@@ -1,0 +1,117 @@
+// An S3 client of the cluster's own gateways, as its first user. It stays with the one that answered last, and tries the others when that fails.
+import { hash, X509Certificate } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
+import https from 'node:https'
+import { buffer } from 'node:stream/consumers'
+import { paths, type S3Access, s3Access } from '../../../../cluster/mod.ts'
+import { parseXml, type XmlElement } from '../../../../src/rgw/xml.ts'
+import type { ClusterHost } from '../../host.ts'
+import { HttpError } from '../../http/route.ts'
+import { READ_MS, WRITE_MS, within } from '../patience.ts'
+import { type S3Head, signed } from './signature.ts'
+
+type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop'>
+export interface S3Request extends S3Head {
+  readonly body?: Uint8Array | string
+  readonly waitMs?: number
+}
+interface S3Answer {
+  readonly status: number
+  readonly headers: IncomingHttpHeaders
+  readonly body: Buffer
+}
+/** @throws HttpError with the gateway's status and words; 503 when none answers. */
+export type AskS3 = (request: S3Request) => Promise<S3Answer>
+
+export const field = (element: XmlElement, name: string): string => element.one(name)?.text ?? ''
+
+/** A user's certificate need not name the address that the gateway listens on, so the certificate itself is what is trusted. */
+function pinnedAgent(dir: string): https.Agent {
+  const ca = readFileSync(paths.s3TlsFile(dir, 'cert'))
+  const { raw } = new X509Certificate(ca)
+  return new https.Agent({
+    keepAlive: true,
+    ca,
+    allowPartialTrustChain: true,
+    checkServerIdentity: (_name, peer) => (peer.raw.equals(raw) ? undefined : new Error("its certificate is not the cluster's")),
+  })
+}
+
+function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Answer): HttpError | undefined {
+  const hasError = body.subarray(0, 64).includes('<Error>')
+  // Copies and completions may fail behind a status of 200.
+  if (status < 300 && (method === 'GET' || !hasError)) return undefined
+  if (!hasError) return new HttpError(status, `s3://${bucket}/${key}: ${http.STATUS_CODES[status]}`)
+  const error = parseXml(body, 'Error')
+  return new HttpError(status < 400 ? 502 : status, `${field(error, 'Message')} (${field(error, 'Code')})`)
+}
+
+export class Gateways {
+  readonly #host: Host
+  #agent: http.Agent | undefined
+  #preferred = ''
+
+  constructor(host: Host) {
+    this.#host = host
+    host.onStop(() => this.#agent?.destroy())
+  }
+
+  /** In the order in which they are tried. */
+  #all(): { id: string; host: string; access: S3Access }[] {
+    const layout = this.#host.layout()
+    if (layout.rgws.length === 0) throw new HttpError(404, 'this cluster has no S3 gateway')
+    return layout.rgws
+      .map((gateway) => ({ ...gateway, access: s3Access(this.#host.dir, { ...layout, rgws: [gateway] }) }))
+      .sort((a, b) => Number(b.id === this.#preferred) - Number(a.id === this.#preferred))
+  }
+
+  /** The gateway that answered last, as a browser reaches it that knows this machine as `hostname`. */
+  seenFrom(hostname: string): S3Access {
+    const { host, access } = this.#all()[0]!
+    const { tls, domains: [domain] = [] } = this.#host.layout().s3
+    const url = new URL(access.endpoint)
+    if (tls === 'given' && domain) url.hostname = domain
+    else if (host === '0.0.0.0' || host === '::') url.hostname = hostname
+    return { ...access, endpoint: url.origin }
+  }
+
+  until(signal: AbortSignal): AskS3 {
+    return async (request) => {
+      const answer = await this.#askAny(request, signal)
+      const refusal = refusalOf(request, answer)
+      if (refusal) throw refusal
+      return answer
+    }
+  }
+
+  async #askAny(request: S3Request, signal: AbortSignal): Promise<S3Answer> {
+    const waitMs = request.waitMs ?? (request.method === 'GET' || request.method === 'HEAD' ? READ_MS : WRITE_MS)
+    const silence = `silent for ${waitMs / 1000} s: it is paused, or waits for PGs that are not active`
+    const failures: string[] = []
+    for (const { id, access } of this.#all()) {
+      try {
+        const answer = await within(waitMs, silence, signal, (wait) => this.#askOne(access, request, wait))
+        this.#preferred = id
+        return answer
+      } catch (error) {
+        signal.throwIfAborted()
+        const { code, message } = error as NodeJS.ErrnoException
+        failures.push(`rgw.${id}: ${code === 'ECONNREFUSED' ? 'not running' : message}`)
+      }
+    }
+    throw new HttpError(503, `no S3 gateway answers (${failures.join('; ')})`)
+  }
+
+  async #askOne(access: S3Access, request: S3Request, signal: AbortSignal): Promise<S3Answer> {
+    const { method, body } = request
+    const isTls = access.endpoint.startsWith('https:')
+    const agent = (this.#agent ??= isTls ? pinnedAgent(this.#host.dir) : new http.Agent({ keepAlive: true }))
+    const headers = { ...request.headers, 'x-amz-request-payer': 'requester', ...(body && { 'content-md5': hash('md5', body, 'base64') }) }
+    const options = { ...signed(access, { ...request, headers }), method, agent, signal }
+    const answer = await new Promise<IncomingMessage>((resolve, reject) =>
+      (isTls ? https : http).request(access.endpoint, options, resolve).on('error', reject).end(body),
+    )
+    return { status: answer.statusCode ?? 502, headers: answer.headers, body: await buffer(answer) }
+  }
+}

@@ -1,0 +1,89 @@
+// Objects of a bucket: their details and bytes, uploads, and the removal of a whole folder.
+import { parseXml, xmlDocument } from '../../../../src/rgw/xml.ts'
+import type { KeyDetails, Pair } from '../../../contract/browse.ts'
+import { HttpError } from '../../http/route.ts'
+import type { Content } from '../download.ts'
+import type { Upload } from '../upload.ts'
+import { type AskS3, field } from './gateways.ts'
+import { keysBelow } from './listings.ts'
+import type { S3Target } from './signature.ts'
+
+const PART_BYTES_MIN = 8 << 20
+const PARTS_MAX = 10_000
+const METADATA =
+  /^(cache-control|expires|content-(disposition|encoding|language)|x-amz-(meta-|storage-class|server-side-|object-lock-|expiration|restore|website-))/
+
+/** Beyond ASCII, user metadata comes as a word of RFC 2047, and the other headers as bytes. */
+function headerText(value: string): string {
+  const word = /^=\?UTF-8\?B\?([^?]*)\?=$/.exec(value)?.[1]
+  return (word ? Buffer.from(word, 'base64') : Buffer.from(value, 'latin1')).toString()
+}
+
+export async function keyDetails(ask: AskS3, target: S3Target): Promise<KeyDetails> {
+  const { headers } = await ask({ method: 'HEAD', ...target }).catch(async (error: HttpError) => {
+    // The answer to a HEAD has no words for its cause.
+    if (error.status < 500) await ask({ method: 'GET', ...target, headers: { range: 'bytes=0-0' } })
+    throw error
+  })
+  const tagging = headers['x-amz-tagging-count'] && (await ask({ method: 'GET', ...target, query: { tagging: '' } }))
+  const tags = tagging ? parseXml(tagging.body, 'Tagging').must('TagSet').all('Tag') : []
+  return {
+    size: Number(headers['content-length']),
+    modifiedMs: Date.parse(headers['last-modified'] ?? ''),
+    type: headerText(headers['content-type'] ?? ''),
+    etag: headers.etag ?? '',
+    metadata: Object.entries(headers).flatMap(([name, value]): Pair[] => (METADATA.test(name) ? [[name, headerText(String(value))]] : [])),
+    tags: tags.map((tag) => [field(tag, 'Key'), field(tag, 'Value')]),
+  }
+}
+
+/** Each piece is a request of its own, so a download outlives its gateway and a browser that pauses. */
+export async function keyContent(ask: AskS3, target: S3Target & { key: string }): Promise<Content> {
+  const { headers } = await ask({ method: 'HEAD', ...target })
+  const etag = headers.etag ?? ''
+  return {
+    name: target.key,
+    size: Number(headers['content-length']),
+    etag,
+    read: async (offset, length) =>
+      (await ask({ method: 'GET', ...target, headers: { 'if-match': etag, range: `bytes=${offset}-${offset + length - 1}` } })).body,
+  }
+}
+
+/** @param askAfterwards works when the upload's own request has ended. */
+export async function putKey(ask: AskS3, askAfterwards: AskS3, target: S3Target, type: string, upload: Upload): Promise<void> {
+  const condition = upload.mayReplace ? undefined : { 'if-none-match': '*' }
+  const typed = { 'content-type': type }
+  const partBytes = Math.max(PART_BYTES_MIN, Math.ceil(upload.size / PARTS_MAX))
+  if (upload.size <= partBytes) {
+    for await (const body of upload.pieces(partBytes)) await ask({ method: 'PUT', ...target, headers: { ...typed, ...condition }, body })
+    return
+  }
+  // Not given up half way: without its id nobody could abort it.
+  const begun = await askAfterwards({ method: 'POST', ...target, query: { uploads: '' }, headers: typed })
+  const query = { uploadId: field(parseXml(begun.body, 'InitiateMultipartUploadResult'), 'UploadId') }
+  try {
+    const parts = []
+    for await (const body of upload.pieces(partBytes)) {
+      const partNumber: string = String(parts.length + 1)
+      const { headers } = await ask({ method: 'PUT', ...target, query: { ...query, partNumber }, body })
+      parts.push({ PartNumber: partNumber, ETag: headers.etag })
+    }
+    await ask({ method: 'POST', ...target, query, headers: condition, body: xmlDocument('CompleteMultipartUpload', { Part: parts }) })
+  } catch (error) {
+    // The first failure is the one to tell.
+    askAfterwards({ method: 'DELETE', ...target, query }).catch(() => {})
+    throw error
+  }
+}
+
+export async function removeFolder(ask: AskS3, bucket: string, prefix: string): Promise<void> {
+  for (let cursor: string | undefined = ''; cursor !== undefined; ) {
+    const { keys, next } = await keysBelow(ask, bucket, prefix, cursor)
+    cursor = next
+    if (keys.length === 0) continue
+    const body = xmlDocument('Delete', { Quiet: true, Object: keys.map((Key) => ({ Key })) })
+    const [refused] = parseXml((await ask({ method: 'POST', bucket, query: { delete: '' }, body })).body, 'DeleteResult').all('Error')
+    if (refused) throw new HttpError(409, `${field(refused, 'Key')}: ${field(refused, 'Message')}`)
+  }
+}

@@ -1,0 +1,87 @@
+// Listings of S3: the buckets of all users, a folder of one, and the versions of a key.
+import type { Rados } from '../../../../src/librados/mod.ts'
+import { openStore } from '../../../../src/rgw/mod.ts'
+import { parseXml, type XmlElement } from '../../../../src/rgw/xml.ts'
+import { type BucketEntry, type Entry, type KeyVersion, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
+import { type AskS3, field } from './gateways.ts'
+
+const PAGED = { 'encoding-type': 'url', 'max-keys': String(PAGE_ENTRIES) }
+const keyIn = (element: XmlElement, name: string): string => decodeURIComponent(field(element, name).replaceAll('+', ' '))
+const isSo = (element: XmlElement, name: string): boolean => field(element, name) === 'true'
+const modified = (element: XmlElement): number => Date.parse(field(element, 'LastModified'))
+
+/** From the buckets' own records, as `sepiola bucket list` has them: S3 lists only those of whoever asks. */
+export async function listBuckets(rados: Rados, search: string, after: string): Promise<Page<BucketEntry>> {
+  const store = await openStore(rados.env, rados)
+  try {
+    const names = (await store.buckets.names()).filter((name) => name > after && name.startsWith(search))
+    const buckets = await Promise.all(names.slice(0, PAGE_ENTRIES).map((name) => store.buckets.find(name)))
+    const entries = buckets
+      .filter((bucket) => bucket !== undefined)
+      .map(({ name, owner, createdMs, versioning }) => ({ name, owner, createdMs, versioning: (versioning || 'Off') as Versioning }))
+    return { entries, next: names.length > PAGE_ENTRIES ? names[PAGE_ENTRIES - 1] : undefined }
+  } finally {
+    await store.stop()
+  }
+}
+
+export async function keysBelow(ask: AskS3, bucket: string, prefix: string, cursor: string, delimiter?: '/') {
+  const query = { ...PAGED, 'list-type': '2', prefix, delimiter, 'continuation-token': cursor || undefined }
+  const result = parseXml((await ask({ method: 'GET', bucket, query })).body, 'ListBucketResult')
+  return { result, keys: result.all('Contents').map((one) => keyIn(one, 'Key')), next: field(result, 'NextContinuationToken') || undefined }
+}
+
+/** Its cursor is "VERSION/KEY". */
+async function versionsBelow(ask: AskS3, bucket: string, prefix: string, cursor: string) {
+  const [, version, key] = /^([^/]*)\/(.*)$/s.exec(cursor) ?? []
+  const query = { ...PAGED, versions: '', prefix, delimiter: '/', 'key-marker': key, 'version-id-marker': version || undefined }
+  const { body } = await ask({ method: 'GET', bucket, query })
+  const result = parseXml(body, 'ListVersionsResult')
+  const next = isSo(result, 'IsTruncated') ? `${field(result, 'NextVersionIdMarker')}/${keyIn(result, 'NextKeyMarker')}` : undefined
+  return { body, result, next }
+}
+
+interface FolderQuery {
+  readonly bucket: string
+  readonly prefix: string
+  readonly search: string
+  readonly cursor: string
+  readonly withDeleted: boolean
+}
+
+export async function listFolder(ask: AskS3, { bucket, prefix, search, cursor, withDeleted }: FolderQuery): Promise<Page<Entry>> {
+  const { result, next } = await (withDeleted
+    ? versionsBelow(ask, bucket, prefix + search, cursor)
+    : keysBelow(ask, bucket, prefix + search, cursor, '/'))
+  const latest = (name: string): XmlElement[] => result.all(name).filter((one) => isSo(one, 'IsLatest'))
+  const common = (one: XmlElement) => ({ name: keyIn(one, 'Key').slice(prefix.length), modifiedMs: modified(one) })
+  const entries = [
+    ...result.all('CommonPrefixes').map((one): Entry => ({ kind: 'folder', name: keyIn(one, 'Prefix').slice(prefix.length) })),
+    ...[...result.all('Contents'), ...latest('Version')].map(
+      (one): Entry => ({ kind: 'file', ...common(one), size: Number(field(one, 'Size')) }),
+    ),
+    ...latest('DeleteMarker').map((one): Entry => ({ kind: 'deleted', ...common(one) })),
+  ]
+  // An empty object of the folder's own name only keeps the folder there.
+  return { entries: entries.filter(({ name, size }) => name !== '' || size !== 0), next }
+}
+
+/** Newest first. */
+export async function listVersions(ask: AskS3, bucket: string, key: string, cursor: string): Promise<Page<KeyVersion>> {
+  const { body, result, next } = await versionsBelow(ask, bucket, key, cursor)
+  const entries = ['Version', 'DeleteMarker'].flatMap((kind) =>
+    result
+      .all(kind)
+      .filter((one) => keyIn(one, 'Key') === key)
+      .map((one) => ({
+        id: field(one, 'VersionId'),
+        isLatest: isSo(one, 'IsLatest'),
+        isMarker: kind === 'DeleteMarker',
+        size: Number(field(one, 'Size')),
+        modifiedMs: modified(one),
+      })),
+  )
+  // The parser keeps no order between the two kinds, and times may be equal.
+  const place = ({ id }: KeyVersion): number => body.indexOf(`<VersionId>${id}<`)
+  return { entries: entries.sort((a, b) => place(a) - place(b)), next: keyIn(result, 'NextKeyMarker') === key ? next : undefined }
+}

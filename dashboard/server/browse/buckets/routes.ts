@@ -1,0 +1,97 @@
+// The routes of the browser of buckets.
+import { parseXml, xmlDocument } from '../../../../src/rgw/xml.ts'
+import { LINK_SECONDS_MAX, type Pair, type PresignedLink } from '../../../contract/browse.ts'
+import type { ClusterHost } from '../../host.ts'
+import { type Call, HttpError, jsonBody, type Routes } from '../../http/route.ts'
+import { download } from '../download.ts'
+import { count, filled, optional } from '../parameters.ts'
+import { READ_MS, within } from '../patience.ts'
+import { uploadOf } from '../upload.ts'
+import { field, Gateways, type S3Request } from './gateways.ts'
+import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
+import { keysBelow, listBuckets, listFolder, listVersions } from './listings.ts'
+import { pathOf, presigned } from './signature.ts'
+
+const COPY_MS = 500_000
+/** Listings of buckets cannot be given up, so only so many may wait. */
+const LISTINGS_MAX = 16
+const RECORDS_SILENT = "the buckets' records cannot be read: PGs of the gateway's pools are not active"
+
+const bucketOf = (call: Call): string => filled(call, 'bucket')
+const targetOf = (call: Call) => ({ bucket: bucketOf(call), key: filled(call, 'key'), version: optional(call, 'version') || undefined })
+const isPair = (pair: unknown): pair is Pair => Array.isArray(pair) && pair.length === 2 && pair.every((part) => typeof part === 'string')
+
+export function bucketRoutes(host: ClusterHost): Routes {
+  const gateways = new Gateways(host)
+  const s3 = (call: Call) => gateways.until(call.signal)
+  const change = async (call: Call, request: S3Request): Promise<void> => void (await s3(call)(request))
+  const accessFor = ({ request }: Call) => gateways.seenFrom(new URL(`http://${request.headers.host}`).hostname)
+  let listings = 0
+
+  return {
+    'GET buckets/endpoint': (call) => (host.layout().rgws.length > 0 ? accessFor(call).endpoint : null),
+    'GET buckets/all': async (call) => {
+      // Opening the records would make the gateway's pools.
+      if (host.layout().rgws.length === 0) return { entries: [] }
+      const rados = await host.rados()
+      if (listings >= LISTINGS_MAX) throw new HttpError(503, RECORDS_SILENT)
+      return within(READ_MS, RECORDS_SILENT, call.signal, () => {
+        listings++
+        return listBuckets(rados, optional(call, 'search'), optional(call, 'cursor')).finally(() => listings--)
+      })
+    },
+    'PUT buckets/bucket': (call) => change(call, { method: 'PUT', bucket: bucketOf(call) }),
+    'DELETE buckets/bucket': (call) => change(call, { method: 'DELETE', bucket: bucketOf(call) }),
+    'GET buckets/versioning': async (call) => {
+      const { body } = await s3(call)({ method: 'GET', bucket: bucketOf(call), query: { versioning: '' } })
+      return field(parseXml(body, 'VersioningConfiguration'), 'Status') || 'Off'
+    },
+    'PUT buckets/versioning': (call) => {
+      const body = xmlDocument('VersioningConfiguration', { Status: filled(call, 'status') })
+      return change(call, { method: 'PUT', bucket: bucketOf(call), query: { versioning: '' }, body })
+    },
+
+    'GET buckets/list': (call) =>
+      listFolder(s3(call), {
+        bucket: bucketOf(call),
+        prefix: optional(call, 'prefix'),
+        search: optional(call, 'search'),
+        cursor: optional(call, 'cursor'),
+        withDeleted: optional(call, 'deleted') === 'true',
+      }),
+    'DELETE buckets/folder': (call) => removeFolder(s3(call), bucketOf(call), filled(call, 'prefix')),
+
+    'GET buckets/exists': async (call) => {
+      const { bucket, key } = targetOf(call)
+      return (await keysBelow(s3(call), bucket, key, '', '/')).keys.includes(key)
+    },
+    'GET buckets/details': (call) => keyDetails(s3(call), targetOf(call)),
+    'GET buckets/content': async (call) => download(call, await keyContent(s3(call), targetOf(call))),
+    'PUT buckets/content': (call) => {
+      const type = call.request.headers['content-type'] || 'application/octet-stream'
+      return putKey(s3(call), gateways.until(host.signal), targetOf(call), type, uploadOf(call))
+    },
+    'DELETE buckets/content': (call) => change(call, { method: 'DELETE', ...targetOf(call) }),
+    'PUT buckets/tags': async (call) => {
+      const { tags } = await jsonBody(call)
+      if (!Array.isArray(tags) || !tags.every(isPair)) throw new HttpError(400, 'tags are a list of names, each with its value')
+      const body = xmlDocument('Tagging', { TagSet: { Tag: tags.map(([Key, Value]) => ({ Key, Value })) } })
+      await change(call, { method: 'PUT', ...targetOf(call), query: { tagging: '' }, body })
+    },
+
+    'GET buckets/versions': (call) => listVersions(s3(call), bucketOf(call), filled(call, 'key'), optional(call, 'cursor')),
+    'POST buckets/restore': (call) => {
+      const { bucket, key } = targetOf(call)
+      const source = `${pathOf({ bucket, key })}?versionId=${encodeURIComponent(filled(call, 'version'))}`
+      return change(call, { method: 'PUT', bucket, key, headers: { 'x-amz-copy-source': source }, waitMs: COPY_MS })
+    },
+    'POST buckets/link': async (call): Promise<PresignedLink> => {
+      const [method, seconds] = [filled(call, 'method'), count(call, 'seconds')]
+      if (method !== 'GET' && method !== 'PUT') throw new HttpError(400, 'a link is for GET or for PUT')
+      if (seconds < 1 || seconds > LINK_SECONDS_MAX) throw new HttpError(400, 'a link lasts from one second to seven days')
+      // Finds a gateway that is alive.
+      await s3(call)({ method: 'HEAD', bucket: bucketOf(call) })
+      return { url: presigned(accessFor(call), { method, ...targetOf(call) }, seconds), expiresMs: Date.now() + seconds * 1000 }
+    },
+  }
+}

@@ -1,0 +1,69 @@
+// Signs requests to the gateway with Signature Version 4: in a header, or in a link that others can use.
+import type { S3Access } from '../../../../cluster/mod.ts'
+import {
+  canonicalQuery,
+  canonicalRequest,
+  formatAmzDate,
+  scopeText,
+  sign,
+  signingKey,
+  stringToSign,
+  uriEncode,
+} from '../../../../src/rgw/sigv4/canonical.ts'
+
+const ALGORITHM = 'AWS4-HMAC-SHA256'
+const UNSIGNED = 'UNSIGNED-PAYLOAD'
+
+export interface S3Target {
+  readonly bucket: string
+  readonly key?: string
+  readonly version?: string | undefined
+}
+export interface S3Head extends S3Target {
+  readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE'
+  readonly query?: Readonly<Record<string, string | undefined>>
+  readonly headers?: Readonly<Record<string, string>>
+}
+
+export const pathOf = ({ bucket, key }: S3Target): string => `/${uriEncode(bucket)}${key === undefined ? '' : `/${uriEncode(key, true)}`}`
+
+function signer({ endpoint, region, accessKeyId, secretAccessKey }: S3Access) {
+  const stamp = formatAmzDate(Date.now())
+  const scope = { date: stamp.slice(0, 8), region, service: 's3' }
+  const signHead = (head: S3Head) => {
+    const query = Object.entries({ ...head.query, versionId: head.version }).filter(
+      (pair): pair is [string, string] => pair[1] !== undefined,
+    )
+    const headers = { ...head.headers, host: new URL(endpoint).host }
+    const names = Object.keys(headers).sort()
+    const rawPath = pathOf(head)
+    const canonical = canonicalRequest({ method: head.method, rawPath, query, headers: new Map(Object.entries(headers)) }, names, UNSIGNED)
+    const signature = sign(signingKey(secretAccessKey, scope), stringToSign(stamp, scope, canonical))
+    return { path: query.length > 0 ? `${rawPath}?${canonicalQuery(query)}` : rawPath, headers, names, signature }
+  }
+  return { stamp, credential: `${accessKeyId}/${scopeText(scope)}`, signHead }
+}
+
+export function signed(access: S3Access, head: S3Head): { path: string; headers: Record<string, string> } {
+  const { stamp, credential, signHead } = signer(access)
+  const { path, headers, names, signature } = signHead({
+    ...head,
+    headers: { ...head.headers, 'x-amz-date': stamp, 'x-amz-content-sha256': UNSIGNED },
+  })
+  const authorization = `${ALGORITHM} Credential=${credential}, SignedHeaders=${names.join(';')}, Signature=${signature}`
+  return { path, headers: { ...headers, authorization } }
+}
+
+export function presigned(access: S3Access, head: S3Head, seconds: number): string {
+  const { stamp, credential, signHead } = signer(access)
+  const query = {
+    'X-Amz-Algorithm': ALGORITHM,
+    'X-Amz-Credential': credential,
+    'X-Amz-Date': stamp,
+    'X-Amz-Expires': String(seconds),
+    'X-Amz-SignedHeaders': 'host',
+  }
+  const { path, signature } = signHead({ ...head, query })
+  // Clients would resolve . and .. between slashes, and ask for another key. An escaped slash is signed as a plain one.
+  return `${access.endpoint}${path.replace(/\/(\.\.?)\//g, '/$1%2F').replace(/\/(\.\.?)\?/, '%2F$1?')}&X-Amz-Signature=${signature}`
+}

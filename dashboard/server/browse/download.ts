@@ -1,0 +1,61 @@
+// Sends stored bytes to the browser, whole or a range of them, as fast as it takes them.
+//
+// They never run in the dashboard's origin: each answer is an attachment in a sandbox, and its type is never the stored one.
+import { pipeline } from 'node:stream/promises'
+import { isMediaType } from '../../contract/browse.ts'
+import type { Call } from '../http/route.ts'
+
+const PIECE_BYTES = 2 << 20
+
+export interface Content {
+  /** The file is named after its last part. */
+  readonly name: string
+  readonly size: number
+  /** Changes with the bytes, so that a download goes on only where they are the same. */
+  readonly etag: string
+  read(offset: number, length: number): Promise<Uint8Array>
+}
+
+/** The bytes that a Range header asks for, `end` excluded. undefined: it is no single range, and is ignored as HTTP allows. */
+export function rangeOf(header: string | undefined, size: number): { start: number; end: number } | undefined {
+  const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/.exec(header ?? '') ?? []
+  if (first === '') return last === '' ? undefined : { start: Math.max(0, size - Number(last)), end: size }
+  if (last === '') return { start: Number(first), end: size }
+  return Number(last) < Number(first) ? undefined : { start: Number(first), end: Math.min(size, Number(last) + 1) }
+}
+
+/** Content-Disposition, after RFC 6266. */
+export function attachment(name: string): string {
+  const file = (name.split('/').findLast((part) => part !== '') ?? 'download').replace(/[\p{Cc}\p{Cs}]/gu, '_')
+  const encoded = encodeURIComponent(file).replace(/['()*]/g, (c) => `%${c.charCodeAt(0).toString(16)}`)
+  return `attachment; filename="${file.replace(/[^\w .-]/g, '_')}"; filename*=UTF-8''${encoded}`
+}
+
+export async function download({ request, response, query }: Call, { name, size, etag, read }: Content): Promise<void> {
+  const range = (request.headers['if-range'] ?? etag) === etag ? rangeOf(request.headers.range, size) : undefined
+  const { start, end } = range ?? { start: 0, end: size }
+  if (range && start >= end) return void response.writeHead(416, { 'content-range': `bytes */${size}` }).end()
+  const piece = async (offset: number): Promise<Uint8Array> => {
+    const length = Math.min(PIECE_BYTES, end - offset)
+    const bytes = length === 0 ? new Uint8Array() : await read(offset, length)
+    if (bytes.length !== length) throw new Error(`${name} became shorter while it was read`)
+    return bytes
+  }
+  // Read before the head is sent, while a failure can still be told in words.
+  const first = await piece(start)
+  const type = query.get('as') ?? ''
+  response.writeHead(range ? 206 : 200, {
+    'content-type': isMediaType(type) ? type : 'application/octet-stream',
+    'content-disposition': attachment(name),
+    'content-security-policy': "sandbox; default-src 'none'",
+    'x-content-type-options': 'nosniff',
+    'accept-ranges': 'bytes',
+    'content-length': end - start,
+    etag,
+    ...(range && { 'content-range': `bytes ${start}-${end - 1}/${size}` }),
+  })
+  await pipeline(async function* () {
+    yield first
+    for (let offset = start + PIECE_BYTES; offset < end; offset += PIECE_BYTES) yield await piece(offset)
+  }, response)
+}

@@ -1,0 +1,55 @@
+// Uploads a file: it is written under a hidden name beside its place, and takes that place only when it is whole and durable.
+import { randomUUID } from 'node:crypto'
+import { posix } from 'node:path'
+import type { FileSystem, Stats } from '../../../../src/cephfs/mod.ts'
+import { HttpError } from '../../http/route.ts'
+import { READ_MS, WRITE_MS, within } from '../patience.ts'
+import { isThereAlready, type Upload } from '../upload.ts'
+import { unlessMissing } from './listing.ts'
+import { SILENCE } from './mounts.ts'
+
+const PIECE_BYTES = 4 << 20
+
+/** The file that an upload would replace. @throws HttpError where it may not. */
+async function replaced(fs: FileSystem, path: string, mayReplace: boolean): Promise<Stats | undefined> {
+  const stats = await fs.lstat(path).catch(unlessMissing)
+  if (stats?.isDirectory()) throw new HttpError(409, `${path} is a directory`)
+  if (stats && !mayReplace) throw isThereAlready(path)
+  return stats?.isFile() ? stats : undefined
+}
+
+export async function putFile(fs: FileSystem, given: string, upload: Upload): Promise<void> {
+  // A step that has begun is waited for, so that the cleaning comes after it.
+  const step = <T>(work: () => Promise<T>): Promise<T> => {
+    upload.signal.throwIfAborted()
+    return within(WRITE_MS, SILENCE, undefined, work)
+  }
+  const path = (await step(() => fs.realpath(given).catch(unlessMissing))) ?? given
+  const folder = posix.dirname(path)
+  const hidden = `${folder}/.upload-${randomUUID()}`
+  const old = await step(() => replaced(fs, path, upload.mayReplace))
+  await step(() => fs.mkdir(folder, { recursive: true }))
+  const file = await step(() => fs.open(hidden, 'wx', old ? 0o600 : 0o644))
+  try {
+    for await (const piece of upload.pieces(PIECE_BYTES)) await step(() => file.writeFile(piece))
+    await step(async () => {
+      if (old) {
+        await file.chown(old.uid, old.gid)
+        await file.chmod(old.mode & 0o777)
+        for (const name of await fs.listxattr(path)) await fs.setxattr(hidden, name, await fs.getxattr(path, name))
+      }
+      await file.sync()
+      await file.close()
+      await replaced(fs, path, upload.mayReplace)
+    })
+    await step(async () => {
+      await using directory = await fs.open(folder, 'r')
+      await fs.rename(hidden, path)
+      await directory.sync()
+    })
+  } catch (error) {
+    // The first failure is the one to tell.
+    await within(READ_MS, SILENCE, undefined, () => Promise.allSettled([file.close(), fs.unlink(hidden)])).catch(() => {})
+    throw error
+  }
+}

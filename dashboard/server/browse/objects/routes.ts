@@ -1,0 +1,86 @@
+// The routes of the browser of RADOS objects. Changes other than uploads are commands.
+import { absent, isCode, type RadosIoCtx } from '../../../../src/librados/mod.ts'
+import { nameFromUrl, OBJECT_UPLOAD_BYTES_MAX, type PoolEntry } from '../../../contract/browse.ts'
+import type { ClusterHost } from '../../host.ts'
+import { type Call, HttpError, type Routes } from '../../http/route.ts'
+import { download } from '../download.ts'
+import { count, filled, optional } from '../parameters.ts'
+import { READ_MS, WRITE_MS, within } from '../patience.ts'
+import { isThereAlready, uploadOf } from '../upload.ts'
+import { objectDetails, omapPage } from './details.ts'
+import { listObjects } from './listing.ts'
+
+const NEWEST_MAP_MS = 1000
+const SILENCE = 'the pool does not answer: a PG of it is not active, an OSD is paused or full, or the monitors have no quorum'
+
+const nameOf = (call: Call, parameter: string): string => nameFromUrl(optional(call, parameter))
+const oidOf = (call: Call): string => nameFromUrl(filled(call, 'object'))
+
+export function objectRoutes(host: ClusterHost): Routes {
+  const inPool = <T>(call: Call, work: (io: RadosIoCtx, signal: AbortSignal) => Promise<T>, ms = READ_MS): Promise<T> =>
+    within(ms, SILENCE, call.signal, async (signal) => {
+      const io = await (await host.rados()).openPool(filled(call, 'pool'), { namespace: nameOf(call, 'namespace') })
+      return work(io.withLocatorKey(nameOf(call, 'locator')).withSnap(count(call, 'snap')), signal)
+    })
+  const statOf = (call: Call) => inPool(call, (io, signal) => io.stat(oidOf(call), { signal }))
+  let newestMap: Promise<unknown> | undefined
+
+  return {
+    'GET objects/pools': async (call): Promise<PoolEntry[]> => {
+      const rados = await host.rados()
+      // Without a quorum the map at hand serves.
+      await within(
+        NEWEST_MAP_MS,
+        SILENCE,
+        call.signal,
+        () => (newestMap ??= rados.waitForLatestOsdMap().finally(() => (newestMap = undefined))),
+      ).catch(() => {})
+      const pools = await Promise.all(rados.listPools().map(({ id }) => rados.openPool(id)))
+      return pools.map((io) => ({
+        name: io.poolName,
+        applications: io.applicationList(),
+        snapshots: io.snapList().map(({ name }) => name),
+      }))
+    },
+    'GET objects/list': (call) => {
+      const query = {
+        allNamespaces: !call.query.has('namespace'),
+        search: nameOf(call, 'search'),
+        cursor: optional(call, 'cursor') || undefined,
+      }
+      return inPool(call, (io, signal) => listObjects(io, query, signal))
+    },
+    'GET objects/exists': async (call) => (await absent(statOf(call))) !== undefined,
+    'GET objects/details': (call) => inPool(call, async (io, signal) => objectDetails(await host.rados(), io, oidOf(call), signal)),
+    'GET objects/omap': (call) => inPool(call, (io, signal) => omapPage(io, oidOf(call), nameOf(call, 'cursor') || undefined, signal)),
+    'GET objects/content': async (call) => {
+      const name = oidOf(call)
+      const { size, version } = await statOf(call)
+      const read = async (offset: number, length: number): Promise<Uint8Array> => {
+        const [now, bytes] = await inPool(
+          call,
+          (io, signal) => io.operateRead(name, (op) => op.stat().read(offset, length), { signal }),
+          WRITE_MS,
+        )
+        if (now.version !== version) throw new HttpError(409, `${name} was changed while it was read`)
+        return bytes
+      }
+      await download(call, { name, size, etag: `"${version}"`, read })
+    },
+    'PUT objects/content': async (call) => {
+      const [oid, { size, mayReplace, pieces }] = [oidOf(call), uploadOf(call)]
+      if (size > OBJECT_UPLOAD_BYTES_MAX)
+        throw new HttpError(413, `one write to an object takes at most ${OBJECT_UPLOAD_BYTES_MAX >> 20} MiB`)
+      try {
+        for await (const whole of pieces(OBJECT_UPLOAD_BYTES_MAX))
+          await inPool(
+            call,
+            (io, signal) => io.operate(oid, (op) => op.create({ exclusive: !mayReplace }).writeFull(whole), { signal }),
+            WRITE_MS,
+          )
+      } catch (error) {
+        throw isCode(error, 'EEXIST') ? isThereAlready(oid) : error
+      }
+    },
+  }
+}

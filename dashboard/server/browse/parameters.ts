@@ -1,0 +1,18 @@
+// Checked parameters of the browsers' routes.
+import { type Call, HttpError, required } from '../http/route.ts'
+
+export const optional = ({ query }: Call, name: string): string => query.get(name) ?? ''
+
+/** An empty key would mean its bucket, and an empty prefix all keys. @throws HttpError 400. */
+export function filled(call: Call, name: string): string {
+  const value = required(call, name)
+  if (value === '') throw new HttpError(400, `the parameter '${name}' is empty`)
+  return value
+}
+
+/** 0 where it is absent. @throws HttpError 400. */
+export function count(call: Call, name: string): number {
+  const text = optional(call, name)
+  if (!/^\d{0,15}$/.test(text)) throw new HttpError(400, `the parameter '${name}' is no whole number`)
+  return Number(text)
+}
