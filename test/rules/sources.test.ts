@@ -142,11 +142,19 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
 const importExceptions: readonly { readonly file: string; readonly room: string; readonly reason: string }[] = [
   { file: 'src/cli/lab.ts', room: 'dashboard', reason: 'serves the page without a cluster' },
   { file: 'src/librados/connect.ts', room: 'cluster', reason: 'a directory is read by those who write it; loaded only when one is named' },
+  { file: 'dashboard/lab/machine/', room: 'test', reason: "the laboratory plays the simulator's cluster and workloads" },
+  { file: 'dashboard/lab/machine/wire/', room: 'ceph', reason: 'it decodes every message' },
+  { file: 'dashboard/lab/machine/wire/', room: 'paxos', reason: 'it decodes every message' },
   { file: 'cluster/dashboard/', room: 'dashboard', reason: 'whoever starts a cluster starts its dashboard; loaded only then' },
 ]
 /** Files of another room that are imported by name, not through mod.ts, and why. */
 const directImports: readonly { readonly from: RegExp; readonly to: RegExp; readonly reason: string }[] = [
   { from: /./, to: /^src\/\w+\/types\.ts$/, reason: "a room's contract: types, and next to nothing that runs" },
+  {
+    from: /^dashboard\/lab\/machine\//,
+    to: /^(test\/sim\/(cluster|workloads)|src\/(msg\/frame|mon\/wire|osd\/pg\/pg|ceph\/messenger\/(frames|crc-mode)))\.ts$/,
+    reason: 'the laboratory shows the insides of daemons and connections',
+  },
   {
     from: /^src\/cli\/fs\//,
     to: /^src\/cephfs\/sftp\/(mod|files|text)\.ts$/,
@@ -467,14 +475,14 @@ describe('imports', () => {
     expect(lines(problems)).toBe('')
   })
 
-  test('env/node is for entry points and cluster/; librados loads it only when it is given no Env; env/sim is for tests', () => {
+  test('env/node is for entry points and cluster/; librados loads it only when it is given no Env; env/sim is for tests and the laboratory', () => {
     const problems = local.flatMap((i) => {
       const to = target(i)
       if (to.startsWith('src/env/node/') && roomOf(i.from) !== 'env') {
         const allowed = ['cluster', 'cli'].includes(roomOf(i.from)) || (i.dynamic && roomOf(i.from) === 'librados')
         return allowed ? [] : [`${i.from} may not import env/node`]
       }
-      return to.startsWith('src/env/sim/') && !i.from.startsWith('src/env/sim/') ? [`${i.from} may not import env/sim`] : []
+      return to.startsWith('src/env/sim/') && !/^(src\/env\/sim|dashboard\/lab)\//.test(i.from) ? [`${i.from} may not import env/sim`] : []
     })
     expect(lines(problems)).toBe('')
   })

@@ -113,7 +113,7 @@ export function anchorsOf(markdown: string): Set<string> {
   )
 }
 
-const folders = ['src', 'cluster', 'proto', 'test', 'scripts', 'assembly', 'docs']
+const folders = ['src', 'cluster', 'dashboard', 'proto', 'test', 'scripts', 'assembly', 'docs']
 const sources = [...folders, ...folders.flatMap(pathsUnder)]
 const byEnd = new Set([...sources, 'README.md', 'CONTRIBUTING.md', 'CHANGELOG.md'].flatMap((file) => endsOf(file)))
 function endsOf(file: string): string[] {

@@ -17,11 +17,11 @@ export const backfill: Lesson = {
     const old = t.pg(photos[0]?.pg).acting.toSorted()
     t.chapter(old, {
       en: [
-        'Three full disks',
+        'Everything everywhere',
         `Alice has stored ${OBJECTS} photos in four PGs. With three copies on three OSDs, each OSD holds everything. We add a fourth with an empty disk. Nobody will tell it what to fetch: the map alone sets the data moving.`,
       ],
       zh: [
-        '三块装满的磁盘',
+        '每块盘上都有全部数据',
         `Alice 在四个 PG 中存了 ${OBJECTS} 张照片。三个副本、三个 OSD，所以每个 OSD 都存着全部数据。我们再加入一个带空盘的 OSD。没有人告诉它该取什么：仅凭集群图，数据就会动起来。`,
       ],
     })

@@ -42,6 +42,7 @@ export class BitRot {
 
   /** A moment of it. */
   rot(): void {
+    this.#cluster.onFault?.('rot')
     const random = this.#random
     if (this.#store === 'block') {
       const inode = this.#cluster.world.machine(`osd.${this.#victim}`).storage.files.get(`${DATA}/block`)

@@ -28,14 +28,13 @@ export class Sandbox implements Simulation {
   isReady = false
   readonly #cluster: SimCluster
   readonly #clients = new Map<string, Client>()
-  readonly #size: number
   #osds: number
   #pgs: number
   #watcher!: Watcher
 
   constructor(seed: number, { mons, osds, pgs, size, options }: Setup) {
-    this.#cluster = new SimCluster({ seed, mons, osds, store: 'memory', commitMs: COMMIT_MS, options: { ...OPTIONS, ...options } })
-    this.#size = size
+    const all = { ...OPTIONS, osd_pool_default_size: size, ...options }
+    this.#cluster = new SimCluster({ seed, mons, osds, store: 'memory', commitMs: COMMIT_MS, options: all })
     this.#osds = osds
     this.#pgs = pgs
   }
@@ -63,7 +62,7 @@ export class Sandbox implements Simulation {
   async #connect(): Promise<void> {
     for (const name of [ADMIN, ...labClients]) {
       const rados = await this.#cluster.connect(name)
-      if (name === ADMIN) await rados.createPool(POOL, { pgNum: this.#pgs, size: this.#size })
+      if (name === ADMIN) await rados.createPool(POOL, { pgNum: this.#pgs })
       this.#clients.set(name, { rados, pool: await rados.openPool(POOL) })
       this.#watcher.clients.set(name, rados)
     }
