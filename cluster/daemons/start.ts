@@ -91,8 +91,13 @@ export async function startDaemon(
       if (!self) throw new SepiolaError('ENOENT', `${daemon.name} is not in this cluster`)
       const name = `client.rgw.${daemon.id}`
       const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
-      const [{ Rados }, { startRgw }] = await Promise.all([import('../../src/librados/mod.ts'), import('../../src/rgw/mod.ts')])
-      const rados = await Rados.connect({ monHosts: [...layout.monHosts], name, key, options: layout.options }, { env })
+      const [{ Rados }, { startRgw }, { Tracer }] = await Promise.all([
+        import('../../src/librados/mod.ts'),
+        import('../../src/rgw/mod.ts'),
+        import('../../src/trace/mod.ts'),
+      ])
+      const tracer = new Tracer({ env, options, log }, daemon.name)
+      const rados = await Rados.connect({ monHosts: [...layout.monHosts], name, key, options: layout.options }, { env, tracer })
       rados.monClient.onConfig = ({ values }) =>
         options.configure(values, (option, why) => log.warn({ option, error: why }, 'an option from the monitors is not understood'))
       rados.monClient.subscribe('config', 0)
@@ -108,6 +113,7 @@ export async function startDaemon(
         domains,
         log,
         options,
+        tracer,
         initialUser,
         unsignedIsInitialUser: anonymous,
         onEvent: onS3Event,
@@ -128,6 +134,8 @@ export async function startDaemon(
         zone_name: 'default',
         zonegroup_name: 'default',
       })
+      rgw.counters.onChange = () => rados.serviceCounted(() => rgw.counters.dump())
+      rgw.counters.onChange()
       return {
         async stop(): Promise<void> {
           await rgw.stop()

@@ -143,6 +143,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     rare: env.rare,
     ...(env.machine ? { machine: env.machine } : {}),
     ...(env.loadPerCpu ? { loadPerCpu: env.loadPerCpu } : {}),
+    ...(env.tracing ? { tracing: env.tracing } : {}),
     timers: {
       after: (delayMs, callback) => (alive ? after(delayMs, callback) : { cancel() {} }),
       every: (intervalMs, callback) => (alive ? track(env.timers.every(intervalMs, () => !paused && run(callback))) : { cancel() {} }),

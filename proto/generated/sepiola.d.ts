@@ -159,6 +159,7 @@ export namespace sepiola {
     snapSeq: number
     snaps: number[]
     mtimeMs: number
+    traceparent: string
     constructor(properties?: OsdOp.$Properties)
     static encode(message: OsdOp.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -176,6 +177,7 @@ export namespace sepiola {
       snapSeq?: number | null
       snaps?: number[] | null
       mtimeMs?: number | null
+      traceparent?: string | null
     }
   }
   class OpResult {
@@ -1099,6 +1101,7 @@ export namespace sepiola {
     metadata: { [k: string]: string }
     status: { [k: string]: string }
     stopping: boolean
+    counters: string
     constructor(properties?: ServiceBeacon.$Properties)
     static encode(message: ServiceBeacon.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -1114,6 +1117,7 @@ export namespace sepiola {
       metadata?: { [k: string]: string } | null
       status?: { [k: string]: string } | null
       stopping?: boolean | null
+      counters?: string | null
     }
   }
   class ClusterLog {
@@ -4433,6 +4437,7 @@ export namespace sepiola {
     committedTo?: Eversion.$Properties | null
     before: PgLogEntry.$Properties[]
     purgedSnaps: number[]
+    traceparent: string
     logOnly: boolean
     constructor(properties?: RepOp.$Properties)
     static encode(message: RepOp.$Properties): Uint8Array
@@ -4451,6 +4456,7 @@ export namespace sepiola {
       committedTo?: Eversion.$Properties | null
       before?: PgLogEntry.$Properties[] | null
       purgedSnaps?: number[] | null
+      traceparent?: string | null
       logOnly?: boolean | null
     }
   }
@@ -4463,6 +4469,7 @@ export namespace sepiola {
     offset: number
     length: number
     attrs: boolean
+    traceparent: string
     constructor(properties?: EcRead.$Properties)
     static encode(message: EcRead.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -4478,6 +4485,7 @@ export namespace sepiola {
       offset?: number | null
       length?: number | null
       attrs?: boolean | null
+      traceparent?: string | null
     }
   }
   class EcReadReply {

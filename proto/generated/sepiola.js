@@ -332,6 +332,7 @@ class OsdOp {
     this.snapSeq = 0
     this.snaps = w.NONE
     this.mtimeMs = 0
+    this.traceparent = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOsdOp, m) }
@@ -357,6 +358,8 @@ function writeOsdOp(m, b, p) {
   { const list = m.snaps; if (list != null && list.length > 0) { b[p++] = 74; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU64(b, p, v) } p = w.writeLength(b, s, p) } }
   v = m.mtimeMs
   if (v != null && v !== 0) { b[p++] = 80; p = w.writeU64(b, p, v) }
+  v = m.traceparent
+  if (v != null && v !== '') { b[p++] = 90; p = w.writeText(b, p, v) }
   return p
 }
 function readOsdOp(b, p, to) {
@@ -377,6 +380,7 @@ function readOsdOp(b, p, to) {
       case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
       case 74: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.mtimeMs = v; continue
+      case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.traceparent = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -2374,6 +2378,7 @@ class ServiceBeacon {
     this.metadata = w.NO_ENTRIES
     this.status = w.NO_ENTRIES
     this.stopping = false
+    this.counters = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeServiceBeacon, m) }
@@ -2397,6 +2402,8 @@ function writeServiceBeacon(m, b, p) {
   if (v != null) for (const k of Object.keys(v)) { b[p++] = 58; s = p++; b[p++] = 10; p = w.writeText(b, p, k); b[p++] = 18; p = w.writeText(b, p, v[k]); p = w.writeLength(b, s, p) }
   v = m.stopping
   if (v != null && v !== false) { b[p++] = 64; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.counters
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
   return p
 }
 function readServiceBeacon(b, p, to) {
@@ -2422,6 +2429,7 @@ function readServiceBeacon(b, p, to) {
       if (k !== '__proto__') m.status[k] = v
       continue }
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.stopping = v; continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.counters = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9627,6 +9635,7 @@ class RepOp {
     this.before = w.NONE
     this.purgedSnaps = w.NONE
     this.logOnly = false
+    this.traceparent = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRepOp, m) }
@@ -9653,6 +9662,8 @@ function writeRepOp(m, b, p) {
   { const list = m.purgedSnaps; if (list != null && list.length > 0) { b[p++] = 82; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU64(b, p, v) } p = w.writeLength(b, s, p) } }
   v = m.logOnly
   if (v != null && v !== false) { b[p++] = 120; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.traceparent
+  if (v != null && v !== '') { b[p++] = 130; b[p++] = 1; p = w.writeText(b, p, v) }
   return p
 }
 function readRepOp(b, p, to) {
@@ -9674,6 +9685,7 @@ function readRepOp(b, p, to) {
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v); continue
       case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v) } w.checkEnd(p, end); continue }
       case 120: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.logOnly = v; continue
+      case 130: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.traceparent = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9690,6 +9702,7 @@ class EcRead {
     this.offset = 0
     this.length = 0
     this.attrs = false
+    this.traceparent = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeEcRead, m) }
@@ -9713,6 +9726,8 @@ function writeEcRead(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 56; p = w.writeU64(b, p, v) }
   v = m.attrs
   if (v != null && v !== false) { b[p++] = 64; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.traceparent
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
   return p
 }
 function readEcRead(b, p, to) {
@@ -9730,6 +9745,7 @@ function readEcRead(b, p, to) {
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.offset = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.length = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.attrs = v; continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.traceparent = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -11,6 +11,7 @@ const config: Shapes = {
   'config unset': ['var', 'Takes back what config set has set.'],
   injectargs: ['injected_args*', "Sets options of this daemon, until it stops: '--osd-max-backfills 3'."],
 }
+const perf: Shapes = { 'perf dump': ['logger? counter?', 'Shows what it has counted.'] }
 const common: Shapes = { help: ['', 'Lists the commands.'], version: ['', 'Shows the version that runs.'] }
 
 export const osdShapes: Shapes = {
@@ -24,7 +25,7 @@ export const osdShapes: Shapes = {
   dump_historic_slow_ops: ['', 'Shows the last slow ones.'],
   'stopwatch start': ['objname nonce?', 'Times the next operation on an object, of any client or of one.'],
   'stopwatch stop': ['', 'Shows the stages of that operation.'],
-  'perf dump': ['logger? counter?', 'Shows what it has counted.'],
+  ...perf,
   'perf reset': ['var?', 'Counts from nothing again.'],
   bench: ['count? size?', 'Measures how fast its store writes.'],
   injectdataerr: ['pool objname', 'Makes its copy of an object unreadable, until a repair or until it stops.'],
@@ -40,6 +41,7 @@ export const monShapes: Shapes = {
 export const mdsShapes: Shapes = {
   ...common,
   status: ['', 'Shows its rank and state.'],
+  ...perf,
   'session ls': ['', 'Lists the clients.'],
   'session evict': ['id', 'Ends the session of a client, and fences it.'],
   'client ls': ['', 'Lists the clients.'],

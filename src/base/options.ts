@@ -9,6 +9,8 @@ export interface OptionSpec {
   readonly max?: number
   /** Of a string that is a list: the words that it may have, one at least. */
   readonly words?: readonly string[]
+  /** Of a string: it is empty, or a URL of HTTP or HTTPS. */
+  readonly isUrl?: true
   readonly description: string
   readonly takesEffect: 'at once' | 'on restart'
 }
@@ -586,6 +588,21 @@ export const optionSpecs = {
     description: 'queued or unacknowledged bytes on a session before it is reset',
     takesEffect: 'on restart',
   },
+  otel_exporter_otlp_endpoint: {
+    type: 'string',
+    default: '',
+    isUrl: true,
+    description: 'the OpenTelemetry collector that takes traces by OTLP over HTTP, such as http://127.0.0.1:4318',
+    takesEffect: 'at once',
+  },
+  otel_traces_sample_ratio: {
+    type: 'number',
+    default: 1,
+    min: 0,
+    max: 1,
+    description: 'share of the operations that are traced, of those whose caller has not decided',
+    takesEffect: 'at once',
+  },
   rados_osd_op_timeout_ms: {
     type: 'number',
     default: 0,
@@ -689,6 +706,9 @@ export function parseOption(name: string, value: unknown): number | string | boo
   const { words } = spec
   if (words && !optionWords(String(value)).every((word) => words.includes(word))) {
     throw new OptionError(`option '${name}' takes one or more of ${words.join(', ')}, not '${String(value)}'`)
+  }
+  if (spec.isUrl && value !== '' && !(/^https?:\/\/[^?#]+$/.test(String(value)) && URL.canParse(String(value)))) {
+    throw new OptionError(`option '${name}' takes a URL such as http://HOST:PORT, not '${String(value)}'`)
   }
   if (spec.type === 'string') return String(value)
   if (spec.type === 'boolean') {

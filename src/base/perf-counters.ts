@@ -35,6 +35,8 @@ export interface OsdPerfDump {
     readonly op_out_bytes: number
     readonly op_latency: PerfLatency
     readonly op_wip: number
+    /** Of these, how many are older than osd_op_complaint_time_ms. */
+    readonly op_slow: number
     readonly numpg: number
     readonly numpg_primary: number
     readonly numpg_replica: number
@@ -50,6 +52,33 @@ export interface OsdPerfDump {
   readonly images: Readonly<Record<string, PerfOps>>
   /** What recovery and backfill have brought here, by the id of the OSD that sent it. */
   readonly recovery_from: Readonly<Record<string, { readonly objects: number; readonly bytes: number }>>
+}
+
+export interface MdsPerfDump {
+  readonly mds: { readonly inodes: number }
+  readonly mds_server: { readonly handle_client_request: number }
+  readonly mds_sessions: { readonly session_count: number }
+  readonly objecter: { readonly op_r: number; readonly op_w: number; readonly op_active: number }
+}
+
+/** Seconds. */
+export const RGW_LATENCY_BOUNDS: readonly number[] = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30]
+export interface RgwOperationCounters {
+  /** Requests by the HTTP status of their answers. */
+  readonly statuses: Readonly<Record<string, number>>
+  readonly latency: PerfLatency
+  /** For each of RGW_LATENCY_BOUNDS, the requests that took no longer. */
+  readonly within: readonly number[]
+  /** Of bodies. */
+  readonly received_bytes: number
+  readonly sent_bytes: number
+}
+/** A gateway reports these to the monitors: `service perf`. */
+export interface RgwPerfDump {
+  /** Requests under way. */
+  readonly qactive: number
+  /** By AWS's name of the operation. */
+  readonly operations: Readonly<Record<string, RgwOperationCounters>>
 }
 
 /** All, or the group that the command names, or one counter of it. @throws SepiolaError ENOENT. */

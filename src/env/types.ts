@@ -21,6 +21,39 @@ export interface Env {
   loadPerCpu?(): LoadPerCpu | undefined
   /** Undefined where nothing is known of processes. */
   readonly processes?: Processes
+  /** Undefined where no collector of traces can be reached. */
+  readonly tracing?: Tracing
+}
+
+/** The way of spans to an OpenTelemetry collector. */
+export interface Tracing {
+  /** Where the process was told to send spans, '' for nowhere, and which share of operations to trace. Options go before both. */
+  readonly url: string
+  readonly ratio: number
+  /** Wall time, with fractions of a millisecond. */
+  now(): number
+  /** Runs `work` so that `scope` gives this scope in all that it calls and awaits. */
+  within<T>(scope: TraceScope, work: () => T): T
+  scope(): TraceScope | undefined
+  /** Rejects unless the collector has taken them. @param source "osd.3". */
+  send(url: string, source: string, spans: readonly SpanRecord[]): Promise<void>
+}
+export interface TraceScope {
+  readonly traceparent: string
+  /** Monotonic. */
+  readonly untilMs: number
+}
+/** A span that has ended. Ids are in hex. */
+export interface SpanRecord {
+  readonly traceId: string
+  readonly spanId: string
+  readonly parentId: string | undefined
+  readonly name: string
+  readonly kind: 'internal' | 'server' | 'client'
+  readonly startMs: number
+  readonly endMs: number
+  readonly attributes: Readonly<Record<string, string | number>>
+  readonly error: string | undefined
 }
 
 /** This process, and what the machine knows of others on it. */

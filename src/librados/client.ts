@@ -1,4 +1,5 @@
 // Rados: a connection to a cluster. Follows the maps, opens pools, administers them through the monitors.
+
 import type { MessageBody } from '../../proto/mod.ts'
 import {
   entity,
@@ -18,6 +19,7 @@ import {
 import type { Endpoint, Env } from '../env/mod.ts'
 import { ANY_HOST, FSMap, instanceString, OSDMap, parseInstance } from '../maps/mod.ts'
 import { createMessenger, type Message, type Messenger, MonClient, type MonClientApi, parseKey } from '../msg/mod.ts'
+import { Tracer } from '../trace/mod.ts'
 import { type ConnectOptions, type Surroundings, surroundings } from './connect.ts'
 import { ClusterLog, type LogLine } from './monitors/cluster-log.ts'
 import { Registration } from './monitors/registration.ts'
@@ -85,6 +87,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   readonly #messenger: Messenger
   readonly #objecter: Objecter
   readonly #registration: Registration
+  readonly #tracer: Tracer
   #fsMap: FSMap | undefined
   readonly #fsMapListeners = new Set<(map: FSMap) => void>()
   readonly #clusterLog: ClusterLog
@@ -101,12 +104,14 @@ export class Rados implements RadosClient, AsyncDisposable {
     key: Uint8Array,
     options: Options,
     { log = silentLogger, onWait }: ConnectOptions,
+    serversTracer: Tracer | undefined,
   ) {
     this.#log = log
     this.#onWait = onWait
     this.#env = env
     this.awaited = new Awaited(anchor, () => this.fsid)
     this.#options = options
+    this.#tracer = serversTracer ?? new Tracer({ env, options, log }, name)
     const self = entity(name)
     const nonce = env.random.below(0xffff_fffe) + 1
     this.#monitors = new MonClient({
@@ -145,6 +150,7 @@ export class Rados implements RadosClient, AsyncDisposable {
       client: self,
       incarnation: nonce,
       awaited: this.awaited,
+      tracing: { tracer: this.#tracer, isOfServer: serversTracer !== undefined },
       wantMap: (epoch) => {
         this.#monitors.subscribe('osdmap', epoch === 0 ? 0 : epoch + 1)
         this.#monitors.doubt()
@@ -158,7 +164,7 @@ export class Rados implements RadosClient, AsyncDisposable {
    * @throws RadosError EACCES (refused), ETIMEDOUT (no monitor in quorum answered), ENOENT (no cluster in `dir`), ESHUTDOWN (it does not run); TypeError for
    * wrong arguments.
    */
-  static async connect(connect: ConnectOptions, inject: { env?: Env } = {}): Promise<Rados> {
+  static async connect(connect: ConnectOptions, inject: { env?: Env; tracer?: Tracer } = {}): Promise<Rados> {
     const name = connect.name ?? 'client.admin'
     const around = await surroundings(connect, name, inject.env)
     const { found, explain, over } = around
@@ -167,7 +173,7 @@ export class Rados implements RadosClient, AsyncDisposable {
       const key = connect.key ?? found.key
       if (!hosts || hosts.length === 0 || key === undefined) throw new TypeError('Rados.connect takes monHosts and key, or dir')
       const secret = typeof key === 'string' ? parseKey(key) : key
-      const rados = new Rados(around, parseMonHosts(hosts), name, secret, new Options(connect.options), connect)
+      const rados = new Rados(around, parseMonHosts(hosts), name, secret, new Options(connect.options), connect, inject.tracer)
       return await rados.#open(connect, explain)
     } finally {
       over()
@@ -346,6 +352,10 @@ export class Rados implements RadosClient, AsyncDisposable {
   serviceUpdateStatus(status: Readonly<Record<string, string>>): void {
     this.#registration.update(status)
   }
+  /** @internal The counters of a registered service have changed: the monitors are told soon what `dump` gives then. */
+  serviceCounted(dump: () => object): void {
+    this.#registration.counted(dump)
+  }
   /** What the monitor says of itself that this connection uses, as Ceph's mon_status (rados_ping_monitor). */
   async pingMonitor(call: CallOptions = {}): Promise<Readonly<Record<string, unknown>>> {
     return JSON.parse(fromUtf8((await this.#mustCommand({ prefix: 'mon_status', format: 'json' }, call)).out))
@@ -443,7 +453,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     this.#clusterLog.close()
     this.#registration.end()
     await this.#objecter.leave()
-    await Promise.all([this.#messenger.close(), this.#monitors.stop()])
+    await Promise.all([this.#messenger.close(), this.#monitors.stop(), this.#tracer.close()])
     this.awaited.letGo()
   }
   [Symbol.asyncDispose](): Promise<void> {

@@ -49,6 +49,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
   readonly rados: Rados
   readonly name: string
   readonly gid: number
+  #requests = 0
   readonly #onLost: (error: Error) => void
   readonly #onFatal: (error: Error) => void
   #mon: MonLink | undefined
@@ -216,6 +217,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
       return
     }
     const connection = this.#connectionOf(session)
+    if (message.type === 'ClientRequest') this.#requests++
     const own = message.type === 'MdsCommand' ? ownAnswer(this.#own, connection, message.body) : undefined
     if (own) {
       session.send('MdsCommandReply', own.body, [own.data])
@@ -227,6 +229,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
     if (!this.core && message.type === 'ClientReconnect') session.close()
   }
   get #own(): OwnState {
+    const { reads, writes, opsInFlight } = this.rados.counters
     const me = this.#map?.daemon(this.gid)
     return {
       name: this.name,
@@ -236,6 +239,12 @@ export class MdsDaemon implements Dispatcher, RankHost {
       fsName: (me && this.#map?.fs(me.fscid)?.name) ?? '',
       mapEpoch: this.#map?.epoch ?? 0,
       serves: this.core !== undefined,
+      counters: {
+        mds: { inodes: this.core?.cache.size ?? 0 },
+        mds_server: { handle_client_request: this.#requests },
+        mds_sessions: { session_count: this.core?.sessions.count ?? 0 },
+        objecter: { op_r: reads, op_w: writes, op_active: opsInFlight },
+      },
     }
   }
   #connectionOf(session: Session): Connection {

@@ -1,6 +1,6 @@
 // Answers the commands that are for every MDS, whether it serves a rank or stands by: `ceph tell mds.NAME version`. All else is for the rank, and refused without one.
 import type { MessageBody, pb } from '../../proto/mod.ts'
-import { mayCommandMds, negativeErrno, utf8, version } from '../base/mod.ts'
+import { type MdsPerfDump, mayCommandMds, negativeErrno, perfSelection, SepiolaError, utf8, version } from '../base/mod.ts'
 import { rankCommands } from './core/commands.ts'
 
 export interface OwnState {
@@ -14,15 +14,18 @@ export interface OwnState {
   readonly mapEpoch: number
   /** Its rank's journal has been read, so that the rank can answer. */
   readonly serves: boolean
+  readonly counters: MdsPerfDump
 }
+type Words = Readonly<Record<string, unknown>>
 interface Answer {
   readonly body: MessageBody<'MdsCommandReply'>
   readonly data: Uint8Array
 }
 
-const commands: Readonly<Record<string, (me: OwnState) => unknown>> = {
+const commands: Readonly<Record<string, (me: OwnState, words: Words) => unknown>> = {
   help: () => [...Object.keys(commands), ...rankCommands].sort(),
   version: () => ({ version }),
+  'perf dump': ({ counters }, words) => perfSelection(counters, words),
   status: ({ name, gid, state, rank, fsName, mapEpoch }) => ({
     name,
     whoami: rank,
@@ -33,11 +36,11 @@ const commands: Readonly<Record<string, (me: OwnState) => unknown>> = {
   }),
 }
 
-function prefixOf(cmd: string): string {
+function wordsOf(cmd: string): Words {
   try {
-    return String((JSON.parse(cmd) as { prefix?: unknown } | null)?.prefix)
+    return (JSON.parse(cmd) as Words | null) ?? {}
   } catch {
-    return ''
+    return { prefix: '' }
   }
 }
 
@@ -47,10 +50,16 @@ export function ownAnswer(me: OwnState, from: { peer: string; caps: string }, { 
     body: { tid, rc, outs },
     data: out === undefined ? new Uint8Array(0) : utf8(JSON.stringify(out)),
   })
-  const prefix = prefixOf(cmd)
+  const words = wordsOf(cmd)
+  const prefix = String(words['prefix'])
   const command = Object.hasOwn(commands, prefix) ? commands[prefix] : undefined
   if (!command && me.serves) return undefined
   if (!mayCommandMds(from.caps)) return answer(negativeErrno('EACCES'), `${from.peer} may not command this MDS`)
-  if (command) return answer(0, '', command(me))
-  return answer(negativeErrno('EAGAIN'), `mds.${me.name} is ${me.state}: only who serves a file system answers '${prefix}'`)
+  if (!command) return answer(negativeErrno('EAGAIN'), `mds.${me.name} is ${me.state}: only who serves a file system answers '${prefix}'`)
+  try {
+    return answer(0, '', command(me, words))
+  } catch (error) {
+    if (!(error instanceof SepiolaError)) throw error
+    return answer(negativeErrno(error.code), error.message)
+  }
 }

@@ -73,9 +73,11 @@ export class Gateway implements Handler {
     const site = siteOf(parsed, domains)
     const request = site === undefined ? parsed : { ...parsed, bucket: site }
     if (mayBeForSwift(request) && (await isForSwift(request, domains, store))) {
+      wire.notes.operation = 'Swift'
       const { serveSwift } = await import('./swift/mod.ts')
       return { response: serveSwift(this.#options, request, { ...wire, peer: peerOf(wire, request, options) }), slow: false }
     }
+    note(wire, request, site)
     if (request.headers.has('origin') || wire.method === 'OPTIONS') {
       const call = { ...request, bucket: await bucketOf(store, request), openToAll: this.#isOpenToPages(request) }
       if (wire.method === 'OPTIONS') return { response: Promise.resolve(preflight(call)), slow: false }
@@ -211,6 +213,16 @@ export class Gateway implements Handler {
     }
     return serveCall({ id, params, store, fetchJson: this.#options.fetchJson, ...holder })
   }
+}
+
+/** Before the sender is known: a request that is refused counts under its operation too. */
+function note({ notes }: WireRequest, request: ParsedRequest, site: string | undefined): void {
+  const { method, bucket, key, headers } = request
+  notes.bucket = bucket
+  notes.key = key
+  if (method === 'OPTIONS') notes.operation = 'Preflight'
+  else if (isServiceCall(request)) notes.operation = 'ServiceCall'
+  else notes.operation = site === undefined ? operationName({ method, bucket, key, headers, query: new Query(request.query) }) : 'Website'
 }
 
 /** The bucket whose website a request visits. Who signs means a bucket that has all those labels in its name. */

@@ -19,6 +19,17 @@ export interface WireRequest {
   /** Headers for the answer, whichever it will be. */
   addHeaders(headers: Readonly<Record<string, string>>): void
   readonly peer: Peer
+  readonly notes: RequestNotes
+}
+/** For counters and traces; filled in while the request is served. */
+export interface RequestNotes {
+  /** AWS's name of it, or the name of another door; '' for none. */
+  operation: string
+  bucket: string
+  key: string
+  error: S3Error | undefined
+  receivedBytes: number
+  sentBytes: number
 }
 export interface Peer {
   /** Undefined when it is gone already. */

@@ -2,7 +2,9 @@
 
 import { type Logger, Options, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
+import type { Tracer } from '../trace/mod.ts'
 import { defaultLimits, type StoreLimits, sleep } from './bucket/context.ts'
+import { RgwCounters } from './counters.ts'
 import { isCode, S3Error } from './errors.ts'
 import type { S3EventListener } from './events/mod.ts'
 import { FaultPoint, type S3Fault } from './faults.ts'
@@ -39,6 +41,8 @@ export interface RgwOptions {
   readonly domains?: readonly string[] | undefined
   readonly options?: Options | undefined
   readonly log: Logger
+  /** Traces requests. With the same one in `rados`, their operations on objects are part of the traces. */
+  readonly tracer?: Tracer | undefined
   /** Made when it is not there yet; its keys are those given here afterwards. */
   readonly initialUser?: InitialUser | undefined
   /** Whoever does not sign is the initial user, everywhere or for the objects of the buckets named; pages of other origins are not. */
@@ -57,6 +61,7 @@ export interface Rgw {
   readonly endpoint: string
   readonly users: UserStore
   readonly store: Store
+  readonly counters: RgwCounters
   /** Errors on demand, in place of those in force. @param onUse of one with `times`, before the request is answered. */
   setFaults(faults: readonly S3Fault[], onUse: (fault: S3Fault) => void): void
   /** Lets requests under way end, completes the index, closes the port. */
@@ -73,11 +78,12 @@ const STOP_GRACE_MS = 5000
  * requests wait for that. @throws SepiolaError EBUSY for a port that is taken, EIO for pools that a newer version wrote.
  */
 export async function startRgw(given: RgwOptions): Promise<Rgw> {
-  const { env, rados, host, region = 'us-east-1', log } = given
+  const { env, rados, host, region = 'us-east-1', log, tls, tracer } = given
   const options = given.options ?? new Options()
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
   let ready: Promise<Gateway> | undefined
-  const shell = new HttpShell({ env, gateway: new Waiting(() => ready), host, port: given.port, tls: given.tls, log, limits })
+  const counters = new RgwCounters()
+  const shell = new HttpShell({ env, gateway: new Waiting(() => ready), host, port: given.port, tls, log, limits, counters, tracer })
   const port = await shell.listen()
   try {
     const store = new Store({ env, pools: await ensurePools(rados), options, log, limits }, { region })
@@ -112,9 +118,10 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
     const shown = host.includes(':') ? `[${host}]` : host
     log.info({ host, port, region }, 'S3 gateway is listening')
     return {
-      endpoint: `${given.tls ? 'https' : 'http'}://${shown}:${port}`,
+      endpoint: `${tls ? 'https' : 'http'}://${shown}:${port}`,
       users: store.users,
       store,
+      counters,
       setFaults: (next, onUse) => faults.set(next, onUse),
       async stop(): Promise<void> {
         stopped = true

@@ -14,12 +14,13 @@ const files = ['src', 'cluster', 'dashboard', 'proto']
 
 // --- the tables ---
 
-const COMMON = ['base', 'env', 'proto']
+const COMMON = ['base', 'env', 'proto', 'trace']
 /** Room -> the rooms it may import. Every daemon and client room may import the common ones too. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   proto: ['base'],
   base: [],
   env: ['base'],
+  trace: ['base', 'env', 'proto'],
   crush: ['base'],
   maps: ['base', 'crush', 'proto'],
   paxos: ['base', 'proto'],
@@ -236,6 +237,8 @@ const pureNode: Readonly<Record<string, readonly string[]>> = {
 /** Package -> the only places that know it. */
 const packages: Readonly<Record<string, readonly string[]>> = {
   'classic-level': ['src/env/node/'],
+  '@opentelemetry/exporter-trace-otlp-proto': ['src/env/node/otlp.ts'],
+  '@opentelemetry/resources': ['src/env/node/otlp.ts'],
   pino: ['src/env/node/'],
   '@grpc/grpc-js': ['src/mon/grpc/'],
   'fast-xml-parser': ['src/rgw/'],
@@ -533,7 +536,7 @@ describe('imports', () => {
           .split('/')
           .slice(0, i.specifier.startsWith('@') ? 2 : 1)
           .join('/')
-        const isBundled = /^dashboard\/(page|lab)\//.test(i.from) && name in manifest.devDependencies
+        const isBundled = /^(dashboard\/(page|lab)\/|src\/env\/node\/otlp\.ts)/.test(i.from) && name in manifest.devDependencies
         if (!declared.includes(name) && !isBundled) return [`${i.from}: ${name} is not a dependency of package.json`]
         return packages[name]?.some((prefix) => i.from.startsWith(prefix)) ? [] : [`${i.from} may not import the package ${name}`]
       })

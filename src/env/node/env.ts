@@ -1,4 +1,5 @@
 // The Env of a real process. Its timers keep no program alive: sockets do, or whoever holds `anchor`.
+
 import { randomBytes, randomFillSync, randomInt } from 'node:crypto'
 import {
   arch,
@@ -19,6 +20,7 @@ import { nodeKv } from './kv.ts'
 import { nodeNetwork } from './network.ts'
 import { nodeProcesses } from './processes.ts'
 import { type TlsSettings, tlsNetwork } from './tls.ts'
+import { nodeTracing } from './tracing.ts'
 
 let alive: NodeJS.Timeout | undefined
 let holders = 0
@@ -117,5 +119,6 @@ export function createNodeEnv({ logger = silentLogger, tls }: { logger?: Logger;
     machine: machine(),
     loadPerCpu,
     processes: nodeProcesses,
+    tracing: nodeTracing(process.env),
   }
 }

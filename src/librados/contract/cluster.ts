@@ -100,5 +100,8 @@ export interface RadosCounters {
   readonly opsSent: number
   readonly opsResent: number
   readonly opsCompleted: number
+  /** Operations on objects that have been submitted. */
+  readonly reads: number
+  readonly writes: number
   readonly osdSessions: number
 }

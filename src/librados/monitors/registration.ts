@@ -4,6 +4,8 @@ import type { MonClientApi } from '../../msg/mod.ts'
 import { RadosError } from '../types.ts'
 
 const BEACON_MS = 5000
+/** Changes of counters are gathered for so long. */
+const COUNTERS_MS = 500
 const SLOT = 'service'
 type Words = Readonly<Record<string, string>>
 
@@ -13,6 +15,8 @@ export class Registration {
   readonly #addr: string
   #beacon: { service: string; daemon: string; startMs: number; metadata: Words; status: Words } | undefined
   #timer: TimerHandle | undefined
+  #counters = ''
+  #countersDue: TimerHandle | undefined
   #forgetExit: (() => void) | undefined
 
   constructor(env: Env, monitors: MonClientApi, addr: string) {
@@ -36,15 +40,23 @@ export class Registration {
     this.#beacon.status = status
     this.#say()
   }
+  counted(dump: () => object): void {
+    this.#countersDue ??= this.#env.timers.after(COUNTERS_MS, () => {
+      this.#countersDue = undefined
+      this.#counters = JSON.stringify(dump())
+      this.#say()
+    })
+  }
   /** With the connection: its id is the monitors' to give, and another after a long silence. */
   #say(stopping = false): void {
     if (!this.#beacon) return
-    const body = { ...this.#beacon, gid: this.#monitors.globalId, addr: this.#addr, stopping }
+    const body = { ...this.#beacon, gid: this.#monitors.globalId, addr: this.#addr, stopping, counters: this.#counters }
     this.#monitors.send('ServiceBeacon', body, stopping ? {} : { keep: SLOT })
   }
   end(): void {
     if (!this.#beacon) return
     this.#timer?.cancel()
+    this.#countersDue?.cancel()
     this.#forgetExit?.()
     this.#monitors.forget(SLOT)
     this.#say(true)

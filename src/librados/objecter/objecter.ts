@@ -3,15 +3,17 @@
 //
 // Order: operations of one object leave in the order they were submitted, and are sent again in that order. While one of them waits to be
 // placed, those behind it wait too.
+
 import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
 import { type Chunks, chunksLength, type EntityName, errno, type Logger, type Options, type PgId } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { ANY_HOST, type OSDMap, objectHash, pgAtPlace } from '../../maps/mod.ts'
 import type { Message, Messenger, Session } from '../../msg/mod.ts'
-import { type CallOptions, RadosError, type SnapContext } from '../types.ts'
+import { type CallOptions, type RadosCounters, RadosError, type SnapContext } from '../types.ts'
 import type { Awaited } from './keep-alive.ts'
 import type { WireOp } from './ops.ts'
 import { lifeOf, ObjectOp, type Pending, type Placement, Placements, Question } from './pending.ts'
+import { type OpTracing, traceOp } from './trace.ts'
 import { Watches } from './watches.ts'
 
 /** More than so many operations or payload bytes at a time wait their turn (Ceph's objecter_inflight_ops and _op_bytes). */
@@ -76,6 +78,7 @@ export interface ObjecterContext {
   readonly client: string
   readonly incarnation: number
   readonly awaited?: Awaited
+  readonly tracing?: OpTracing
   /** Asks the monitors for the map after this epoch, now. */
   readonly wantMap: (epoch: number) => void
 }
@@ -105,6 +108,8 @@ export class Objecter {
   #resends = 0
   #sent = 0
   #completed = 0
+  #reads = 0
+  #writes = 0
 
   /** Writes, by tid, that somebody waits to see settled. */
   readonly #flushes = new Set<{ readonly left: Set<number>; readonly resolve: () => void }>()
@@ -125,20 +130,15 @@ export class Objecter {
   get map(): OSDMap | undefined {
     return this.#map
   }
-  get counters(): {
-    opsInFlight: number
-    bytesInFlight: number
-    opsSent: number
-    opsResent: number
-    opsCompleted: number
-    osdSessions: number
-  } {
+  get counters(): Omit<RadosCounters, 'epoch'> {
     return {
       opsInFlight: this.#opsInFlight,
       bytesInFlight: this.#bytesInFlight,
       opsSent: this.#sent,
       opsResent: this.#resends,
       opsCompleted: this.#completed,
+      reads: this.#reads,
+      writes: this.#writes,
       osdSessions: this.#sessions.size,
     }
   }
@@ -184,12 +184,15 @@ export class Objecter {
   /** @throws RadosError from the OSD's answer never: it is in `result`. ENOENT (pool gone), ETIMEDOUT, ESHUTDOWN; or the signal's reason. */
   submit(request: OpRequest): Promise<OpReply> {
     return new Promise((resolve, reject) => {
-      const { client, incarnation } = this.#context
+      const { client, incarnation, tracing } = this.#context
       const { name, namespace, key } = request.target
       const op = new ObjectOp(request, chunksLength(request.data), objectHash(name, namespace, key), client, incarnation)
       op.resolve = resolve
       op.reject = reject
+      if (tracing?.tracer.isOn) traceOp(tracing, op, request, this.#map?.pools.get(request.target.pool)?.name)
       this.#accept(op, request)
+      if ((request.flags & OpFlag.write) !== 0) this.#writes++
+      else this.#reads++
     })
   }
   #ask(question: Question, options: CallOptions): Promise<Message> {

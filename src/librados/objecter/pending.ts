@@ -84,6 +84,7 @@ export class ObjectOp extends Pending {
   readonly #client: string
   readonly #incarnation: number
   readonly #hash: number
+  traceparent = ''
   resolve: (reply: OpReply) => void = () => {}
 
   constructor(request: OpRequest, bytes: number, hash: number, client: string, incarnation: number) {
@@ -117,6 +118,7 @@ export class ObjectOp extends Pending {
       snapSeq: snapContext.seq,
       snaps: snapContext.snaps,
       mtimeMs,
+      traceparent: this.traceparent,
     }
     session.send('OsdOp', message, data)
   }

@@ -84,6 +84,7 @@ export function acceptCephOp(client: CephClient, op: OsdOp, pool: Pool, done: ()
     // Full pools have been seen to; the request brings its own time.
     flags: OpFlag.fullTry,
     mtimeMs: 0,
+    traceparent: '',
     attempt: op.attempt,
     snapSeq: traits.isWrite ? op.snapSeq : 0,
     snaps: traits.isWrite ? op.snaps : [],

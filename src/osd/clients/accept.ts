@@ -1,8 +1,10 @@
 // Accepts clients' operations: checks that they are for this OSD, allowed and well formed, and hands them to their PG.
+
 import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
 import { errno, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Session } from '../../msg/types.ts'
+import { beginOp } from '../../trace/mod.ts'
 import { sourceOf } from '../copy/sources.ts'
 import { type ObjectKey, objectFromPb, pgFromPb, reqIdFromPb, type SnapContext, servedPg } from '../core/mod.ts'
 import { checkObjectName, STEPS_MAX } from '../ops/mod.ts'
@@ -118,6 +120,10 @@ export function acceptClientOp(
     reply(0, true)
     return
   }
+  const span = host.tracer.isOn
+    ? beginOp(host.tracer, 'server', body.traceparent, { pool: pool.name, object: oid, steps: body.ops, isWrite, bytes: data.length })
+    : undefined
+  span?.set({ 'rados.pg': pg.cid, 'rados.osd': host.whoami, 'rados.client': session.peer, 'rados.epoch': map.epoch })
   pg.ops.accept({
     session,
     caller: host.gate.of(session).caller,
@@ -134,6 +140,7 @@ export function acceptClientOp(
     need: traits.frees ? 'frees' : (body.flags & OpFlag.fullTry) !== 0 ? 'try' : 'room',
     arrivedMs: host.env.clock.monotonic(),
     dialect,
+    span,
     done,
   })
 }

@@ -1,5 +1,6 @@
 // The OSD daemon: follows the OSDMap, keeps the PGs that are its own, hands each message to the PG it is for, and reports to the
 // monitors. Messages that know of a later map than ours wait for it.
+
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import { assert, type Chunks, type Logger, type Options, type PgId, parseEntity, SepiolaError } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
@@ -7,6 +8,7 @@ import type { OSDMap } from '../../maps/mod.ts'
 import { encodeMessage } from '../../msg/mod.ts'
 import type { Addr, Dispatcher, Message, Messenger, Session } from '../../msg/types.ts'
 import type { ObjectStore } from '../../store/types.ts'
+import { Tracer } from '../../trace/mod.ts'
 import { CephClients } from '../ceph/clients.ts'
 import type { CephHost } from '../ceph/host.ts'
 import { passClientOp } from '../clients/accept.ts'
@@ -61,6 +63,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   readonly store: ObjectStore
   readonly options: Options
   readonly log: Logger
+  readonly tracer: Tracer
   readonly identity: OsdIdentity
   readonly whoami: number
   readonly gate: ClientGate
@@ -109,6 +112,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
     this.objectStore = options.objectStore ?? ''
     this.crushLocation = options.crushLocation
     this.#onFatal = options.onFatal
+    this.tracer = new Tracer(this, `osd.${this.whoami}`)
     this.gate = new ClientGate(this.options, this.env.timers)
     this.answers = new LargeAnswers(this.env)
     this.pace = new RecoveryPace(this.env, this.options, () => this.recoverySlots.reconsider())

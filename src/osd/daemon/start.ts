@@ -114,6 +114,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
         await messenger.close()
         await mon.stop()
         if (!fatal) await store.close()
+        await daemon.tracer.close()
       },
     }
   } catch (error) {

@@ -4,7 +4,7 @@ import type { ClogLevel } from '../work/cluster-log.ts'
 import type { PgOsd, RunningPg } from '../work/running-pg.ts'
 
 export interface ShardsHost extends Pick<RunningPg, 'cid' | 'core' | 'interval' | 'queue' | 'readObjectInfo' | 'run'> {
-  readonly host: Pick<PgOsd, 'env' | 'store' | 'log' | 'send' | 'fatal'> & {
+  readonly host: Pick<PgOsd, 'env' | 'store' | 'log' | 'tracer' | 'send' | 'fatal'> & {
     readonly scrubs: {
       /** Copies of this OSD that were bad and have been restored. */
       repaired: number

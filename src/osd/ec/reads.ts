@@ -64,7 +64,7 @@ export class ShardReads {
   }
 
   /** Bytes of an object as it is by its record here. @throws SepiolaError ENOENT, EIO. */
-  async read(oid: ObjectKey, offset: number, length: number): Promise<Uint8Array> {
+  async read(oid: ObjectKey, offset: number, length: number, traceparent = ''): Promise<Uint8Array> {
     const info = await this.#pg.readObjectInfo(oid)
     if (!info) throw new SepiolaError('ENOENT', 'no such object')
     const end = Math.min(offset + length, info.size)
@@ -75,7 +75,7 @@ export class ShardReads {
     const lowest = last - first === 1 ? Math.floor((offset - first * width) / unit) : 0
     const highest = last - first === 1 ? Math.floor((end - 1 - first * width) / unit) : k - 1
     const wanted = Array.from({ length: highest - lowest + 1 }, (_, i) => lowest + i)
-    const chunks = await this.pieces(oid, info.version, first * unit, (last - first) * unit, wanted)
+    const chunks = await this.pieces(oid, info.version, first * unit, (last - first) * unit, wanted, undefined, traceparent)
     const out = new Uint8Array(end - offset)
     this.#layout.join(chunks, first * width, out, offset)
     return out
@@ -89,6 +89,7 @@ export class ShardReads {
     length: number,
     wanted: readonly number[],
     without: ReadonlySet<number> = new Set(),
+    traceparent = '',
   ): Promise<Map<number, Uint8Array>> {
     const bad = new Set(without)
     const have = new Map<number, Uint8Array>()
@@ -101,7 +102,7 @@ export class ShardReads {
       await Promise.all(
         ask.map(async (shard) => {
           const member = sources.get(shard) as number
-          const { result, data } = await this.ask(member, oid, version, offset, length, false)
+          const { result, data } = await this.ask(member, oid, version, offset, length, false, traceparent)
           if (result === 0) {
             have.set(shard, padded(data, length))
             return
@@ -114,13 +115,21 @@ export class ShardReads {
   }
 
   /** One member's piece. */
-  async ask(member: number, oid: ObjectKey, version: Eversion, offset: number, length: number, attrs: boolean): Promise<ShardPiece> {
+  async ask(
+    member: number,
+    oid: ObjectKey,
+    version: Eversion,
+    offset: number,
+    length: number,
+    attrs: boolean,
+    traceparent = '',
+  ): Promise<ShardPiece> {
     const { core, host } = this.#pg
-    if (member === core.whoami) return this.#own(oid, version, offset, length, attrs)
+    if (member === core.whoami) return this.#own(oid, version, offset, length, attrs, traceparent)
     const tid = ++this.#tid
     return new Promise((answered) => {
       this.#asked.set(tid, { member, upFrom: core.map.osd(member)?.upFrom ?? 0, answered })
-      host.send(member, 'EcRead', { epoch: core.map.epoch, pg: core.pg, tid, oid, version, offset, length, attrs })
+      host.send(member, 'EcRead', { epoch: core.map.epoch, pg: core.pg, tid, oid, version, offset, length, attrs, traceparent })
     })
   }
   onReadReply(body: MessageBody<'EcReadReply'>, data: Uint8Array): void {
@@ -129,9 +138,11 @@ export class ShardReads {
     asked?.answered({ result: body.result, data, attrs: pairsFromPb(body.attrs) })
   }
 
-  async #own(oid: ObjectKey, version: Eversion, offset: number, length: number, attrs: boolean): Promise<ShardPiece> {
+  async #own(oid: ObjectKey, version: Eversion, offset: number, length: number, attrs: boolean, traceparent: string): Promise<ShardPiece> {
     const pg = this.#pg
     const { cid, core, host } = pg
+    const span = host.tracer.follow(core.isPrimary ? 'internal' : 'server', traceparent)
+    span?.describe('shard read', { 'rados.pg': cid, 'rados.osd': osdOf(core.whoami) })
     try {
       const info = await pg.readObjectInfo(oid)
       if (!info || !sameVersion(info.version, version) || core.missing.has(oid)) return failed(-errno.ENOENT)
@@ -140,7 +151,10 @@ export class ShardReads {
     } catch (error) {
       if (!(error instanceof SepiolaError)) throw error
       host.log.warn({ pg: pg.cid, object: oid.name, error: String(error) }, 'a shard cannot be read')
+      span?.end(error.code)
       return failed(-errno.EIO)
+    } finally {
+      span?.end()
     }
   }
   /** As a shard: what the primary asks for. */
@@ -149,7 +163,7 @@ export class ShardReads {
     const { core, host } = pg
     if (from !== core.now.actingPrimary || (core.phase !== 'replica' && core.phase !== 'stray')) return
     const { interval } = pg
-    this.#own(objectFromPb(body.oid), versionFromPb(body.version), body.offset, body.length, body.attrs).then(
+    this.#own(objectFromPb(body.oid), versionFromPb(body.version), body.offset, body.length, body.attrs, body.traceparent).then(
       ({ result, data, attrs }) => {
         if (interval !== pg.interval) return
         const reply = { epoch: core.map.epoch, pg: core.pg, tid: body.tid, result, attrs: pairsToPb(attrs) }

@@ -73,6 +73,11 @@ export class PgShards {
       omapRange: (cid, oid, range) => store.omapRange(cid, oid, range),
     }
   }
+  /** The reader whose reads of shards are part of a trace, if there is one. */
+  readerIn(traceparent: string | undefined): ObjectReader {
+    if (!traceparent) return this.reader
+    return { ...this.reader, read: (_cid, oid, offset, length) => this.reads.read(oid, offset, length, traceparent) }
+  }
 
   reset(): void {
     this.reads.reset()
@@ -111,21 +116,21 @@ export class PgShards {
 
   // --- writes ---
   /** What an operation does to the data, shard by shard: read, changed and coded before the write is ordered. */
-  async prepare(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome): Promise<Change[][]> {
+  async prepare(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome, traceparent = ''): Promise<Change[][]> {
     if (!outcome.exists) return []
     const edits = new StripeEdits(this.layout, context.exists ? { oid, size: context.info?.size ?? 0 } : undefined)
     for (const change of outcome.changes) {
       if (change.op === 'clone' && change.oid) edits.replace(change.oid, (await this.#pg.readObjectInfo(change.oid))?.size ?? 0)
       else if (!change.oid) edits.apply(change)
     }
-    return edits.finish(this.code, (base, offset, length) => this.reads.read(base, offset, length))
+    return edits.finish(this.code, (base, offset, length) => this.reads.read(base, offset, length, traceparent))
   }
 
   /** The same; a shard that turned out to be damaged meanwhile is made anew before the write is ordered. */
-  async prepared(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome, interval: object): Promise<Change[][]> {
+  async prepared(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome, interval: object, traceparent = ''): Promise<Change[][]> {
     for (;;) {
       try {
-        const data = await this.prepare(oid, context, outcome)
+        const data = await this.prepare(oid, context, outcome, traceparent)
         if (interval === this.#pg.interval) await this.repaired(oid)
         return data
       } catch (error) {

@@ -27,7 +27,7 @@ export function runOp(pg: OpPg, op: ClientOp, oid: ObjectKey, context: ObjectCon
     writeBytesMax: options.get('osd_max_write_size_bytes'),
   }
   const origin = { caller: op.caller, nowMs: env.clock.now(), random: env.random, copied, runner: op.dialect }
-  const outcome = runSteps(pg.shards?.reader ?? store, pg.cid, oid, context, op.steps, op.data, limits, origin)
+  const outcome = runSteps(pg.shards?.readerIn(op.span?.traceparent) ?? store, pg.cid, oid, context, op.steps, op.data, limits, origin)
   // A write that brings a time of its own changes that at least.
   return op.isWrite && op.mtimeMs > 0 ? whenThere(outcome, withTime) : outcome
 }

@@ -288,7 +288,7 @@ export class PgOps {
     return whenThere(runOp(pg, op, op.oid, context, copied), (outcome) => {
       if (interval !== pg.interval) return
       if (!pg.shards || outcome.rval < 0 || outcome.changes.length === 0) return this.#order(op, state, context, outcome)
-      return pg.shards.prepared(op.oid, context, outcome, interval).then((shardData) => {
+      return pg.shards.prepared(op.oid, context, outcome, interval, op.span?.traceparent).then((shardData) => {
         if (interval === pg.interval) this.#order(op, state, context, outcome, shardData)
       })
     })
@@ -336,7 +336,13 @@ export class PgOps {
     pg.counters.writes++
     pg.counters.writeBytes += op.data.length
     const { version, userVersion } = allowed.entry
-    pg.writes.submit(state, allowed, () => this.answerVersion(op, 0, version, userVersion, outcome.results), shardData)
+    pg.writes.submit(
+      state,
+      allowed,
+      () => this.answerVersion(op, 0, version, userVersion, outcome.results),
+      shardData,
+      op.span?.traceparent,
+    )
     pg.watches.carryOut(op, allowed.context, outcome.watchEffects, outcome.results)
     state.release(true)
   }
@@ -396,6 +402,7 @@ export class PgOps {
   /** Another attempt of the same request takes its place. */
   abandon(op: ClientOp): void {
     this.#all.delete(op)
+    op.span?.set({ 'rados.result': 'dropped' }).end()
     op.done()
   }
   answer(op: ClientOp, rval: number, info: ObjectInfo | undefined, results: readonly OpResultData[]): void {
@@ -414,6 +421,7 @@ export class PgOps {
     const readBytes = op.isWrite ? 0 : chunksLength(data)
     const tookMs = host.env.clock.monotonic() - op.arrivedMs
     host.history.note(cid, op, tookMs, host.options.get('osd_op_complaint_time_ms'))
+    op.span?.endWith(rval)
     host.counters.answered(core.pg.pool, op, tookMs, op.isWrite ? op.data.length : readBytes)
     host.stopwatch.of(op)?.('done')
     if (op.session.closed) return
@@ -440,6 +448,7 @@ export class PgOps {
     op.session.send('OsdOpReply', body, data, sent)
   }
   #retarget(op: ClientOp): void {
+    op.span?.set({ 'rados.result': 'sent elsewhere' }).end()
     op.dialect?.retarget()
     op.done()
     if (!op.dialect && !op.session.closed)

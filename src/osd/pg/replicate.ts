@@ -64,6 +64,8 @@ export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'Re
   const entry = entryFromPb(body.entry)
   if (compareEversion(entry.version, core.log.head) <= 0) return
   const mark = host.stopwatch.of(entry)
+  const span = host.tracer.follow('server', body.traceparent)
+  span?.describe(shards ? 'shard write' : 'replica write', { 'rados.pg': cid, 'rados.osd': host.whoami })
   const changes = changesFromPb(body.changes, data)
   const before = body.before.map(entryFromPb)
   const log = (one: LogEntry): void => {
@@ -82,6 +84,7 @@ export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'Re
   const aside = entry.op === LogOp.purged || entry.op === LogOp.counted
   const { interval } = pg
   const reply = (): void => {
+    span?.end()
     if (interval !== pg.interval) return
     mark?.('commit_sent')
     const { left } = host.disk

@@ -46,7 +46,7 @@ export class PgWrites {
   }
 
   /** Orders a write: log entries, local transaction and replicas' messages, all in this turn. `then` runs when all members have it. */
-  submit(state: ObjectState, plan: WritePlan, then: () => void, shardData: readonly (readonly Change[])[] = []): void {
+  submit(state: ObjectState, plan: WritePlan, then: () => void, shardData: readonly (readonly Change[])[] = [], traceparent = ''): void {
     const pg = this.#pg
     const { core, shards } = pg
     assert(core.mayOrder, 'a write was ordered in a PG that may not take any')
@@ -73,10 +73,12 @@ export class PgWrites {
     if (!aside && entry.op !== LogOp.unchanged) pg.recovery.noteWrite(oid)
     pg.scrubber.noteWrite(oid, plan.objects, plan.bytes)
 
-    const head = { epoch: core.map.epoch, pg: core.pg, trimTo, objects, bytes, purgedSnaps: purged }
+    const head = { epoch: core.map.epoch, pg: core.pg, trimTo, objects, bytes, purgedSnaps: purged, traceparent }
     sendWrite(pg, plan, shardData, shards ? { ...head, committedTo } : head)
     const { interval } = pg
+    const span = pg.host.tracer.follow('internal', traceparent)?.describe('commit', { 'rados.pg': pg.cid, 'rados.osd': pg.host.whoami })
     pg.queue(addPersistOps(ownOps, core, core.map.epoch, aside), () => {
+      span?.end()
       if (interval === pg.interval) this.inFlight.committed(version, core.whoami)
     })
   }

@@ -1,6 +1,8 @@
 // A client's operation, from when it is accepted until it is answered.
+
 import type { pb } from '../../../proto/mod.ts'
 import type { Session } from '../../msg/types.ts'
+import type { Span } from '../../trace/mod.ts'
 import type { ObjectKey, ReqId, SnapContext } from '../core/mod.ts'
 import type { Need } from '../disk/disk-space.ts'
 import type { Caller } from '../ops/caller.ts'
@@ -31,6 +33,8 @@ export interface ClientOp {
   readonly need: Need
   /** Of an operation of one of Ceph's clients. */
   readonly dialect?: Dialect | undefined
+  /** Of an operation that is traced. */
+  readonly span?: Span | undefined
   /** Called once it is answered or dropped. */
   readonly done: () => void
 }

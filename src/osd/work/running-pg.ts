@@ -1,10 +1,12 @@
 // Interface of a running PG to the parts that work on it. Each part names in a `...Host` of its own what it uses of this, and what it needs
 // beyond.
+
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import type { Chunks, Later, Logger, Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { ObjectStore, StoreOp } from '../../store/types.ts'
+import type { Tracer } from '../../trace/mod.ts'
 import type { Effect, ObjectContext, ObjectInfo, ObjectKey, PgCore } from '../core/mod.ts'
 import type { DiskSpace } from '../disk/disk-space.ts'
 import type { ObjectState, ObjectTable } from './objects.ts'
@@ -16,6 +18,7 @@ export interface PgOsd {
   readonly store: ObjectStore
   readonly options: Options
   readonly log: Logger
+  readonly tracer: Tracer
   readonly whoami: number
   readonly map: OSDMap
   readonly disk: DiskSpace

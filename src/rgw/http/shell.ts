@@ -7,9 +7,10 @@ import { giveBack, type Logger, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
 import { errorResponse, type Handler } from '../gateway.ts'
-import type { RawBody, WireRequest } from '../request.ts'
+import type { RawBody, RequestNotes, WireRequest } from '../request.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { xmlDocument } from '../xml.ts'
+import { type Observers, observe } from './observe.ts'
 
 export interface HttpLimits {
   readonly maxHeaderBytes: number
@@ -54,6 +55,7 @@ class IncomingBody implements RawBody {
   readonly #share: () => number
   readonly #chunks: Uint8Array[] = []
   #bytes = 0
+  receivedBytes = 0
   #started = false
   #ended = false
   #error: S3Error | undefined
@@ -87,6 +89,7 @@ class IncomingBody implements RawBody {
     request.on('data', (chunk: Uint8Array) => {
       this.#chunks.push(chunk)
       this.#bytes += chunk.byteLength
+      this.receivedBytes += chunk.byteLength
       if (this.#bytes >= this.#share()) request.pause()
       wake()
     })
@@ -137,8 +140,8 @@ class IncomingBody implements RawBody {
 const hasBody = ({ headers }: IncomingMessage): boolean =>
   headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0
 
-export interface HttpServerOptions {
-  readonly env: Pick<Env, 'timers' | 'random'>
+export interface HttpServerOptions extends Observers {
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random'>
   readonly gateway: Handler
   readonly host: string
   readonly port: number
@@ -245,12 +248,13 @@ export class HttpShell {
 
   #inOrder(request: IncomingMessage, response: ServerResponse, expectsContinue: boolean): void {
     const { socket } = request
-    const serve = (): Promise<void> => this.#serve(request, response, expectsContinue)
+    const serve = (): Promise<void> =>
+      observe(this.#options, request, response, (notes) => this.#serve(request, response, expectsContinue, notes))
     const served = this.#sockets.get(socket)?.then(() => (socket.destroyed ? undefined : serve())) ?? serve()
     if (this.#sockets.has(socket)) this.#sockets.set(socket, served)
   }
 
-  async #serve(request: IncomingMessage, response: ServerResponse, expectsContinue: boolean): Promise<void> {
+  async #serve(request: IncomingMessage, response: ServerResponse, expectsContinue: boolean, notes: RequestNotes): Promise<void> {
     const { env, gateway, limits, log } = this.#options
     const id = Buffer.from(env.random.bytes(8)).toString('hex').toUpperCase()
     const gone = new AbortController()
@@ -279,6 +283,7 @@ export class HttpShell {
       url: request.url ?? '/',
       rawHeaders: request.rawHeaders,
       body,
+      notes,
       signal: gone.signal,
       addHeaders: (headers) => {
         for (const [name, value] of Object.entries(headers)) response.setHeader(name, value)
@@ -299,6 +304,7 @@ export class HttpShell {
       else await this.#send(await answer.response, response, wire, gone.signal)
     } catch (error) {
       const known = s3ErrorOf(error)
+      if (!gone.signal.aborted) notes.error = known
       if (known.status >= 500 && !gone.signal.aborted) {
         const cause = error instanceof S3Error ? error.cause : error
         log.error(
@@ -319,6 +325,7 @@ export class HttpShell {
       }
     } finally {
       received()
+      notes.receivedBytes = body.receivedBytes
       this.#requests--
       if (!body.ended && !request.destroyed && (!expectsContinue || continued)) this.#drain(request, body)
       if (this.#requests === 0) this.#onIdle?.()
@@ -360,7 +367,10 @@ export class HttpShell {
       response.writeHead(status)
       if (answer.cut) response.write(bytes?.subarray(0, bytes.byteLength / 2) ?? '', () => response.destroy())
       else if (wire.method === 'HEAD' || !bytes || bytes.byteLength === 0) response.end()
-      else response.end(bytes)
+      else {
+        if (status < 400) wire.notes.sentBytes = bytes.byteLength
+        response.end(bytes)
+      }
       return
     }
     if (answer.length !== undefined) response.setHeader('content-length', answer.length)
@@ -371,6 +381,7 @@ export class HttpShell {
       if (gone.aborted) return
       if (sent + chunk.byteLength >= half) return void response.write(chunk.subarray(0, half - sent), () => response.destroy())
       sent += chunk.byteLength
+      wire.notes.sentBytes = sent
       if (!response.write(chunk, () => giveBack(chunk))) await this.#drained(response)
     }
     if (sent !== (answer.length ?? sent)) throw new SepiolaError('EIO', `an object ended after ${sent} of ${answer.length} bytes`)
@@ -411,7 +422,10 @@ export class HttpShell {
     response.write('<?xml version="1.0" encoding="UTF-8"?>\n')
     const beat = env.timers.every(limits.patienceMs / 2, () => response.write(' '))
     try {
-      const answer = await pending.catch((error: unknown) => errorResponse(error, wire))
+      const answer = await pending.catch((error: unknown) => {
+        wire.notes.error = s3ErrorOf(error)
+        return errorResponse(error, wire)
+      })
       response.end(String(answer.body ?? '').replace(/^<\?xml[^>]*\?>\n/, ''))
     } finally {
       beat.cancel()

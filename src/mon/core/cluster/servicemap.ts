@@ -30,6 +30,13 @@ export class ServiceMapService implements MonService {
       permission: 'r',
       run: (request) => answer(request, this.json(), () => JSON.stringify(this.json(), undefined, 4)),
     },
+    {
+      prefix: 'service perf',
+      description: 'dump the counters that gateways have reported',
+      args: [],
+      permission: 'r',
+      run: (request) => answer(request, this.#counters(), () => JSON.stringify(this.#counters(), undefined, 4)),
+    },
   ]
   /** By service, then by daemon. */
   readonly #services = new Map<string, Map<string, Daemon>>()
@@ -84,6 +91,18 @@ export class ServiceMapService implements MonService {
   /** By service, what each of its daemons says of itself. */
   metadata(): [service: string, daemons: Readonly<Record<string, string>>[]][] {
     return [...this.#services].map(([service, daemons]) => [service, [...daemons.values()].map(({ beacon }) => beacon.metadata)])
+  }
+  /** By "SERVICE.DAEMON". Any client may send a beacon: what is not JSON is left out. */
+  #counters(): object {
+    const all = [...this.#services.values()].flatMap((daemons) => [...daemons.values()])
+    const rows = all.flatMap(({ beacon: { service, daemon, counters } }) => {
+      try {
+        return [[`${service}.${daemon}`, JSON.parse(counters)]]
+      } catch {
+        return []
+      }
+    })
+    return Object.fromEntries(rows)
   }
   json(): object {
     const services = [...this.#services]

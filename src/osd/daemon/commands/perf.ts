@@ -1,5 +1,7 @@
 // `ceph tell osd.N perf dump`: the OSD's counters, by Ceph's names.
+
 import type { OsdPerfDump } from '../../../base/mod.ts'
+import { slowOps } from '../../clients/op-tracker.ts'
 import type { CommandHost } from './host.ts'
 
 export function perfDump(osd: CommandHost): OsdPerfDump {
@@ -10,6 +12,7 @@ export function perfDump(osd: CommandHost): OsdPerfDump {
   return {
     osd: {
       op_wip: pgs.reduce((sum, pg) => sum + pg.ops.size, 0),
+      op_slow: slowOps(osd, osd.options.get('osd_op_complaint_time_ms')).count,
       ...osd.counters.inAll,
       numpg: pgs.length,
       numpg_primary: primary,
