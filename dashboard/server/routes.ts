@@ -14,4 +14,6 @@ export const apiParts: Readonly<Record<string, Part>> = {
 }
 
 /** At /PART, for all who reach the port; the route is 'GET PART'. */
-export const openParts: Readonly<Record<string, Part>> = {}
+export const openParts: Readonly<Record<string, Part>> = {
+  metrics: () => import('./metrics/mod.ts'),
+}

@@ -1,0 +1,83 @@
+// Metrics of the S3 gateways, from the counters that they report to the monitors.
+import { RGW_LATENCY_BOUNDS, type RgwOperationCounters, type RgwPerfDump } from '../../../src/base/mod.ts'
+import type { Exposition, Labels } from './exposition.ts'
+import { type Metadata, metadataLabels, type Scrape } from './scrape.ts'
+
+interface ServiceDump {
+  /** Beside the daemons stands a `summary`, which is a text. */
+  readonly services: { readonly rgw?: { readonly daemons: Readonly<Record<string, { metadata?: Metadata & { id?: string } }>> } }
+}
+
+/** Ceph's groups of operations. */
+const GROUPS = {
+  get_obj: ['GetObject', 'HeadObject'],
+  put_obj: ['PutObject', 'UploadPart'],
+  del_obj: ['DeleteObject', 'DeleteObjects'],
+  copy_obj: ['CopyObject', 'UploadPartCopy'],
+  list_obj: ['ListObjects', 'ListObjectsV2', 'ListObjectVersions'],
+  list_buckets: ['ListBuckets'],
+  del_bucket: ['DeleteBucket'],
+}
+
+/** Ceph 19 has renamed those of gets and puts: both names are served. */
+function putCephs(out: Exposition, labels: Labels, { qactive, operations }: RgwPerfDump): void {
+  const total = (names: readonly string[], of: (one: RgwOperationCounters) => number): number =>
+    names.flatMap((name) => operations[name] ?? []).reduce((sum, one) => sum + of(one), 0)
+  const latencyOf = (names: readonly string[]) => ({
+    avgcount: total(names, ({ latency }) => latency.avgcount),
+    sum: total(names, ({ latency }) => latency.sum),
+  })
+  const failed = ({ statuses }: RgwOperationCounters): number =>
+    Object.entries(statuses).reduce((sum, [status, count]) => sum + (Number(status) >= 400 ? count : 0), 0)
+  const all = Object.keys(operations)
+  out.counter('ceph_rgw_req', 'Requests', labels, latencyOf(all).avgcount)
+  out.counter('ceph_rgw_failed_req', 'Requests that ended with a status of 400 or more', labels, total(all, failed))
+  out.gauge('ceph_rgw_qactive', 'Requests under way', labels, qactive)
+  const putGroup = (count: string, latency: string, names: readonly string[]): void => {
+    out.counter(count, `Requests of ${names.join(', ')}`, labels, latencyOf(names).avgcount)
+    out.summary(latency, `Seconds for ${names.join(', ')}`, labels, latencyOf(names))
+  }
+  for (const [group, names] of Object.entries(GROUPS)) putGroup(`ceph_rgw_op_${group}_ops`, `ceph_rgw_op_${group}_lat`, names)
+  for (const way of ['get', 'put'] as const) {
+    const names = GROUPS[`${way}_obj`]
+    const bytes = total(names, (one) => (way === 'get' ? one.sent_bytes : one.received_bytes))
+    putGroup(`ceph_rgw_${way}`, `ceph_rgw_${way}_initial_lat`, names)
+    for (const name of [`ceph_rgw_${way}_b`, `ceph_rgw_op_${way}_obj_bytes`])
+      out.counter(name, `Bytes of ${names.join(', ')}`, labels, bytes)
+  }
+}
+
+function putOperation(out: Exposition, labels: Labels, counted: RgwOperationCounters): void {
+  const buckets = RGW_LATENCY_BOUNDS.map((bound, at) => [bound, counted.within[at] ?? 0] as const)
+  for (const [status, count] of Object.entries(counted.statuses))
+    out.counter('sepiola_s3_requests_total', 'Requests by their HTTP status', { ...labels, status }, count)
+  out.histogram(
+    'sepiola_s3_request_duration_seconds',
+    'From the head of a request to the end of its answer',
+    labels,
+    counted.latency,
+    buckets,
+  )
+  out.counter('sepiola_s3_received_bytes_total', 'Bytes of the bodies of requests', labels, counted.received_bytes)
+  out.counter('sepiola_s3_sent_bytes_total', 'Bytes of the bodies of answers that are no errors', labels, counted.sent_bytes)
+}
+
+export async function scrapeGateways(scrape: Scrape): Promise<void> {
+  const [dump, counters] = await Promise.all([
+    scrape.monitors<ServiceDump>('service dump'),
+    scrape.monitors<Record<string, RgwPerfDump>>('service perf'),
+  ])
+  const { out } = scrape
+  for (const { metadata } of Object.values(dump?.services.rgw?.daemons ?? {})) {
+    if (metadata?.id === undefined) continue
+    const [instance_id, ceph_daemon] = [metadata.id, `rgw.${metadata.id}`]
+    out.gauge('ceph_rgw_metadata', 'An S3 gateway', { ...metadataLabels(ceph_daemon, metadata), instance_id }, 1)
+    const counted = counters?.[ceph_daemon] ?? (counters && { qactive: 0, operations: {} })
+    if (!counted) continue
+    // Any client may call itself a gateway: counters of another shape fail this source alone.
+    await scrape.from(ceph_daemon, async () => {
+      putCephs(out, { instance_id }, counted)
+      for (const [operation, one] of Object.entries(counted.operations)) putOperation(out, { ceph_daemon, operation }, one)
+    })
+  }
+}

@@ -1,0 +1,41 @@
+// /metrics: the cluster for Prometheus, by the names and labels of Ceph's exporter. Each scrape asks anew; scrapes that overlap share their answers.
+import type { ClusterHost } from '../host.ts'
+import { HttpError, type Routes } from '../http/route.ts'
+import { CONTENT_TYPE, type Exposition } from './exposition.ts'
+import { scrapeFileSystems } from './file-systems.ts'
+import { scrapeGateways } from './gateways.ts'
+import { scrapeHealth, scrapeQuorum } from './monitors.ts'
+import { OsdWork } from './osd-work.ts'
+import { scrapeOsdMap } from './osdmap.ts'
+import { scrapePgs, scrapeSpace } from './pools.ts'
+import { Scrape } from './scrape.ts'
+
+export function routes(host: ClusterHost): Routes {
+  const work = new OsdWork()
+  const checksSeen = new Map<string, string>()
+  let underWay: Promise<Exposition> | undefined
+
+  async function scrapeAll(): Promise<Exposition> {
+    const scrape = new Scrape(host)
+    const monitors = host.layout().mons.map(({ id }) => id)
+    await Promise.all([
+      scrapeHealth(scrape, checksSeen),
+      scrapeQuorum(scrape, monitors),
+      work.scrape(scrape),
+      ...[scrapeOsdMap, scrapeSpace, scrapePgs, scrapeFileSystems, scrapeGateways].map((part) => part(scrape)),
+    ])
+    return scrape.out
+  }
+
+  return {
+    'GET metrics': async ({ query, response }) => {
+      const names = query.get('names')
+      if (names !== null && names !== 'all') throw new HttpError(400, "the parameter 'names' takes only 'all'")
+      underWay ??= scrapeAll().finally(() => {
+        underWay = undefined
+      })
+      const text = (await underWay).text(names === 'all')
+      response.writeHead(200, { 'content-type': CONTENT_TYPE }).end(text)
+    },
+  }
+}

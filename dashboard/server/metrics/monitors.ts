@@ -1,0 +1,60 @@
+// Metrics of health and of the monitors' quorum.
+import type { Exposition } from './exposition.ts'
+import { hostOf, type Metadata, metadataLabels, type Scrape } from './scrape.ts'
+
+interface Health {
+  readonly status: string
+  readonly checks: Readonly<Record<string, { readonly severity: string; readonly summary: { readonly count: number } }>>
+}
+interface Quorum {
+  readonly quorum_names: readonly string[]
+  readonly election_epoch: number
+  readonly monmap: { readonly mons: readonly { readonly name: string; readonly rank: number; readonly public_addr: string }[] }
+}
+
+const STATUSES = ['HEALTH_OK', 'HEALTH_WARN', 'HEALTH_ERR']
+const putStatus = (out: Exposition, status: string): void =>
+  out.gauge('ceph_health_status', '0 is HEALTH_OK, 1 HEALTH_WARN, 2 HEALTH_ERR', {}, STATUSES.indexOf(status))
+const putMember = (out: Exposition, name: string, isIn: boolean): void =>
+  out.gauge('ceph_mon_quorum_status', 'Whether a monitor is in the quorum', { ceph_daemon: `mon.${name}` }, Number(isIn))
+
+/** @param seen the severity of each code that a scrape has met: it is 0 from when it has cleared. */
+export async function scrapeHealth(scrape: Scrape, seen: Map<string, string>): Promise<void> {
+  const health = await scrape.monitors<Health>('health')
+  if (!health) return
+  const { out } = scrape
+  const { status, checks } = health
+  putStatus(out, status)
+  for (const [name, { severity }] of Object.entries(checks)) seen.set(name, severity)
+  for (const [name, severity] of seen)
+    out.gauge('ceph_health_detail', 'Whether a health check is raised', { name, severity }, Number(name in checks))
+  out.gauge('ceph_healthcheck_slow_ops', 'Operations that are slow', {}, checks['SLOW_OPS']?.summary.count ?? 0)
+}
+
+/** Each monitor answers for itself. No quorum is the worst health, though no monitor can say so. */
+async function askEach(scrape: Scrape, names: readonly string[]): Promise<void> {
+  const areIn = await Promise.all(
+    names.map(async (name) => {
+      const told = await scrape.from(`mon.${name}`, (rados, signal) => rados.tellMon(name, { prefix: 'mon_status' }, { signal }))
+      const isIn = told !== undefined && ['leader', 'peon'].includes((told.json as { state: string }).state)
+      putMember(scrape.out, name, isIn)
+      return isIn
+    }),
+  )
+  if (areIn.filter(Boolean).length <= names.length / 2) putStatus(scrape.out, 'HEALTH_ERR')
+}
+
+export async function scrapeQuorum(scrape: Scrape, names: readonly string[]): Promise<void> {
+  const [quorum, metadata] = await Promise.all([
+    scrape.monitors<Quorum>('quorum_status'),
+    scrape.monitors<(Metadata & { name: string })[]>('mon metadata'),
+  ])
+  if (!quorum || !metadata) return askEach(scrape, names)
+  const { out } = scrape
+  out.gauge('sepiola_mon_election_epoch', 'Rises with each election', {}, quorum.election_epoch)
+  for (const { name, rank, public_addr } of quorum.monmap.mons) {
+    const said = metadata.find((one) => one.name === name)
+    putMember(out, name, quorum.quorum_names.includes(name))
+    out.gauge('ceph_mon_metadata', 'A monitor', { ...metadataLabels(`mon.${name}`, said), public_addr: hostOf(public_addr), rank }, 1)
+  }
+}

@@ -1,0 +1,51 @@
+// Metrics of the OSDMap: OSDs, pools and flags.
+import { hostOf, type Metadata, metadataLabels, type Scrape } from './scrape.ts'
+
+interface OsdDump {
+  readonly epoch: number
+  readonly flags_set: readonly string[]
+  readonly blocklist: object
+  readonly osds: readonly { osd: number; up: number; in: number; weight: number; public_addr: string }[]
+}
+
+const FLAGS = ['noup', 'nodown', 'noout', 'noin', 'nobackfill', 'norebalance', 'norecover', 'noscrub', 'nodeep-scrub']
+
+async function scrapePools(scrape: Scrape): Promise<void> {
+  const pools = await scrape.from('monitors', async ({ osdMap }) => osdMap.pools)
+  for (const [pool_id, { name, size, dataChunks, codingChunks }] of pools ?? []) {
+    const [type, description] = dataChunks ? ['erasure', `ec:${dataChunks}+${codingChunks}`] : ['replicated', `replica:${size}`]
+    scrape.out.gauge('ceph_pool_metadata', 'A pool', { pool_id, name, type, description, compression_mode: 'none' }, 1)
+  }
+}
+
+export async function scrapeOsdMap(scrape: Scrape): Promise<void> {
+  const [dump, tree, metadata] = await Promise.all([
+    scrape.monitors<OsdDump>('osd dump'),
+    scrape.monitors<{ nodes: { id: number; device_class?: string }[] }>('osd tree'),
+    scrape.monitors<(Metadata & { id: number; osd_objectstore?: string })[]>('osd metadata'),
+    scrapePools(scrape),
+  ])
+  if (!dump || !tree || !metadata) return
+  const { out } = scrape
+  out.gauge('sepiola_osdmap_epoch', 'Rises with each change of the OSDMap', {}, dump.epoch)
+  out.gauge('ceph_cluster_osd_blocklist_count', 'Clients that are fenced off', {}, Object.keys(dump.blocklist).length)
+  for (const flag of FLAGS)
+    out.gauge(`ceph_osd_flag_${flag.replace('-', '_')}`, `Whether ${flag} is set`, {}, Number(dump.flags_set.includes(flag)))
+  for (const osd of dump.osds) {
+    const ceph_daemon = `osd.${osd.osd}`
+    const said = metadata.find(({ id }) => id === osd.osd)
+    const labels = {
+      ...metadataLabels(ceph_daemon, said),
+      public_addr: hostOf(osd.public_addr),
+      cluster_addr: hostOf(osd.public_addr),
+      device_class: tree.nodes.find(({ id }) => id === osd.osd)?.device_class,
+      objectstore: said?.osd_objectstore,
+    }
+    out.gauge('ceph_osd_metadata', 'An OSD', labels, 1)
+    out.gauge('ceph_osd_up', 'Whether an OSD is up', { ceph_daemon }, osd.up)
+    out.gauge('ceph_osd_in', 'Whether an OSD is in', { ceph_daemon }, osd.in)
+    out.gauge('ceph_osd_weight', 'The reweight of an OSD, from 0 to 1', { ceph_daemon }, osd.weight)
+    // An OSD lies in files and has no device of its own, but boards find its machine by this series.
+    out.gauge('ceph_disk_occupation', 'The machine of an OSD', { ceph_daemon, instance: said?.hostname }, 1)
+  }
+}

@@ -1,0 +1,74 @@
+// Metrics of space and of PGs, as the OSDs have last reported them to the monitors.
+import type { Scrape } from './scrape.ts'
+
+type Numbers = Readonly<Record<string, number>>
+interface Df {
+  readonly stats: Numbers
+  readonly stats_by_class: Readonly<Record<string, Numbers>>
+  readonly pools: readonly { readonly id: number; readonly stats: Numbers }[]
+}
+interface PgMap {
+  readonly pg_stats_sum: { readonly stat_sum: Numbers }
+  readonly pg_stats: readonly { readonly pgid: string; readonly state: string }[]
+}
+
+const OF_CLUSTER = {
+  total_bytes: 'Room on all OSDs',
+  total_used_bytes: 'Room that is taken',
+  total_used_raw_bytes: 'Room that is taken, with what the stores keep for themselves',
+}
+const OF_POOLS = {
+  stored: "Bytes of users' data",
+  stored_raw: "Bytes of users' data in all copies",
+  bytes_used: 'Bytes that the pool takes on the OSDs',
+  percent_used: 'How full the pool is, from 0 to 1',
+  max_avail: "Bytes of users' data that still fit",
+  avail_raw: 'Bytes that still fit, in all copies',
+  objects: 'Objects in the pool',
+  quota_bytes: 'The quota of bytes; 0 is none',
+  quota_objects: 'The quota of objects; 0 is none',
+  compress_bytes_used: 'Bytes after compression: no pool compresses',
+  compress_under_bytes: 'Bytes before compression: no pool compresses',
+}
+/** Ceph's. Each has its series at all times, so that sums over them are never empty. */
+const PG_STATES =
+  `active activating backfill_toofull backfill_unfound backfill_wait backfilling clean creating deep degraded down failed_repair
+  forced_backfill forced_recovery incomplete inconsistent laggy peered peering premerge recovering recovery_toofull recovery_unfound recovery_wait
+  remapped repair scrubbing snaptrim snaptrim_error snaptrim_wait stale undersized unknown wait`.split(/\s+/)
+
+export async function scrapeSpace(scrape: Scrape): Promise<void> {
+  const df = await scrape.monitors<Df>('df', { detail: 'detail' })
+  if (!df) return
+  const { out } = scrape
+  for (const [name, help] of Object.entries(OF_CLUSTER)) {
+    out.gauge(`ceph_cluster_${name}`, help, {}, df.stats[name] ?? 0)
+    for (const [device_class, stats] of Object.entries(df.stats_by_class))
+      out.gauge(`ceph_cluster_by_class_${name}`, help, { device_class }, stats[name] ?? 0)
+  }
+  for (const [name, help] of Object.entries(OF_POOLS)) {
+    for (const { id, stats } of df.pools) out.gauge(`ceph_pool_${name}`, help, { pool_id: id }, stats[name] ?? 0)
+  }
+}
+
+export async function scrapePgs(scrape: Scrape): Promise<void> {
+  const [dump, rates] = await Promise.all([
+    scrape.monitors<{ pg_map: PgMap }>('pg dump', { dumpcontents: ['sum', 'pgs_brief'] }),
+    scrape.monitors<{ pool_id: number; recovery_rate: Numbers }[]>('osd pool stats'),
+  ])
+  if (!dump || !rates) return
+  const { out } = scrape
+  const { pg_stats, pg_stats_sum } = dump.pg_map
+  for (const kind of ['degraded', 'misplaced', 'unfound']) {
+    out.gauge(`ceph_num_objects_${kind}`, `Objects that are ${kind}`, {}, pg_stats_sum.stat_sum[`num_objects_${kind}`] ?? 0)
+  }
+  for (const { pool_id, recovery_rate } of rates) {
+    const pgs = pg_stats.filter(({ pgid }) => pgid.startsWith(`${pool_id}.`)).map(({ state }) => state.split('+'))
+    out.gauge('ceph_pg_total', 'PGs of the pool', { pool_id }, pgs.length)
+    for (const state of PG_STATES)
+      out.gauge(`ceph_pg_${state}`, `PGs in the state ${state}`, { pool_id }, pgs.filter((pg) => pg.includes(state)).length)
+    for (const what of ['objects', 'bytes', 'keys']) {
+      const name = `recovering_${what}_per_sec`
+      out.gauge(`ceph_pool_${name}`, `The pace of recovery in ${what}`, { pool_id }, recovery_rate[name] ?? 0)
+    }
+  }
+}
