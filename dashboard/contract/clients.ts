@@ -58,7 +58,7 @@ export interface ImageUser {
   readonly role: 'watcher' | 'shared' | 'exclusive'
 }
 export interface Gateway {
-  readonly name: string
+  readonly entity: string
   readonly addr: string
   readonly endpoint: string
   readonly sinceMs: number

@@ -22,7 +22,7 @@ function statOf(pid: number | 'self'): string[] | undefined {
 const seconds = (...ticks: (string | undefined)[]): number => ticks.reduce((sum, text) => sum + Number(text ?? 0), 0) / TICKS_PER_SECOND
 
 /** Seconds of all threads, and of the children that have ended; 0 for a process that is gone. */
-function cpuOf(pid: number | 'self'): { self: number; children: number } {
+export function cpuOf(pid: number | 'self'): { self: number; children: number } {
   const stat = statOf(pid)
   return { self: seconds(stat?.[11], stat?.[12]), children: seconds(stat?.[13], stat?.[14]) }
 }

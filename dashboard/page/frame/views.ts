@@ -18,6 +18,7 @@ export const views: Readonly<Record<ViewName, View>> = {
   overview: {
     group: 'watch',
     icon: 'M3 12h4l3-7 4 14 3-7h4',
+    load: async () => (await import('../overview/overview.tsx')).Overview,
   },
   map: {
     group: 'watch',
@@ -32,18 +33,22 @@ export const views: Readonly<Record<ViewName, View>> = {
   charts: {
     group: 'watch',
     icon: 'M4 4v16h16M8 15l4-5 3 3 5-7',
+    load: async () => (await import('../charts/view.tsx')).ChartsView,
   },
   timeline: {
     group: 'watch',
     icon: 'M12 3a9 9 0 1 0 .01 0M12 7v5l3 2',
+    load: async () => (await import('../timeline/timeline.tsx')).Timeline,
   },
   log: {
     group: 'watch',
     icon: 'M4 6h16M4 12h16M4 18h10',
+    load: async () => (await import('../log/log.tsx')).Log,
   },
   clients: {
     group: 'watch',
     icon: 'M4 5h16v11H4zM9 20h6M12 16v4',
+    load: async () => (await import('../clients/clients.tsx')).ClientsView,
   },
   faults: {
     group: 'learn',

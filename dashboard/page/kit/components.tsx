@@ -69,7 +69,7 @@ export function Segmented<T extends string | number>(props: {
   label: string
   value: T
   choices: readonly (readonly [value: T, name: string])[]
-  onChange(value: T): void
+  onChange(value: NoInfer<T>): void
 }) {
   return (
     <fieldset class="segmented" aria-label={props.label}>

@@ -8,7 +8,7 @@ import { eventTone } from './tones.ts'
 const SLIDER_MS = 3_600_000
 /** Events of one colour that fall on the same of so many places share a mark. */
 const PLACES = 250
-const VIEWS_WITH_PAST: readonly string[] = ['overview', 'map', 'pgs', 'charts', 'timeline', 'log', 'faults', 'pools']
+const VIEWS_WITH_PAST: readonly string[] = ['overview', 'map', 'pgs', 'charts', 'timeline', 'log', 'faults']
 
 /** With its date, unless that is today's. */
 export const formatMoment = (ms: number): string =>

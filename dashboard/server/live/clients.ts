@@ -91,7 +91,12 @@ async function gateways(rados: Rados): Promise<Gateway[]> {
     Object.entries(daemons).flatMap(([key, daemon]) => {
       if (typeof daemon === 'string') return []
       const { id = key, 'frontend_config#0': config = '' } = daemon.metadata
-      return { name: `${service}.${id}`, addr: daemon.addr, endpoint: config.replace(/^\w+=/, ''), sinceMs: Date.parse(daemon.start_stamp) }
+      return {
+        entity: `${service}.${id}`,
+        addr: daemon.addr,
+        endpoint: config.replace(/^\w+=/, ''),
+        sinceMs: Date.parse(daemon.start_stamp),
+      }
     }),
   )
 }

@@ -1,0 +1,63 @@
+// The card of health: each check in the monitors' words, what it means, and the commands that help.
+import type { HealthCheck, Picture } from '../../contract/live.ts'
+import { Action, Badge, Card, CommandLine, language } from '../kit/mod.ts'
+import { HealthBadge } from '../live/status.tsx'
+import { isPast } from '../live/store.ts'
+import { healthOf, healthTones } from '../live/tones.ts'
+import { advices, troubleOf } from './advice.ts'
+import { Hints } from './hints.tsx'
+import { type Remedy, remediesOf, reviveAll } from './remedies.ts'
+import { text } from './texts.ts'
+
+const Remedies = ({ remedies }: { remedies: readonly Remedy[] }) => (
+  <>
+    {remedies.map(({ words, verb, of = '' }) =>
+      verb ? (
+        <Action key={words.join()} label={text.remedies[verb](of)} words={words} disabled={isPast.value} />
+      ) : (
+        <CommandLine key={words.join()} words={words} />
+      ),
+    )}
+  </>
+)
+
+function Check({ check, picture }: { check: HealthCheck; picture: Picture }) {
+  const trouble = troubleOf(check.code)
+  const tone = check.isMuted ? 'neutral' : healthTones[check.severity]
+  return (
+    <div class={`overview-check stack tight tone-${tone}`}>
+      <h3>
+        <Badge tone={tone}>{check.code}</Badge> <span lang="en">{check.summary}</span> {check.isMuted && <Badge>{text.muted}</Badge>}
+      </h3>
+      {trouble && <p class="muted">{advices[trouble][language.value]}</p>}
+      {trouble && <Remedies remedies={remediesOf(trouble, picture, check)} />}
+      {check.detail.length > 0 && (
+        <details>
+          <summary>{text.details}</summary>
+          <pre lang="en">{check.detail.join('\n')}</pre>
+        </details>
+      )}
+    </div>
+  )
+}
+
+export function HealthCard({ picture }: { picture: Picture }) {
+  const health = healthOf(picture)
+  const gravest = picture.health.checks.toSorted((a, b) => a.severity.localeCompare(b.severity))
+  return (
+    <Card title={text.health} actions={<HealthBadge of={picture} />}>
+      {health === 'unknown' && <p class="muted">{text.notRecorded}</p>}
+      {health === 'HEALTH_OK' && <p>{text.allIsWell}</p>}
+      {health === 'silent' ? (
+        <div class="overview-check stack tight tone-error">
+          <h3 lang="en">{picture.silence?.cause}</h3>
+          <p class="muted">{text.noQuorum}</p>
+          <Remedies remedies={reviveAll(picture, 'mon')} />
+        </div>
+      ) : (
+        gravest.map((check) => <Check key={check.code} check={check} picture={picture} />)
+      )}
+      {health === 'HEALTH_OK' && !isPast.value && <Hints picture={picture} />}
+    </Card>
+  )
+}

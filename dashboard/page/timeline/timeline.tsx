@@ -1,0 +1,55 @@
+// The timeline: all events, and beside them the cluster at the moment that is shown. The frame puts the slider above it.
+import { useState } from 'preact/hooks'
+import { type ClusterEvent, EVENT_KINDS } from '../../contract/recording.ts'
+import { Card, Segmented } from '../kit/mod.ts'
+import { Connecting, HealthBadge } from '../live/status.tsx'
+import { events, isPast, picture } from '../live/store.ts'
+import { Daemons } from '../overview/daemons.tsx'
+import { PgCells } from '../pgs/cells.tsx'
+import { EventList } from './event-list.tsx'
+import { text } from './texts.ts'
+
+const EVENTS_AT_ONCE = 100
+
+function Events() {
+  const [kind, setKind] = useState<ClusterEvent['kind'] | 'all'>('all')
+  const [count, setCount] = useState(EVENTS_AT_ONCE)
+  const chosen = events.value.filter((event) => kind === 'all' || event.kind === kind)
+  const choices = (['all', ...EVENT_KINDS] as const).map((one) => [one, text.kinds[one]] as const)
+  return (
+    <Card title={text.events} actions={<Segmented label={text.kind} value={kind} choices={choices} onChange={setKind} />}>
+      <p class="muted">{text.explanation}</p>
+      <div class="timeline-scroll">
+        <EventList events={chosen.slice(-count)} />
+        {chosen.length > count && (
+          <button type="button" onClick={() => setCount(count * 2)}>
+            {text.earlier}
+          </button>
+        )}
+      </div>
+    </Card>
+  )
+}
+
+function Moment() {
+  const shown = picture.value
+  if (!shown) return <Connecting />
+  return (
+    <Card title={isPast.value ? text.clusterThen : text.clusterNow} actions={<HealthBadge of={shown} />}>
+      <Daemons picture={shown} />
+      <PgCells />
+      {shown.health.checks.map(({ code, summary }) => (
+        <p key={code} lang="en">
+          <code>{code}</code> <span class="muted">{summary}</span>
+        </p>
+      ))}
+    </Card>
+  )
+}
+
+export const Timeline = () => (
+  <div class="columns">
+    <Events />
+    <Moment />
+  </div>
+)

@@ -1,0 +1,46 @@
+// The overview's advice, held against the sources that raise health codes.
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import type { HealthCheck, Picture } from '../../../dashboard/contract/live.ts'
+import { advices, type Trouble, troubleOf } from '../../../dashboard/page/overview/advice.ts'
+import { remediesOf } from '../../../dashboard/page/overview/remedies.ts'
+import { isAllowed } from '../../../dashboard/server/commands/allowed.ts'
+import { BLANK } from '../../../dashboard/server/live/map-picture.ts'
+
+const src = join(import.meta.dirname, '../../../src')
+const found = (files: string, pattern: RegExp): string[] =>
+  globSync(files, { cwd: src }).flatMap((file) => readFileSync(join(src, file), 'utf8').match(pattern) ?? [])
+
+test('every code that can be raised has its advice, and no other', () => {
+  // Two checks put their codes together.
+  expect(found('mon/core/health/*.ts', /(?<=`)[A-Z_]+_(?=\$\{)/g)).toEqual(['OSD_', 'POOL_'])
+  const raised = [
+    ...['OSD_*_DOWN', 'POOL_NEARFULL', 'POOL_BACKFILLFULL'],
+    ...found('mon/core/health/*.ts', /(?<=')(?!HEALTH_)[A-Z]+_[A-Z_]+(?=')/g),
+    ...found('mds/**/*.ts', /(?<=['`])MDS_[A-Z_]+(?=: )/g),
+  ]
+  expect(new Set(Object.values(advices).flatMap(({ codes }) => codes))).toEqual(new Set(raised))
+  expect(['OSD_DOWN', 'OSD_RACK_DOWN', 'NEW_CODE'].map(troubleOf)).toEqual(['osdDown', 'bucketDown', undefined])
+})
+
+const check: HealthCheck = { code: '', severity: 'HEALTH_WARN', summary: '', detail: ['osd.1 is down', 'pg 1.a is late'], isMuted: false }
+const broken: Picture = {
+  ...BLANK,
+  flags: ['noout'],
+  partition: [['osd.1'], ['mon.a']],
+  daemons: [
+    { name: 'osd.1', kind: 'osd', state: 'dead', faults: ['disk-error'] },
+    { name: 'osd.10', kind: 'osd', state: 'paused', faults: [] },
+  ],
+}
+
+test('the remedies for an OSD take back what was done to it, in an order that works', () => {
+  const lines = remediesOf('osdDown', broken, check).map(({ words }) => words.join(' '))
+  expect(lines).toEqual(['cluster heal', 'cluster inject osd.1 clear disk-error', 'cluster start osd.1', 'osd out osd.1'])
+})
+
+test('the server runs every remedy that has a button', () => {
+  const all = (Object.keys(advices) as Trouble[]).flatMap((trouble) => remediesOf(trouble, broken, check))
+  expect(all.filter(({ verb, words }) => verb && !isAllowed(words))).toEqual([])
+})
