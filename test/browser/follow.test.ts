@@ -108,8 +108,17 @@ describe('the server', () => {
     expect(await look()).toEqual(before)
   })
 
+  test("tells CRUSH's choice from an upmap's", async () => {
+    const place = () => call<Placement>('GET placement', { pool: '.rgw.root', oid: 'any' })
+    const { raw, pg } = await place()
+    const other = [0, 1, 2, 3].find((osd) => !raw.includes(osd)) as number
+    expect(await rados.monCommand({ prefix: 'osd pg-upmap-items', pgid: pg, id: [raw[2], other].map(String) })).toMatchObject({ rc: 0 })
+    await expect.poll(place, { timeout: 30_000 }).toMatchObject({ raw, upmapped: raw.with(2, other), up: raw.with(2, other) })
+    await rados.monCommand({ prefix: 'osd rm-pg-upmap-items', pgid: pg })
+  })
+
   test.each([
-    [{ name: 'photos/film' }, /^400 .*begins with no door/],
+    [{ name: 'photos/film' }, /^400 .*begins with no door"/],
     [{ name: 's3://photos/none' }, /^404 .*has no object 'none'/],
     [{ name: 'rados:data/none', byte: 1 }, /^400 .*beyond the end/],
     [{ name: 'rados:data/none', byte: -1 }, /^400 .*whole number/],
@@ -159,7 +168,7 @@ describe.skipIf(!hasChromium)('the page', () => {
     expect(seen.problems).toEqual([])
   })
 
-  test('marks what a kill changes, draws an inactive PG, and applies min_size', async () => {
+  test('marks what a kill changes, draws an inactive PG, and applies min_size and size', async () => {
     const name = `rados:data/${AWKWARD}`
     const io = await rados.openPool('data')
     await io.writeFull(AWKWARD, Buffer.from('kept'))
@@ -188,6 +197,11 @@ describe.skipIf(!hasChromium)('the page', () => {
     await shows('.follow-osd', /new.*Has the object/)
     const namespaces = async () => (await Array.fromAsync(io.list({ allNamespaces: true }))).map(({ namespace }) => namespace).join('')
     await expect.poll(namespaces, { timeout: 30_000 }).toBe('')
+
+    await seen.page.getByRole('slider', { name: 'N = size' }).press('Home')
+    await click('Apply')
+    await click('Apply', 'dialog')
+    await shows('#follow-osds', '1 of 1 serve')
     expect(seen.problems).toEqual([])
   })
 })

@@ -30,11 +30,13 @@ function Dials({ pool, serving }: { pool: Pool; serving?: number }) {
   if (draft && !isPreview) setDraft(undefined)
   const needed = pool.erasure?.k ?? 1
   const wanted = { size, minSize, needed }
-  const { value: places = size } = useFetched(
+  const { value: byRule = size } = useFetched(
     (signal) => get<number>('follow/places', { pool: pool.name }, signal),
     [],
     latest.value?.epoch,
   )
+  // By a pg_temp a PG keeps copies for which the rule has no place any more.
+  const places = Math.max(byRule, serving ?? 0)
   const [words, ...andThen] = commandsFor(pool, wanted)
   const factor = Math.min(size, places) / needed
   const dial = (value: number, min: number, max: number, turn: (to: number) => void) => (

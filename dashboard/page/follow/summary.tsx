@@ -23,7 +23,7 @@ const Stop = ({ to, label, isChanged, children }: { to: StationId; label: string
 export function Summary({ way, spot, placement, changes: { first } }: { way?: Way; spot: Spot; placement?: Placement; changes: Changes }) {
   return (
     <ol class="follow-summary" aria-label={text.summary}>
-      {way && (
+      {way && way.door !== 'rados' && (
         <Stop to="door" label={doorText.doors[way.door]}>
           <code>{way.name}</code>
         </Stop>

@@ -1,21 +1,23 @@
 // The station of times: a real read or write, with a lane for the client and one for each OSD.
 import './times.css'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { type Placement, PROBE_BYTES, PROBE_NAMESPACE, type Spot, type Stage, type Timing } from '../../contract/follow.ts'
 import { ApiError, formatBytes, formatDuration, Loaded, request, type Tone, useFetched } from '../kit/mod.ts'
-import { osdName } from './placement.ts'
+import { isActive, osdName } from './placement.ts'
 import { Station } from './station.tsx'
 import { text } from './texts/times.ts'
 
+/** Of the stages that are half of a round trip. */
+const TRAVEL = 'info'
 const tones: Readonly<Record<Stage['what'], Tone>> = {
-  request: 'info',
+  request: TRAVEL,
   queue: 'warn',
   read: 'ok',
   prepare: 'accent',
-  forward: 'info',
+  forward: TRAVEL,
   commit: 'ok',
-  ack: 'info',
-  reply: 'info',
+  ack: TRAVEL,
+  reply: TRAVEL,
 }
 
 export function Times({ spot, placement }: { spot: Spot; placement: Placement }) {
@@ -29,6 +31,10 @@ export function Times({ spot, placement }: { spot: Spot; placement: Placement })
     }
   }
   const timing = useFetched(take, [], wanted)
+  const mayWorkNow = timing.error !== undefined && wanted.epoch !== placement.epoch && isActive(placement.state)
+  useEffect(() => {
+    if (mayWorkNow) want({ kind: 'read', epoch: placement.epoch })
+  }, [mayWorkNow])
   return (
     <Station id="times" title={text.title} why={placement.erasure ? text.shardsWhy : text.why}>
       <div class="row">
@@ -70,7 +76,8 @@ function Lanes({ timing: { kind, totalMs, stages, bytes, probe }, isOld }: { tim
             <div class="row">
               {own.map(({ what, ms }) => (
                 <small key={what} class={`tone-${tones[what]}`}>
-                  {text.stages[what]} {formatDuration(ms)}
+                  {text.stages[what]} {tones[what] === TRAVEL && '≈ '}
+                  {formatDuration(ms)}
                 </small>
               ))}
             </div>

@@ -1,9 +1,9 @@
 // Looks a name up through its door with the code of `sepiola locate`, and remembers the way for when the door gets no answer.
 import { SepiolaError } from '../../../src/base/mod.ts'
-import { type Located, locate, type ObjectRange, openDoor, type Step } from '../../../src/cli/mod.ts'
+import { type Located, locate, locateUsage, type ObjectRange, openDoor, type Step } from '../../../src/cli/mod.ts'
 import { isCode, type Rados } from '../../../src/librados/mod.ts'
 import type { DataObject, DoorStep, Lookup, Question, StepKind, Way } from '../../contract/follow.ts'
-import { Stuck, type Visits } from './visits.ts'
+import type { Stuck, Visits } from './visits.ts'
 
 const REMEMBERED_MAX = 64
 /** Objects on one page of the strip; with parents and wide stripes, OBJECTS_MAX. */
@@ -23,14 +23,19 @@ export class Lookups {
   async find(question: Question, patienceMs: number): Promise<Lookup> {
     const key = JSON.stringify([question.name, question.byte, question.namespace])
     try {
-      const way = await this.#visits.run(patienceMs, (rados, signal) => wayOf(rados, question, signal))
+      const way = await this.#visits.run(question.name, patienceMs, (rados, signal) => wayOf(rados, question, signal))
       this.#remembered.delete(key)
       this.#remembered.set(key, way)
       for (const old of [...this.#remembered.keys()].slice(0, -REMEMBERED_MAX)) this.#remembered.delete(old)
       return { way }
     } catch (error) {
-      if (error instanceof Stuck) return { way: this.#remembered.get(key), stuck: { at: error.at } }
-      this.#remembered.delete(key)
+      const { code, syscall, at } = error as Partial<Stuck> & { syscall?: string }
+      // ESHUTDOWN: no monitor runs.
+      if (code === 'ETIMEDOUT' || code === 'ESHUTDOWN') return { way: this.#remembered.get(key), stuck: { at } }
+      if (code === 'ENOENT') this.#remembered.delete(key)
+      if (code === 'ENOENT' && syscall === 'mount') throw new SepiolaError(code, 'this cluster has no file system: add a metadata server')
+      // The flags of the command are of no use on a page.
+      if (error instanceof Error) error.message = error.message.replace(`; usage: ${locateUsage}`, '')
       throw error
     }
   }

@@ -36,7 +36,10 @@ export function routes(host: ClusterHost): Routes {
   const timings = new Timings()
   host.onStop(() => visits.stop())
   return {
-    'GET suggestions': (call) => visits.run(PATIENCE_MS, (rados, signal) => suggest(rados, required(call, 'typed'), signal)),
+    'GET suggestions': (call) => {
+      const typed = required(call, 'typed')
+      return visits.run(typed, PATIENCE_MS, (rados, signal) => suggest(rados, typed, signal))
+    },
     'POST samples': () => makeSamples(visits, host.layout()),
     'GET way': (call) =>
       lookups.find({ name: required(call, 'name'), byte: whole(call, 'byte'), namespace: namespaceOf(call) }, patienceOf(call)),

@@ -47,7 +47,7 @@ async function makeImage(rados: Rados): Promise<void> {
 /** For the doors that the cluster has. */
 export function makeSamples(visits: Visits, { rgws, mdss }: Pick<ClusterLayout, 'rgws' | 'mdss'>): Promise<Sample[]> {
   const made = (name: string, make: (rados: Rados, signal: AbortSignal) => Promise<void>): Promise<Sample> =>
-    visits.run(PATIENCE_MS, make).then(
+    visits.run(name, PATIENCE_MS, make).then(
       () => ({ name }),
       (error) => (error.code === 'EEXIST' ? { name } : { name, failure: String(error.message) }),
     )

@@ -1,11 +1,15 @@
 // Visits: work behind a door, each on a connection of its own. A door waits for an inactive PG for ever; closing its connection ends all of that.
+// A mount is left to finish instead, for one that is given up halfway stays with the metadata server as a session without a client.
+import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SepiolaError } from '../../../src/base/mod.ts'
 import { Rados } from '../../../src/librados/mod.ts'
-import type { Spot } from '../../contract/follow.ts'
+import { doorOf, type Spot } from '../../contract/follow.ts'
 
 const AT_ONCE_MAX = 24
-/** For work that was given up, to leave its metadata server in order. */
+/** With so many, no further one begins. */
+const OVERDUE_MOUNTS_MAX = 3
+/** When the server stops: for a mount to leave its metadata server in order. */
 const GRACE_MS = 2000
 
 export class Stuck extends SepiolaError {
@@ -25,40 +29,44 @@ function awaitedBy(rados: Rados): Spot | undefined {
 export class Visits {
   readonly #dir: string
   readonly #running = new Map<AbortController, Promise<unknown>>()
+  readonly #overdueMounts = new Set<Promise<unknown>>()
 
   constructor(dir: string) {
     this.#dir = dir
   }
 
-  /** @throws Stuck once the patience is used up; SepiolaError EBUSY. */
-  run<T>(patienceMs: number, work: (rados: Rados, signal: AbortSignal) => Promise<T>): Promise<T> {
+  /** @param name tells the door. @throws Stuck once the patience is used up; SepiolaError EBUSY. */
+  run<T>(name: string, patienceMs: number, work: (rados: Rados, signal: AbortSignal) => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.#running.size >= AT_ONCE_MAX) throw new SepiolaError('EBUSY', 'too many lookups wait for the cluster already')
+      const mounts = doorOf(name) === 'cephfs'
       const ending = new AbortController()
       const { signal } = ending
+      const givenUp = once(signal, 'abort').then(() => reject(signal.reason))
       let rados: Rados | undefined
-      const timer = setTimeout(() => ending.abort(new Stuck(rados && awaitedBy(rados))), patienceMs)
-      const givenUp = new Promise((over) => {
-        signal.addEventListener('abort', () => {
-          reject(signal.reason)
-          over(delay(GRACE_MS))
-        })
-      })
+      const timer = setTimeout(() => {
+        reject(new Stuck(rados && awaitedBy(rados)))
+        if (mounts && rados) this.#overdueMounts.add(over)
+        else ending.abort()
+      }, patienceMs)
       const visit = async (): Promise<void> => {
         try {
+          if (mounts && this.#overdueMounts.size >= OVERDUE_MOUNTS_MAX) await Promise.race([...this.#overdueMounts, givenUp])
+          signal.throwIfAborted()
           rados = await Rados.connect({ dir: this.#dir, signal })
-          await Promise.race([work(rados, signal).then(resolve), givenUp])
+          await Promise.race([work(rados, signal).then(resolve), givenUp.then(() => delay(mounts ? GRACE_MS : 0))])
         } finally {
           clearTimeout(timer)
           await rados?.close()
         }
       }
-      this.#running.set(
-        ending,
-        visit()
-          .catch(reject)
-          .finally(() => this.#running.delete(ending)),
-      )
+      const over: Promise<void> = visit()
+        .catch(reject)
+        .finally(() => {
+          this.#running.delete(ending)
+          this.#overdueMounts.delete(over)
+        })
+      this.#running.set(ending, over)
     })
   }
 

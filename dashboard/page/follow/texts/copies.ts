@@ -27,7 +27,7 @@ export const text = texts(
     neverActive: (places: number) =>
       `The pool’s rule finds places for only ${places}, fewer than min_size: its reads and writes wait until there are more.`,
     fewPlaces: (places: number) =>
-      `The pool’s rule finds places for only ${places}. Its PGs stay undersized, and the table counts from ${places}.`,
+      `The pool’s rule finds places for only ${places}. Its PGs cannot become clean, and the table counts from ${places}.`,
     noSpare:
       'With this min_size a write may be acknowledged with nothing to spare. If one more disk fails then, the write is lost, even if the others return.',
     noSlack: 'With min_size equal to size, one OSD that restarts stops all of its PGs.',
@@ -58,7 +58,7 @@ export const text = texts(
     gone: '丢失，除非 OSD 恢复',
     space: (factor, stored, used) => `空间：数据量的 ${factor} 倍。池中 ${stored} 数据占用 ${used}。`,
     neverActive: (places) => `该池的规则只能找到 ${places} 个位置，少于 min_size：位置增加之前，读写都会等待。`,
-    fewPlaces: (places) => `该池的规则只能找到 ${places} 个位置。PG 将一直处于 undersized 状态，表格按 ${places} 份计算。`,
+    fewPlaces: (places) => `该池的规则只能找到 ${places} 个位置。PG 无法达到 clean 状态，表格按 ${places} 份计算。`,
     noSpare: '在此 min_size 下，写入可能在毫无冗余时得到确认。此时再坏一块盘，即使其他盘恢复，这次写入也会丢失。',
     noSlack: 'min_size 等于 size 时，任何一个 OSD 重启都会使其上所有 PG 暂停。',
     preview: (size, minSize) => `预览。当前为 size ${size}、min_size ${minSize}`,

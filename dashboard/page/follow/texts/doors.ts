@@ -76,7 +76,7 @@ export const text = texts(
         `Shard ${shard} of the index ${listed ? 'lists' : 'does not list'} the key. Listings need the index; a GET goes past it.`,
       versions: ({ version }: Details) => `The key’s history names version ${version}. Each version has a head of its own.`,
       head: ({ size, parts }: Details) =>
-        `Its attributes give the size, ${bytes(size)}, and ${parts ? `a manifest of the ${parts} parts, which stay where they were uploaded` : 'the names of any further objects. The first bytes are in the head itself'}.`,
+        `Its attributes give the size, ${bytes(size)}, and ${parts ? `a manifest of the ${parts} parts, which stay where they were uploaded` : 'the names of any further objects. As a rule the head holds the first bytes itself'}.`,
       name: ({ id }: Details) => `The name leads to the id ${id}. Data is named by the id, so renaming moves nothing.`,
       header: (details: Details) => `The image is cut into ${cut(details)}, named ${details['block_name_prefix']}.N.`,
       snapshot: ({ snap_id: id }: Details) => `It has the id ${id}. Reads carry it, and the OSD answers with the object as it was then.`,
@@ -162,7 +162,7 @@ export const text = texts(
       index: ({ shard, listed }) => `索引分片 ${shard} ${listed ? '列有' : '未列出'}该键。列举需要索引，GET 则不经过它。`,
       versions: ({ version }) => `该键的历史指向版本 ${version}。每个版本都有自己的头对象。`,
       head: ({ size, parts }) =>
-        `其属性给出大小（${bytes(size)}）和${parts ? ` ${parts} 个分段的清单，各分段留在上传时的位置` : '后续对象的名字。开头的字节就在头对象里'}。`,
+        `其属性给出大小（${bytes(size)}）和${parts ? ` ${parts} 个分段的清单，各分段留在上传时的位置` : '后续对象的名字。开头的字节通常就在头对象里'}。`,
       name: ({ id }) => `名称指向 ID ${id}。数据按 ID 命名，所以改名无需搬动数据。`,
       header: (details) => `镜像被切成名为 ${details['block_name_prefix']}.N 的对象，${cutZh(details)}。`,
       snapshot: ({ snap_id: id }) => `快照 ID 是 ${id}。读请求带上它，OSD 就返回对象当时的内容。`,

@@ -31,8 +31,7 @@ export const text = texts(
     verdicts: {
       chosen: (name: string) => `${name} wins, is not taken yet, and is chosen.`,
       collision: (name: string) => `${name} wins, but is taken already: one failure must not cost two copies. CRUSH tries another r.`,
-      out: (name: string) =>
-        `${name} wins, but is marked out, or reweighted to pass this PG on. CRUSH tries another r, so only its share of the data moves.`,
+      out: (name: string) => `${name} wins, but is marked out, or reweighted to pass this PG on. CRUSH tries another r.`,
       unusable: (name: string) => `${name} wins, but holds nothing that the rule can use.`,
     },
     noStraws: 'A bucket without bars chooses by an older algorithm than straw2.',
@@ -80,7 +79,7 @@ export const text = texts(
     snapshot: 'Snapshot',
     inClone: (clone: number): string => (clone === 0 ? 'unchanged since' : `in clone ${clone}`),
     onDisk: 'On disk',
-    inBlockFile: (offset: string) => `byte ${offset} of its file “block”`,
+    inBlockFile: (offset: string) => `at byte ${offset}`,
     verbs: { kill: 'Kill', start: 'Start', resume: 'Resume', out: 'Mark out', in: 'Mark in' },
     history: 'While you watched',
     forget: 'Clear',
@@ -112,7 +111,7 @@ export const text = texts(
     verdicts: {
       chosen: (name) => `${name} 胜出且尚未被占用，于是入选。`,
       collision: (name) => `${name} 胜出，但已被占用：不能让一次故障带走两个副本。CRUSH 换一个 r 重试。`,
-      out: (name) => `${name} 胜出，但已被标记为 out，或因 reweight 让出此 PG。CRUSH 换一个 r 重试，因此只有它那份数据需要迁移。`,
+      out: (name) => `${name} 胜出，但已被标记为 out，或因 reweight 让出此 PG。CRUSH 换一个 r 重试。`,
       unusable: (name) => `${name} 胜出，但其中没有规则可用的条目。`,
     },
     noStraws: '没有显示签长的节点使用比 straw2 更早的算法。',
