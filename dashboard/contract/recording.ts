@@ -1,8 +1,8 @@
 // The recording of a cluster beside its pictures: log, events and samples, and how all of it reaches the page.
 //
-//   GET api/live/stream          Updates, as Server-Sent Events; the first of a connection has everything
-//   GET api/live/moment?at=MS    the Picture of a moment
-//   GET api/live/series?of=NAME  the Points of a Subject
+//   GET api/live/stream                  Updates, as Server-Sent Events; the first of a connection has everything
+//   GET api/live/moment?at=MS            the Picture of a moment
+//   GET api/live/series?of=NAME&last=MS  the Points of a Subject
 import type { Patch } from './patch.ts'
 
 export const LINES_MAX = 2000

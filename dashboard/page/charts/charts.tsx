@@ -39,23 +39,28 @@ const KINDS: readonly ChartKind[] = [
 /** A young recording fills the width, from this span on. */
 const SPAN_MS_MIN = 30_000
 
-function useGrowing(subject: Subject, earlier: readonly Point[] | undefined): readonly Point[] {
+function useGrowing(subject: Subject, earlier: readonly Point[] | undefined, keptMs: number): readonly Point[] {
   const known = useMemo(() => ({ points: earlier ?? [] }), [subject, earlier])
   const { atMs = 0, of } = sample.value ?? {}
   const values = of?.[subject]
   if (values && atMs > (known.points.at(-1)?.[0] ?? 0)) {
-    known.points = [...known.points.filter(([ms]) => ms >= atMs - SAMPLES_KEPT_MS), [atMs, ...values]]
+    known.points = [...known.points.filter(([ms]) => ms >= atMs - keptMs), [atMs, ...values]]
   }
   return known.points
 }
 
 export function Charts({ subject, spanMs, isBrief }: { subject: Subject; spanMs: number; isBrief?: boolean }) {
-  const earlier = useFetched((signal) => get<Point[]>('live/series', { of: subject }, signal), [subject], connection.value)
-  const points = useGrowing(subject, earlier.value)
+  const keptMs = isPast.value ? SAMPLES_KEPT_MS : spanMs
+  const earlier = useFetched(
+    (signal) => get<Point[]>('live/series', { of: subject, last: keptMs }, signal),
+    [subject],
+    `${connection.value} ${keptMs}`,
+  )
+  const points = useGrowing(subject, earlier.value, keptMs)
   if (earlier.error) return <Loaded from={earlier}>{() => null}</Loaded>
   const toMs = (isPast.value ? undefined : sample.value?.atMs) ?? picture.value?.atMs ?? 0
   const firstMs = points[0]?.[0] ?? toMs
-  if (earlier.value && isPast.value && toMs < firstMs) return <Notice>{text.noSamples}</Notice>
+  if (!earlier.isLoading && isPast.value && toMs < firstMs) return <Notice>{text.noSamples}</Notice>
   const fromMs = Math.max(toMs - spanMs, Math.min(firstMs, toMs - SPAN_MS_MIN))
   return (
     <div class={`columns ${isBrief ? 'charts-brief' : 'charts-full'}`}>

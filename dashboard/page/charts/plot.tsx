@@ -17,7 +17,6 @@ const CURVES = {
   used: { tone: 'info', dash: [] },
 } satisfies Record<string, { tone: Tone; dash: number[] }>
 const POWERS_OF_TWO = Array.from({ length: 53 }, (_, power) => 2 ** power)
-const FONT = '11px system-ui, sans-serif'
 
 export interface ChartKind {
   readonly name: keyof typeof text.charts
@@ -29,6 +28,8 @@ export interface ChartKind {
 function drawFaults(plot: uPlot): void {
   const { ctx, bbox } = plot
   ctx.save()
+  // Paler than a curve, so that none is taken for a peak.
+  ctx.globalAlpha = 0.5
   for (const event of events.peek()) {
     const x = plot.valToPos(event.atMs / 1000, 'x', true)
     if (event.kind !== 'fault' || x < bbox.left || x > bbox.left + bbox.width) continue
@@ -46,7 +47,7 @@ function lonely({ data }: uPlot, series: number): number[] {
 }
 
 function optionsOf({ curves, isBytes, format }: ChartKind): Omit<uPlot.Options, 'width' | 'height'> {
-  const axis = { stroke: colour('muted'), font: FONT, ticks: { show: false } }
+  const axis = { stroke: colour('muted'), font: `11px ${getComputedStyle(document.body).fontFamily}`, ticks: { show: false } }
   const series = curves.map(([name]): uPlot.Series => {
     const stroke = colour(`${CURVES[name].tone}-fill`)
     const points = { show: false, filter: lonely, size: 4, fill: stroke }

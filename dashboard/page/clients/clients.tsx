@@ -1,4 +1,5 @@
 // The view of clients: who is connected, who holds which lock, and who is fenced off.
+import './clients.css'
 import { useEffect, useState } from 'preact/hooks'
 import type { Clients, Listing } from '../../contract/clients.ts'
 import { Badge, Card, type Column, CommandLine, formatDate, Notice, Table } from '../kit/mod.ts'
@@ -35,7 +36,7 @@ export function ClientsView() {
     ),
   }
   return (
-    <div class="columns">
+    <div class="columns clients">
       <div class="stack">
         <Section
           name="monitorSessions"

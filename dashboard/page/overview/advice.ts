@@ -10,7 +10,7 @@ export const advices = {
   monitorDown: {
     codes: ['MON_DOWN'],
     en: 'A monitor is out of the quorum. The cluster works while more than half of them agree. Bring it back before another one fails.',
-    zh: '有监视器脱离了法定多数。只要过半数的监视器保持一致，集群就能工作。请在下一个监视器出故障之前恢复它。',
+    zh: '有监视器不在法定人数之列。只要过半数的监视器保持一致，集群就能工作。请在下一个监视器出故障之前恢复它。',
   },
   osdDown: {
     codes: ['OSD_DOWN'],

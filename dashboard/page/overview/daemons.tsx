@@ -9,9 +9,10 @@ import { text } from './texts.ts'
 
 const CHIPS_MAX = 36
 
-function wordsOf({ name, kind, faults, rankState }: Daemon, condition: Condition, { quorum }: Picture): readonly string[] {
+function wordsOf({ name, kind, faults, rankState }: Daemon, condition: Condition, { quorum, silence }: Picture): readonly string[] {
   if (condition === 'faulty') return faults
   if (condition !== 'up') return [mapText.conditions[condition], ...faults]
+  if (silence) return []
   if (kind === 'mds') return [rankState === 'up:active' ? text.roles.active : (rankState ?? text.roles.standby)]
   return name === quorum.leader ? [text.roles.leader] : []
 }

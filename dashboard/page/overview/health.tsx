@@ -50,9 +50,10 @@ export function HealthCard({ picture }: { picture: Picture }) {
       {health === 'HEALTH_OK' && <p>{text.allIsWell}</p>}
       {health === 'silent' ? (
         <div class="overview-check stack tight tone-error">
-          <h3 lang="en">{picture.silence?.cause}</h3>
+          <h3>{text.noAnswer}</h3>
           <p class="muted">{text.noQuorum}</p>
           <Remedies remedies={reviveAll(picture, 'mon')} />
+          <small lang="en">{picture.silence?.cause}</small>
         </div>
       ) : (
         gravest.map((check) => <Check key={check.code} check={check} picture={picture} />)

@@ -4,7 +4,10 @@ import { Action, href } from '../kit/mod.ts'
 import { text } from './texts.ts'
 
 export function Hints({ picture }: { picture: Picture }) {
-  const victim = picture.daemons.findLast(({ kind, state }) => kind === 'osd' && state === 'running')?.name
+  const canSpareOne = picture.pools.every(({ size, minSize }) => size > minSize)
+  const osds = picture.daemons.filter(({ kind }) => kind === 'osd')
+  // Health lags behind a kill: a second click must not end another OSD.
+  const victim = canSpareOne && osds.every(({ state }) => state === 'running') && osds.at(-1)?.name
   const hint = (view: keyof typeof text.hints) => (
     <li>
       <a href={href(view)}>{text.hints[view][0]}</a>
@@ -14,6 +17,7 @@ export function Hints({ picture }: { picture: Picture }) {
   return (
     <div class="overview-hints">
       <h3>{text.tryThis}</h3>
+      <p class="muted">{text.primer}</p>
       <ol>
         {hint('faults')}
         {victim && (

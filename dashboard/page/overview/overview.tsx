@@ -1,7 +1,8 @@
 // The overview: the whole cluster on one screen.
 import './overview.css'
+import type { Change } from '../../contract/recording.ts'
 import { Charts } from '../charts/charts.tsx'
-import { Card, href } from '../kit/mod.ts'
+import { Card, Empty, href } from '../kit/mod.ts'
 import { Connecting } from '../live/status.tsx'
 import { events, picture } from '../live/store.ts'
 import { PgCells } from '../pgs/cells.tsx'
@@ -12,12 +13,14 @@ import { HealthCard } from './health.tsx'
 import { text } from './texts.ts'
 
 const RECENT_EVENTS = 6
+/** Each fault brings many of these, which would crowd it out. */
+const ROUTINE: readonly Change['what'][] = ['upThru', 'pgTemp', 'pgTempOver', 'raised', 'cleared']
 const CHART_MS = 300_000
 
 export function Overview() {
   const shown = picture.value
   if (!shown) return <Connecting />
-  const recent = events.value.filter(({ atMs, changes }) => atMs <= shown.atMs && changes.some(({ what }) => what !== 'upThru'))
+  const recent = events.value.filter(({ atMs, changes }) => atMs <= shown.atMs && changes.some(({ what }) => !ROUTINE.includes(what)))
   return (
     <>
       <Figures picture={shown} />
@@ -28,7 +31,7 @@ export function Overview() {
             <Daemons picture={shown} />
           </Card>
           <Card title={text.pgs} actions={<a href={href('pgs')}>{text.closer}</a>}>
-            <PgCells />
+            {shown.epoch > 0 ? <PgCells /> : <Empty>{text.noAnswer}</Empty>}
           </Card>
         </div>
       </div>

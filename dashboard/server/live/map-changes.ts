@@ -7,7 +7,7 @@ import { flagsOf } from './map-picture.ts'
 type Settings = Readonly<Record<string, string | number>>
 /** "size 3 → 2, min_size 2 → 1" */
 function settingsChanged(before: Settings, after: Settings): string {
-  const shown = (value: string | number = ''): string => String(value) || '–'
+  const shown = (value: string | number = ''): string => String(value) || "''"
   return Object.keys({ ...before, ...after })
     .filter((name) => before[name] !== after[name])
     .map((name) => `${name} ${shown(before[name])} → ${shown(after[name])}`)

@@ -46,15 +46,20 @@ function clientsRoute(host: ClusterHost, recorder: Recorder): (call: Call) => vo
   }
 }
 
+/** @throws HttpError 400. */
+function milliseconds(call: Call, name: string): number {
+  const given = required(call, name)
+  if (!/^\d{1,15}$/.test(given)) throw new HttpError(400, `'${name}' is a whole number of milliseconds, not '${given}'`)
+  return Number(given)
+}
+
 export function routes(host: ClusterHost): Routes {
   const recorder = new Recorder(host)
   return {
     'GET stream': (call) => recorder.watch(pushing(call, updatesOf(recorder)), call.signal),
-    'GET series': (call) => recorder.series.of(required(call, 'of')),
+    'GET series': (call) => recorder.series.of(required(call, 'of'), Date.now() - milliseconds(call, 'last')),
     'GET moment': async (call) => {
-      const at = required(call, 'at')
-      if (!/^\d{1,15}$/.test(at)) throw new HttpError(400, `'at' is a time in milliseconds since 1970, not '${at}'`)
-      const picture = await recorder.pictureAt(Number(at))
+      const picture = await recorder.pictureAt(milliseconds(call, 'at'))
       if (!picture) throw new HttpError(404, "neither the recording nor the monitors' maps reach back to that moment")
       return picture
     },

@@ -20,8 +20,9 @@ export class Series {
     this.#rows.splice(0, firstKept)
     this.#last = sample
   }
-  of(subject: string): Point[] {
-    return this.#rows.flatMap(({ atMs, subjects, values }): Point[] => {
+  of(subject: string, sinceMs = 0): Point[] {
+    const rows = this.#rows.filter(({ atMs }) => atMs >= sinceMs)
+    return rows.flatMap(({ atMs, subjects, values }): Point[] => {
       const from = subjects.indexOf(subject) * MEASURES.length
       return from < 0 ? [] : [[atMs, ...Array.from(values.subarray(from, from + MEASURES.length), rounded)]]
     })
