@@ -23,8 +23,9 @@ export const imageSpec = ({ pool, namespace }: Place, image: string): string => 
 /** `rbd VERB` of images (NAME or NAME@SNAP) in one place. A pool's name may hold what separates the parts of a spec. */
 export function rbdWords(verb: string, place: Place, images: readonly string[], flags: readonly string[] = []): string[] {
   const isPlain = !/^-|[/@]/.test(place.pool + place.namespace)
+  const target = images.length > 1 ? [`--dest-pool=${place.pool}`, `--dest-namespace=${place.namespace}`] : []
   const rest = isPlain
     ? [...images.map((image) => imageSpec(place, image)), ...flags]
-    : [...placeFlags(place.pool, place.namespace), ...flags, '--', ...images]
+    : [...placeFlags(place.pool, place.namespace), ...target, ...flags, '--', ...images]
   return ['rbd', ...verb.split(' '), ...rest]
 }

@@ -26,7 +26,10 @@ export function Snapshots({
           title={text.clone}
           class="small"
           inputs={{ to: nameInput() }}
-          commands={({ to }) => [rbdWords('clone', place, [`${image}@${snapshot}`, to])]}
+          commands={({ to }) => [
+            ...(turn === 'protect' ? [snap(turn, snapshot)] : []),
+            rbdWords('clone', place, [`${image}@${snapshot}`, to]),
+          ]}
           onDone={({ to }) => show(to)}
         />
         <FormButton title={text[turn]} class="small" commands={() => [snap(turn, snapshot)]} onDone={stay} />

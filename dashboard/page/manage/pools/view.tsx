@@ -1,5 +1,7 @@
 // The view of pools: their list, and the form that makes one.
+
 import type { Picture, Pool } from '../../../contract/live.ts'
+import { Copies } from '../../follow/mod.ts'
 import { Card, formatBytes, formatNumber, go, href, route, Table } from '../../kit/mod.ts'
 import { latest } from '../../live/store.ts'
 import { FormButton } from '../form.tsx'
@@ -78,6 +80,7 @@ export function Pools() {
         />
       </Card>
       {chosen && <PoolCards key={chosen.id} pool={chosen} epoch={picture.epoch} />}
+      {chosen && <Copies pool={chosen.name} />}
     </>
   )
 }

@@ -1,0 +1,117 @@
+// The dashboard's frame, and its views of pools, images and users, in a real browser.
+import { createServer, request } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import type { Browser, Locator } from 'playwright-core'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { barriers, hasChromium, launchBrowser, MARKUP, type Visit, visit } from '../support/dashboard.ts'
+import { sepiolaOk } from '../support/program.ts'
+import { Cluster } from '../support/shipped.ts'
+
+describe.skipIf(!hasChromium)('in chromium', () => {
+  let cluster: Cluster
+  let browser: Browser
+  let tab: Visit
+  beforeAll(async () => {
+    ;[cluster, browser] = await Promise.all([Cluster.start({ dashboard: true }), launchBrowser()])
+    tab = await visit(browser, cluster.dashboard)
+  })
+  afterEach(() => expect(tab.problems).toEqual([]))
+  afterAll(async () => {
+    await browser?.close()
+    await cluster?.stop()
+  })
+
+  const card = (name: string): Locator => tab.page.getByRole('region', { name, exact: true })
+  const asked = async (...words: string[]) => JSON.parse(await sepiolaOk(['--dir', cluster.dir, '--format', 'json', ...words]))
+
+  /** By the keyboard alone. @returns what the form has to object; '' when it has done its work. */
+  async function submit(where: Locator, title: string, fields: Record<string, string> = {}): Promise<string> {
+    await where.getByRole('button', { name: `${title}…` }).press('Enter')
+    const dialog = tab.page.locator('dialog')
+    for (const [label, value] of Object.entries(fields)) {
+      if (label === 'Protection' || label === 'Used for') await dialog.getByLabel(label).selectOption(value)
+      else await dialog.getByLabel(label, { exact: true }).fill(value)
+    }
+    await dialog.locator('[type=submit]').press('Enter')
+    await tab.page.locator('dialog:not(:has([role=alert]))').waitFor({ state: 'detached' })
+    const objections = await dialog.getByRole('alert').allTextContents()
+    await tab.page.keyboard.press('Escape')
+    return objections.join()
+  }
+
+  test('a pool is made, given a snapshot and a quota, and removed, though its name is an option', async () => {
+    await tab.show('pools')
+    expect(await submit(card('All pools'), 'New pool', { Name: '-o', 'Placement groups': '2', Protection: 'erasure' })).toBe('')
+    expect(await submit(card('Snapshots'), 'New snapshot', { Name: MARKUP })).toBe('')
+    expect(await submit(card('-o'), 'Quota', { 'Bytes at most': '2G' })).toBe('')
+    await card('Snapshots').getByText(MARKUP).waitFor()
+    expect((await asked('osd', 'pool', 'ls', 'detail')).at(-1)).toMatchObject({
+      pool_name: '-o',
+      erasure_code_profile: 'k2m1',
+      quota_max_bytes: 2 ** 31,
+    })
+    expect(await barriers(tab.page)).toEqual([])
+    expect(await submit(card('-o'), 'Remove')).toBe('')
+    await card('-o').waitFor({ state: 'detached' })
+  })
+
+  test('an image is made, grown, given a snapshot and cloned, and a mistake is told in its form', async () => {
+    const pool = 'a/b@c'
+    await tab.show('pools')
+    expect(await submit(card('All pools'), 'New pool', { Name: pool, 'Placement groups': '2', 'Used for': 'rbd' })).toBe('')
+    await tab.show('images')
+    expect(await submit(card('Images of the pool'), 'New image', { Name: MARKUP, Size: 'much' })).toContain("not 'much'")
+    expect(await submit(card('Images of the pool'), 'New image', { Name: MARKUP, Size: '8M' })).toBe('')
+    expect(await submit(card(MARKUP), 'Grow', { Size: '12M' })).toBe('')
+    expect(await submit(card('Snapshots'), 'New snapshot', { Name: 'first' })).toBe('')
+    expect(await submit(card('Snapshots'), 'Clone', { Name: '--dir' })).toBe('')
+    await card('--dir').getByText(`${pool}/${MARKUP}@first`).waitFor()
+    expect(await asked('rbd', 'info', '-p', pool, '--', '--dir')).toMatchObject({ size: 12 << 20, parent: { image: MARKUP } })
+  })
+
+  test('users of both kinds are made and changed, and a secret shows only when asked for', async () => {
+    await tab.show('users')
+    expect(await submit(card('Users of S3'), 'New user', { 'User ID': 'ada', 'Display name': MARKUP })).toBe('')
+    expect(await submit(card('ada'), 'Suspend')).toBe('')
+    const user = await asked('user', 'info', '--uid', 'ada')
+    expect(user).toMatchObject({ display_name: MARKUP, suspended: 1 })
+    expect(await tab.page.content()).not.toContain(user.keys[0].secret_key)
+    await card('Keys').getByRole('button', { name: 'Show' }).click()
+    await card('Keys').getByText(user.keys[0].secret_key).waitFor()
+    const others = card('Users of RADOS, images and files')
+    expect(await submit(others, 'New user', { Name: 'app' })).toBe('')
+    expect(await submit(others, 'Capabilities', { osd: 'allow r pool=data' })).toBe('')
+    await others.getByText('mon: allow r osd: allow r pool=data').waitFor()
+  })
+
+  test('on a dark Chinese phone behind a proxy that changes path and Host, one signs in, stays so, and signs out', async () => {
+    const proxy = createServer((from, to) => {
+      const { host: _, ...headers } = from.headers
+      const onward = request(cluster.dashboard.url + from.url?.slice('/store/'.length), { method: from.method, headers, agent: false })
+      from.pipe(onward).on('error', () => to.destroy())
+      onward.on('response', (answer) => answer.pipe(to.writeHead(answer.statusCode ?? 502, answer.headers)))
+      to.on('close', () => onward.destroy())
+    })
+    await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve))
+    onTestFinished(() => proxy.close().closeAllConnections())
+    const url = `http://localhost:${(proxy.address() as AddressInfo).port}/store/#/pools`
+    const { page, problems } = await visit(
+      browser,
+      { url },
+      { locale: 'zh-CN', colorScheme: 'dark', viewport: { width: 360, height: 740 } },
+    )
+    await page.getByLabel('密码').fill('a guess')
+    await page.keyboard.press('Enter')
+    await page.getByText('这不是此集群的密码').waitFor()
+    expect(await barriers(page)).toEqual([])
+    await page.getByLabel('密码').fill(cluster.dashboard.password)
+    await page.keyboard.press('Enter')
+    await page.getByRole('link', { name: '.rgw.root' }).waitFor()
+    await page.reload()
+    await page.getByRole('button', { name: '菜单' }).click()
+    await page.getByRole('button', { name: 'English' }).click()
+    await page.getByRole('button', { name: 'Sign out' }).click()
+    await page.getByLabel('Password').waitFor()
+    expect(problems).toEqual([])
+  })
+})
