@@ -2,6 +2,7 @@
 //
 // - It has a connection of its own: evicting a session fences its connection, which must not be the whole dashboard's.
 // - One that was evicted, or has a call that got no answer, serves no new request and ends with its last. So nothing piles up.
+// - It is let go only when a metadata server answers: the next one would make all clients wait for a session that has left unheard.
 import { currentFsMap, FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import type { ClusterHost } from '../../host.ts'
@@ -57,14 +58,21 @@ export class Mounts {
     } catch (error) {
       const { code, status } = error as { code?: string; status?: number }
       if (!fs || status === 504 || code === 'ESHUTDOWN' || code === 'EIO') this.#retire(mount)
-      throw error
+      throw fs && code === 'ESHUTDOWN' ? new HttpError(503, "the metadata server has evicted the dashboard's session: try again") : error
     } finally {
-      if (--mount.users === 0) mount.idle = setTimeout(() => this.#end(mount), mount === this.#current ? IDLE_MS : 0).unref()
+      if (--mount.users === 0) mount.idle = setTimeout(() => this.#endWhenHeard(mount), mount === this.#current ? IDLE_MS : 0).unref()
     }
   }
 
   #retire(mount: Mount): void {
     if (mount === this.#current) this.#current = undefined
+  }
+
+  async #endWhenHeard(mount: Mount): Promise<void> {
+    this.#retire(mount)
+    // No cache answers this call. It fails where there is no session to end.
+    await mount.ready.then(({ fs }) => fs.statfs('/')).catch(() => {})
+    await this.#end(mount)
   }
 
   /** Failures lose nothing: what was acknowledged is durable, and each request has been told its own. */
