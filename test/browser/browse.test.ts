@@ -247,6 +247,12 @@ test('a file that is replaced through a link keeps its mode', async () => {
   expect([await fs.readFile('/private', 'utf8'), (await fs.stat('/private')).mode & 0o777]).toEqual(['new', 0o640])
 })
 
+test('a bucket is not taken for a key, nor a key or a folder for its bucket', async () => {
+  expect((await call('buckets/bucket', { bucket: `${bucket}/key` }, { method: 'PUT' })).status).toBe(400)
+  expect((await call('buckets/content', { bucket, key: '' }, { method: 'DELETE' })).status).toBe(400)
+  expect((await call('buckets/folder', { bucket, prefix: '' }, { method: 'DELETE' })).status).toBe(400)
+})
+
 test('without a gateway the error names each one', async () => {
   await cluster.kill('rgw.b')
   expect(await (await call('buckets/list', { bucket })).text()).toMatch(/no S3 gateway answers \(rgw.b: .*rgw.a: not running/)

@@ -3,6 +3,7 @@ import { parseXml, xmlDocument } from '../../../../src/rgw/xml.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import type { Content } from '../download.ts'
+import { WRITE_MS } from '../patience.ts'
 import type { Upload } from '../upload.ts'
 import { type AskS3, field } from './gateways.ts'
 import { keysBelow } from './listings.ts'
@@ -46,7 +47,14 @@ export async function keyContent(ask: AskS3, target: S3Target & { key: string })
     size: Number(headers['content-length']),
     etag,
     read: async (offset, length) =>
-      (await ask({ method: 'GET', ...target, headers: { 'if-match': etag, range: `bytes=${offset}-${offset + length - 1}` } })).body,
+      (
+        await ask({
+          method: 'GET',
+          ...target,
+          waitMs: WRITE_MS,
+          headers: { 'if-match': etag, range: `bytes=${offset}-${offset + length - 1}` },
+        })
+      ).body,
   }
 }
 

@@ -17,7 +17,12 @@ const COPY_MS = 500_000
 const LISTINGS_MAX = 16
 const RECORDS_SILENT = "the buckets' records cannot be read: PGs of the gateway's pools are not active"
 
-const bucketOf = (call: Call): string => filled(call, 'bucket')
+function bucketOf(call: Call): string {
+  const bucket = filled(call, 'bucket')
+  // The gateway would take the rest for a key.
+  if (bucket.includes('/')) throw new HttpError(400, "a bucket's name has no slash")
+  return bucket
+}
 const targetOf = (call: Call) => ({ bucket: bucketOf(call), key: filled(call, 'key'), version: optional(call, 'version') || undefined })
 const isPair = (pair: unknown): pair is Pair => Array.isArray(pair) && pair.length === 2 && pair.every((part) => typeof part === 'string')
 
