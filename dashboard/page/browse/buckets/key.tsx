@@ -103,8 +103,11 @@ export function KeyPanel({ target, prefix }: { target: Key; prefix: string }) {
   const isKeeping = versioning === 'Enabled'
   const isGone = details.error instanceof ApiError && details.error.status === 404
   const removal = () => ({ ...remove(target), after: () => isKeeping || go('buckets', { bucket, prefix }) })
+  const action = !isGone && !version && (
+    <Prompt label={text.delete} class="danger small" warning={isKeeping ? s3Text.askMark(key) : text.askDelete(key)} change={removal} />
+  )
   return (
-    <ItemPanel name={key.slice(prefix.length)} back={href('buckets', { bucket, prefix })}>
+    <ItemPanel action={action} name={key.slice(prefix.length)} back={href('buckets', { bucket, prefix })}>
       {version && <Notice>{s3Text.showsVersion(version)}</Notice>}
       {isGone ? <Notice tone="warn">{s3Text.gone}</Notice> : <Loaded from={details}>{(of) => <Details target={target} of={of} />}</Loaded>}
       {versioning !== 'Off' && (
@@ -118,13 +121,6 @@ export function KeyPanel({ target, prefix }: { target: Key; prefix: string }) {
               </ul>
             )}
           </Paged>
-        </Section>
-      )}
-      {!isGone && !version && (
-        <Section>
-          <div class="row">
-            <Prompt label={text.delete} warning={isKeeping ? s3Text.askMark(key) : text.askDelete(key)} change={removal} />
-          </div>
         </Section>
       )}
     </ItemPanel>

@@ -22,7 +22,7 @@ const Stat = ({ of }: { of: FileDetails }) => (
       items={[
         [fsText.target, of.target],
         [text.size, of.size === undefined ? undefined : formatBytes(of.size)],
-        [text.modified, formatDate(of.modifiedMs ?? 0)],
+        [text.modified, of.modifiedMs ? formatDate(of.modifiedMs) : undefined],
         [fsText.mode, permissions(of.mode)],
         [text.owner, `${of.uid}:${of.gid}`],
         [fsText.inode, `0x${of.ino.toString(16)}`],
@@ -51,16 +51,20 @@ function Changes({ path, isFolder }: { path: string; isFolder?: boolean }) {
   }
   const removal = () => ({ words: ['fs', 'rm', ...(isFolder ? ['-r'] : []), path], after: () => go('files', { path: parentOf(path) }) })
   return (
-    <Section>
-      <div class="row">
-        <Prompt label={fsText.rename} fields={[{ label: text.name, initial: nameOf(path), hint: fsText.renameHint }]} change={rename} />
-        <Prompt
-          label={isFolder ? text.deleteFolder : text.delete}
-          warning={isFolder ? text.askDeleteFolder(path) : text.askDelete(path)}
-          change={removal}
-        />
-      </div>
-    </Section>
+    <>
+      <Prompt
+        label={fsText.rename}
+        class="small"
+        fields={[{ label: text.name, initial: nameOf(path), hint: fsText.renameHint }]}
+        change={rename}
+      />
+      <Prompt
+        label={isFolder ? text.deleteFolder : text.delete}
+        warning={isFolder ? text.askDeleteFolder(path) : text.askDelete(path)}
+        class="danger small"
+        change={removal}
+      />
+    </>
   )
 }
 
@@ -68,7 +72,7 @@ export function FolderPanel({ path, details }: { path: string; details: FileDeta
   const snap = (verb: string) => (name: string) => ['fs', 'snap', verb, ...operands(path, name)]
   const linkOf = (name: string): string => href('files', { path: resolve(path, `.snap/${name}`) })
   return (
-    <Card title={<Name of={nameOf(path) || fsText.root} />}>
+    <Card title={<Name of={nameOf(path) || fsText.root} />} actions={<Changes path={path} isFolder />}>
       <Stat of={details} />
       {!isInSnapshot(path) && (
         <Section title={text.snapshots}>
@@ -78,7 +82,6 @@ export function FolderPanel({ path, details }: { path: string; details: FileDeta
           </Paged>
         </Section>
       )}
-      <Changes path={path} isFolder />
     </Card>
   )
 }
@@ -86,7 +89,7 @@ export function FolderPanel({ path, details }: { path: string; details: FileDeta
 export function FilePanel({ path }: { path: string }) {
   const details = useAnswer<FileDetails>('files/details', { path })
   return (
-    <ItemPanel name={nameOf(path)} back={href('files', { path: parentOf(path) })}>
+    <ItemPanel action={details.value && <Changes path={path} />} name={nameOf(path)} back={href('files', { path: parentOf(path) })}>
       <Loaded from={details}>
         {(file) => (
           <>
@@ -105,7 +108,6 @@ export function FilePanel({ path }: { path: string }) {
             )}
             {file.kind === 'link' && !file.leadsTo && <Notice tone="warn">{fsText.dangling}</Notice>}
             <Stat of={file} />
-            <Changes path={path} />
           </>
         )}
       </Loaded>

@@ -88,21 +88,17 @@ export function ObjectPanel(props: Props) {
   const listing = { pool: place.pool, only: place.only }
   const details = useAnswer<ObjectDetails>('objects/details', place)
   const removal = () => ({ words: rados(place, 'rm', name), after: () => go('objects', listing) })
+  const action = !place.snap && (
+    <Prompt label={text.delete} class="danger small" warning={`${text.askDelete(name)} ${warning}`} change={removal} />
+  )
   return (
-    <ItemPanel name={name} back={href('objects', listing)}>
+    <ItemPanel action={action} name={name} back={href('objects', listing)}>
       {place.snap && (
         <Notice>
           {text.inSnapshot} <a href={href('objects', { ...place, snap: undefined })}>{radosText.showNow}</a>
         </Notice>
       )}
       <Loaded from={details}>{(of) => <Details {...props} of={of} />}</Loaded>
-      {!place.snap && (
-        <Section>
-          <div class="row">
-            <Prompt label={text.delete} warning={`${text.askDelete(name)} ${warning}`} change={removal} />
-          </div>
-        </Section>
-      )}
     </ItemPanel>
   )
 }

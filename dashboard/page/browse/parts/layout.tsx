@@ -55,7 +55,17 @@ export function Browser(props: {
 }
 
 /** Takes the focus, and gives it back to its row. @param back the address without the item. */
-export function ItemPanel({ name, back, children }: { name: string; back: string; children: ComponentChildren }) {
+export function ItemPanel({
+  name,
+  back,
+  action,
+  children,
+}: {
+  name: string
+  back: string
+  action: ComponentChildren
+  children: ComponentChildren
+}) {
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
     const row = document.querySelector<HTMLElement>('.browse-list tr[aria-current] a')
@@ -68,9 +78,12 @@ export function ItemPanel({ name, back, children }: { name: string; back: string
         <h2 ref={heading} tabIndex={-1}>
           <Name of={name} />
         </h2>
-        <a class="button quiet small" href={back}>
-          {text.close}
-        </a>
+        <div class="row">
+          {action}
+          <a class="button quiet small" href={back}>
+            {text.close}
+          </a>
+        </div>
       </div>
       {children}
     </section>

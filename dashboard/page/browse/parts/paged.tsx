@@ -1,10 +1,13 @@
 // Paged: one page of a listing of any length, with the way to the next and back. The browser holds no more than that page.
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import type { Page } from '../../../contract/browse.ts'
+import { PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
 import { get, Loaded, type Query, useFetched } from '../../kit/mod.ts'
 import { changes } from '../door.ts'
 import { text } from '../texts.ts'
+
+/** For so long short answers are gathered into one page: a few objects in many PGs come in several. */
+const GATHER_MS = 1500
 
 interface Props<T> {
   readonly route: string
@@ -17,10 +20,15 @@ function Pages<T>({ route, query, children }: Props<T>) {
   const [isSearching, setSearching] = useState(false)
   async function load(signal: AbortSignal): Promise<Page<T>> {
     setSearching(false)
-    for (let cursor = cursors.at(-1); ; setSearching(true)) {
+    const entries: T[] = []
+    const until = performance.now() + GATHER_MS
+    for (let cursor = cursors.at(-1); ; ) {
       const page = await get<Page<T>>(`browse/${route}`, { ...query, cursor }, signal)
-      if (page.entries.length > 0 || page.next === undefined) return page
+      entries.push(...page.entries)
       cursor = page.next
+      const isLate = performance.now() > until
+      if (cursor === undefined || entries.length > (isLate ? 0 : PAGE_ENTRIES / 2)) return { entries, next: cursor }
+      setSearching(isLate)
     }
   }
   // The last page stays until the next has come, and the buttons with it.

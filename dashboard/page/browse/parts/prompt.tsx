@@ -23,9 +23,11 @@ interface Props {
 function Form({ label, fields = [], warning, change, close }: Props & { close(): void }) {
   const [values, setValues] = useState(fields.map(({ initial = '' }) => initial))
   const { after, ...action } = change(...values)
+  const [openedAt] = useState(location.hash)
   const done = (): void => {
     close()
-    after?.()
+    // A change may end long after its user has gone to another view.
+    if (location.hash === openedAt) after?.()
     changed()
   }
   return (

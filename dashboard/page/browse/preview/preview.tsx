@@ -66,7 +66,7 @@ function Content(props: Props) {
     src: apiUrl(`browse/${item.door}/content`, { ...item.query, as, stamp }),
     onError: () => setFailed(true),
   }
-  if (isImage) return <img {...media} alt={text.preview} />
+  if (isImage) return <img {...media} alt={text.preview} draggable={false} />
   const Player = as.startsWith('audio') ? 'audio' : 'video'
   return <Player {...media} controls preload="metadata" aria-label={text.preview} />
 }

@@ -6,11 +6,12 @@ import { text } from '../texts.ts'
 import { droppedFiles } from './dropped.ts'
 import { cancel, type Destination, enqueue, isOpen, sendAgain, UPLOADS_MAX, type Upload, uploads } from './queue.ts'
 
+const ROWS_IN_SIGHT = 3
 const ROWS_MAX = 20
-/** In the order in which they deserve a row. */
+/** In the order in which they deserve a row. Questions come first, so that their buttons stay in place. */
 const tones: Readonly<Record<Upload['state'], Tone>> = {
-  sending: 'info',
   asking: 'warn',
+  sending: 'info',
   failed: 'error',
   waiting: 'neutral',
   cancelled: 'neutral',
@@ -95,7 +96,7 @@ export function Uploads() {
   const byState = Object.groupBy(all, ({ state }): string => state)
   const { asking = [], failed = [], done = [] } = byState
   const shown =
-    all.length <= 3
+    all.length <= ROWS_IN_SIGHT
       ? all
       : Object.keys(tones)
           .flatMap((state) => byState[state]?.slice(0, ROWS_MAX) ?? [])
