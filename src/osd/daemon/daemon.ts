@@ -118,7 +118,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
     this.pace = new RecoveryPace(this.env, this.options, () => this.recoverySlots.reconsider())
     this.recoverySlots = new Throttle(
       () => this.pace.slots,
-      (used) => this.pace.underWay(used),
+      (used, isUnused) => this.pace.underWay(used, isUnused),
     )
     this.localReserver = new Reserver(() => this.options.get('osd_max_backfills'))
     this.remoteReserver = new Reserver(() => this.options.get('osd_max_backfills'))

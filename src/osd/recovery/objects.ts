@@ -91,12 +91,16 @@ export class ObjectRecovery {
       const next = this.#next()
       if (!next) return
       if (!host.recoverySlots.tryTake()) {
-        this.#asking = host.recoverySlots.take(() => {
+        let isGranted = false
+        const giveUp = host.recoverySlots.take(() => {
+          isGranted = true
           this.#asking = undefined
           // The slot was kept for us: give it back and take it in the ordinary way.
-          host.recoverySlots.release()
+          host.recoverySlots.release(true)
           this.#advanced()
         })
+        // A pause may have ended between the two questions.
+        if (!isGranted) this.#asking = giveUp
         return
       }
       this.#slots++

@@ -92,9 +92,9 @@ export class RecoveryPace {
       if (this.#look(now)) this.#changed()
     }
   }
-  /** So many objects are under way from now on. */
-  underWay(used: number): void {
-    const ended = used < this.#used
+  /** So many objects are under way from now on. No pause follows a slot that comes back unused: whoever waited for it would never begin. */
+  underWay(used: number, isUnused = false): void {
+    const ended = used < this.#used && !isUnused
     this.#used = used
     this.#disturbed = true
     if (!ended) return

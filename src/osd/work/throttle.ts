@@ -1,12 +1,12 @@
 // A bounded number of slots, handed out in order of asking; the bound may change at any time.
 export class Throttle {
   readonly #max: () => number
-  readonly #onUse: (used: number) => void
+  readonly #onUse: (used: number, isUnused?: boolean) => void
   #used = 0
   readonly #waiting: { readonly granted: () => void; cancelled: boolean }[] = []
 
   /** `onUse` hears how many slots are taken whenever that changes. */
-  constructor(max: () => number, onUse: (used: number) => void = () => {}) {
+  constructor(max: () => number, onUse: (used: number, isUnused?: boolean) => void = () => {}) {
     this.#max = max
     this.#onUse = onUse
   }
@@ -27,8 +27,9 @@ export class Throttle {
       request.cancelled = true
     }
   }
-  release(): void {
-    this.#onUse(--this.#used)
+  /** @param isUnused no work was done in the slot. */
+  release(isUnused = false): void {
+    this.#onUse(--this.#used, isUnused)
     this.#grant()
   }
   /** The bound has grown. */

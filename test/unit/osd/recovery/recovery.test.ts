@@ -237,3 +237,12 @@ test('a target that is too full takes no backfill, says so, and takes it when it
   await cluster.waitClean()
   expect(await cluster.differences()).toEqual([])
 })
+
+test('recovery that pauses after each object comes to its end', async () => {
+  const cluster = await cleanCluster({ pgNum: 8, options: { osd_recovery_sleep_ms: 100 } })
+  await fallBehind(cluster, 2, 30)
+  await cluster.start(2)
+  await cluster.world.run(1000)
+  await cluster.waitClean()
+  expect(await cluster.differences()).toEqual([])
+})
