@@ -1,7 +1,8 @@
 // Tiles: buckets inside each other, down to their OSDs. The more OSDs are in sight, the less is said of each: a card, a chip with its number, a dot.
-import type { Osd } from '../../contract/live.ts'
+import type { Osd, Pg } from '../../contract/live.ts'
 import { formatBytes, formatNumber, href } from '../kit/mod.ts'
 import { type Condition, conditions } from './condition.ts'
+import { HeldPgs } from './held.tsx'
 import { text } from './texts.ts'
 import type { Part } from './tree.ts'
 
@@ -15,6 +16,8 @@ export interface Scene {
   /** The bucket that has been entered. */
   readonly at?: string
   readonly selected?: number
+  /** By OSD; for cards only. */
+  readonly held?: ReadonlyMap<number, readonly Pg[]>
   osd(id: number): Osd
   condition(id: number): Condition
 }
@@ -41,7 +44,7 @@ function widthOf(parts: readonly Part[], density: Density): number {
 }
 
 /** Not a component: a thousand of those cost more than a frame. */
-function osdTile(id: number, scene: Scene) {
+function osdTile(id: number, scene: Scene, isNested: boolean) {
   const { density } = scene
   const [osd, condition] = [scene.osd(id), scene.condition(id)]
   const { tone, sign } = conditions[condition]
@@ -56,7 +59,7 @@ function osdTile(id: number, scene: Scene) {
       aria-label={density === 'cards' ? undefined : label}
       aria-current={id === scene.selected || undefined}
       // The keyboard reaches a dot by entering its bucket.
-      tabIndex={density === 'dots' && scene.at === undefined ? -1 : undefined}
+      tabIndex={density === 'dots' && isNested ? -1 : undefined}
       data-anchor={id}
       style={{ '--used': `${percent}%` }}
     >
@@ -66,6 +69,7 @@ function osdTile(id: number, scene: Scene) {
           <span>
             {sign} {text.conditions[condition]}
           </span>
+          <HeldPgs pgs={scene.held?.get(id) ?? []} />
           <small>{text.pgCount(formatNumber(osd.pgs))}</small>
           <small>{spaceText(osd)}</small>
         </>
@@ -85,14 +89,14 @@ function Bucket({ part, scene }: { part: Part; scene: Scene }) {
   const isTerse = scene.density === 'dots' && part.parts.length === 0
   const space = spaceOf(part, scene)
   return (
-    <div class={`map-bucket ${isLost ? 'map-lost' : ''}`} data-anchor={bucket?.id}>
+    <div class={`map-bucket ${isLost ? 'map-lost' : ''}`}>
       <a
         class="map-bucket-head"
         href={href('map', { at: bucket?.name })}
         title={`${bucket?.type} ${bucket?.name} · ${text.well(well, all.length)}`}
       >
         {!isTerse && <small>{bucket?.type}</small>}
-        <b>{bucket?.name}</b>
+        <b data-anchor={bucket?.id}>{bucket?.name}</b>
         {!isTerse && (
           <small class={well < all.length ? 'map-unwell' : ''}>
             {well}/{all.length}
@@ -100,12 +104,12 @@ function Bucket({ part, scene }: { part: Part; scene: Scene }) {
           </small>
         )}
       </a>
-      <Tiles part={part} scene={scene} />
+      <Tiles isNested part={part} scene={scene} />
     </div>
   )
 }
 
-export function Tiles({ part: { parts, own }, scene }: { part: Part; scene: Scene }) {
+export function Tiles({ part: { parts, own }, scene, isNested = false }: { part: Part; scene: Scene; isNested?: boolean }) {
   return (
     <>
       {parts.length > 0 && (
@@ -115,7 +119,7 @@ export function Tiles({ part: { parts, own }, scene }: { part: Part; scene: Scen
           ))}
         </div>
       )}
-      {own.length > 0 && <div class="map-osds">{own.map((id) => osdTile(id, scene))}</div>}
+      {own.length > 0 && <div class="map-osds">{own.map((id) => osdTile(id, scene, isNested))}</div>}
     </>
   )
 }

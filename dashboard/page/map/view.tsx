@@ -9,6 +9,7 @@ import { picture } from '../live/store.ts'
 import { Counts } from '../pgs/legend.tsx'
 import { Arrows } from './arrows.tsx'
 import { conditions, conditionsIn } from './condition.ts'
+import { pgsByOsd } from './held.tsx'
 import { Panel } from './panel.tsx'
 import { Recovery } from './recovery.tsx'
 import { text } from './texts.ts'
@@ -92,8 +93,10 @@ function CrushMap({ shown }: { shown: Picture }) {
   const named = conditionsIn(shown)
   const chosen = params.get('osd')
   const osd = chosen ? osds.get(Number(chosen)) : undefined
+  const density = densityOf(part)
   const scene: Scene = {
-    density: densityOf(part),
+    density,
+    held: density === 'cards' ? pgsByOsd(shown.pgs, part.all) : undefined,
     at,
     selected: osd?.id,
     osd: (id) => osds.get(id) as Osd,

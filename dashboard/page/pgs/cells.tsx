@@ -98,6 +98,9 @@ const inPixels = (box: Record<string, number>) => Object.fromEntries(Object.entr
 /** Small pools stand side by side, in blocks of so many cells across. */
 const BLOCK_COLUMNS = 8
 const BLOCK_ROWS = 4
+/** In pixels: room for a pool's name, and half of what lies between two pools. */
+const NAME_WIDTH = 172
+const GAP = 8
 
 /** @param height that all cells should take together, as long as each can be seen. */
 export function Cells({
@@ -113,7 +116,10 @@ export function Cells({
   // Two blocks fit beside each other on a phone, too.
   const pitch = pitchFor(pgs.length, width * height, Math.min(pitchMax, Math.floor(width / (2 * BLOCK_COLUMNS + 1))))
   const columnsFor = (count: number): number =>
-    Math.min(Math.floor(width / pitch), Math.max(BLOCK_COLUMNS, Math.ceil(120 / pitch), Math.ceil(count / BLOCK_ROWS)))
+    Math.min(
+      Math.floor(width / pitch),
+      Math.max(BLOCK_COLUMNS, Math.floor(Math.min(NAME_WIDTH, width / 2 - GAP) / pitch), Math.ceil(count / BLOCK_ROWS)),
+    )
   return (
     <div class="pgs-cells" ref={ref}>
       {pgs.length === 0 && <Empty>{text.none}</Empty>}

@@ -1,0 +1,96 @@
+// The map, the cells and the faults in a real browser: a cluster is broken and healed by click.
+import type { Browser, Page } from 'playwright-core'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { Cluster } from '../../cluster/mod.ts'
+import { barriers, hasChromium, launchBrowser, MARKUP, type Visit, visit } from '../support/dashboard.ts'
+
+describe.skipIf(!hasChromium)('with chromium', () => {
+  let cluster: Cluster
+  let browser: Browser
+  let seen: Visit
+  let page: Page
+  beforeAll(async () => {
+    cluster = await Cluster.start({ mons: 1, osds: 3, mds: 0, rgw: 0, store: 'block', dashboard: true })
+    browser = await launchBrowser()
+    seen = await visit(browser, cluster.dashboard!)
+    page = seen.page
+  })
+  afterEach(() => expect(seen.problems).toEqual([]))
+  afterAll(async () => {
+    await browser?.close()
+    await cluster?.stop()
+  })
+
+  const button = (name: string) => page.getByRole('button', { name, exact: true })
+  const link = (name: string | RegExp) => page.getByRole('link', { name }).first()
+  async function act(name: string): Promise<void> {
+    await button(name).click()
+    await page.getByText(`${name}: Done`).last().waitFor()
+  }
+
+  test('a copy that was damaged is found by a deep scrub and mended by a repair, whatever its name', async () => {
+    const name = `--dir=${MARKUP}`
+    await using rados = await cluster.connect()
+    await rados.monCommand({ prefix: 'osd pool create', pool: 'data', pg_num: 16 })
+    await (await rados.openPool('data')).writeFull(name, Buffer.from('whole'))
+    await seen.show('faults')
+    await page.getByRole('combobox', { name: 'Pool' }).selectOption('data')
+    await act('1. Damage')
+    await act('2. Deep scrub')
+    expect(await page.getByText('read_error').textContent()).toContain(name)
+    expect(await barriers(page)).toEqual([])
+    await act('3. Repair')
+    await page.getByText('Nothing to heal').waitFor()
+  })
+
+  test('arrow keys walk the cells, Enter opens a PG, and Escape leads back', async () => {
+    await seen.show('pgs', { pool: 'data' })
+    await page.getByText('move with the arrow keys').waitFor()
+    const cells = page.getByRole('listbox', { name: 'PGs of data' })
+    for (const key of ['Home', 'ArrowRight', 'ArrowDown', 'Enter']) await cells.press(key)
+    expect(await page.getByRole('region', { name: /^PG \d+\.9$/ }).textContent()).toContain('It serves reads and writes.')
+    expect(await barriers(page)).toEqual([])
+    for (const key of ['Escape', 'End']) await page.keyboard.press(key)
+    await cells.getByRole('option', { name: /^\d+\.f active/ }).waitFor()
+  })
+
+  test('an OSD that is added by click is found by entering its rack and host, and can be killed there', async () => {
+    await seen.show('faults')
+    await page.getByLabel('Host').fill('h9')
+    await page.getByLabel('Rack').fill('r9')
+    await act('Add an OSD')
+    await seen.show('map')
+    for (const name of [/^rack r9/, /^host h9/, /^osd\.3 up/]) await link(name).click()
+    expect(await page.locator('.map-crumbs a').allTextContents()).toEqual(['root default', 'rack r9', 'host h9'])
+    await act('Kill')
+    await link(/^osd\.3 × down/).waitFor()
+    expect(await barriers(page)).toEqual([])
+  })
+
+  test('faults are made without a quorum, and healed one by one or all at once', async () => {
+    await seen.show('faults', { daemon: 'osd.1' })
+    await button('mon.a up').click()
+    await act('Pause')
+    await button('osd.1 up').click()
+    await button('20 ms').click()
+    for (const name of ['Slow the disk', 'Delay packets', 'Speed it up']) await act(name)
+    await button('osd.2').click()
+    await act('Separate')
+    await expect
+      .poll(() => page.getByRole('region', { name: 'Heal' }).locator('.action > button').allTextContents(), { timeout: 30_000 })
+      .toEqual(['Reconnect', 'Relieve osd.1', 'Resume mon.a', 'Start osd.3'])
+    expect(cluster.faults('osd.1')).toEqual({ netDelayMs: 20 })
+    await button('Heal everything').click()
+    await page.getByText('Nothing to heal').waitFor()
+    await button('osd.3 up').waitFor()
+  })
+
+  test('a click writes a bounded number of objects into a new pool', async () => {
+    await act('Write objects')
+    await using rados = await cluster.connect()
+    const { length } = await Array.fromAsync((await rados.openPool('demo')).list())
+    expect(length).toBeGreaterThan(1)
+    // One more holds the record of the run.
+    expect(length).toBeLessThanOrEqual(501)
+  })
+})
