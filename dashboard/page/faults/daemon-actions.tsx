@@ -52,8 +52,8 @@ function ProcessActions({ daemon }: { daemon: Daemon }) {
   )
 }
 
-/** @param name osd.1, mon.a. @param isBrief leaves out the faults of disk and network. */
-export function DaemonActions({ name, isBrief }: { name: string; isBrief?: boolean }) {
+/** @param name osd.1, mon.a. */
+export function DaemonActions({ name }: { name: string }) {
   const now = latest.value
   if (!now) return null
   const daemon = now.daemons.find((one) => one.name === name)
@@ -63,7 +63,7 @@ export function DaemonActions({ name, isBrief }: { name: string; isBrief?: boole
     <InThePresent key={name}>
       {daemon ? <ProcessActions daemon={daemon} /> : <Notice>{text.notHere(name)}</Notice>}
       {osd && <Action label={text.verbs[mark]} tone={osd.isIn ? undefined : 'primary'} words={['osd', mark, String(osd.id)]} />}
-      {daemon && !isBrief && <Injections daemon={daemon} />}
+      {daemon && <Injections daemon={daemon} />}
       {daemon?.ended && (
         <Notice tone="warn">
           {name}: {daemon.ended}
