@@ -102,9 +102,11 @@ export async function main(
       connected = true
       return rados
     }
+    io.cutOff?.addEventListener('abort', close)
     try {
       return await run(rest, globals, io, found)
     } finally {
+      io.cutOff?.removeEventListener('abort', close)
       await close()
     }
   } catch (error) {

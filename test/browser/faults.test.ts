@@ -93,4 +93,12 @@ describe.skipIf(!hasChromium)('with chromium', () => {
     // One more holds the record of the run.
     expect(length).toBeLessThanOrEqual(501)
   })
+
+  test('the cluster stops although a click still waits for its OSDs', async () => {
+    for (const id of [0, 1, 2, 3]) await cluster.kill(`osd.${id}`)
+    await button('Write objects').click()
+    await button('osd.3 down').waitFor()
+    expect(await button('Write objects').getAttribute('aria-busy')).toBe('true')
+    await cluster.stop()
+  })
 })

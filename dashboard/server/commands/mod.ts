@@ -29,6 +29,7 @@ async function run(host: ClusterHost, { words, input = '' }: CommandRequest, sig
   const makeIo = (format: CliIo['format']): CliIo => ({
     format,
     signal,
+    cutOff: signal,
     runner: host.runner,
     printsOnTerminal: false,
     interactive: false,

@@ -24,6 +24,8 @@ export interface CliIo {
   readonly format: 'plain' | 'json' | 'json-pretty'
   /** The cluster's daemons, where the command runs inside a program that has them. Default: the processes of its directory. */
   readonly runner?: Runner
+  /** Closes the command's connection, which fails whatever still waits for the cluster. For a command that has no process of its own to end. */
+  readonly cutOff?: AbortSignal
 }
 
 export type Connect = () => Promise<Rados>
