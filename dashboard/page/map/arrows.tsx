@@ -17,7 +17,8 @@ function curve(from: DOMRect, to: DOMRect, frame: DOMRect): string {
   const via = { x: (a.x + b.x) / 2 + (b.y - a.y) * bend, y: (a.y + b.y) / 2 - (b.x - a.x) * bend }
   const end = (box: DOMRect): string => {
     const { x, y } = centre(box)
-    const share = Math.min(0.6, Math.min(box.width, box.height, 72) / 2 / (Math.hypot(via.x - x, via.y - y) || 1))
+    const reach = (side: number): number => Math.min(side / 2 + 6, 36)
+    const share = Math.min(0.6, reach(box.width) / Math.abs(via.x - x), reach(box.height) / Math.abs(via.y - y))
     return `${Math.round(x + (via.x - x) * share)} ${Math.round(y + (via.y - y) * share)}`
   }
   return `M${end(from)}Q${Math.round(via.x)} ${Math.round(via.y)} ${end(to)}`

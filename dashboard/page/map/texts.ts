@@ -4,7 +4,7 @@ import { texts } from '../kit/mod.ts'
 export const text = texts(
   {
     intro:
-      'CRUSH walks down this tree to choose the OSDs of each PG. Click a part to enter it, or an OSD to see and break it. Specks are its PGs, a bar is how full its disk is, and arrows are recovery.',
+      'CRUSH walks down this tree to choose the OSDs of each PG. Click a part to enter it, or an OSD to see and break it. Bars show how full a disk is, arrows where recovery flows.',
     conditions: {
       up: 'up',
       down: 'down',
@@ -55,7 +55,7 @@ export const text = texts(
   },
   {
     intro:
-      'CRUSH 沿这棵树向下为每个 PG 选择 OSD。点击某一部分可进入，点击 OSD 可查看详情或制造故障。小方点是它的 PG，色条表示磁盘用量，箭头表示恢复的流向。',
+      'CRUSH 沿这棵树向下为每个 PG 选择 OSD。点击某一部分可进入，点击 OSD 可查看详情或制造故障。色条表示磁盘用量，箭头表示恢复的流向。',
     conditions: {
       up: '在线',
       down: '宕机',
