@@ -16,6 +16,7 @@ import {
   SepiolaError,
   silentLogger,
 } from '../base/mod.ts'
+import { ITEM_NONE } from '../crush/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
 import { ANY_HOST, FSMap, instanceString, OSDMap, parseInstance } from '../maps/mod.ts'
 import { createMessenger, type Message, type Messenger, MonClient, type MonClientApi, parseKey } from '../msg/mod.ts'
@@ -408,7 +409,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     const location = this.locate(pool, oid, namespace)
     const map = this.osdMap
     const target = { pool: location.pg.pool, name: oid, namespace, snap }
-    const osds = [...new Set([...location.acting, ...location.up])].filter((osd) => osd >= 0)
+    const osds = [...new Set([...location.acting, ...location.up])].filter((osd) => osd !== ITEM_NONE)
     const copies = osds.map(async (osd): Promise<ObjectCopy> => {
       const role = osd === location.actingPrimary ? 'primary' : location.acting.includes(osd) ? 'replica' : 'stray'
       if (!map.isUp(osd)) return { osd, role, state: 'down' }

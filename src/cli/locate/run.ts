@@ -1,6 +1,8 @@
 // `sepiola locate`: the way from a name to the bytes, step by step, down to each copy. It shows and does not compute: each room tells where its
 // names lead (`where.ts`), and OSDs what they have, so that no layout is written down twice.
+
 import { SepiolaError } from '../../base/mod.ts'
+import { ITEM_NONE } from '../../crush/mod.ts'
 import type { IoCtx, ObjectPlacement, Rados } from '../../librados/mod.ts'
 import { type Globals, parseFlags } from '../common/globals.ts'
 import type { CliIo, Connect } from '../common/io.ts'
@@ -135,7 +137,7 @@ function objectLines(rados: Rados, { placement, ...range }: Shown): string[] {
   const { pool, namespace, oid, snap, offset, length, at, of, absent, readMs } = range
   const where = `${pool}/${namespace === '' ? '' : `${namespace}/`}${oid}${snap === 0 ? '' : ` at snapshot ${snap}`}`
   const pgNum = rados.osdMap.pools.get(placement.pg.pool)?.pgNum ?? 0
-  const osds = (list: readonly number[]): string => `[${list.map((osd) => (osd < 0 ? 'none' : osd)).join(',')}]`
+  const osds = (list: readonly number[]): string => `[${list.map((osd) => (osd === ITEM_NONE ? 'none' : osd)).join(',')}]`
   const rows = placement.copies.map(({ osd, role, state, version, need, size, pgState, clone }) => {
     const what = [
       `osd.${osd}`.padEnd(7),
@@ -152,7 +154,7 @@ function objectLines(rados: Rados, { placement, ...range }: Shown): string[] {
   return [
     `    bytes ${at} to ${at + length}${of === undefined ? '' : ` through ${of}`}`,
     `      ${where}  [${offset}, ${offset + length})${absent ? '  is not there' : ''}${readMs === undefined ? '' : `   read in ${ms(readMs)}`}`,
-    `      hash ${hex(placement.hash)} -> PG ${pgName(placement)} of ${pgNum} -> up ${osds(placement.up)} acting ${osds(placement.acting)} primary osd.${placement.actingPrimary}`,
+    `      hash ${hex(placement.hash)} -> PG ${pgName(placement)} of ${pgNum} -> up ${osds(placement.up)} acting ${osds(placement.acting)} primary ${placement.actingPrimary < 0 ? 'none' : `osd.${placement.actingPrimary}`}`,
     ...rows,
   ]
 }
