@@ -6,7 +6,7 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { processIdentity } from '../../src/env/node/mod.ts'
 import { howItEnded } from './exit-cause.ts'
 import { replaceFile } from './files.ts'
-import { type ClusterLayout, paths } from './layout.ts'
+import { type ClusterLayout, daemonsOf, paths } from './layout.ts'
 
 export interface DaemonState {
   readonly name: string
@@ -84,6 +84,9 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
   if (down.length < layout.mons.length || isStarting(dir)) return
   if ((await Promise.all(layout.mons.map(({ host, port }) => mayAnswer(host, port)))).some(Boolean)) return
   const ended = down.find((text) => !text.endsWith(' is stopped'))
+  // `up` refuses a cluster of which any daemon runs.
+  if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
+    throw new SepiolaError('ESHUTDOWN', `no monitor is running (${down.join('; ')}): 'sepiola cluster start ID --dir ${dir}' starts one`)
   throw new SepiolaError(
     'ESHUTDOWN',
     `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: 'sepiola up --dir ${dir}' starts it`,

@@ -41,7 +41,9 @@ test('a new password holds at once; down ends it; up prints another address wher
 })
 
 test('it ends by itself when all daemons have died and nobody looks', async () => {
-  for (const name of ['osd.0', 'mon.a']) process.kill(daemonState(cluster.dir, name).pid as number, 'SIGKILL')
+  await cluster.ok('cluster', 'kill', 'mon.a')
+  expect((await cluster.run('status')).stderr).toMatch(/no monitor is running.*cluster start/)
+  await cluster.ok('cluster', 'kill', 'osd.0')
   await expect.poll(() => daemonState(cluster.dir, 'dashboard').state, { timeout: 30_000 }).toBe('stopped')
 })
 
