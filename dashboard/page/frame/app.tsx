@@ -14,7 +14,7 @@ const isView = (name: string): name is ViewName => Object.hasOwn(views, name)
 /** A view that fails leaves the frame and the other views whole. */
 function Content({ view }: { view: View }) {
   const [thrown] = useErrorBoundary((error) => reportError(error))
-  const { value: Component, error = thrown } = useFetched(async () => view.load?.(), [view])
+  const { value: Component, error = thrown } = useFetched(view.load, [view])
   if (!error) return Component ? <Component /> : null
   return (
     <Notice tone="error">

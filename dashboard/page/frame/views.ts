@@ -10,8 +10,7 @@ export interface View {
   readonly icon: string
   /** It needs neither a cluster nor a session. */
   readonly isPublic?: boolean
-  /** `async () => (await import(...)).Component`. */
-  load?(): Promise<ComponentType>
+  load(): Promise<ComponentType>
 }
 
 export const views: Readonly<Record<ViewName, View>> = {

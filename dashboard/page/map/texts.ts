@@ -67,7 +67,7 @@ export const text = texts(
       nearfull: '将满',
       faulty: '有故障',
       silent: '无响应',
-      noQuorum: '不在仲裁中',
+      noQuorum: '不在法定人数中',
     },
     path: '在 CRUSH 树中的位置',
     cluster: '集群',

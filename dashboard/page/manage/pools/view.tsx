@@ -80,7 +80,11 @@ export function Pools() {
         />
       </Card>
       {chosen && <PoolCards key={chosen.id} pool={chosen} epoch={picture.epoch} />}
-      {chosen && <Copies pool={chosen.name} />}
+      {chosen && (
+        <Card title={text.protection}>
+          <Copies pool={chosen.name} />
+        </Card>
+      )}
     </>
   )
 }
