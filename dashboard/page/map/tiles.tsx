@@ -18,6 +18,8 @@ export interface Scene {
   readonly selected?: number
   /** By OSD; for cards only. */
   readonly held?: ReadonlyMap<number, readonly Pg[]>
+  /** Of all disks. OSDs that share one each report it whole, so their sum would be more. */
+  readonly totalBytes: number
   osd(id: number): Osd
   condition(id: number): Condition
 }
@@ -26,9 +28,12 @@ type Space = Pick<Osd, 'usedBytes' | 'totalBytes'>
 export const percentOf = ({ usedBytes, totalBytes }: Space): number => (totalBytes > 0 ? Math.round((100 * usedBytes) / totalBytes) : 0)
 export const spaceText = (space: Space): string =>
   space.totalBytes > 0 ? text.used(formatBytes(space.usedBytes), formatBytes(space.totalBytes)) : text.noSpace
-export const spaceOf = ({ all }: Part, { osd }: Scene): Space => ({
+export const spaceOf = ({ all }: Part, { osd, totalBytes }: Scene): Space => ({
   usedBytes: all.reduce((sum, id) => sum + osd(id).usedBytes, 0),
-  totalBytes: all.reduce((sum, id) => sum + osd(id).totalBytes, 0),
+  totalBytes: Math.min(
+    totalBytes,
+    all.reduce((sum, id) => sum + osd(id).totalBytes, 0),
+  ),
 })
 
 /** The width that each of these needs to be about as wide as high. */

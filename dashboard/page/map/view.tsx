@@ -99,6 +99,7 @@ function CrushMap({ shown }: { shown: Picture }) {
     held: density === 'cards' ? pgsByOsd(shown.pgs, part.all) : undefined,
     at,
     selected: osd?.id,
+    totalBytes: shown.totals.totalBytes,
     osd: (id) => osds.get(id) as Osd,
     condition: (id) => named.get(`osd.${id}`) ?? 'up',
   }
