@@ -1,6 +1,6 @@
 // Bundles the laboratory's worker: the daemons, the simulator and its workloads for a browser, with dashboard/lab/runtime in place of Node.
 import { basename, join } from 'node:path'
-import { build, type Plugin } from 'esbuild'
+import { build, type Metafile, type Plugin } from 'esbuild'
 import { WORKER_FILE } from '../dashboard/contract/lab-worker.ts'
 
 const LAB_ENTRY = 'dashboard/lab/worker.ts'
@@ -15,6 +15,11 @@ const standIns: Readonly<Record<string, string>> = {
   'node:zlib': 'zlib.ts',
   'node:events': 'events.ts',
 }
+/** The files that the bundler is given by name. */
+export const labEntries: readonly string[] = [
+  LAB_ENTRY,
+  ...['globals.ts', ...Object.values(standIns)].map((file) => `dashboard/lab/runtime/${file}`),
+]
 /** Loaded on demand by real clusters alone. */
 const leftOut = ['env/node/mod.ts', 'cluster/directory/access.ts', '@grpc/grpc-js']
 
@@ -45,8 +50,9 @@ const withoutNode: Plugin = {
 }
 
 /** Writes lab-worker.js into `outdir`, and beside it the chunks that it loads when it needs them. */
-export async function buildLab(outdir: string): Promise<void> {
-  await build({
+export async function buildLab(outdir: string): Promise<Metafile> {
+  const { metafile } = await build({
+    metafile: true,
     entryPoints: { [basename(WORKER_FILE, '.js')]: join(root, LAB_ENTRY) },
     outdir,
     bundle: true,
@@ -60,4 +66,5 @@ export async function buildLab(outdir: string): Promise<void> {
     plugins: [withoutNode],
     logLevel: 'warning',
   })
+  return metafile
 }

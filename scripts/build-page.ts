@@ -1,7 +1,7 @@
 // Bundles the dashboard's page into dist/page: the frame, a chunk for each view, and one style sheet. Run by itself, it builds nothing else.
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { build } from 'esbuild'
+import { build, type Metafile } from 'esbuild'
 import { buildLab } from './build-lab.ts'
 
 export const PAGE_ENTRY = 'dashboard/page/main.tsx'
@@ -9,11 +9,12 @@ export const PAGE_ENTRY = 'dashboard/page/main.tsx'
 const root = join(import.meta.dirname, '..')
 const outdir = join(root, 'dist', 'page')
 
-export async function buildPage(): Promise<void> {
-  const { outputFiles } = await build({
+export async function buildPage(): Promise<Metafile[]> {
+  const { outputFiles, metafile } = await build({
     entryPoints: [join(root, PAGE_ENTRY)],
     outdir,
     write: false,
+    metafile: true,
     bundle: true,
     splitting: true,
     format: 'esm',
@@ -27,7 +28,7 @@ export async function buildPage(): Promise<void> {
   // main.css has the styles of all views; esbuild writes those of each once more.
   for (const { path, contents } of outputFiles) if (!path.endsWith('.css') || basename(path) === 'main.css') writeFileSync(path, contents)
   for (const file of ['index.html', 'icon.svg']) copyFileSync(join(root, 'dashboard', 'page', file), join(outdir, file))
-  await buildLab(outdir)
+  return [metafile, await buildLab(outdir)]
 }
 
 if (import.meta.main) await buildPage()

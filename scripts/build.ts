@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { build, type Plugin } from 'esbuild'
 import { buildPage } from './build-page.ts'
 import { hashSources, isFresh, noteBuilt } from './fresh.ts'
+import { noticesOf } from './notices.ts'
 
 const root = join(import.meta.dirname, '..')
 const dist = join(root, 'dist')
@@ -70,7 +71,8 @@ const withTypes = !process.argv.includes('--no-types')
 const sources = import.meta.main ? `${hashSources(root)}${withTypes ? '' : ' without types'}` : ''
 if (import.meta.main && !isFresh(dist, sources)) {
   rmSync(dist, { recursive: true, force: true })
-  await build({
+  const { metafile } = await build({
+    metafile: true,
     entryPoints: Object.fromEntries(Object.entries(entryPoints).map(([name, source]) => [name, join(root, source)])),
     outdir: dist,
     bundle: true,
@@ -90,7 +92,7 @@ if (import.meta.main && !isFresh(dist, sources)) {
   })
   for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' })) if (file.endsWith('.js')) restoreClassNames(join(dist, file))
   chmodSync(join(dist, 'sepiola.js'), 0o755)
-  await buildPage()
+  writeFileSync(join(dist, 'NOTICES.txt'), noticesOf([metafile, ...(await buildPage())]))
   if (withTypes) {
     execFileSync(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), '-p', join(root, 'tsconfig.build.json')], {
       stdio: 'inherit',

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
+import { labEntries } from '../../scripts/build-lab.ts'
 import { PAGE_ENTRY } from '../../scripts/build-page.ts'
 
 const root = join(import.meta.dirname, '..', '..')
@@ -584,8 +585,8 @@ describe('files', () => {
       reached.add(file)
       for (const i of file.startsWith('proto/generated/') ? importsOf(file) : local) if (i.from === file) visit(target(i))
     }
-    for (const entry of [...Object.values(entryPoints), PAGE_ENTRY]) visit(entry)
-    expect(lines(files.filter((file) => !reached.has(file) && roomOf(file) !== 'dashboard'))).toBe('')
+    for (const entry of [...Object.values(entryPoints), PAGE_ENTRY, ...labEntries]) visit(entry)
+    expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
   })
   test(`none is longer than ${LINES_MAX} lines`, () => {
     const long = files.filter((file) => !longFiles[file] && readFileSync(join(root, file), 'utf8').trimEnd().split('\n').length > LINES_MAX)
