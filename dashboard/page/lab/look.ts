@@ -14,9 +14,12 @@ const topicTones: Readonly<Record<LabTopic, Tone>> = {
 }
 export const messageTone = ({ fate, topic }: LabMessage): Tone => (fate === 'lost' || fate === 'held' ? 'error' : topicTones[topic])
 export const fateSigns: Readonly<Record<LabMessage['fate'], string>> = { flying: '', held: '‖ ', delivered: '✓ ', lost: '× ' }
+/** All messages of elections and Paxos have one type; their summaries begin with what they are. */
+export const messageName = ({ type, summary }: LabMessage): string => (type === 'MonPaxos' && summary.split(' ')[0]) || type
 
 export const roles = {
   primary: { sign: '★', tone: 'ok' },
+  waiting: { sign: '☆', tone: 'warn' },
   replica: { sign: '●', tone: 'ok' },
   peering: { sign: '◆', tone: 'warn' },
   behind: { sign: '↓', tone: 'info' },
@@ -25,8 +28,8 @@ export const roles = {
 } as const satisfies Record<string, { sign: string; tone: Tone }>
 export type Role = keyof typeof roles
 
-export function roleOf({ phase, missing, isBackfilling }: LabCopy): Role {
-  if (phase === 'active') return 'primary'
+export function roleOf({ phase, state, missing, isBackfilling }: LabCopy): Role {
+  if (phase === 'active') return /\b(wait|laggy|peered)\b/.test(state) ? 'waiting' : 'primary'
   if (phase === 'replica') return missing > 0 || isBackfilling ? 'behind' : 'replica'
   if (phase === 'down' || phase === 'incomplete') return 'stuck'
   return phase === 'stray' ? 'stray' : 'peering'

@@ -49,7 +49,7 @@ function Scrubber({ player, frame }: Shown) {
       type="range"
       aria-label={text.position}
       aria-valuetext={`${text.step(frame.step)}, ${clock(frame.timeMs)}`}
-      min={0}
+      min={frame.lesson ? Math.min(frame.readyStep, frame.step) : 0}
       max={frame.lastStep}
       value={wanted ?? frame.step}
       onInput={(event) => seek(event.currentTarget.valueAsNumber)}

@@ -32,7 +32,7 @@ export function Inspector({ player, frame: { inspected: message } }: Shown) {
     )
   }
   return (
-    <Card title={message.type} actions={<Badge tone={messageTone(message)}>{text.fates[message.fate]}</Badge>}>
+    <Card class="lab-inspector" title={message.type} actions={<Badge tone={messageTone(message)}>{text.fates[message.fate]}</Badge>}>
       <p class="muted">
         {message.from} → {message.to} · {formatBytes(message.bytes)}
         {message.endMs !== undefined && ` · ${formatDuration(message.endMs - message.sentMs)}`}

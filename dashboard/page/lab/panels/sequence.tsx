@@ -2,13 +2,15 @@
 import { useState } from 'preact/hooks'
 import type { LabMessage } from '../../../contract/lab.ts'
 import { Card, Empty, Segmented } from '../../kit/mod.ts'
-import { clock, fateSigns, messageTone, shortName } from '../look.ts'
+import { clock, fateSigns, messageName, messageTone, shortName } from '../look.ts'
 import type { Shown } from '../player.ts'
 import { text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'
 
 function Arrow({ message, lanes }: { message: LabMessage; lanes: readonly string[] }) {
   const [from, to] = [lanes.indexOf(message.from), lanes.indexOf(message.to)]
+  // The lanes that are free on each side: the summary takes the wider.
+  const [before, after] = [Math.min(from, to) + 0.5, lanes.length - Math.max(from, to) - 0.5]
   const percent = (count: number): string => `${(100 * count) / lanes.length}%`
   return (
     <span class="lab-lanes" aria-hidden="true">
@@ -16,11 +18,14 @@ function Arrow({ message, lanes }: { message: LabMessage; lanes: readonly string
         class="lab-arrow"
         data-fate={message.fate}
         data-leftwards={to < from}
-        style={{ left: percent(Math.min(from, to) + 0.5), width: percent(Math.abs(to - from)) }}
+        style={{ left: percent(before), width: percent(Math.abs(to - from)) }}
       >
-        {fateSigns[message.fate]}
-        {message.type}
+        {message.fate !== 'delivered' && fateSigns[message.fate]}
+        {messageName(message)}
       </span>
+      <small data-before={before > after} style={{ width: percent(Math.max(before, after)) }}>
+        {message.summary}
+      </small>
     </span>
   )
 }

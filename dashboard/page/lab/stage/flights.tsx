@@ -1,6 +1,6 @@
 // Flights: the messages on the stage, those on their way and those that the last move has ended. The sequence diagram lists them all.
 import type { LabMessage } from '../../../contract/lab.ts'
-import { fateSigns, messageTone } from '../look.ts'
+import { fateSigns, messageName, messageTone } from '../look.ts'
 import type { Shown } from '../player.ts'
 import { curveOf } from './geometry.ts'
 import type { Places } from './places.ts'
@@ -42,12 +42,11 @@ export function Flights({ player, frame, places }: Shown & { places: Places }) {
           class={`lab-flight tone-${messageTone(message)}`}
           data-fate={message.fate}
           style={{ offsetPath: `path('${curve}')` }}
-          title={message.summary}
+          title={`${message.type} ${message.summary}`}
           onClick={() => player.inspect(message.id)}
         >
           {fateSigns[message.fate]}
-          {message.type}
-          {more > 0 && ` +${more}`}
+          {message.fate === 'held' ? more + 1 : `${messageName(message)}${more > 0 ? ` +${more}` : ''}`}
         </button>
       ))}
     </div>

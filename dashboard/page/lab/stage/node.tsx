@@ -37,6 +37,7 @@ function Slots({ osd, frame: { pgs }, focus }: { osd: string; frame: LabFrame; f
 
 export function StageNode({ node, frame, isPressed, onPress }: { node: LabNode; frame: LabFrame; isPressed: boolean; onPress(): void }) {
   const { lesson } = frame
+  const side = frame.partition.toSorted((a, b) => b.length - a.length).findIndex((group) => group.includes(node.name))
   const focus = (!lesson?.isTakenOver && lesson?.chapters[lesson.chapter]?.focus) || []
   return (
     <button
@@ -54,6 +55,11 @@ export function StageNode({ node, frame, isPressed, onPress }: { node: LabNode; 
         {shortName(node.name)} {node.epoch !== undefined && <small title={text.mapEpoch}>e{node.epoch}</small>}
       </span>
       <small>{stateOf(node, frame)}</small>
+      {side >= 0 && (
+        <b title={text.side} data-side={side}>
+          {String.fromCharCode(65 + side)}
+        </b>
+      )}
       {node.kind === 'osd' && <Slots osd={node.name} frame={frame} focus={focus} />}
     </button>
   )

@@ -120,7 +120,7 @@ export function Stage({ player, frame }: Shown) {
         </svg>
         {[...Map.groupBy(frame.nodes, ({ kind }) => kind)].map(([kind, nodes]) => (
           <fieldset key={kind} aria-label={text.kinds[kind]} data-kind={kind}>
-            {nodes.map((node) => (
+            {(kind === 'client' ? nodes.toReversed() : nodes).map((node) => (
               <StageNode
                 key={node.name}
                 node={node}
