@@ -100,6 +100,12 @@ describe.skipIf(!hasChromium)('the laboratory', () => {
     await page.goto(new URL(/#\S+$/.exec(laboratoryLine(job, outcome))?.[0] ?? '', url).href)
     expect(await page.locator('.lab-guide dd').innerText()).toBe(outcome.traceHash)
     await page.getByText('Event for event').waitFor()
+    await page.getByLabel('A moment of the run').fill('1500')
+    await button('Go there').click()
+    await page
+      .locator('.lab-clock')
+      .getByText(/^1\.[345]/)
+      .waitFor()
   })
 
   test('the command refuses an unknown workload and a port in use', () => {

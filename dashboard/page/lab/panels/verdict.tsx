@@ -1,11 +1,29 @@
 // Verdict: how a run of `npm run sim` has ended, and whether it is the run that its link was made of.
-import { Badge, Card, CopyButton, Facts, Notice } from '../../kit/mod.ts'
+import { Badge, Card, CopyButton, Facts, Field, Notice } from '../../kit/mod.ts'
 import { clock } from '../look.ts'
 import type { Shown } from '../player.ts'
 import { text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'
 
-export function Verdict({ player, frame: { verdict }, trace }: Shown & { trace: string | undefined }) {
+/** Reports and logs name moments in milliseconds, and a check at the end finds what went wrong long before. */
+function GoToTime({ player, frame }: Shown) {
+  function go(event: Event & { currentTarget: HTMLFormElement }): void {
+    event.preventDefault()
+    const ms = Number(new FormData(event.currentTarget).get('ms')) - frame.timeMs
+    void player.move({ kind: ms < 0 ? 'back' : 'forward', by: { ms: Math.abs(ms) } })
+  }
+  return (
+    <form class="row bottom" onSubmit={go}>
+      <Field label={text.moment}>
+        <input name="ms" type="number" required min={0} step="any" />
+      </Field>
+      <button type="submit">{text.goThere}</button>
+    </form>
+  )
+}
+
+export function Verdict({ player, frame, trace }: Shown & { trace: string | undefined }) {
+  const { verdict } = frame
   if (!verdict) {
     const progress = player.simulator.progress.value
     return (
@@ -14,6 +32,7 @@ export function Verdict({ player, frame: { verdict }, trace }: Shown & { trace: 
         <button type="button" class="primary" onClick={() => (progress ? player.pause() : player.finish())}>
           {progress ? text.stopAt(clock(progress.timeMs)) : text.runToEnd}
         </button>
+        <GoToTime player={player} frame={frame} />
       </Card>
     )
   }
@@ -36,6 +55,7 @@ export function Verdict({ player, frame: { verdict }, trace }: Shown & { trace: 
           {text.toViolation}
         </button>
       )}
+      <GoToTime player={player} frame={frame} />
     </Card>
   )
 }

@@ -5,7 +5,7 @@ import { useSignal } from '@preact/signals'
 import { useRef, useState } from 'preact/hooks'
 import type { LabFrame } from '../../../contract/lab.ts'
 import { Badge, notify } from '../../kit/mod.ts'
-import { type Role, roles, shortName } from '../look.ts'
+import { fateSigns, type Role, roles, shortName } from '../look.ts'
 import type { Shown } from '../player.ts'
 import { text } from '../texts.ts'
 import { Flights } from './flights.tsx'
@@ -59,6 +59,9 @@ const Legend = () => (
         <Badge tone={tone}>{sign}</Badge> {text.roles[role as Role]}
       </small>
     ))}
+    <small>
+      <Badge tone="error">{fateSigns.held}</Badge> {text.heldMessages}
+    </small>
   </div>
 )
 
@@ -120,7 +123,8 @@ export function Stage({ player, frame }: Shown) {
         </svg>
         {[...Map.groupBy(frame.nodes, ({ kind }) => kind)].map(([kind, nodes]) => (
           <fieldset key={kind} aria-label={text.kinds[kind]} data-kind={kind}>
-            {(kind === 'client' ? nodes.toReversed() : nodes).map((node) => (
+            {/* Lessons cut Bob off together with the first daemons, so he stands below them. */}
+            {(kind === 'client' && frame.lesson ? nodes.toReversed() : nodes).map((node) => (
               <StageNode
                 key={node.name}
                 node={node}
