@@ -66,9 +66,11 @@ export function Bench({ trace, ...shown }: Shown & { trace: string | undefined }
         </div>
         <Card class="lab-main">
           <Stage {...shown} />
-          <NodePanel {...shown} />
-          {refusal && <Notice tone="error">{say(refusal)}</Notice>}
-          <Transport {...shown} />
+          <div class="stack tight lab-dock">
+            <NodePanel {...shown} />
+            {refusal && <Notice tone="error">{say(refusal)}</Notice>}
+            <Transport {...shown} />
+          </div>
         </Card>
         <Sequence {...shown} />
         <Inspector {...shown} />
