@@ -88,7 +88,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     const base = createNodeEnv({ logger: log, tls: daemonTls(dir, layout) })
     let names = daemonsByPort(layout)
     let started: RunningDaemon | undefined
-    const injected = injectable(base)
+    const injected = injectable(base, name)
     const control = partitionable(injected.env, name, (to) => names.get(to.port))
     const followFaults = (): void => {
       names = daemonsByPort(readLayout(dir)) // OSDs may have come since

@@ -130,7 +130,7 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
       if (daemons.has(name)) throw new SepiolaError('EEXIST', `${name} is already running`)
       failed.delete(name)
       const life = killable(env)
-      const injected = injectable(life.env)
+      const injected = injectable(life.env, name)
       injected.set(faults.get(name) ?? {})
       const control = partitionable(injected.env, name, (to) => daemonsByPort(layout()).get(to.port))
       control.set(partition)

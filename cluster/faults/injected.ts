@@ -2,17 +2,11 @@
 // force, which may change at any time. Without faults calls go straight through.
 import { readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
-import type { Connection, Disk, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
+import type { Connection, Disk, DiskFaults, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { isStoredFault, s3FaultText } from './s3-faults.ts'
 
-export interface Faults {
-  /** Every read and write of its disk fails with EIO. */
-  readonly diskError?: boolean
-  /** Its file system has no free byte: files do not grow, its store reports itself full. */
-  readonly diskFull?: boolean
-  /** Every disk call takes this much longer, ms. */
-  readonly diskSlowMs?: number
+export interface Faults extends DiskFaults {
   /** Everything that it sends and receives comes this much later, ms. */
   readonly netDelayMs?: number
   /** Nothing that it sends or is sent arrives, to and from whomever; its connections stay. */
@@ -94,10 +88,11 @@ export interface FaultControl {
   set(faults: Faults): void
 }
 
-export function injectable(env: Env): FaultControl {
+export function injectable(env: Env, daemon = ''): FaultControl {
   let faults: Faults = {}
+  let ofFiles: DiskFaults = {}
   const connections = new Set<FaultyConnection>()
-  const disk = faultyDisk(env, () => faults)
+  const disk = faultyDisk(env, () => ofFiles)
   const network: Network = {
     listen: (at, onConnection) => env.network.listen(at, (connection) => onConnection(wrap(connection))),
     async connect(to, options): Promise<Connection> {
@@ -120,9 +115,11 @@ export function injectable(env: Env): FaultControl {
     return connection
   }
   return {
-    env: { ...env, network, disk: disk.disk, kv: disk.kv },
+    env: { ...env, network, disk: disk.disk, kv: disk.kv, diskFaults: () => faults },
     set(next): void {
       faults = next
+      // An OSD sees a real disk fill up, and refuses writes while those under way still fit.
+      ofFiles = daemon.startsWith('osd.') ? { ...next, diskFull: false } : next
       for (const connection of connections) connection.changed()
     },
   }
@@ -280,7 +277,7 @@ class FaultyConnection implements Connection {
 }
 const HELD_BYTES_MAX = 4 << 20
 
-function faultyDisk(env: Env, faults: () => Faults): { disk: Disk; kv: Env['kv'] } {
+function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['kv'] } {
   const failed = (path: string): SepiolaError => new SepiolaError('EIO', `${path}: the disk fails (injected)`)
   const full = (path: string): SepiolaError => new SepiolaError('ENOSPC', `${path}: no space left on the disk (injected)`)
   /** Before each call: slowness and errors. */

@@ -10,8 +10,6 @@ export interface ClusterFacts {
   readonly dir: string
   /** Its daemons are inside one program, which alone can break them. */
   readonly isInline: boolean
-  /** Where its OSDs keep their data. */
-  readonly store: 'block' | 'memory'
   readonly version: string
 }
 

@@ -36,7 +36,7 @@ export const clusterTool: Tool = {
     HOW: 'the flags below',
     MS: 'by how much every disk call, or every message, takes longer',
   },
-  notes: `Faults: disk-error, every disk call fails with EIO, and an OSD or monitor ends by itself; disk-full, no byte is free on its file system;
+  notes: `Faults: disk-error, every disk call fails with EIO, and an OSD or monitor ends by itself; disk-full, no byte is free, and an OSD reports itself full;
 disk-slow MS; net-delay MS; net-drop, nothing arrives, to it or from it, and connections stay; clear, none of these any more; clear disk-slow, that one no more.
 HOW, for requests such as 'PutObject photos/*', 'List*' or '* photos/cat.jpg': --status 503 [--code SlowDown], what AWS would answer; --cut, the connection ends
 without an answer; --half, in the middle of the body; --delay MS; --after, once the work is done; --times N, and then no more.`,

@@ -23,6 +23,18 @@ export interface Env {
   readonly processes?: Processes
   /** Undefined where no collector of traces can be reached. */
   readonly tracing?: Tracing
+  /** Those in force, for what `disk` cannot show: a store in memory, and an OSD's free space. Undefined where none can be injected. */
+  diskFaults?(): DiskFaults
+}
+
+/** Faults on purpose in a daemon's disk. */
+export interface DiskFaults {
+  /** Every read and write of its disk fails with EIO. */
+  readonly diskError?: boolean
+  /** No byte is free: an OSD finishes what it has accepted and reports itself full; the files of other daemons do not grow. */
+  readonly diskFull?: boolean
+  /** Every disk call takes this much longer, ms. */
+  readonly diskSlowMs?: number
 }
 
 /** The way of spans to an OpenTelemetry collector. */

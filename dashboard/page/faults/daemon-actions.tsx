@@ -1,7 +1,7 @@
 // The clicks that break and heal one daemon, or all of a bucket. A button turns into its own undoing, so the focus stays where it is.
 import { useState } from 'preact/hooks'
 import type { CrushNode, Daemon } from '../../contract/live.ts'
-import { Action, Card, Notice, Segmented, session } from '../kit/mod.ts'
+import { Action, Card, Notice, Segmented } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { hasEnded } from '../map/condition.ts'
 import { InThePresent } from './present.tsx'
@@ -13,8 +13,7 @@ const DELAYS_MS = [20, 200, 2000]
 
 function Injections({ daemon: { name, kind, faults } }: { daemon: Daemon }) {
   const [ms, setMs] = useState(200)
-  const isInMemory = kind === 'osd' && session.value?.cluster?.store === 'memory'
-  const hasDisk = (kind === 'osd' && !isInMemory) || kind === 'mon'
+  const hasDisk = kind === 'osd' || kind === 'mon'
   return (
     <>
       <div class="card-head">
@@ -33,7 +32,6 @@ function Injections({ daemon: { name, kind, faults } }: { daemon: Daemon }) {
           />
         )
       })}
-      {isInMemory && <small>{text.noDisk}</small>}
     </>
   )
 }

@@ -30,7 +30,6 @@ export const text = texts(
       start: 'Start its OSDs',
     },
     diskAndNetwork: 'Disk and network',
-    noDisk: 'This OSD keeps its data in memory. To slow, fill or fail a disk, start a cluster with the store “block”.',
     network: 'Network',
     delay: 'Delay of a slow disk or network',
     inject: {
@@ -117,7 +116,6 @@ export const text = texts(
       start: '启动其全部 OSD',
     },
     diskAndNetwork: '磁盘与网络',
-    noDisk: '此 OSD 的数据保存在内存中。要拖慢、填满或损坏磁盘，请用“block”存储启动集群。',
     network: '网络',
     delay: '慢速磁盘或网络的延迟',
     inject: {

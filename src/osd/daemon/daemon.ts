@@ -23,7 +23,7 @@ import { CopyFetcher } from '../copy/fetch.ts'
 import { serveCopyGet } from '../copy/serve.ts'
 import { addressed, infoToPb, type PastInterval, type PgHistory } from '../core/mod.ts'
 import { CommitLatency } from '../disk/commit-latency.ts'
-import { DiskSpace } from '../disk/disk-space.ts'
+import { DiskSpace, withoutRoom } from '../disk/disk-space.ts'
 import { MapStore, newerMaps } from '../disk/map-store.ts'
 import type { Pg } from '../pg/pg.ts'
 import { RecoveryPace } from '../recovery/pace.ts'
@@ -127,7 +127,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
       for (const shared of [this.localReserver, this.remoteReserver, this.recoverySlots]) shared.reconsider()
     })
     this.disk = new DiskSpace({
-      space: () => this.store.space(),
+      space: () => (this.env.diskFaults?.().diskFull ? this.store.space().then(withoutRoom) : this.store.space()),
       map: () => this.#map,
       failsafeRatio: () => this.options.get('osd_failsafe_full_ratio'),
     })

@@ -60,6 +60,9 @@ export function transactionBytes(ops: Transaction): number {
   return bytes
 }
 
+/** A store's space once others have taken all that was free. */
+export const withoutRoom = ({ shared: _, ...space }: StoreSpace): StoreSpace => ({ ...space, totalBytes: space.usedBytes, availBytes: 0 })
+
 export class DiskSpace {
   readonly #context: DiskContext
   #space: StoreSpace | undefined

@@ -11,7 +11,7 @@ import { MemoryDisk, type MemoryObject, runUndo, type Undo } from './disk.ts'
 
 export interface MemoryStoreOptions {
   /** Its timers pace the commits; without it each turn's transactions commit in a microtask. */
-  readonly env?: Pick<Env, 'timers'>
+  readonly env?: Pick<Env, 'timers' | 'diskFaults'>
   /** From the queueing of a group to its commit. 0: once this turn is done. */
   readonly commitDelayMs?: number | (() => number)
   /** Survives the store. The store that had it before is cut off, as by a crash. */
@@ -65,6 +65,7 @@ export class MemoryStore implements ObjectStore {
     try {
       if (this.#state === 'closed') throw new SepiolaError('ESHUTDOWN', 'the store is closed')
       if (this.#refused !== undefined) throw this.#refused
+      this.#checkDisk()
       checkTransaction(transaction)
       this.#readErrors.note(transaction)
       applyTransaction(this.disk, transaction, this.#totalBytes, undo)
@@ -94,7 +95,7 @@ export class MemoryStore implements ObjectStore {
       if (this.#state !== 'crashed') this.#commit()
     }
     const { env, commitDelayMs: delay = 0 } = this.#options
-    const commitDelayMs = typeof delay === 'number' ? delay : delay()
+    const commitDelayMs = (typeof delay === 'number' ? delay : delay()) + (env?.diskFaults?.().diskSlowMs ?? 0)
     if (!env) queueMicrotask(group)
     else if (commitDelayMs > 0) env.timers.after(commitDelayMs, group)
     else env.timers.soon(group)
@@ -137,7 +138,7 @@ export class MemoryStore implements ObjectStore {
     this.#readErrors.add(cid, oid)
   }
   read(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<Uint8Array> {
-    return this.#answer(() => {
+    return this.#answerFromDisk(() => {
       const { pieces, size } = this.#must(cid, oid, 'record')
       const end = Math.min(size, offset + length)
       if (end <= offset) return new Uint8Array(0)
@@ -201,6 +202,7 @@ export class MemoryStore implements ObjectStore {
 
   space(): Promise<StoreSpace> {
     return this.#answer(() => {
+      this.#checkDisk()
       const { dataBytes, omapBytes } = this.disk
       const usedBytes = dataBytes + omapBytes
       const availBytes = Math.max(0, this.#totalBytes - usedBytes)
@@ -229,6 +231,17 @@ export class MemoryStore implements ObjectStore {
       return Promise.reject(error)
     }
   }
+  /** Injected faults reach the reads of data. Records are read as from a cache. */
+  #answerFromDisk<T>(read: () => T): Promise<T> {
+    const { env } = this.#options
+    const faults = env?.diskFaults?.()
+    const answer = this.#answer(faults?.diskError ? failDisk : read)
+    const slowMs = faults?.diskSlowMs
+    return slowMs ? answer.finally(() => new Promise<void>((resolve) => env?.timers.after(slowMs, resolve))) : answer
+  }
+  #checkDisk(): void {
+    if (this.#options.env?.diskFaults?.().diskError) failDisk()
+  }
   /** @param part what of it is to be read. */
   #find(cid: CollectionId, oid: ObjectKey, part: 'record' | 'omap'): MemoryObject | undefined {
     const object = this.disk.collections.get(cid)?.get(oid)
@@ -242,5 +255,8 @@ export class MemoryStore implements ObjectStore {
   }
 }
 
+function failDisk(): never {
+  throw new SepiolaError('EIO', 'the disk fails (injected)')
+}
 const damaged = (cid: CollectionId, oid: ObjectKey): Damage => new Damage(`object ${describeObject(cid, oid)} is damaged`)
 const never = <T>(): Promise<T> => new Promise<T>(() => {})
