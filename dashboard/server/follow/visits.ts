@@ -1,5 +1,5 @@
 // Visits: work behind a door, each on a connection of its own. A door waits for an inactive PG for ever; closing its connection ends all of that.
-// A mount is left to finish instead, for one that is given up halfway stays with the metadata server as a session without a client.
+// A mount is left to finish instead, for the next metadata server would make all clients wait for a session that has left unheard.
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SepiolaError } from '../../../src/base/mod.ts'

@@ -477,6 +477,8 @@ export class MdsSession {
 
   /** Ends the session in order; what was flushed before stays. */
   async close(timeoutMs: number): Promise<void> {
+    // The MDS may have made the session already. It holds nothing yet, so no answer is waited for.
+    if (this.#state === 'opening') this.#session?.send('ClientSession', { op: SessionOp.requestClose })
     if (this.#state === 'open') {
       this.#state = 'closing'
       await new Promise<void>((resolve) => {
