@@ -1,4 +1,5 @@
 // Commands that the page has the server run: the words behind `sepiola`, and what they printed.
+import { shellWord } from '../../src/base/shell-word.ts'
 
 export interface CommandRequest {
   readonly words: readonly string[]
@@ -13,12 +14,5 @@ export interface CommandOutcome {
   readonly err: string
 }
 
-/** A word as a POSIX shell must be given it. */
-export function shellWord(text: string): string {
-  if (/^[\w./+@:,-][\w./+@:,=-]*$/.test(text)) return text
-  // In a name of RADOS, a lone surrogate stands for a byte that is not UTF-8.
-  const byte = (unit: string): string => `'$'\\x${(unit.charCodeAt(0) & 0xff).toString(16)}''`
-  return `'${text.replaceAll("'", "'\\''").replace(/[\udc80-\udcff]/gu, byte)}'`
-}
-
+export { shellWord }
 export const shellLine = (words: readonly string[]): string => words.map(shellWord).join(' ')

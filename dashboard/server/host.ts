@@ -1,7 +1,9 @@
 // ClusterHost: the cluster as the parts of the dashboard's server reach it.
+
 import type { ClusterLayout, Runner } from '../../cluster/mod.ts'
-import { type Logger, SepiolaError } from '../../src/base/mod.ts'
+import type { Logger } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
+import { within } from './patience.ts'
 
 export interface ServedCluster {
   readonly dir: string
@@ -52,13 +54,12 @@ export class ClusterHost implements ServedCluster {
     return this.#rados
   }
 
-  /** A command to the monitors, and its answer in JSON. @throws RadosError, SepiolaError ETIMEDOUT. */
+  /** A command to the monitors, and its answer in JSON. @throws RadosError, HttpError 504. */
   async ask<T>(command: Readonly<Record<string, unknown>>, timeoutMs = MONITORS_MS): Promise<T> {
     const rados = await this.rados()
-    const signal = AbortSignal.timeout(timeoutMs)
-    const { rc, outs, out } = await rados.monCommand({ ...command, format: 'json' }, undefined, { signal }).catch((error) => {
-      throw signal.aborted ? new SepiolaError('ETIMEDOUT', 'the monitors do not answer: they may have no quorum') : error
-    })
+    const { rc, outs, out } = await within(timeoutMs, 'the monitors do not answer: they may have no quorum', undefined, (signal) =>
+      rados.monCommand({ ...command, format: 'json' }, undefined, { signal }),
+    )
     if (rc < 0) throw (await import('../../src/librados/mod.ts')).RadosError.of(rc, outs)
     return JSON.parse(new TextDecoder().decode(out) || 'null') as T
   }

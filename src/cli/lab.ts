@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { defaultShape, LAB_ADDRESS, type LabOrigin, labLink, startDashboard, workloadNames } from '../../dashboard/mod.ts'
 import { hostPort, SepiolaError } from '../base/mod.ts'
-import { type Globals, parseFlags } from './common/globals.ts'
+import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 
 export const labUsage = `sepiola lab [--port ${LAB_ADDRESS.port}] [--host ${LAB_ADDRESS.host}] [--workload W] [--seed N]
@@ -12,13 +12,8 @@ export const labUsage = `sepiola lab [--port ${LAB_ADDRESS.port}] [--host ${LAB_
 
 const flags = { port: { type: 'string' }, host: { type: 'string' }, workload: { type: 'string' }, seed: { type: 'string' } } as const
 
-function wholeNumber(flag: string, text: string, max: number): number {
-  if (!/^\d+$/.test(text) || Number(text) > max) throw new UsageError(`${flag} takes a whole number from 0 to ${max}, not '${text}'`)
-  return Number(text)
-}
-
 function originOf({ workload, seed: typed }: { workload?: string; seed?: string }): LabOrigin | undefined {
-  const seed = wholeNumber('--seed', typed ?? '1', Number.MAX_SAFE_INTEGER)
+  const seed = wholeNumber('--seed', typed, 1, 0, Number.MAX_SAFE_INTEGER)
   if (workload === undefined) return typed === undefined ? undefined : { kind: 'cluster', seed, ...defaultShape }
   if (!workloadNames.some((name) => name === workload))
     throw new UsageError(`--workload takes ${workloadNames.join(', ')}, not '${workload}'`)
@@ -29,7 +24,7 @@ export async function runLab(argv: readonly string[], _globals: Globals, io: Cli
   const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: labUsage })
   const origin = originOf(values)
   const host = values.host || LAB_ADDRESS.host
-  const port = wholeNumber('--port', values.port ?? `${LAB_ADDRESS.port}`, 65_535)
+  const port = wholeNumber('--port', values.port, LAB_ADDRESS.port, 0, 65_535)
   const server = await startDashboard({ host, port }).catch((cause: SepiolaError) => {
     throw cause.code === 'EBUSY' ? new SepiolaError('EBUSY', `${cause.message}: choose another with --port`, { cause }) : cause
   })

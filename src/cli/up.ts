@@ -19,6 +19,7 @@ import {
   stopAll,
   type TlsChoice,
 } from '../../cluster/mod.ts'
+import { shellWord } from '../base/shell-word.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { dashboardFlags, dashboardFlagsHelp, dashboardLines, dashboardOptions } from './dashboard.ts'
@@ -220,8 +221,6 @@ function progressLine(io: CliIo): { show(text: string): void; clear(): void } {
     },
   }
 }
-
-const shellWord = (text: string): string => (/^[\w./+@:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`)
 
 function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
   const { layout, startedInMs, startedHealth } = cluster

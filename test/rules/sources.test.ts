@@ -152,6 +152,7 @@ const importExceptions: readonly { readonly file: string; readonly room: string;
 /** Files of another room that are imported by name, not through mod.ts, and why. */
 const directImports: readonly { readonly from: RegExp; readonly to: RegExp; readonly reason: string }[] = [
   { from: /./, to: /^src\/\w+\/types\.ts$/, reason: "a room's contract: types, and next to nothing that runs" },
+  { from: /./, to: /^src\/base\/shell-word\.ts$/, reason: 'the page needs it, and nothing else of its room' },
   {
     from: /^dashboard\/lab\/machine\//,
     to: /^(test\/sim\/(cluster|workloads)|src\/(msg\/frame|mon\/wire|osd\/pg\/pg|ceph\/messenger\/(frames|crc-mode)))\.ts$/,

@@ -1,13 +1,15 @@
 // Finds objects of which a copy can be damaged: those among the first of a pool that have bytes.
-import { pgIdString, SepiolaError } from '../../../src/base/mod.ts'
+
+import { pgIdString } from '../../../src/base/mod.ts'
 import { absent, type Rados } from '../../../src/librados/mod.ts'
 import type { PlacedObject } from '../../contract/faults.ts'
 import type { ClusterHost } from '../host.ts'
 import type { Routes } from '../http/route.ts'
+import { READ_MS, within } from '../patience.ts'
 
 const LOOKED_AT_MAX = 200
 const OFFERED_MAX = 30
-const PATIENCE_MS = 8000
+const SILENCE = 'the pool cannot be listed: some of its PGs do not answer'
 
 async function objectsOf(rados: Rados, pool: string, signal: AbortSignal): Promise<PlacedObject[]> {
   const io = await rados.openPool(pool)
@@ -22,10 +24,6 @@ async function objectsOf(rados: Rados, pool: string, signal: AbortSignal): Promi
 }
 
 export const routes = (host: ClusterHost): Routes => ({
-  'GET objects': async ({ query, signal }) => {
-    const late = AbortSignal.timeout(PATIENCE_MS)
-    return objectsOf(await host.rados(), query.get('pool') ?? '', AbortSignal.any([signal, late])).catch((error) => {
-      throw late.aborted ? new SepiolaError('ETIMEDOUT', 'the pool cannot be listed: some of its PGs do not answer') : error
-    })
-  },
+  'GET objects': ({ query, signal }) =>
+    within(READ_MS, SILENCE, signal, async (wait) => objectsOf(await host.rados(), query.get('pool') ?? '', wait)),
 })

@@ -1,7 +1,9 @@
 // The routes that follow a byte: from a name to its objects, from an object to its disks, and how long that takes.
+
 import type { Spot } from '../../contract/follow.ts'
 import type { ClusterHost } from '../host.ts'
-import { type Call, HttpError, type Routes, required } from '../http/route.ts'
+import { type Call, type Routes, required } from '../http/route.ts'
+import { count, optional } from '../parameters.ts'
 import { placesFor } from './crush.ts'
 import { Lookups } from './lookup.ts'
 import { placementOf, poolNamed } from './placement.ts'
@@ -13,21 +15,13 @@ import { Visits } from './visits.ts'
 const PATIENCE_MS = 4000
 const PATIENCE_MAX_MS = 30_000
 
-/** @throws HttpError 400. */
-function whole({ query }: Call, name: string): number | undefined {
-  const value = query.get(name)
-  if (value === null) return undefined
-  if (!/^\d+$/.test(value) || !Number.isSafeInteger(Number(value))) throw new HttpError(400, `${name} is a whole number, not '${value}'`)
-  return Number(value)
-}
-const patienceOf = (call: Call): number => Math.min(whole(call, 'patienceMs') || PATIENCE_MS, PATIENCE_MAX_MS)
-const namespaceOf = ({ query }: Call): string => query.get('namespace') ?? ''
+const patienceOf = (call: Call): number => Math.min(count(call, 'patienceMs') || PATIENCE_MS, PATIENCE_MAX_MS)
 const spotOf = (call: Call): Spot => ({
   pool: required(call, 'pool'),
-  namespace: namespaceOf(call),
+  namespace: optional(call, 'namespace'),
   oid: required(call, 'oid'),
-  snap: whole(call, 'snap') ?? 0,
-  offset: whole(call, 'offset') ?? 0,
+  snap: count(call, 'snap'),
+  offset: count(call, 'offset'),
 })
 
 export function routes(host: ClusterHost): Routes {
@@ -42,7 +36,14 @@ export function routes(host: ClusterHost): Routes {
     },
     'POST samples': () => makeSamples(visits, host.layout()),
     'GET way': (call) =>
-      lookups.find({ name: required(call, 'name'), byte: whole(call, 'byte'), namespace: namespaceOf(call) }, patienceOf(call)),
+      lookups.find(
+        {
+          name: required(call, 'name'),
+          byte: call.query.has('byte') ? count(call, 'byte') : undefined,
+          namespace: optional(call, 'namespace'),
+        },
+        patienceOf(call),
+      ),
     'GET placement': async (call) => placementOf(await host.rados(), spotOf(call)),
     'POST read': async (call) => timings.take(await host.rados(), 'read', spotOf(call), patienceOf(call)),
     'POST write': async (call) => timings.take(await host.rados(), 'write', spotOf(call), patienceOf(call)),

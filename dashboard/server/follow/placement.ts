@@ -4,7 +4,7 @@ import { ITEM_NONE } from '../../../src/crush/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { OSDMap, Pool } from '../../../src/maps/mod.ts'
 import type { Copy, Placement, Spot } from '../../contract/follow.ts'
-import { NO_OSD } from '../../contract/live.ts'
+import { members } from '../live/map-picture.ts'
 import { crushTrace } from './crush.ts'
 
 const COPY_PATIENCE_MS = 1500
@@ -22,8 +22,6 @@ function inShards({ dataChunks: k, stripeWidth }: Pool, offset: number): { erasu
   const unit = stripeWidth / k
   return { erasure: { k, unit, shard: Math.floor(offset / unit) % k }, byte: Math.floor(offset / stripeWidth) * unit + (offset % unit) }
 }
-
-const withHoles = (osds: readonly number[]): number[] => osds.map((osd) => (osd === ITEM_NONE ? NO_OSD : osd))
 
 export async function placementOf(rados: Rados, { pool: poolName, namespace, oid, snap, offset }: Spot): Promise<Placement> {
   const map = rados.osdMap
@@ -61,10 +59,10 @@ export async function placementOf(rados: Rados, { pool: poolName, namespace, oid
     minSize: pool.minSize,
     erasure,
     crush: crushTrace(map, pool, pg.seed),
-    raw: withHoles(map.pgToRaw(pg)),
-    upmapped: withHoles(upmapped),
-    up: withHoles(found.up),
-    acting: withHoles(acting),
+    raw: members(map.pgToRaw(pg)),
+    upmapped: members(upmapped),
+    up: members(found.up),
+    acting: members(acting),
     primary,
     copies: [...new Set([...upmapped, ...acting])].filter((osd) => osd !== ITEM_NONE).map(copyOn),
   }

@@ -1,5 +1,7 @@
 // Suggests names that exist and begin as what has been typed, one level at a time.
+
 import { FileSystem } from '../../../src/cephfs/mod.ts'
+import { unmountOnAbort } from '../../../src/cli/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { listBucket, openStore } from '../../../src/rgw/mod.ts'
@@ -14,10 +16,9 @@ const leaf = (name: string): Suggestion => ({ name, isFolder: false })
 /** What stands before the first slash, if there is one. */
 const firstPart = (typed: string): string | undefined => /^([^/]+)\//.exec(typed)?.[1]
 
-/** Unmounts when the signal aborts too: a session that is left open holds other clients up. */
 export async function withFiles<T>(rados: Rados, signal: AbortSignal, use: (fs: FileSystem) => Promise<T>): Promise<T> {
   const fs = await FileSystem.mount(rados, { signal })
-  signal.addEventListener('abort', () => void fs.unmount().catch(() => {}))
+  unmountOnAbort(fs, signal)
   return use(fs).finally(() => fs.unmount())
 }
 

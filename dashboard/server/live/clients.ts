@@ -1,5 +1,5 @@
 // Surveys the clients of a cluster: asks each monitor, each metadata server and each image. One that does not answer is named, and holds up no other.
-import { once } from 'node:events'
+
 import { forEachLimit, fromUtf8 } from '../../../src/base/mod.ts'
 import { tellMds } from '../../../src/cephfs/mod.ts'
 import { absent, type Rados } from '../../../src/librados/mod.ts'
@@ -16,6 +16,7 @@ import {
   ROWS_MAX,
 } from '../../contract/clients.ts'
 import type { Picture } from '../../contract/live.ts'
+import { within } from '../patience.ts'
 import { ask } from './monitors.ts'
 
 const PATIENCE_MS = 3000
@@ -26,14 +27,12 @@ async function listing<Row>(
   rowsOf: (source: string, signal: AbortSignal) => Promise<Row[]>,
 ): Promise<Listing<Row>> {
   const problems: string[] = []
-  const answers = sources.map((source) => {
-    const signal = AbortSignal.timeout(PATIENCE_MS)
-    const late = once(signal, 'abort').then(() => Promise.reject(signal.reason))
-    return Promise.race([rowsOf(source, signal), late]).catch((error: Error) => {
-      problems.push(`${source}: ${signal.aborted ? `no answer in ${PATIENCE_MS / 1000} s` : error.message}`)
+  const answers = sources.map((source) =>
+    within(PATIENCE_MS, `no answer in ${PATIENCE_MS / 1000} s`, undefined, (signal) => rowsOf(source, signal)).catch((error: Error) => {
+      problems.push(`${source}: ${error.message}`)
       return []
-    })
-  })
+    }),
+  )
   const rows = (await Promise.all(answers)).flat()
   return { rows: rows.slice(0, ROWS_MAX), isCut: rows.length > ROWS_MAX, problems: problems.sort() }
 }

@@ -1,9 +1,11 @@
 // The routes of the live views (contract/recording.ts, contract/clients.ts). The first call begins the recording.
+
 import type { Clients } from '../../contract/clients.ts'
 import { sharing } from '../../contract/patch.ts'
 import type { ClusterHost } from '../host.ts'
 import { eventStream } from '../http/event-stream.ts'
 import { type Call, HttpError, type Routes, required } from '../http/route.ts'
+import { count } from '../parameters.ts'
 import { Recorder } from './recorder.ts'
 import { repeat } from './repeat.ts'
 import { updatesOf } from './updates.ts'
@@ -46,20 +48,13 @@ function clientsRoute(host: ClusterHost, recorder: Recorder): (call: Call) => vo
   }
 }
 
-/** @throws HttpError 400. */
-function milliseconds(call: Call, name: string): number {
-  const given = required(call, name)
-  if (!/^\d{1,15}$/.test(given)) throw new HttpError(400, `'${name}' is a whole number of milliseconds, not '${given}'`)
-  return Number(given)
-}
-
 export function routes(host: ClusterHost): Routes {
   const recorder = new Recorder(host)
   return {
     'GET stream': (call) => recorder.watch(pushing(call, updatesOf(recorder)), call.signal),
-    'GET series': (call) => recorder.series.of(required(call, 'of'), Date.now() - milliseconds(call, 'last')),
+    'GET series': (call) => recorder.series.of(required(call, 'of'), Date.now() - count(call, 'last')),
     'GET moment': async (call) => {
-      const picture = await recorder.pictureAt(milliseconds(call, 'at'))
+      const picture = await recorder.pictureAt(count(call, 'at'))
       if (!picture) throw new HttpError(404, "neither the recording nor the monitors' maps reach back to that moment")
       return picture
     },

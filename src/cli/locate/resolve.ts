@@ -1,5 +1,7 @@
 // Resolves S3, image, file and object names to RADOS objects, in steps that can be shown, and run again to be timed.
+
 import { absent, type Rados, RadosError } from '../../librados/mod.ts'
+import { unmountOnAbort } from '../common/unmount.ts'
 import { parseTarget, splitOffset, type Target } from './target.ts'
 
 export interface Step {
@@ -204,8 +206,7 @@ async function cephfsDoor(
 ): Promise<Located> {
   const [{ FileSystem, tellMds }, { dentryPlace }] = await Promise.all([import('../../cephfs/mod.ts'), import('../../mds/mod.ts')])
   const mounted = await FileSystem.mount(rados, { ...(fs === undefined ? {} : { fs }), signal })
-  // A walk may wait for ever, and a session that is left open would hold other clients up.
-  signal.addEventListener('abort', () => void mounted.unmount().catch(() => {}), { once: true })
+  unmountOnAbort(mounted, signal)
   try {
     const found = await mounted.whereIs(path, offset === undefined ? { offset: from, objectsMax: shown } : { offset, length: 1 })
     if (offset !== undefined && offset >= found.size) {

@@ -5,8 +5,8 @@ import { shellWord } from '../../../dashboard/contract/commands.ts'
 import { resolve } from '../../../dashboard/page/browse/files/paths.ts'
 import { decode, encodingOf, hexLines } from '../../../dashboard/page/browse/preview/decode.ts'
 import { attachment, rangeOf } from '../../../dashboard/server/browse/download.ts'
-import { within } from '../../../dashboard/server/browse/patience.ts'
 import { shownValue } from '../../../dashboard/server/browse/values.ts'
+import { within } from '../../../dashboard/server/patience.ts'
 
 const WESTERN = 'name;city\nJosé Müller;Köln\nZoë;São Paulo\n'
 

@@ -8,7 +8,7 @@ import { paths, type S3Access, s3Access } from '../../../../cluster/mod.ts'
 import { parseXml, type XmlElement } from '../../../../src/rgw/xml.ts'
 import type { ClusterHost } from '../../host.ts'
 import { HttpError } from '../../http/route.ts'
-import { READ_MS, WRITE_MS, within } from '../patience.ts'
+import { READ_MS, WRITE_MS, within } from '../../patience.ts'
 import { type S3Head, signed } from './signature.ts'
 
 type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop'>

@@ -1,5 +1,5 @@
 // A bound on the wait for a cluster that may be broken, with an error that names who does not answer.
-import { HttpError } from '../http/route.ts'
+import { HttpError } from './http/route.ts'
 
 export const READ_MS = 10_000
 /** Long enough for another OSD or metadata server to take over. */

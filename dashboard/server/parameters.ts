@@ -1,5 +1,5 @@
-// Checked parameters of the browsers' routes.
-import { type Call, HttpError, required } from '../http/route.ts'
+// Checked parameters of routes.
+import { type Call, HttpError, required } from './http/route.ts'
 
 export const optional = ({ query }: Call, name: string): string => query.get(name) ?? ''
 
@@ -13,6 +13,6 @@ export function filled(call: Call, name: string): string {
 /** 0 where it is absent. @throws HttpError 400. */
 export function count(call: Call, name: string): number {
   const text = optional(call, name)
-  if (!/^\d{0,15}$/.test(text)) throw new HttpError(400, `the parameter '${name}' is no whole number`)
+  if (!/^\d*$/.test(text) || !Number.isSafeInteger(Number(text))) throw new HttpError(400, `${name} is a whole number, not '${text}'`)
   return Number(text)
 }
