@@ -141,7 +141,7 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
         listeners.onFatal(name, error)
       }
       const daemonEnv = { ...injected.env, network: control.network }
-      const starting = startDaemon(daemonEnv, dir, layout(), parseDaemonId(name), onFatal, listeners.onS3Event)
+      const starting = startDaemon(daemonEnv, dir, layout(), parseDaemonId(name), onFatal, listeners.onS3Event, signal)
       const running = await unlessGivenUp(name, starting, signal).catch(async (error: Error) => {
         failed.set(name, `could not start: ${error.message}`)
         await life.kill()
@@ -217,8 +217,8 @@ function unlessGivenUp<T>(name: string, starting: Promise<T>, signal: AbortSigna
 export async function stopAll(layout: ClusterLayout, runner: Runner): Promise<void> {
   await runner.stop(DASHBOARD)
   const daemons = daemonsOf(layout)
-  for (const kind of ['rgw', 'mds', 'osd', 'mon'] as const) {
-    await Promise.all(daemons.filter((d) => d.kind === kind).map(({ name }) => runner.stop(name)))
+  for (const kinds of [['rgw', 'mds'], ['osd'], ['mon']]) {
+    await Promise.all(daemons.filter((d) => kinds.includes(d.kind)).map(({ name }) => runner.stop(name)))
   }
 }
 

@@ -36,6 +36,7 @@ async function loadClasses(modules: string): Promise<void> {
 /**
  * @param onFatal the daemon cannot go on (a failed store, a broken invariant); its process must end.
  * @param onS3Event of a gateway: hears of every change.
+ * @param givenUp the start is given up, and its Env is about to be killed.
  */
 export async function startDaemon(
   env: Env,
@@ -44,6 +45,7 @@ export async function startDaemon(
   daemon: DaemonId,
   onFatal: (error: Error) => void,
   onS3Event?: S3EventListener,
+  givenUp?: AbortSignal,
 ): Promise<RunningDaemon> {
   const options = new Options(layout.options)
   const log = env.log.child({ daemon: daemon.name })
@@ -117,6 +119,7 @@ export async function startDaemon(
         initialUser,
         unsignedIsInitialUser: anonymous,
         onEvent: onS3Event,
+        givenUp,
         buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
         users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({
           uid,

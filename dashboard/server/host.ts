@@ -3,7 +3,7 @@
 import type { ClusterLayout, Runner } from '../../cluster/mod.ts'
 import type { Logger } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
-import { within } from './patience.ts'
+import { GRACE_MS, within } from './patience.ts'
 
 export interface ServedCluster {
   readonly dir: string
@@ -78,7 +78,10 @@ export class ClusterHost implements ServedCluster {
   }
   async stop(): Promise<void> {
     this.#stopping.abort()
-    await Promise.allSettled(this.#atStop.splice(0).map(async (release) => release()))
+    const released = Promise.allSettled(this.#atStop.splice(0).map(async (release) => release()))
+    await within(GRACE_MS, 'the dashboard stops while calls still wait for the cluster', undefined, () => released).catch((error: Error) =>
+      this.log.info({}, error.message),
+    )
     await this.#rados?.then((rados) => rados.close()).catch(() => {})
   }
 }

@@ -4,6 +4,8 @@ import { HttpError } from './http/route.ts'
 export const READ_MS = 10_000
 /** Long enough for another OSD or metadata server to take over. */
 export const WRITE_MS = 60_000
+/** When the server stops: for a mount to leave its metadata server in order. */
+export const GRACE_MS = 2000
 
 /** Runs `work`, whose signal ends with the wait. @throws HttpError 504 with `silence` as its message; the reason of `signal`. */
 export async function within<T>(

@@ -1,4 +1,5 @@
 // `sepiola cluster ...`: the daemons of a local cluster as processes, and faults on purpose.
+import { addAbortListener } from 'node:events'
 import { resolve } from 'node:path'
 import {
   addOsd,
@@ -59,8 +60,9 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
   const runner = () => io.runner ?? processRunner(dir, () => readLayout(dir))
   const add = async (make: (rados: Rados) => Promise<string>): Promise<number> => {
     const { connect, close } = connector(globals, io.signal)
+    using _cutOff = io.cutOff && addAbortListener(io.cutOff, close)
     const name = await connect().then(make).finally(close)
-    await runner().start(name)
+    await runner().start(name, io.cutOff)
     io.out(globals.format === 'plain' ? `${name}\n` : `${JSON.stringify({ id: name })}\n`)
     io.err(`started ${name}`)
     return 0
@@ -93,7 +95,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       const name = oneDaemon()
       await endAbandoned(dir, readLayout(dir))
       await runner()
-        .start(name)
+        .start(name, io.cutOff)
         .catch((error: Error) => {
           throw withAdvice(dir, name, error)
         })

@@ -41,6 +41,8 @@ export interface RgwOptions {
   readonly domains?: readonly string[] | undefined
   readonly options?: Options | undefined
   readonly log: Logger
+  /** Frees the port of a gateway that still waits for the cluster. */
+  readonly givenUp?: AbortSignal | undefined
   /** Traces requests. With the same one in `rados`, their operations on objects are part of the traces. */
   readonly tracer?: Tracer | undefined
   /** Made when it is not there yet; its keys are those given here afterwards. */
@@ -85,7 +87,10 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   const counters = new RgwCounters()
   const shell = new HttpShell({ env, gateway: new Waiting(() => ready), host, port: given.port, tls, log, limits, counters, tracer })
   const port = await shell.listen()
+  const freePort = (): void => void shell.stop(0)
+  given.givenUp?.addEventListener('abort', freePort)
   try {
+    given.givenUp?.throwIfAborted()
     const store = new Store({ env, pools: await ensurePools(rados), options, log, limits }, { region })
     const faults = new FaultPoint(env.timers)
     const keys = new MasterKeys(env.random, rados, new Vault(options))
@@ -136,6 +141,8 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   } catch (error) {
     await shell.stop(0)
     throw error
+  } finally {
+    given.givenUp?.removeEventListener('abort', freePort)
   }
 }
 

@@ -48,7 +48,6 @@ async function run(host: ClusterHost, { words, input = '' }: CommandRequest, sig
 
 export function routes(host: ClusterHost): Routes {
   const running = new Set<Promise<unknown>>()
-  // A daemon that is being started must be there before all are stopped.
   host.onStop(() => Promise.allSettled(running))
   return {
     'POST run': async (call) => {

@@ -1,16 +1,16 @@
 // Visits: work behind a door, each on a connection of its own. A door waits for an inactive PG for ever; closing its connection ends all of that.
 // A mount is left to finish instead, for the next metadata server would make all clients wait for a session that has left unheard.
+
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SepiolaError } from '../../../src/base/mod.ts'
 import { Rados } from '../../../src/librados/mod.ts'
 import { doorOf, type Spot } from '../../contract/follow.ts'
+import { GRACE_MS } from '../patience.ts'
 
 const AT_ONCE_MAX = 24
 /** With so many, no further one begins. */
 const OVERDUE_MOUNTS_MAX = 3
-/** When the server stops: for a mount to leave its metadata server in order. */
-const GRACE_MS = 2000
 
 export class Stuck extends SepiolaError {
   readonly at: Spot | undefined

@@ -6,6 +6,7 @@ import { SepiolaError } from '../../base/mod.ts'
 import type { Globals } from '../common/globals.ts'
 import { parseFlags } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { unmountOnAbort } from '../common/unmount.ts'
 import * as attributes from './attributes.ts'
 import type { Flags, Run } from './commands.ts'
 import * as commands from './commands.ts'
@@ -160,6 +161,7 @@ export async function runFs(argv: string[], globals: Globals, io: CliIo, connect
       "this key may not see the root of the file system: --root DIR names the directory that it is for, as '/'",
     )
   })
+  using _cutOff = io.cutOff && unmountOnAbort(mounted, io.cutOff)
   try {
     await runFileCommand(parsed, mounted, io)
   } finally {
