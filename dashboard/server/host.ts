@@ -1,6 +1,6 @@
 // ClusterHost: the cluster as the parts of the dashboard's server reach it.
 
-import type { ClusterLayout, Runner } from '../../cluster/mod.ts'
+import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/mod.ts'
 import type { Logger } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { GRACE_MS, within } from './patience.ts'
@@ -12,6 +12,12 @@ export interface ServedCluster {
   readonly runner: Runner
   readonly log: Logger
   layout(): ClusterLayout
+}
+
+interface Shared {
+  readonly rados: Rados
+  /** That of client.admin when it was made. */
+  readonly key: Uint8Array
 }
 
 /** Without a quorum the monitors would be waited for without end. */
@@ -28,7 +34,7 @@ export class ClusterHost implements ServedCluster {
   readonly signal: AbortSignal = this.#stopping.signal
   readonly #atStop: (() => unknown)[] = []
   readonly #atChange: ((words?: readonly string[]) => void)[] = []
-  #rados: Promise<Rados> | undefined
+  #shared: Promise<Shared> | undefined
 
   constructor(cluster: ServedCluster) {
     this.dir = cluster.dir
@@ -45,13 +51,25 @@ export class ClusterHost implements ServedCluster {
     return Rados.connect({ dir: this.dir, signal: this.signal, timeoutMs: MONITORS_MS })
   }
 
-  /** The connection that all parts share. */
-  rados(): Promise<Rados> {
-    this.#rados ??= this.connect().catch((error) => {
-      this.#rados = undefined // the next call tries again
-      throw error
-    })
-    return this.#rados
+  /** The connection that all parts share. A new one takes its place when it is blocklisted, or the key of client.admin is replaced. */
+  async rados(): Promise<Rados> {
+    const key = readKey(paths.keyring(this.dir), 'client.admin')
+    const shared = this.#share(key)
+    const { rados, key: used } = await shared
+    if (!rados.osdMap.isBlocklisted(rados.addr) && Buffer.compare(key, used) === 0) return rados
+    if (this.#shared === shared) this.#shared = undefined
+    await rados.close()
+    return (await this.#share(key)).rados
+  }
+  #share(key: Uint8Array): Promise<Shared> {
+    this.#shared ??= this.connect().then(
+      (rados) => ({ rados, key }),
+      (error) => {
+        this.#shared = undefined // the next call tries again
+        throw error
+      },
+    )
+    return this.#shared
   }
 
   /** A command to the monitors, and its answer in JSON. @throws RadosError, HttpError 504. */
@@ -82,6 +100,6 @@ export class ClusterHost implements ServedCluster {
     await within(GRACE_MS, 'the dashboard stops while calls still wait for the cluster', undefined, () => released).catch((error: Error) =>
       this.log.info({}, error.message),
     )
-    await this.#rados?.then((rados) => rados.close()).catch(() => {})
+    await this.#shared?.then(({ rados }) => rados.close()).catch(() => {})
   }
 }
