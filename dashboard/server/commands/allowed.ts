@@ -1,6 +1,6 @@
 // The commands that the page may run, by their first words. None reads or writes a file of the machine, and none goes on without end.
 
-/** `*` is any one word. */
+/** `*` is any one word, and `/` any path: without one, `fs rm` removes a file system. */
 const allowed: readonly string[] = [
   'cluster ls|kill|start|pause|resume|partition|heal|inject|add-osd|add-mds|add-rgw',
   'osd out|in|down|reweight|set|unset|scrub|deep-scrub|repair',
@@ -19,7 +19,9 @@ const allowed: readonly string[] = [
   'user ls|info|create|modify|suspend|enable|rm',
   'key create|rm',
   'bucket rm',
-  'fs mkdir|mv|rm|ln|snap',
+  'fs mkdir|mv|ln|snap',
+  'fs rm /',
+  'fs rm -r /',
   'rados rm|mksnap|rmsnap|rollback',
   'rbd ls|info|du|create|resize|rename|rm|clone|flatten|children|snap',
   'rbd pool init',
@@ -27,6 +29,7 @@ const allowed: readonly string[] = [
 ]
 
 const patterns = allowed.map((line) => line.split(' ').map((choices) => choices.split('|')))
+const fits = (choice: string, word: string): boolean => choice === '*' || (choice === '/' ? word.startsWith('/') : choice === word)
 
 export const isAllowed = (words: readonly string[]): boolean =>
-  patterns.some((pattern) => pattern.every((choices, i) => i < words.length && choices.some((one) => one === '*' || one === words[i])))
+  patterns.some((pattern) => pattern.every((choices, i) => i < words.length && choices.some((one) => fits(one, words[i] as string))))

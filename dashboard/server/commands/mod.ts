@@ -9,6 +9,9 @@ import { isAllowed } from './allowed.ts'
 const CONNECT_SECONDS = 5
 const RUNNING_MAX = 32
 
+/** Behind `--` every word is a name. */
+const beforeNames = (words: readonly string[]): readonly string[] => (words.includes('--') ? words.slice(0, words.indexOf('--')) : words)
+
 /** @throws HttpError 400, 403. */
 async function requestOf(call: Call): Promise<CommandRequest> {
   const { words, input = '' } = await jsonBody(call)
@@ -17,7 +20,10 @@ async function requestOf(call: Call): Promise<CommandRequest> {
   if (!isAllowed(words)) throw new HttpError(403, `the page does not run '${shellLine(words.slice(0, 3))}': a terminal does`)
   const { globals, rest } = takeGlobals(words, {})
   // Any other flag of the program could lead to another cluster, or to a file.
-  if (words.length - rest.length !== (globals.format === 'plain' ? 0 : 2) || words.some((word) => word.startsWith('--format=')))
+  if (
+    words.length - rest.length !== (globals.format === 'plain' ? 0 : 2) ||
+    beforeNames(words).some((word) => word.startsWith('--format='))
+  )
     throw new HttpError(400, "a word of the command would be taken for one of the program's options, such as --dir")
   return { words, input }
 }
@@ -56,7 +62,7 @@ export function routes(host: ClusterHost): Routes {
       if (running.size >= RUNNING_MAX && request.words[0] !== 'cluster')
         throw new HttpError(429, `${RUNNING_MAX} commands still wait for the cluster`)
       // A question is given up with its caller; a change is not left half done when the page is closed.
-      const isQuestion = request.words.includes('--format')
+      const isQuestion = beforeNames(request.words).includes('--format')
       const ran = run(host, request, isQuestion ? call.signal : host.signal)
       running.add(ran)
       const outcome = await ran.finally(() => running.delete(ran))

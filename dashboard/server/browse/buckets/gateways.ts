@@ -86,7 +86,8 @@ export class Gateways {
   }
 
   async #askAny(request: S3Request, signal: AbortSignal): Promise<S3Answer> {
-    const waitMs = request.waitMs ?? (request.method === 'GET' || request.method === 'HEAD' ? READ_MS : WRITE_MS)
+    const isRead = request.method === 'GET' || request.method === 'HEAD'
+    const waitMs = request.waitMs ?? (isRead ? READ_MS : WRITE_MS)
     const silence = `silent for ${waitMs / 1000} s: it is paused, or waits for PGs that are not active`
     const failures: string[] = []
     for (const { id, access } of this.#all()) {
@@ -96,6 +97,9 @@ export class Gateways {
         return answer
       } catch (error) {
         signal.throwIfAborted()
+        // Done by another gateway too, the change would come a second time when this one wakes, over whatever is there by then.
+        if (error instanceof HttpError && !isRead && !request.query?.['partNumber'])
+          throw new HttpError(504, `rgw.${id} is ${silence}. It may still make the change`)
         const { code, message } = error as NodeJS.ErrnoException
         failures.push(`rgw.${id}: ${code === 'ECONNREFUSED' ? 'not running' : message}`)
       }

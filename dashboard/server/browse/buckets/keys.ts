@@ -86,6 +86,7 @@ export async function putKey(ask: AskS3, askAfterwards: AskS3, target: S3Target,
 }
 
 export async function removeFolder(ask: AskS3, bucket: string, prefix: string): Promise<void> {
+  if (!prefix.endsWith('/')) throw new HttpError(400, `a folder ends with a slash: '${prefix}' would mean all keys that begin so`)
   for (let cursor: string | undefined = ''; cursor !== undefined; ) {
     const { keys, next } = await keysBelow(ask, bucket, prefix, cursor)
     cursor = next

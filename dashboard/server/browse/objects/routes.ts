@@ -1,5 +1,7 @@
 // The routes of the browser of RADOS objects. Changes other than uploads are commands.
+
 import { absent, isCode, type RadosIoCtx } from '../../../../src/librados/mod.ts'
+import { RBD } from '../../../../src/rbd/mod.ts'
 import { nameFromUrl, OBJECT_UPLOAD_BYTES_MAX, type PoolEntry } from '../../../contract/browse.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, type Routes } from '../../http/route.ts'
@@ -10,11 +12,18 @@ import { isThereAlready, uploadOf } from '../upload.ts'
 import { objectDetails, omapPage } from './details.ts'
 import { listObjects } from './listing.ts'
 
-const NEWEST_MAP_MS = 1000
+const GLANCE_MS = 1000
 const SILENCE = 'the pool does not answer: a PG of it is not active, an OSD is paused or full, or the monitors have no quorum'
 
 const nameOf = (call: Call, parameter: string): string => nameFromUrl(optional(call, parameter))
 const oidOf = (call: Call): string => nameFromUrl(filled(call, 'object'))
+
+/** Images may lie in a pool that nobody has marked as theirs, and one snapshot of the pool would end their own for good. */
+async function poolEntry(io: RadosIoCtx): Promise<PoolEntry> {
+  const marked = io.applicationList()
+  const images = marked.length > 0 ? [] : await RBD.list(io, AbortSignal.timeout(GLANCE_MS)).catch(() => [])
+  return { name: io.poolName, applications: images.length > 0 ? ['rbd'] : marked, snapshots: io.snapList().map(({ name }) => name) }
+}
 
 export function objectRoutes(host: ClusterHost): Routes {
   const inPool = <T>(call: Call, work: (io: RadosIoCtx, signal: AbortSignal) => Promise<T>, ms = READ_MS): Promise<T> =>
@@ -30,17 +39,13 @@ export function objectRoutes(host: ClusterHost): Routes {
       const rados = await host.rados()
       // Without a quorum the map at hand serves.
       await within(
-        NEWEST_MAP_MS,
+        GLANCE_MS,
         SILENCE,
         call.signal,
         () => (newestMap ??= rados.waitForLatestOsdMap().finally(() => (newestMap = undefined))),
       ).catch(() => {})
       const pools = await Promise.all(rados.listPools().map(({ id }) => rados.openPool(id)))
-      return pools.map((io) => ({
-        name: io.poolName,
-        applications: io.applicationList(),
-        snapshots: io.snapList().map(({ name }) => name),
-      }))
+      return Promise.all(pools.map(poolEntry))
     },
     'GET objects/list': (call) => {
       const query = {
