@@ -32,7 +32,7 @@ export const text = texts(
   },
   {
     sections: {
-      monitorSessions: { title: '监视器会话', about: '每个客户端和守护进程都保持一个会话，借此获得新的集群映射。' },
+      monitorSessions: { title: '监视器会话', about: '每个客户端和守护进程都保持一个会话，借此获得新的集群图。' },
       gateways: { title: '网关', about: '对外提供服务的集群客户端。' },
       fileSessions: { title: '文件系统会话', about: '每个挂载对应一个会话。权能（caps）允许它缓存文件。' },
       fileLocks: { title: '文件锁', about: '通过 flock 或 fcntl 获取，由元数据服务器保管。' },

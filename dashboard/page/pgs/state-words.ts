@@ -43,7 +43,7 @@ export const stateWords = texts(
     creating: '正在创建。',
     unknown: '尚未收到任何报告。',
     active: '可以读写。',
-    activating: '各成员正在保存协商结果。',
+    activating: '各成员正在保存互联结果。',
     clean: '每个对象的副本都齐全。',
     recovery_wait: '正在排队等待恢复。',
     recovery_toofull: '有 OSD 太满，无法恢复。',

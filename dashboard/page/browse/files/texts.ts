@@ -27,7 +27,7 @@ export const fsText = texts(
     openTarget: '打开目标',
     dangling: '此链接的目标不存在。',
     mode: '权限',
-    inode: '索引节点',
+    inode: 'inode',
     links: '硬链接数',
     rename: '重命名',
     renameHint: '输入路径即可移动，例如 ../old/notes.txt',

@@ -123,7 +123,7 @@ export const text = texts(
     tooFew: (found, size) => `需要 ${size} 个位置，CRUSH 找到 ${found} 个后放弃：再也找不到规则允许的位置。`,
     osdsTitle: '数据在这些 OSD 上',
     osdsWhy:
-      '每个副本的情况都是刚刚向 OSD 问到的。终止主 OSD：下一个会接管，数据不动。再把它标记为 out：CRUSH 会抽出替补（如果有），由其余 OSD 填充。',
+      '每个副本的情况都是刚刚向 OSD 问到的。终止主 OSD：下一个会接管，数据不动。再把它标记为 out：CRUSH 会抽出替补（如果有），由其余 OSD 回填。',
     shardsWhy: (k, m, unit) =>
       `对象以 ${unit} 为单位轮流分到 ${k} 个分片，另有 ${m} 个分片保存校验：任意 ${k} 个即可还原。终止一个 OSD：它的位置会空着，直到它恢复或被标记为 out。`,
     sets: {
@@ -131,7 +131,7 @@ export const text = texts(
       upmapped: '集群图中的例外项覆盖了 CRUSH 的结果，通常用于均衡磁盘。',
       up: '其中被监视器认定为存活的 OSD。',
       acting: '实际提供服务的 OSD，其中主 OSD 为所有操作定序。',
-      temporary: '通过 pg_temp，由已有数据的 OSD 继续服务，直到新成员填充完毕。',
+      temporary: '通过 pg_temp，由已有数据的 OSD 继续服务，直到新成员回填完毕。',
       affinity: '排在首位的 OSD 因主亲和性或 primary_temp 让出了这一角色。',
     },
     complete: (count) => `${count} 个成员全部在役，读写正常。`,
@@ -139,7 +139,7 @@ export const text = texts(
     belowMinSize: (count, minSize) => `PG 处于非活动状态：只剩 ${count} 个成员，而 min_size 是 ${minSize}。读写都在等待。`,
     silent: '有 OSD 没有响应，但集群图仍认为它在线。需要它的操作会等到监视器将其标记为 down。',
     peering: 'PG 尚未激活：各 OSD 须先就其历史达成一致，为此可能需要某个已宕机的 OSD。读写都在等待。',
-    roles: { primary: '主', replica: '从', incoming: '填充中', away: '宕机' },
+    roles: { primary: '主', replica: '从', incoming: '回填中', away: '宕机' },
     states: {
       ok: '持有该对象。',
       absent: '持有该 PG，但没有此对象。',
@@ -158,9 +158,9 @@ export const text = texts(
     inClone: (clone) => (clone === 0 ? '此后未改动' : `在克隆 ${clone} 中`),
     onDisk: '磁盘位置',
     inBlockFile: (offset) => `block 文件的偏移 ${offset}`,
-    verbs: { kill: '终止', start: '启动', resume: '继续', out: '标记为 out', in: '标记为 in' },
+    verbs: { kill: '终止', start: '启动', resume: '恢复运行', out: '标记为 out', in: '标记为 in' },
     history: '观察期间的变化',
     forget: '清除',
-    epoch: (epoch) => `纪元 ${epoch}`,
+    epoch: (epoch) => `版本 ${epoch}`,
   },
 )
