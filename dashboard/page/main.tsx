@@ -4,5 +4,8 @@ import './kit/elements.css'
 import './kit/components.css'
 import { render } from 'preact'
 import { App } from './frame/app.tsx'
+import { keepFocus } from './frame/focus.ts'
 
-render(<App />, document.getElementById('app') as HTMLElement)
+const root = document.getElementById('app') as HTMLElement
+keepFocus(root)
+render(<App />, root)

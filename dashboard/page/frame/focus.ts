@@ -1,0 +1,18 @@
+// Keeps the keyboard's place: when the control that has the focus is removed or disabled, the nearest card or view around it takes over.
+
+export function keepFocus(root: HTMLElement): void {
+  /** The control, then all that is around it. */
+  let path: HTMLElement[] = []
+  root.addEventListener('focusin', (event) => {
+    path = event.composedPath().filter((target) => target instanceof HTMLElement)
+  })
+  new MutationObserver(() => {
+    const [control] = path
+    if (!control || (control.isConnected && !control.matches(':disabled'))) return
+    const heir = path.find((one) => one.isConnected && one.matches('dialog, section, main'))
+    path = []
+    if (!heir || (document.activeElement !== document.body && document.activeElement !== control)) return
+    heir.tabIndex = -1
+    heir.focus({ preventScroll: true })
+  }).observe(root, { subtree: true, childList: true, attributeFilter: ['disabled'] })
+}
