@@ -1,6 +1,7 @@
 // FormButton: opens a few fields, below which the command grows as they are filled in.
 import { useState } from 'preact/hooks'
 import { Action, Dialog, Field } from '../kit/mod.ts'
+import { text } from './texts.ts'
 
 type Values<Name extends string> = Readonly<Record<Name, string>>
 
@@ -9,6 +10,8 @@ export interface Input<Name extends string = never> {
   readonly first?: string | number
   readonly hint?: string
   readonly pattern?: string
+  /** Names that are refused here, because the command succeeds with them and makes nothing. */
+  readonly taken?: readonly string[]
   readonly isOptional?: boolean
   /** Of a whole number. */
   readonly range?: readonly [min: number, max: number]
@@ -34,7 +37,10 @@ function Control({ input, value, onInput }: { input: Omit<Input, 'isShown'>; val
   const shared = {
     value,
     required: !input.isOptional,
-    onInput: (event: { currentTarget: { value: string } }) => onInput(event.currentTarget.value),
+    onInput({ currentTarget: control }: { currentTarget: HTMLInputElement | HTMLSelectElement }) {
+      control.setCustomValidity(input.taken?.includes(control.value) ? text.taken : '')
+      onInput(control.value)
+    },
   }
   if (range) return <input type="number" min={range[0]} max={range[1]} {...shared} />
   if (!choices) return <input type="text" pattern={input.pattern} autocapitalize="off" autocomplete="off" spellcheck={false} {...shared} />

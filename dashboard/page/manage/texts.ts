@@ -5,6 +5,7 @@ export const text = texts(
   {
     name: 'Name',
     newName: 'New name',
+    taken: 'This name is taken.',
     size: 'Size',
     made: 'Made',
     actions: 'Actions',
@@ -92,11 +93,15 @@ export const text = texts(
     caps: 'Capabilities',
     removeKey: (key: string) => `Programs that use the key ${key} will be refused.`,
     removeUser: (name: string) => `Programs that act as “${name}” will be refused.`,
+    firstUser:
+      'The view of buckets acts as this user, with the key that “sepiola up” prints. It fails if that key is removed or the user is suspended.',
+    ofGateways: 'The S3 gateways find this pool by its name. If it is renamed or removed, they lose the users, buckets or objects in it.',
     ofCluster: 'The cluster depends on it',
   },
   {
     name: '名称',
     newName: '新名称',
+    taken: '此名称已被使用。',
     size: '大小',
     made: '创建时间',
     actions: '操作',
@@ -184,6 +189,8 @@ export const text = texts(
     caps: '权限',
     removeKey: (key) => `使用密钥 ${key} 的程序将被拒绝。`,
     removeUser: (name) => `以“${name}”身份访问的程序将被拒绝。`,
+    firstUser: '存储桶视图以此用户的身份访问，使用“sepiola up”输出的密钥。删除该密钥或停用此用户后，该视图将无法使用。',
+    ofGateways: 'S3 网关按名称查找此存储池。重命名或删除它之后，网关将找不到其中的用户、存储桶或对象。',
     ofCluster: '集群依赖此用户',
   },
 )

@@ -1,6 +1,20 @@
 // One pool: its settings and its snapshots.
 import type { Pool } from '../../../contract/live.ts'
-import { ask, Card, Empty, Facts, formatBytes, formatDate, formatNumber, go, href, Loaded, Table, useFetched } from '../../kit/mod.ts'
+import {
+  ask,
+  Card,
+  Empty,
+  Facts,
+  formatBytes,
+  formatDate,
+  formatNumber,
+  go,
+  href,
+  Loaded,
+  Notice,
+  Table,
+  useFetched,
+} from '../../kit/mod.ts'
 import { Chosen } from '../chosen.tsx'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
@@ -45,6 +59,7 @@ function Settings({ pool, detail: { quota_max_bytes: maxBytes, quota_max_objects
           [text.quotaObjects, maxObjects ? formatNumber(maxObjects) : undefined],
         ]}
       />
+      {pool.applications.includes('rgw') && <Notice tone="warn">{text.ofGateways}</Notice>}
       <div class="row">
         <FormButton
           title={text.changePgs}

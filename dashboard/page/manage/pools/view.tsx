@@ -19,7 +19,7 @@ function NewPool({ picture }: { picture: Picture }) {
       submit={text.create}
       class="primary"
       inputs={{
-        name: { label: text.name },
+        name: { label: text.name, taken: picture.pools.map(({ name }) => name) },
         pgs: { label: text.pgs, first: 16, range: PG_RANGE },
         kind: { label: text.protection, first: 'replicated', choices: { replicated: text.replicated, erasure: text.erasure } },
         size: { label: text.copies, first: Math.min(3, picture.osds.length), range: [1, 10], isShown: (values) => !isErasure(values) },

@@ -1,5 +1,5 @@
 // The users of the S3 gateway, and their keys.
-import { ask, Card, CopyButton, Facts, go, href, Loaded, route, Table, useFetched } from '../../kit/mod.ts'
+import { ask, Card, CopyButton, Facts, go, href, Loaded, Notice, route, Table, useFetched } from '../../kit/mod.ts'
 import { Chosen } from '../chosen.tsx'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
@@ -17,6 +17,8 @@ interface Props {
   readonly info: Info
   reload(): void
 }
+
+const FIRST_USER = 'admin'
 
 const about = (info?: Info) => ({
   name: { label: text.displayName, first: info?.display_name },
@@ -72,6 +74,7 @@ function Account({ uid, info, reload, onRemoved }: Props & { onRemoved(): void }
           [text.state, info.suspended ? text.suspended : text.active],
         ]}
       />
+      {uid === FIRST_USER && <Notice tone="warn">{text.firstUser}</Notice>}
       <div class="row">
         <FormButton
           title={text.edit}
