@@ -1,6 +1,7 @@
 // The dashboard's address and password: chosen at its first start, changed by options, kept in dashboard.json.
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
+import { isIP } from 'node:net'
 import { hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { type ClusterLayout, paths } from '../directory/layout.ts'
 import { checkRange, type DashboardOptions, invalid } from '../setup/options.ts'
@@ -24,8 +25,8 @@ export function checkDashboard(options: boolean | DashboardOptions | undefined):
     throw invalid(`dashboard is true, false or its settings, not ${JSON.stringify(options)}`)
   const { host, port, password, origins = [] } = options
   checkRange("the dashboard's port", port, 0, 65_535)
-  if (host !== undefined && (typeof host !== 'string' || host === ''))
-    throw invalid("the dashboard's host is an address, such as 127.0.0.1")
+  if (host !== undefined && (typeof host !== 'string' || !(isIP(host) || /^[\w.-]+$/.test(host))))
+    throw invalid("the dashboard's host is an address without a port, such as 127.0.0.1")
   if (password !== undefined && (typeof password !== 'string' || password.trim().length < PASSWORD_MIN))
     throw invalid(`the dashboard's password has ${PASSWORD_MIN} characters at least`)
   if (!Array.isArray(origins)) throw invalid("the dashboard's origins are a list")

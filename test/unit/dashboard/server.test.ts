@@ -113,6 +113,7 @@ describe('options', () => {
   })
   test('those that cannot be are refused by name', async () => {
     await expect(Cluster.start({ dashboard: { password: 'short' } })).rejects.toThrow('8 characters')
+    await expect(Cluster.start({ dashboard: { host: '127.0.0.1:80' } })).rejects.toThrow('without a port')
     await expect(Cluster.start({ dashboard: { origins: ['store.example'] } })).rejects.toThrow('https://NAME')
     await expect(Cluster.start({ dashboard: { port: Number(new URL(cluster.dashboard.url).port) } })).rejects.toThrow(
       'wanted for the dashboard',
