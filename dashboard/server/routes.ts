@@ -1,6 +1,7 @@
 // The parts of the server. Each is loaded at its first call: a dashboard that nobody visits asks the cluster nothing.
 import type { ClusterHost } from './host.ts'
 import type { Routes } from './http/route.ts'
+import { withTickets } from './http/tickets.ts'
 
 export type Part = () => Promise<{ routes(host: ClusterHost): Routes }>
 
@@ -8,7 +9,7 @@ export type Part = () => Promise<{ routes(host: ClusterHost): Routes }>
 export const apiParts: Readonly<Record<string, Part>> = {
   faults: () => import('./faults/mod.ts'),
   browse: () => import('./browse/mod.ts'),
-  commands: () => import('./commands/mod.ts'),
+  commands: () => import('./commands/mod.ts').then(({ routes }) => ({ routes: (host) => withTickets(routes(host)) })),
   live: () => import('./live/mod.ts'),
   follow: () => import('./follow/mod.ts'),
 }

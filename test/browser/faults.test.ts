@@ -83,6 +83,7 @@ describe.skipIf(!hasChromium)('with chromium', () => {
     await button('Heal everything').click()
     await page.getByText('Nothing to heal').waitFor()
     await button('osd.3 up').waitFor()
+    expect(await page.locator('section:focus h2').textContent()).toBe('Heal')
   })
 
   test('a click writes a bounded number of objects into a new pool', async () => {
@@ -92,6 +93,26 @@ describe.skipIf(!hasChromium)('with chromium', () => {
     expect(length).toBeGreaterThan(1)
     // One more holds the record of the run.
     expect(length).toBeLessThanOrEqual(501)
+  })
+
+  test('more clicks that wait than a browser has connections keep no cure away, and their late failures are told', async () => {
+    await seen.show('images', { pool: 'data' })
+    await page.getByText('This pool has no images').waitFor()
+    for (const id of [0, 1, 2, 3]) await cluster.pause(`osd.${id}`)
+    for (let count = 0; count < 6; count++) {
+      await button('New image…').press('Enter')
+      await page.getByLabel('Name').fill('same')
+      for (const key of ['Enter', 'Escape']) await page.keyboard.press(key)
+      await page.locator('dialog').waitFor({ state: 'detached' })
+    }
+    await seen.show('faults')
+    await button('Resume osd.3').waitFor()
+    await button('Heal everything').click()
+    await page
+      .getByText(/^Create: .*exists/)
+      .first()
+      .waitFor()
+    await page.getByText('Nothing to heal').waitFor()
   })
 
   test('the cluster stops although a click still waits for its OSDs', async () => {

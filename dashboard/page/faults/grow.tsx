@@ -25,8 +25,8 @@ export function Load({ now }: { now: Picture }) {
   return (
     <Card title={text.load}>
       <p class="muted">{text.loadHint}</p>
-      <Action label={text.write} tone={pool?.objects ? undefined : 'primary'} words={first} andThen={others} />
-      <Action label={text.read} disabled={!pool?.objects} words={READ.split(' ')} />
+      <Action label={text.write} tone={pool?.objects ? undefined : 'primary'} takesMs={10_000} words={first} andThen={others} />
+      <Action label={text.read} disabled={!pool?.objects} takesMs={30_000} words={READ.split(' ')} />
       <SlowMotion />
     </Card>
   )

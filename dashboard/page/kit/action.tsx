@@ -1,11 +1,13 @@
 // Action: a button, and beside it the command that does the same.
 
-import { useId, useState } from 'preact/hooks'
+import { useId, useRef, useState } from 'preact/hooks'
 import { clusterCall } from '../../contract/cluster-calls.ts'
 import { type CommandOutcome, shellLine, shellWord } from '../../contract/commands.ts'
 import { run, session } from './api.ts'
 import { Notice } from './components.tsx'
 import { Dialog } from './dialog.tsx'
+import { useIsLate } from './fetched.tsx'
+import { route } from './route.ts'
 import { kitText } from './texts.ts'
 import { notify } from './toasts.tsx'
 
@@ -70,18 +72,29 @@ interface ActionProps extends Command {
   readonly submits?: boolean
   /** Asked first, where something is lost for good. */
   readonly confirm?: string
+  /** How long it runs on a healthy cluster, if that is long. */
+  readonly takesMs?: number
   /** Does the work, where the server cannot run the command itself. */
   perform?(): Promise<unknown>
+  /** Not called when the user has left for another view, from which it might call them back. */
   onDone?(outcome: CommandOutcome | undefined): void
 }
+
+const PATIENCE_MS = 6000
+
+const StillRuns = ({ takesMs = 0 }) => (useIsLate(takesMs + PATIENCE_MS) ? <Notice>{kitText.stillRuns}</Notice> : null)
 
 export function Action(props: ActionProps) {
   const { label, words, input, program, andThen = [] } = props
   const [phase, setPhase] = useState<'idle' | 'asking' | 'busy'>('idle')
   const [failure, setFailure] = useState<{ of: string; message: string }>()
   const id = useId()
+  const button = useRef<HTMLButtonElement>(null)
+  const shown = useRef('')
+  shown.current = shellLine(words)
 
   async function act(): Promise<void> {
+    const { view } = route.peek()
     setPhase('busy')
     setFailure(undefined)
     try {
@@ -89,9 +102,12 @@ export function Action(props: ActionProps) {
       if (props.perform) await props.perform()
       else for (const command of [words, ...andThen]) outcome = await run(command, { input })
       notify(`${label}: ${kitText.done}`)
-      props.onDone?.(outcome)
+      if (route.peek().view === view) props.onDone?.(outcome)
     } catch (error) {
-      setFailure({ of: shellLine(words), message: (error as Error).message })
+      const { message } = error as Error
+      // Meanwhile the button may have gone, or turned into another.
+      if (button.current && shown.current === shellLine(words)) setFailure({ of: shown.current, message })
+      else notify(`${label}: ${message}`, 'error')
     } finally {
       setPhase('idle')
     }
@@ -106,6 +122,7 @@ export function Action(props: ActionProps) {
   return (
     <div class="action">
       <button
+        ref={button}
         type={props.submits ? 'submit' : 'button'}
         class={props.tone}
         disabled={props.disabled}
@@ -121,7 +138,8 @@ export function Action(props: ActionProps) {
           <CommandLine key={next.join()} words={next} program={program} />
         ))}
       </div>
-      {failure?.of === shellLine(words) && <Notice tone="error">{failure.message}</Notice>}
+      {phase === 'busy' && <StillRuns takesMs={props.takesMs} />}
+      {failure?.of === shown.current && <Notice tone="error">{failure.message}</Notice>}
       {phase === 'asking' && (
         <Dialog title={label} onClose={() => setPhase('idle')}>
           <p>{props.confirm}</p>

@@ -2,6 +2,7 @@
 import { signal } from '@preact/signals'
 import type { CommandOutcome } from '../../contract/commands.ts'
 import { type ClusterFacts, type Refusal, type SessionState, TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
+import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { stored } from './stored.ts'
 import { kitText } from './texts.ts'
 
@@ -52,20 +53,29 @@ export async function post<T>(path: string, body: object = {}, signal?: AbortSig
   return (await request(path, {}, init)).json()
 }
 
-/** Has the server run `sepiola WORDS`. @throws Error in the command's own words when it fails. */
-export async function run(
-  words: readonly string[],
-  { input, signal }: { input?: string; signal?: AbortSignal } = {},
-): Promise<CommandOutcome> {
-  const outcome = await post<CommandOutcome>('commands/run', { words, input }, signal)
+function succeeded(outcome: CommandOutcome): CommandOutcome {
   if (outcome.code !== 0) throw new Error((outcome.err || outcome.out).replace(/^sepiola: /, ''))
   return outcome
+}
+
+const TICKET_EVERY_MS = 250
+
+/** Has the server run `sepiola WORDS`, and holds no connection while that waits. @throws Error in the command's own words when it fails. */
+export async function run(words: readonly string[], { input }: { input?: string } = {}): Promise<CommandOutcome> {
+  const headers = { 'content-type': 'application/json', prefer: ACCEPTS_TICKET }
+  let response = await request('commands/run', {}, { method: 'POST', headers, body: JSON.stringify({ words, input }) })
+  while (response.status === 202) {
+    const ticket: Ticket = await response.json()
+    await new Promise((resolve) => setTimeout(resolve, TICKET_EVERY_MS))
+    response = await request('commands/ticket', ticket)
+  }
+  return succeeded(await response.json())
 }
 
 /** The answer in JSON of a command that changes nothing. */
 export async function ask<T>(words: readonly string[], signal?: AbortSignal): Promise<T> {
   const end = words.includes('--') ? words.indexOf('--') : words.length
-  return JSON.parse((await run(words.toSpliced(end, 0, '--format', 'json'), { signal })).out)
+  return JSON.parse(succeeded(await post('commands/run', { words: words.toSpliced(end, 0, '--format', 'json') }, signal)).out)
 }
 
 /** Also for an event stream that has failed, which does not tell why. */
@@ -73,6 +83,9 @@ export async function checkSession(): Promise<void> {
   const now = await get<SessionState>('session')
   if (JSON.stringify(now) !== JSON.stringify(session.peek())) session.value = now
 }
+
+// Another tab has signed in or out.
+addEventListener('storage', () => checkSession().catch(() => {}))
 
 export async function signIn(password: string): Promise<void> {
   const opened = await post<{ token: string; cluster: ClusterFacts }>('session', { password })

@@ -36,12 +36,18 @@ export function useFetched<T>(load: (signal: AbortSignal) => Promise<T>, subject
 
 const PATIENCE_MS = 4000
 
-function Loading() {
+/** Whether the component has been shown for that long. */
+export function useIsLate(afterMs: number): boolean {
   const [isLate, setLate] = useState(false)
   useEffect(() => {
-    const timer = setTimeout(setLate, PATIENCE_MS, true)
+    const timer = setTimeout(setLate, afterMs, true)
     return () => clearTimeout(timer)
   }, [])
+  return isLate
+}
+
+function Loading() {
+  const isLate = useIsLate(PATIENCE_MS)
   return <output class="empty">{isLate ? kitText.waiting : kitText.loading}</output>
 }
 

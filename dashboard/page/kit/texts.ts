@@ -17,6 +17,7 @@ export const kitText = texts(
   {
     loading: 'Loading…',
     waiting: 'The cluster does not answer yet. Is a daemon down, or a placement group inactive?',
+    stillRuns: 'Still running. If it needs a daemon that is down, it waits for that. It goes on when you leave.',
     retry: 'Try again',
     close: 'Close',
     cancel: 'Cancel',
@@ -30,6 +31,7 @@ export const kitText = texts(
   {
     loading: '加载中…',
     waiting: '集群尚未响应。是否有守护进程宕机，或有归置组处于非活动状态？',
+    stillRuns: '仍在执行。如果所需的守护进程已宕机，它会一直等待。离开此处不会中止它。',
     retry: '重试',
     close: '关闭',
     cancel: '取消',

@@ -1,0 +1,39 @@
+// Answers slow calls with tickets. A browser has six connections for all tabs: calls that wait for a broken cluster would leave none for its cure.
+// And a proxy gives up on a response after a minute.
+import { randomUUID } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
+import { type Call, HttpError, type Route, type Routes, required, sendJson } from './route.ts'
+
+const PATIENCE_MS = 1000
+/** Results wait so long for their callers. A hidden tab may ask only once a minute. */
+const KEPT_MS = 600_000
+const PENDING = Symbol('pending')
+
+/** @param routes bound the number of their calls, and go on when the response is over. */
+export function withTickets(routes: Routes): Routes {
+  const results = new Map<string, Promise<unknown>>()
+
+  async function answer({ response }: Call, ticket: string, patienceMs: number): Promise<unknown> {
+    if (!results.has(ticket)) throw new HttpError(404, 'the command has ended, and its outcome is no longer known')
+    const result = await Promise.race([results.get(ticket), sleep(patienceMs, PENDING, { ref: false })])
+    if (result === PENDING) return sendJson(response, 202, { ticket } satisfies Ticket)
+    results.delete(ticket)
+    return result
+  }
+
+  function begin(route: Route, call: Call): unknown {
+    if (call.request.headers['prefer'] !== ACCEPTS_TICKET) return route(call)
+    const ticket = randomUUID()
+    const result = Promise.resolve(route(call))
+    const expire = () => setTimeout(() => results.delete(ticket), KEPT_MS).unref()
+    result.then(expire, expire)
+    results.set(ticket, result)
+    return answer(call, ticket, PATIENCE_MS)
+  }
+
+  return {
+    ...Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, (call: Call) => begin(route, call)])),
+    'GET ticket': (call) => answer(call, required(call, 'ticket'), 0),
+  }
+}
