@@ -7,7 +7,7 @@ import { sourceFolders } from './fresh.ts'
 /** An editor or git changes many files at once. */
 const SETTLE_MS = 200
 
-let building = buildPage()
+let building: Promise<unknown> = buildPage()
 let timer: NodeJS.Timeout | undefined
 
 function rebuild(): void {
