@@ -48,6 +48,9 @@ interface Command {
   readonly input?: string
 }
 
+/** Browsers break a line behind any hyphen, and `--signal` would read as two words. */
+const withWholeWords = (line: string) => line.split(/(\S+)/).map((part) => (part.includes('-') ? <span>{part}</span> : part))
+
 /** What is copied also names the cluster's directory, so that it works in any folder. */
 export function CommandLine({ words, program = 'sepiola', input, id }: Command & { id?: string }) {
   const { dir, isInline } = session.value?.cluster ?? {}
@@ -56,7 +59,7 @@ export function CommandLine({ words, program = 'sepiola', input, id }: Command &
   const where = program === 'sepiola' && dir ? ['--dir', dir] : []
   return (
     <span class="command">
-      <code id={id}>{call ?? pipe + shellLine([program, ...words])}</code>
+      <code id={id}>{withWholeWords(call ?? pipe + shellLine([program, ...words]))}</code>
       <CopyButton text={call ?? pipe + shellLine([program, ...where, ...words])} />
     </span>
   )
