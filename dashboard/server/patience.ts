@@ -2,8 +2,8 @@
 import { HttpError } from './http/route.ts'
 
 export const READ_MS = 10_000
-/** Long enough for another OSD or metadata server to take over. */
-export const WRITE_MS = 60_000
+/** Long enough for another OSD or metadata server to take over, and less than the minute after which a proxy answers in the server's place. */
+export const WRITE_MS = 50_000
 /** When the server stops: for a mount to leave its metadata server in order. */
 export const GRACE_MS = 2000
 
