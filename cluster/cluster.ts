@@ -31,6 +31,7 @@ import {
 import { disown, own } from './directory/owner.ts'
 import { type DaemonState, isAlive } from './directory/states.ts'
 import { clientTls, daemonTls } from './directory/tls.ts'
+import { faultAdvice } from './faults/advice.ts'
 import type { Faults } from './faults/injected.ts'
 import type { Partition } from './faults/partitions.ts'
 import { checkS3Faults } from './faults/s3-faults.ts'
@@ -149,7 +150,9 @@ export class Cluster implements AsyncDisposable {
       await cluster?.stop().catch(() => {})
       if (options.dir === undefined) rmSync(dir, { recursive: true, force: true })
       else if (prepared && !ran) takeBack(dir, prepared)
-      throw error
+      const faults = cluster ? faultAdvice(dir, cluster.#runner) : []
+      if (faults.length === 0 || !(error instanceof SepiolaError)) throw error
+      throw new SepiolaError(error.code, [error.message, ...faults].join('\n'), { cause: error })
     } finally {
       await claim?.release()
       clearInterval(keepAlive)
@@ -159,7 +162,7 @@ export class Cluster implements AsyncDisposable {
   /** Where nothing in particular was asked of it, a cluster starts without a dashboard that cannot. */
   async #startDashboard({ dashboard, log = silentLogger, onWarning = emitWarning }: ClusterOptions): Promise<void> {
     if (!dashboard) return
-    const served = { dir: this.dir, isInline: this.mode === 'inline', runner: this.#runner, layout: this.#layout, log }
+    const served = { dir: this.dir, runner: this.#runner, layout: this.#layout, log }
     try {
       this.#dashboard = await launchDashboard(served, await chooseSettings(this.dir, this.layout, dashboard === true ? {} : dashboard))
     } catch (error) {

@@ -24,6 +24,7 @@ export {
 } from './directory/layout.ts'
 export { assertRunning, type DaemonState, daemonState, isAlive } from './directory/states.ts'
 export { clientTls } from './directory/tls.ts'
+export { faultAdvice } from './faults/advice.ts'
 export { type Faults, faultNames, faultTexts, withFault, withoutFault } from './faults/injected.ts'
 export type { Partition } from './faults/partitions.ts'
 export { checkS3Faults } from './faults/s3-faults.ts'

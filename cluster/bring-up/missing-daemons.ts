@@ -1,6 +1,6 @@
 // Missing daemons, which could not start with their cluster: the reason, the place of their data, and advice.
 import { existsSync } from 'node:fs'
-import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
+import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
 import { parseDaemonId, paths } from '../directory/layout.ts'
 
 export interface Missing {
@@ -19,7 +19,8 @@ const dataNamed = (dir: string, name: string, reason: string): boolean => reason
 export function missingFor(dir: string, name: string, error: Error): Missing {
   const reason = error.message.startsWith(`${name}: `) ? error.message.slice(name.length + 2) : error.message
   const { code, daemonCode = code } = error as { code?: ErrorCode; daemonCode?: ErrorCode } // that of a daemon in a process of its own
-  return { name, reason, isDamaged: !(daemonCode && OF_THE_MACHINE.includes(daemonCode)) && dataNamed(dir, name, reason) }
+  const isOfMachine = (daemonCode && OF_THE_MACHINE.includes(daemonCode)) || reason.includes(INJECTED)
+  return { name, reason, isDamaged: !isOfMachine && dataNamed(dir, name, reason) }
 }
 
 /** How the cluster's own program calls its daemons: by the command line, or by the methods of Cluster where they are inside it. */
@@ -55,11 +56,12 @@ export function describeMissing({ dir, isInline }: Ways, { name, reason, isDamag
   return lines.join('\n  ')
 }
 
-/** The error of a daemon that was started by itself, with what can be done. */
-export function withAdvice(dir: string, name: string, error: Error): Error {
-  if ((error as { code?: ErrorCode }).code !== 'EIO') return error
-  const [, ...advice] = describeMissing({ dir, isInline: false }, missingFor(dir, name, error), 'some').split('\n')
-  return new SepiolaError('EIO', [error.message, ...advice].join('\n'), { cause: error })
+/** The error of a daemon that was started by itself, with what can be done. @param faults a line for each that it has on purpose. */
+export function withAdvice(ways: Ways, name: string, error: Error, faults: readonly string[]): Error {
+  const { code } = error as { code?: ErrorCode }
+  if (code !== 'EIO' && code !== 'ETIMEDOUT') return error
+  const [, ...advice] = describeMissing(ways, missingFor(ways.dir, name, error), 'some').split('\n')
+  return new SepiolaError(code, [error.message, ...faults.map((line) => `  ${line}`), ...advice].join('\n'), { cause: error })
 }
 
 const listed = new Intl.ListFormat('en', { type: 'conjunction' })

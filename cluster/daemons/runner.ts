@@ -15,6 +15,8 @@ import { signalDaemon, spawnDaemon, stopDaemon, waitForEnd } from './processes.t
 import { type RunningDaemon, startDaemon } from './start.ts'
 
 export interface Runner {
+  /** The daemons are inside this process. */
+  readonly isInline: boolean
   /** Resolves once it is ready. @param signal gives up, and ends what has been started. */
   start(name: string, signal?: AbortSignal): Promise<void>
   /** Ends it in order. */
@@ -44,6 +46,7 @@ async function s3FaultsKnown(dir: string, name: string): Promise<void> {
 
 export function processRunner(dir: string, layout: () => ClusterLayout): Runner {
   return {
+    isInline: false,
     async start(name, signal): Promise<void> {
       const state = daemonState(dir, name)
       if (isAlive(state)) throw new SepiolaError('EEXIST', `${name} is already running (pid ${state.pid})`)
@@ -126,6 +129,7 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
     })
   }
   return {
+    isInline: true,
     async start(name, signal): Promise<void> {
       if (daemons.has(name)) throw new SepiolaError('EEXIST', `${name} is already running`)
       failed.delete(name)

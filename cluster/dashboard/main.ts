@@ -21,7 +21,7 @@ export async function dashboardMain(dir: string): Promise<void> {
     const settings = readSettings(dir)
     const server = await startDashboard({
       ...settings,
-      cluster: { dir, isInline: false, runner, log, layout, password: settings.password },
+      cluster: { dir, runner, log, layout, password: settings.password },
     })
     let isEnding = false
     const end = (): void => {

@@ -37,7 +37,7 @@ export const spawnDashboard = (dir: string, settings: DashboardSettings): Promis
   })
 
 export function launchDashboard(cluster: ServedCluster, settings: DashboardSettings): Promise<RunningDashboard> {
-  if (!cluster.isInline) return spawnDashboard(cluster.dir, settings)
+  if (!cluster.runner.isInline) return spawnDashboard(cluster.dir, settings)
   return startWith(cluster.dir, settings, async () => {
     const { startDashboard } = await import('../../dashboard/mod.ts')
     return (await startDashboard({ ...settings, cluster: { ...cluster, password: settings.password } })).stop

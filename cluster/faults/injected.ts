@@ -1,7 +1,7 @@
 // Faults on purpose in one daemon's disk and network, beyond kill, pause and partition. An Env is wrapped; what it does depends on the faults in
 // force, which may change at any time. Without faults calls go straight through.
 import { readFileSync } from 'node:fs'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { INJECTED, SepiolaError } from '../../src/base/mod.ts'
 import type { Connection, Disk, DiskFaults, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { isStoredFault, s3FaultText } from './s3-faults.ts'
@@ -278,8 +278,8 @@ class FaultyConnection implements Connection {
 const HELD_BYTES_MAX = 4 << 20
 
 function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['kv'] } {
-  const failed = (path: string): SepiolaError => new SepiolaError('EIO', `${path}: the disk fails (injected)`)
-  const full = (path: string): SepiolaError => new SepiolaError('ENOSPC', `${path}: no space left on the disk (injected)`)
+  const failed = (path: string): SepiolaError => new SepiolaError('EIO', `${path}: the disk fails ${INJECTED}`)
+  const full = (path: string): SepiolaError => new SepiolaError('ENOSPC', `${path}: no space left on the disk ${INJECTED}`)
   /** Before each call: slowness and errors. */
   async function before<T>(path: string, run: () => Promise<T>): Promise<T> {
     const { diskSlowMs, diskError } = faults()

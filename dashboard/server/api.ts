@@ -28,7 +28,7 @@ export class Api {
 
   constructor(host: ClusterHost, password: string) {
     this.#host = host
-    this.#facts = { fsid: host.layout().fsid, dir: host.dir, isInline: host.isInline, version }
+    this.#facts = { fsid: host.layout().fsid, dir: host.dir, isInline: host.runner.isInline, version }
     this.#sessions = new Sessions(password, this.#facts.fsid)
   }
 

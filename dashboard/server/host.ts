@@ -7,8 +7,6 @@ import { GRACE_MS, within } from './patience.ts'
 
 export interface ServedCluster {
   readonly dir: string
-  /** Its daemons are inside this process. */
-  readonly isInline: boolean
   readonly runner: Runner
   readonly log: Logger
   layout(): ClusterLayout
@@ -25,7 +23,6 @@ const MONITORS_MS = 5000
 
 export class ClusterHost implements ServedCluster {
   readonly dir: string
-  readonly isInline: boolean
   readonly runner: Runner
   readonly log: Logger
   readonly layout: () => ClusterLayout
@@ -38,7 +35,6 @@ export class ClusterHost implements ServedCluster {
 
   constructor(cluster: ServedCluster) {
     this.dir = cluster.dir
-    this.isInline = cluster.isInline
     this.runner = cluster.runner
     this.log = cluster.log
     this.layout = cluster.layout

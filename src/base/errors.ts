@@ -115,3 +115,6 @@ export class SepiolaError extends Error {
     this.retriable = options.retriable ?? (code === 'EAGAIN' || code === 'ETIMEDOUT' || code === 'ECONNREFUSED' || code === 'ECONNRESET')
   }
 }
+
+/** Ends the message of an error that was made on purpose: nothing is damaged. */
+export const INJECTED = '(injected)'

@@ -8,6 +8,7 @@ import {
   daemonsOf,
   endAbandoned,
   type Faults,
+  faultAdvice,
   faultNames,
   faultTexts,
   parseDaemonId,
@@ -97,7 +98,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       await runner()
         .start(name, io.cutOff)
         .catch((error: Error) => {
-          throw withAdvice(dir, name, error)
+          throw withAdvice({ dir, isInline: runner().isInline }, name, error, faultAdvice(dir, runner(), name))
         })
       io.err(`started ${name}`)
       return 0

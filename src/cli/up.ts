@@ -8,6 +8,7 @@ import {
   type DaemonKind,
   daemonState,
   daemonsOf,
+  faultAdvice,
   hasCluster,
   isAlive,
   isBeforeMds,
@@ -124,6 +125,7 @@ export async function runUp(argv: readonly string[], globals: Globals, io: CliIo
     tls: tlsChoice(values, globals.tlsCa),
   }
   const dir = resolve(globals.dir)
+  tellFaults(dir, io)
   const progress = progressLine(io)
   const warnings: string[] = []
   const cluster = await Cluster.start({
@@ -144,6 +146,12 @@ export async function runUp(argv: readonly string[], globals: Globals, io: CliIo
   io.err('running; Ctrl-C stops the cluster')
   await runUntilSignal(cluster, io, values.restart === true)
   return 0
+}
+
+/** Faults on purpose last from one `up` to the next, and may hold that up for a minute. */
+function tellFaults(dir: string, io: CliIo): void {
+  const runner = processRunner(dir, () => readLayout(dir))
+  for (const line of faultAdvice(dir, runner)) io.err(`note: ${line}`)
 }
 
 /** A new cluster has what is usual; one that there is has what it has, but for what is given. */
@@ -322,6 +330,7 @@ async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Pr
   }
   io.err('stopping')
   await cluster.stop()
+  tellFaults(cluster.dir, io)
 }
 
 export async function runDown(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
@@ -334,5 +343,6 @@ export async function runDown(argv: readonly string[], globals: Globals, io: Cli
     processRunner(dir, () => layout),
   )
   io.err(alive.length > 0 ? `stopped ${alive.map((d) => d.name).join(', ')}` : 'nothing was running')
+  tellFaults(dir, io)
   return 0
 }

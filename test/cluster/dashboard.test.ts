@@ -40,6 +40,18 @@ test('a new password holds at once; down ends it; up prints another address wher
   expect((await fetch(url)).status).toBe(200)
 })
 
+test('faults that were left in force are named by down, and by the up that they keep from starting', async () => {
+  await cluster.ok('cluster', 'inject', 'mon.a', 'disk-error')
+  const advice = `mon.a still has disk-error: 'sepiola cluster inject mon.a clear --dir ${cluster.dir}' ends that`
+  expect((await cluster.run('down')).stderr).toContain(`note: ${advice}`)
+  const { code, stderr } = await cluster.run('up', '--detach')
+  const lines = stderr.trim().split('\n')
+  expect([code, lines[0], lines.at(-1)]).toEqual([1, `note: ${advice}`, advice])
+  expect(stderr).not.toContain('repair')
+  await cluster.ok('cluster', 'inject', 'mon.a', 'clear')
+  expect(await cluster.run('up', '--detach')).toMatchObject({ code: 0, stderr: '' })
+})
+
 test('it ends by itself when all daemons have died and nobody looks', async () => {
   await cluster.ok('cluster', 'kill', 'mon.a')
   expect((await cluster.run('status')).stderr).toMatch(/no monitor is running.*cluster start/)

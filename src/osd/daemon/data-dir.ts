@@ -45,7 +45,7 @@ export async function initializeStore(store: ObjectStore, { id, fsid, uuid }: Os
   await store.setMeta('osd_fsid', uuid)
 }
 
-/** @throws SepiolaError EIO, EINVAL when the directory is another OSD's. */
+/** @throws SepiolaError EIO, EINVAL when the directory is another OSD's, and what the disk does. */
 export async function readIdentity(env: Env, dataDir: string, id: number): Promise<OsdIdentity> {
   const path = `${dataDir}/${IDENTITY}`
   let parsed: { whoami?: unknown; ceph_fsid?: unknown; osd_fsid?: unknown }
@@ -55,6 +55,8 @@ export async function readIdentity(env: Env, dataDir: string, id: number): Promi
     await file.close()
     parsed = JSON.parse(new TextDecoder().decode(bytes)) as typeof parsed
   } catch (cause) {
+    // A disk that fails or refuses says nothing about whose data it holds.
+    if (cause instanceof SepiolaError && cause.code !== 'ENOENT') throw cause
     throw new SepiolaError('EIO', `${dataDir} is not the data of an OSD: ${path} cannot be read`, { cause })
   }
   const { whoami, ceph_fsid: fsid, osd_fsid: uuid } = parsed

@@ -1,6 +1,6 @@
 // MemoryStore: the ObjectStore for simulation and ephemeral clusters. Fast, deterministic, and honest about crashes: reads see
 // queued transactions at once, a crash keeps only those that were committed. Data handed in is kept by reference and must not change.
-import { compareUtf8, nameStartsWith, SepiolaError } from '../../base/mod.ts'
+import { compareUtf8, INJECTED, nameStartsWith, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { Damage } from '../damage.ts'
 import { checkTransaction, describeObject, omapBounds } from '../order.ts'
@@ -256,7 +256,7 @@ export class MemoryStore implements ObjectStore {
 }
 
 function failDisk(): never {
-  throw new SepiolaError('EIO', 'the disk fails (injected)')
+  throw new SepiolaError('EIO', `the disk fails ${INJECTED}`)
 }
 const damaged = (cid: CollectionId, oid: ObjectKey): Damage => new Damage(`object ${describeObject(cid, oid)} is damaged`)
 const never = <T>(): Promise<T> => new Promise<T>(() => {})

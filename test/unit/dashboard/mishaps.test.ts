@@ -1,6 +1,7 @@
 // The dashboard's server with names that could mean others, and in a cluster that turns against it.
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Cluster, rotateAdminKey } from '../../../cluster/mod.ts'
+import type { CommandOutcome } from '../../../dashboard/contract/commands.ts'
 import { SessionOp } from '../../../proto/mod.ts'
 import { fromUtf8 } from '../../../src/base/mod.ts'
 import { portOf } from '../../../src/cephfs/client/rados-port.ts'
@@ -61,6 +62,22 @@ test('a folder can be removed, and the file system cannot', async () => {
 test('a pool with images is known as theirs without a mark', async () => {
   await RBD.create(await rados.openPool('plain'), 'disk', 1 << 20)
   expect(await (await api('browse/objects/pools')).json()).toContainEqual({ name: 'plain', applications: ['rbd'], snapshots: [] })
+})
+
+test('a daemon that a fault on purpose keeps from starting is not said to need a repair', async () => {
+  await cluster.kill('osd.0')
+  await cluster.inject('osd.0', { diskError: true })
+  await cluster.partition([['osd.0'], ['mon.a']])
+  const { err } = (await (await run('cluster start osd.0')).json()) as CommandOutcome
+  await cluster.inject('osd.0', {})
+  await cluster.heal()
+  await cluster.start('osd.0')
+  expect(err.split('\n  ')).toEqual([
+    expect.stringMatching(/osd\.json: the disk fails \(injected\)$/),
+    "osd.0 still has disk-error: cluster.inject('osd.0', {}) ends that",
+    'the network is still partitioned (osd.0 | mon.a): cluster.heal() ends that',
+    "once that is put right, cluster.start('osd.0') starts it",
+  ])
 })
 
 test("the page goes on when it is blocklisted, and when the administrator's key is replaced", async () => {
