@@ -12,6 +12,7 @@ import {
   type DaemonKind,
   daemonsByPort,
   daemonsOf,
+  followLayout,
   parseDaemonId,
   paths,
   readLayout,
@@ -22,7 +23,7 @@ import { daemonTls } from '../directory/tls.ts'
 import { type Faults, injectable, readFaults } from '../faults/injected.ts'
 import { partitionable, readPartition } from '../faults/partitions.ts'
 import { leftOf, readUses, usesWith } from '../faults/s3-faults.ts'
-import { tellParent } from './processes.ts'
+import { tellParent, wakePaused } from './processes.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
 
 /** What OSDs have in memory is mostly buffers. With 200 one under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
@@ -120,9 +121,12 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     whenAbandoned(dir, async (owner) => {
       if (!owner) return fail('ended', new Error(movedText(dir)))
       setTimeout(() => process.exit(1), ABANDONED_STOP_MS)
-      await othersFirst(dir, layout, daemon)
+      // Daemons may have been added since this one started.
+      const now = followLayout(dir, layout)()
+      wakePaused(dir, now)
+      await othersFirst(dir, now, daemon)
       await stop(owner.why)
-      if (owner.isTemporary && alive(dir, layout).length === 0) rmSync(dir, { recursive: true, force: true })
+      if (owner.isTemporary && alive(dir, now).length === 0) rmSync(dir, { recursive: true, force: true })
       process.exit(0)
     })
     started = await startDaemon(

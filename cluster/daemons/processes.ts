@@ -6,7 +6,7 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { processIdentity } from '../../src/env/node/mod.ts'
 import { bySignal, lastError, signalIn } from '../directory/exit-cause.ts'
 import { unwritable } from '../directory/files.ts'
-import { paths } from '../directory/layout.ts'
+import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
 import { daemonState, logBytes, removePidFile } from '../directory/states.ts'
 
 /** What to run for a daemon: this program as it was shipped (this file is then bundled into a chunk of dist/), or its sources. */
@@ -109,6 +109,17 @@ export function signalDaemon(dir: string, daemon: string, signal: NodeJS.Signals
     return pid
   } catch (cause) {
     throw new SepiolaError('ESHUTDOWN', `${daemon} (pid ${pid}) could not be signalled: ${(cause as Error).message}`, { cause })
+  }
+}
+
+/** For when their owner has ended: paused daemons cannot see that, and would stay for ever. */
+export function wakePaused(dir: string, layout: ClusterLayout): void {
+  for (const { name } of daemonsOf(layout)) {
+    try {
+      if (daemonState(dir, name).state === 'paused') signalDaemon(dir, name, 'SIGCONT')
+    } catch {
+      // Another has woken it, and it has ended.
+    }
   }
 }
 

@@ -1,7 +1,7 @@
 // The body of the dashboard's process. It is no daemon of the cluster: no fault reaches it, so that it can show and end them all.
 import { startDashboard } from '../../dashboard/mod.ts'
 import { createPinoLogger } from '../../src/env/node/mod.ts'
-import { tellParent } from '../daemons/processes.ts'
+import { tellParent, wakePaused } from '../daemons/processes.ts'
 import { processRunner } from '../daemons/runner.ts'
 import { DASHBOARD, daemonsOf, followLayout, readLayout } from '../directory/layout.ts'
 import { whenAbandoned } from '../directory/owner.ts'
@@ -33,7 +33,10 @@ export async function dashboardMain(dir: string): Promise<void> {
       })
     }
     process.on('SIGTERM', end).on('SIGINT', end)
-    whenAbandoned(dir, end)
+    whenAbandoned(dir, () => {
+      wakePaused(dir, layout())
+      end()
+    })
     setInterval(() => {
       const isNeeded =
         server.idleMs < OUTLIVES_MS || isStarting(dir) || daemonsOf(layout()).some(({ name }) => isAlive(daemonState(dir, name)))

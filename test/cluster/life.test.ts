@@ -100,12 +100,13 @@ test('daemons end with `up` when its terminal closes and when it is killed; the 
   expect(status.stderr).toMatch(/is not running: 'sepiola up --dir/)
 })
 
-test('a program that crashes leaves neither daemons nor their directory', async () => {
+test('a program that crashes leaves neither daemons, though one is paused, nor their directory', async () => {
   const source = `
     const { Cluster } = await import(${JSON.stringify(join(dirname(program), 'cluster.js'))})
     const cluster = await Cluster.start({ mons: 1, osds: 1, rgw: 0, mode: 'processes' })
     const inside = await Cluster.start({ mons: 1, osds: 1, rgw: 0 })
     console.log(JSON.stringify({ dirs: [cluster.dir, inside.dir], pids: cluster.daemons().map(({ pid }) => pid) }))
+    await cluster.pause('osd.0')
     throw new Error('a mistake of the program')`
   const { code, stdout, stderr } = await run(process.execPath, ['--input-type=module', '--eval', source])
   expect([code, stderr]).toEqual([1, expect.stringContaining('a mistake of the program')])
