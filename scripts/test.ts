@@ -8,8 +8,8 @@ const steps: readonly { readonly script: string; readonly what: string; readonly
   { script: 'test:inside', what: 'units, contracts and simulated clusters, in one process', minutes: 4 },
   {
     script: 'test:cluster',
-    what: 'clusters of real processes, the samples in the docs, and stock clients where they are installed',
-    minutes: 8.5,
+    what: 'clusters of real processes, the samples in the docs, and chromium and stock clients where they are installed',
+    minutes: 9.5,
   },
 ]
 
