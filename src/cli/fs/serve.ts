@@ -89,7 +89,8 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
     password = (await readText(values['password-file'])).split(/\r?\n/, 1)[0]
     if (!password) throw new SepiolaError('EINVAL', `${values['password-file']} holds no password: its first line is it`)
   } else if (keysFile === undefined) {
-    const fresh = (): string => randomBytes(15).toString('base64url')
+    // Programs would take one that begins with a hyphen for their option.
+    const fresh = (): string => randomBytes(15).toString('hex')
     password = home === undefined ? fresh() : (await keptSecret(join(home, 'password'), () => `${fresh()}\n`)).trimEnd()
   }
   const printed = password !== undefined && values['password-file'] === undefined ? password : undefined
@@ -176,7 +177,7 @@ function tell(io: CliIo, { host, port, fingerprint, user, password, keysFile, ro
       `  sshfs -p ${port} ${user}@${named}:/ MOUNTPOINT`,
       password === undefined
         ? `  rclone lsl :sftp: --sftp-host ${named} --sftp-port ${port} --sftp-user ${user} --sftp-key-file KEY`
-        : `  rclone lsl :sftp: --sftp-host ${named} --sftp-port ${port} --sftp-user ${user} --sftp-pass $(rclone obscure '${password}')`,
+        : `  rclone lsl :sftp: --sftp-host ${named} --sftp-port ${port} --sftp-user ${user} --sftp-pass $(rclone obscure -- '${password}')`,
       '',
       'Ctrl-C stops it.',
       '',
