@@ -10,7 +10,7 @@ import { crushLocation } from '../directory/identity.ts'
 import { type AdminCommand, requestKey } from '../directory/keys.ts'
 import { type ClusterLayout, paths, readLayout, writeLayout } from '../directory/layout.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
-import { freePorts } from './ports.ts'
+import { freePorts, portsOf } from './ports.ts'
 import { locationFrom } from './topology.ts'
 
 /** Where a new OSD is to stand; a host that has OSDs already stands where they say. */
@@ -71,7 +71,7 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   writeFileDurably(paths.daemonKeyring(dir, name), keyring)
   requestMkfs(dir, name)
   const host = before.mons[0]?.host ?? '127.0.0.1'
-  const [port] = (await freePorts(host, 1)) as [number]
+  const [port] = (await freePorts(host, 1, portsOf(before))) as [number]
   const layout = readLayout(dir)
   const next = { ...layout, osds: [...layout.osds, { id, uuid, host, port, location }].sort((a, b) => a.id - b.id) }
   writeLayout(dir, next)

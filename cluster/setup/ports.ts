@@ -49,7 +49,7 @@ export async function portsAfter(host: string, port: number, count: number, take
   const next = Array.from({ length: count }, (_, i) => port + 1 + i)
   const servers = await Promise.all(next.map((one) => (one > 65_535 || taken.includes(one) ? undefined : tryListen(host, one))))
   await Promise.all(servers.map((server) => server && close(server)))
-  return servers.every(Boolean) ? next : freePorts(host, count)
+  return servers.every(Boolean) ? next : freePorts(host, count, taken)
 }
 
 /** Whether a daemon has found its port taken. Of one in another process only the words come. */

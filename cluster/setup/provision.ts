@@ -61,18 +61,13 @@ function check(options: ProvisionOptions): void {
 
 /** Where the daemons are to listen. */
 async function choosePorts({ mons, osds, mds, rgw, portBase, s3Port, host, s3Host = host }: ProvisionOptions) {
-  const free = await freePorts(host, portBase === 0 ? mons * 2 + osds + mds : 0)
-  const freeForS3 = await freePorts(s3Host, s3Port === 0 ? rgw : 0, free)
-  const take = (count: number, base: number): number[] =>
-    base === 0 ? free.splice(0, count) : Array.from({ length: count }, (_, i) => base + i)
+  const series = (count: number, base: number): number[] => Array.from({ length: count }, (_, i) => base + i)
+  const givenForS3 = s3Port === 0 ? undefined : series(rgw, s3Port)
+  const free = await freePorts(host, portBase === 0 ? mons * 2 + osds + mds : 0, givenForS3)
+  const take = (count: number, base: number): number[] => (base === 0 ? free.splice(0, count) : series(count, base))
   const at = portSeries(portBase)
-  return {
-    mon: take(mons, at.mon),
-    grpc: take(mons, at.grpc),
-    osd: take(osds, at.osd),
-    mds: take(mds, at.mds),
-    s3: s3Port === 0 ? freeForS3 : take(rgw, s3Port),
-  }
+  const ports = { mon: take(mons, at.mon), grpc: take(mons, at.grpc), osd: take(osds, at.osd), mds: take(mds, at.mds) }
+  return { ...ports, s3: givenForS3 ?? (await freePorts(s3Host, rgw, Object.values(ports).flat())) }
 }
 
 /** In a directory that has been claimed. @throws SepiolaError EINVAL (arguments), EBUSY (a port), ENOSPC. */
