@@ -1,15 +1,28 @@
 // Runs the samples of one page as its reader would: in order, in one shell, in an empty folder in which the built package is installed.
 import { spawn } from 'node:child_process'
+import { randomInt } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { freePorts } from '../../cluster/setup/ports.ts'
+import { isFree } from '../../cluster/setup/ports.ts'
 import type { Sample } from '../support/pages.ts'
 import { root, run, sepiola } from '../support/program.ts'
 
 /** Ports that a new cluster and the servers listen on unless they are told otherwise: on a page they stand as they are. */
 const PORTS = { s3: '9000', nbd: '10809', sftp: '2022', receiver: '8080' } as const
 const TIMEOUT_MS = 300_000
+
+/** A page's ports stand empty for long. These lie above those that clusters choose for themselves, and below those of outgoing connections. */
+const UNCHOSEN = { first: 32_100, count: 660 }
+let lastPlace = randomInt(UNCHOSEN.count)
+
+async function nextPort(): Promise<string> {
+  for (let tries = 0; tries < UNCHOSEN.count; tries++) {
+    const port = UNCHOSEN.first + (++lastPlace % UNCHOSEN.count)
+    if (await isFree('127.0.0.1', port)) return String(port)
+  }
+  throw new Error(`none of the ${UNCHOSEN.count} ports from ${UNCHOSEN.first} is free`)
+}
 
 /**
  * `sepiola` and `npx` as the shell finds them. Servers get free ports in place of the usual ones. The real npx would find the same program, after a
@@ -45,8 +58,7 @@ export interface PageRun {
 export async function runPage(samples: readonly Sample[], upFlags: string): Promise<PageRun> {
   const dir = mkdtempSync(join(tmpdir(), 'sepiola-page-'))
   const home = join(dir, 'home')
-  const [s3, nbd, sftp, receiver] = (await freePorts('127.0.0.1', 4)).map(String) as [string, string, string, string]
-  const ports = { s3, nbd, sftp, receiver }
+  const ports = { s3: await nextPort(), nbd: await nextPort(), sftp: await nextPort(), receiver: await nextPort() }
   const withPorts = (text: string): string =>
     Object.entries(PORTS).reduce(
       (all, [name, port]) => all.replace(new RegExp(`\\b${port}\\b`, 'g'), ports[name as keyof typeof PORTS]),
