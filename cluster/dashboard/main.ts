@@ -1,8 +1,8 @@
 // The body of the dashboard's process. It is no daemon of the cluster: no fault reaches it, so that it can show and end them all.
 import { startDashboard } from '../../dashboard/mod.ts'
 import { createPinoLogger } from '../../src/env/node/mod.ts'
+import { processRunner } from '../daemons/process-runner.ts'
 import { tellParent, wakePaused } from '../daemons/processes.ts'
-import { processRunner } from '../daemons/runner.ts'
 import { DASHBOARD, daemonsOf, followLayout, readLayout } from '../directory/layout.ts'
 import { whenAbandoned } from '../directory/owner.ts'
 import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../directory/states.ts'

@@ -3,8 +3,8 @@
 
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
+import { endAbandoned } from '../daemons/process-runner.ts'
 import { stopDaemon } from '../daemons/processes.ts'
-import { endAbandoned } from '../daemons/runner.ts'
 import { cephNotes } from '../directory/ceph-files.ts'
 import { type ClusterLayout, DASHBOARD, daemonsOf, hasCluster, readLayout, writeLayout } from '../directory/layout.ts'
 import { daemonState, isAlive } from '../directory/states.ts'

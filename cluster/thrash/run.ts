@@ -2,7 +2,7 @@
 // clients whose every answer is checked go on; then all is healed, becomes clean, is deep-scrubbed and read back, and there is a verdict.
 import { SepiolaError } from '../../src/base/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
-import { processRunner } from '../daemons/runner.ts'
+import { processRunner } from '../daemons/process-runner.ts'
 import type { ClusterLayout } from '../directory/layout.ts'
 import { s3Access } from '../s3.ts'
 import { Account, type Fault, sleep } from './account.ts'

@@ -1,0 +1,132 @@
+import { SepiolaError } from '../../src/base/mod.ts'
+import type { Env } from '../../src/env/mod.ts'
+import type { S3EventListener } from '../../src/rgw/mod.ts'
+import { type ClusterLayout, daemonsByPort, daemonsOf, parseDaemonId } from '../directory/layout.ts'
+import { removePidFile, writePidFile } from '../directory/states.ts'
+import { type FaultControl, type Faults, faultTexts, injectable } from '../faults/injected.ts'
+import { killable } from '../faults/killable.ts'
+import { type Partition, type PartitionControl, partitionable } from '../faults/partitions.ts'
+import { leftOf, stored, usesWith } from '../faults/s3-faults.ts'
+import type { Runner } from './runner.ts'
+import { type RunningDaemon, startDaemon } from './start.ts'
+
+interface InlineDaemon {
+  readonly running: RunningDaemon
+  readonly life: ReturnType<typeof killable>
+  readonly control: PartitionControl
+  readonly injected: FaultControl
+  paused: boolean
+}
+
+/** What daemons inside this process tell whoever has started them. */
+export interface InlineListeners {
+  onFatal(name: string, error: Error): void
+  readonly onS3Event?: S3EventListener | undefined
+}
+
+export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout, listeners: InlineListeners): Runner {
+  const daemons = new Map<string, InlineDaemon>()
+  /** How those ended that could not go on. */
+  const failed = new Map<string, string>()
+  let partition: Partition = []
+  const faults = new Map<string, Faults>()
+  const held = (name: string): InlineDaemon => {
+    const daemon = daemons.get(name)
+    if (!daemon) throw new SepiolaError('ESHUTDOWN', `${name} is not running`)
+    return daemon
+  }
+  /** Those with a number of times count down here, so that they outlive the gateway as the others do. */
+  const setS3Faults = (name: string, { setS3Faults: set }: RunningDaemon): void => {
+    set?.(faults.get(name)?.s3 ?? [], (used) => {
+      const { s3 = [], ...others } = faults.get(name) ?? {}
+      faults.set(name, { ...others, s3: leftOf(s3, usesWith({}, s3, used)) })
+    })
+  }
+  return {
+    isInline: true,
+    async start(name, signal): Promise<void> {
+      if (daemons.has(name)) throw new SepiolaError('EEXIST', `${name} is already running`)
+      failed.delete(name)
+      const life = killable(env)
+      const injected = injectable(life.env, name)
+      injected.set(faults.get(name) ?? {})
+      const control = partitionable(injected.env, name, (to) => daemonsByPort(layout()).get(to.port))
+      control.set(partition)
+      const onFatal = (error: Error): void => {
+        failed.set(name, `ended: ${error.message}`)
+        daemons.delete(name)
+        void life.kill()
+        listeners.onFatal(name, error)
+      }
+      const daemonEnv = { ...injected.env, network: control.network }
+      const starting = startDaemon(daemonEnv, dir, layout(), parseDaemonId(name), onFatal, listeners.onS3Event, signal)
+      const running = await unlessGivenUp(name, starting, signal).catch(async (error: Error) => {
+        failed.set(name, `could not start: ${error.message}`)
+        await life.kill()
+        throw error
+      })
+      setS3Faults(name, running)
+      daemons.set(name, { running, life, control, injected, paused: false })
+      writePidFile(dir, name, true)
+    },
+    async stop(name): Promise<void> {
+      const daemon = daemons.get(name)
+      failed.delete(name)
+      if (!daemon) return
+      if (daemon.paused) daemon.life.setPaused(false)
+      daemons.delete(name)
+      await daemon.running.stop()
+      await daemon.life.kill()
+      removePidFile(dir, name)
+    },
+    async kill(name, signal = 'SIGKILL'): Promise<void> {
+      if (signal !== 'SIGKILL' && signal !== 'SIGTERM')
+        throw new SepiolaError('EINVAL', `a daemon inside this process takes SIGKILL or SIGTERM, not ${signal}`)
+      const daemon = held(name)
+      if (signal === 'SIGTERM') return this.stop(name)
+      daemons.delete(name)
+      await daemon.running.abandon?.()
+      await daemon.life.kill()
+      removePidFile(dir, name)
+    },
+    async pause(name): Promise<void> {
+      const daemon = held(name)
+      daemon.paused = true
+      daemon.life.setPaused(true)
+    },
+    async resume(name): Promise<void> {
+      const daemon = held(name)
+      daemon.paused = false
+      daemon.life.setPaused(false)
+    },
+    async partition(next): Promise<void> {
+      partition = next
+      for (const { control } of daemons.values()) control.set(partition)
+    },
+    partitioned: () => partition,
+    async inject(name, next): Promise<void> {
+      if (faultTexts(next).length > 0) faults.set(name, next.s3 ? { ...next, s3: next.s3.map(stored) } : next)
+      else faults.delete(name)
+      const daemon = daemons.get(name)
+      daemon?.injected.set(next)
+      if (daemon) setS3Faults(name, daemon.running)
+    },
+    faults: () => Object.fromEntries([...faults].filter(([, own]) => faultTexts(own).length > 0)),
+    states: () =>
+      daemonsOf(layout()).map(({ name }) => {
+        const daemon = daemons.get(name)
+        const ended = failed.get(name)
+        if (daemon) return { name, pid: process.pid, state: daemon.paused ? 'paused' : 'running' }
+        return { name, pid: undefined, ...(ended === undefined ? { state: 'stopped' } : { state: 'dead', ended }) }
+      }),
+  }
+}
+
+function unlessGivenUp<T>(name: string, starting: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const giveUp = (): void => reject(new SepiolaError('ECANCELED', `${name} was given up while it started`))
+    if (signal?.aborted) giveUp()
+    signal?.addEventListener('abort', giveUp, { once: true })
+    starting.then(resolve, reject).finally(() => signal?.removeEventListener('abort', giveUp))
+  })
+}

@@ -1,0 +1,84 @@
+// The runner of daemons that have a process each.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { SepiolaError } from '../../src/base/mod.ts'
+import { writeFileDurably } from '../directory/files.ts'
+import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
+import { disown, lostOwner } from '../directory/owner.ts'
+import { daemonState, isAlive } from '../directory/states.ts'
+import { type Faults, faultTexts, machineFaults, readFaults } from '../faults/injected.ts'
+import { readPartition } from '../faults/partitions.ts'
+import { isStoredFault, leftOf, readUses, stored } from '../faults/s3-faults.ts'
+import { signalDaemon, spawnDaemon, stopDaemon, waitForEnd } from './processes.ts'
+
+import { type Runner, stopAll } from './runner.ts'
+
+const FAULTS_KNOWN_MS = 2000
+/** Resolves when a gateway goes by the faults in force; one that is paused hears of them later. */
+async function s3FaultsKnown(dir: string, name: string): Promise<void> {
+  const wanted = (readFaults(paths.faults(dir))[name]?.s3 ?? []).filter(isStoredFault).map(({ id }) => id)
+  for (const until = performance.now() + FAULTS_KNOWN_MS; performance.now() < until; await sleep(10)) {
+    if (Object.keys(readUses(paths.faultUses(dir, name))).join() === wanted.join()) return
+  }
+}
+
+export function processRunner(dir: string, layout: () => ClusterLayout): Runner {
+  return {
+    isInline: false,
+    async start(name, signal): Promise<void> {
+      const state = daemonState(dir, name)
+      if (isAlive(state)) throw new SepiolaError('EEXIST', `${name} is already running (pid ${state.pid})`)
+      await spawnDaemon(dir, name, signal)
+    },
+    stop: (name) => stopDaemon(dir, name),
+    async kill(name, signal = 'SIGKILL'): Promise<void> {
+      const pid = signalDaemon(dir, name, signal)
+      if ((signal === 'SIGKILL' || signal === 'SIGTERM') && !(await waitForEnd(pid, 30_000))) {
+        throw new SepiolaError('ETIMEDOUT', `${name} still runs after ${signal}`)
+      }
+    },
+    async pause(name): Promise<void> {
+      signalDaemon(dir, name, 'SIGSTOP')
+    },
+    async resume(name): Promise<void> {
+      signalDaemon(dir, name, 'SIGCONT')
+    },
+    async partition(partition): Promise<void> {
+      writeFileDurably(paths.partition(dir), JSON.stringify(partition))
+      for (const { name } of daemonsOf(layout())) if (isAlive(daemonState(dir, name))) signalDaemon(dir, name, 'SIGUSR2')
+    },
+    partitioned: () => readPartition(paths.partition(dir)),
+    async inject(name, faults): Promise<void> {
+      const all: Record<string, Faults> = { ...readFaults(paths.faults(dir)), [name]: faults }
+      const entries = (daemon: string, own: Faults): unknown[] => [
+        ...machineFaults(own),
+        // What is injected counts from now on; what others have goes on.
+        ...(own.s3 ?? []).map((fault) => (daemon !== name && isStoredFault(fault) ? fault : stored(fault))),
+      ]
+      const texts = Object.entries(all).flatMap(([daemon, own]) => (faultTexts(own).length > 0 ? [[daemon, entries(daemon, own)]] : []))
+      writeFileDurably(paths.faults(dir), JSON.stringify(Object.fromEntries(texts)))
+      if (!isAlive(daemonState(dir, name))) return
+      signalDaemon(dir, name, 'SIGUSR2')
+      if (name.startsWith('rgw.')) await s3FaultsKnown(dir, name)
+    },
+    faults() {
+      const left = ([daemon, faults]: [string, Faults]): [string, Faults] => {
+        if (!faults.s3) return [daemon, faults]
+        const uses = readUses(paths.faultUses(dir, daemon))
+        return [daemon, { ...faults, s3: leftOf(faults.s3, uses) }]
+      }
+      const all = Object.entries(readFaults(paths.faults(dir))).map(left)
+      return Object.fromEntries(all.filter(([, faults]) => faultTexts(faults).length > 0))
+    },
+    states: () => daemonsOf(layout()).map(({ name }) => daemonState(dir, name)),
+  }
+}
+
+/** Daemons whose program is gone are about to end: helps them along, so that others can take their place. */
+export async function endAbandoned(dir: string, layout: ClusterLayout): Promise<void> {
+  if (!lostOwner(dir)) return
+  await stopAll(
+    layout,
+    processRunner(dir, () => layout),
+  )
+  disown(dir)
+}
