@@ -33,6 +33,7 @@ import {
 import { disown, own } from './directory/owner.ts'
 import { type DaemonState, isAlive } from './directory/states.ts'
 import { clientTls, daemonTls } from './directory/tls.ts'
+import { type Variables, variablesOf } from './environment.ts'
 import { faultAdvice } from './faults/advice.ts'
 import type { Faults } from './faults/injected.ts'
 import type { Partition } from './faults/partitions.ts'
@@ -213,12 +214,20 @@ export class Cluster implements AsyncDisposable {
     return out
   }
 
-  /** Of the first gateway that runs; `new S3Client({ ...cluster.s3 })` connects to it. @throws SepiolaError ENOENT without any. */
+  /** Of the first gateway that runs; `new S3Client(cluster.s3.client)` connects to it. @throws SepiolaError ENOENT without any. */
   get s3(): S3Access {
+    return s3Access(this.dir, this.#served())
+  }
+  /** The variables by which programs find the cluster. `applyVariables(process.env, cluster.env)` also removes those that would lead them elsewhere. */
+  get env(): Variables {
+    return variablesOf(this.dir, this.#served())
+  }
+  /** The layout with the gateways that run, if any does. */
+  #served(): ClusterLayout {
     const { rgws } = this.layout
     const down = this.daemons().flatMap((daemon) => (isAlive(daemon) ? [] : [daemon.name]))
     const running = rgws.filter(({ id }) => !down.includes(`rgw.${id}`))
-    return s3Access(this.dir, { ...this.layout, rgws: running.length > 0 ? running : rgws })
+    return { ...this.layout, rgws: running.length > 0 ? running : rgws }
   }
 
   /** For Ceph's own programs and libraries: `ceph -c ${cluster.ceph.conf} -s`. @throws SepiolaError ENOENT with `cephProtocol: false`. */
