@@ -53,6 +53,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     'bring-up': ['directory', 'setup'],
     thrash: ['s3.ts', 'directory', 'faults', 'daemons'],
     dashboard: ['directory', 'daemons', 'setup'],
+    simulation: ['s3.ts'],
   },
   dashboard: { contract: [], server: ['contract'], page: ['contract', 'lab/lessons/catalogue.ts'], lab: ['contract'] },
   'src/base': { caps: [], checksums: ['bytes.ts', 'generated'], generated: [] },
@@ -155,7 +156,7 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
   { from: /./, to: /^src\/base\/shell-word\.ts$/, reason: 'the page needs it, and nothing else of its room' },
   {
     from: /^dashboard\/lab\/machine\//,
-    to: /^(test\/sim\/(cluster|workloads)|src\/(msg\/frame|mon\/wire|osd\/pg\/pg|ceph\/messenger\/(frames|crc-mode)))\.ts$/,
+    to: /^(test\/sim\/workloads|cluster\/simulation\/sim-cluster|src\/(msg\/frame|mon\/wire|osd\/pg\/pg|ceph\/messenger\/(frames|crc-mode)))\.ts$/,
     reason: 'the laboratory shows the insides of daemons and connections',
   },
   {
@@ -480,14 +481,16 @@ describe('imports', () => {
     expect(lines(problems)).toBe('')
   })
 
-  test('env/node is for entry points and cluster/; librados loads it only when it is given no Env; env/sim is for tests and the laboratory', () => {
+  test('env/node is for entry points and cluster/; librados loads it only when it is given no Env; env/sim is for simulations', () => {
     const problems = local.flatMap((i) => {
       const to = target(i)
       if (to.startsWith('src/env/node/') && roomOf(i.from) !== 'env') {
         const allowed = ['cluster', 'cli'].includes(roomOf(i.from)) || (i.dynamic && roomOf(i.from) === 'librados')
         return allowed ? [] : [`${i.from} may not import env/node`]
       }
-      return to.startsWith('src/env/sim/') && !/^(src\/env\/sim|dashboard\/lab)\//.test(i.from) ? [`${i.from} may not import env/sim`] : []
+      return to.startsWith('src/env/sim/') && !/^(src\/env\/sim|cluster\/simulation|dashboard\/lab)\//.test(i.from)
+        ? [`${i.from} may not import env/sim`]
+        : []
     })
     expect(lines(problems)).toBe('')
   })
@@ -586,6 +589,7 @@ describe('files', () => {
       reached.add(file)
       for (const i of file.startsWith('proto/generated/') ? importsOf(file) : local) if (i.from === file) visit(target(i))
     }
+    for (const entry of files.filter((file) => file.startsWith('cluster/simulation/faults/'))) visit(entry)
     for (const entry of [...Object.values(entryPoints), PAGE_ENTRY, ...labEntries]) visit(entry)
     expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
   })

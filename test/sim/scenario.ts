@@ -1,9 +1,11 @@
 // The scenario of a run, whatever its workload: a plan drawn from the seed, a boot, lanes of faults, healing, and a verdict.
+
+import type { Fault, FaultContext } from '../../cluster/simulation/faults/context.ts'
+import { SimCluster } from '../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom } from '../../src/env/sim/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
-import { SimCluster } from './cluster.ts'
+import { cephClientsOf } from './clients/ceph-clients.ts'
 import { chains } from './faults/chains.ts'
-import type { Fault, FaultContext } from './faults/context.ts'
 import { drawnSingly, drawnTogether } from './faults/kinds.ts'
 import { standstill } from './faults/maps.ts'
 import { rotationOf } from './faults/rotation.ts'
@@ -203,7 +205,7 @@ export async function judged(seed: number, cluster: SimCluster, scenario: () => 
   return {
     seed,
     ok,
-    report: ok ? '' : [...wrong, ...(cluster.ceph?.waiting ?? []), report()].join('\n'),
+    report: ok ? '' : [...wrong, ...(cephClientsOf(cluster)?.waiting ?? []), report()].join('\n'),
     traceHash: world.traceHash,
     virtualMs: world.nowMs,
   }

@@ -1,12 +1,13 @@
 // Checks of every OSD once all is clean: nothing is there that nobody needs, everything lies where it belongs, logs are whole and the same everywhere
 // and on disk, and the offline check of each store finds nothing.
+
+import { DATA, type SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { compareEversion, type Eversion } from '../../../src/base/mod.ts'
 import type { OSDMap } from '../../../src/maps/mod.ts'
 import type { LogEntry } from '../../../src/osd/core/mod.ts'
 import { isMember, loadPg } from '../../../src/osd/disk/pg-store.ts'
 import type { Pg } from '../../../src/osd/pg/pg.ts'
 import { fsckBlockStore, type ObjectKey, type ObjectStore } from '../../../src/store/mod.ts'
-import { DATA, type SimCluster } from '../cluster.ts'
 
 const STRAYS_MS_MAX = 60_000
 const REPAIR_MS_MAX = 120_000

@@ -1,7 +1,8 @@
 // Checks of the holders of an MDS rank: each incarnation belongs to one daemon for ever, and once a successor has written to a PG, nothing of an earlier
 // holder is written there any more. Seen in the FSMaps that clients get, and in the PG logs, which order all writes.
+
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { FSMap } from '../../../src/maps/mod.ts'
-import type { SimCluster } from '../cluster.ts'
 
 interface Written {
   readonly client: string

@@ -1,10 +1,11 @@
 // Invariants, which hold whatever goes wrong: checked while the run goes on, and once it has converged.
+
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { compareBytes } from '../../../src/base/mod.ts'
 import type { OSDMap } from '../../../src/maps/mod.ts'
 import { decodeObjectInfo, OBJECT_INFO_ATTR, type ObjectInfo } from '../../../src/osd/core/object-info.ts'
 import { clonedBytes } from '../../../src/osd/core/snapset.ts'
 import type { CollectionId, ObjectKey, ObjectStore } from '../../../src/store/mod.ts'
-import type { SimCluster } from '../cluster.ts'
 import { logFault } from './end-checks.ts'
 
 /** Facts seen so far that may never be contradicted. */

@@ -1,4 +1,6 @@
 // Erasure-coded pools in simulated runs: the pool that a seed makes, and the check that its shards fit together once the cluster is clean.
+
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { OSDMap } from '../../../src/maps/mod.ts'
@@ -6,7 +8,7 @@ import { decodeObjectInfo, OBJECT_INFO_ATTR } from '../../../src/osd/core/object
 import { ErasureCode } from '../../../src/osd/ec/codec/reed-solomon.ts'
 import { Layout } from '../../../src/osd/ec/stripes.ts'
 import type { CollectionId, ObjectKey, ObjectStore } from '../../../src/store/mod.ts'
-import type { SimCluster } from '../cluster.ts'
+import { cephClientsOf } from '../clients/ceph-clients.ts'
 import { atOneMap, SnapshotCheck } from './invariants.ts'
 
 const SETTLE_MS = 5000
@@ -44,7 +46,7 @@ export async function createErasurePool(
   await command({ prefix: 'osd erasure-code-profile set', name: 'shards', profile })
   await command({ prefix: 'osd pool create', pool: name, pg_num: pgNum, pool_type: 'erasure', erasure_code_profile: 'shards' })
   // Without it, Ceph's clients may only append whole stripes.
-  if (cluster.ceph) await command({ prefix: 'osd pool set', pool: name, var: 'allow_ec_overwrites', val: 'true' })
+  if (cephClientsOf(cluster)) await command({ prefix: 'osd pool set', pool: name, var: 'allow_ec_overwrites', val: 'true' })
   cluster.pool = { id: (await rados.openPool(name)).poolId, name, pgNum, size: k + m, erasure: true }
 }
 

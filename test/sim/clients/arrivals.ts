@@ -1,7 +1,9 @@
 // Clients that write each object once, under a name of its own, and go on to the next, as most programs do: no later write makes good what a copy
 // missed. Some objects are removed, once and for good. What is there is whole; what is gone does not come back.
+
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
+import { cephClientsOf } from './ceph-clients.ts'
 import { Companion } from './companion.ts'
 import type { AnyIo } from './either.ts'
 import type { Life } from './lives.ts'
@@ -26,7 +28,7 @@ export class Arrivals extends Companion {
         await Promise.all(Array.from({ length: LANES }, () => this.#arrive(life, io)))
       })
     }
-    if (this.cluster.ceph) this.lives.begin('client.ceph-lister', (life, _rados, io) => this.#list(life, io))
+    if (cephClientsOf(this.cluster)) this.lives.begin('client.ceph-lister', (life, _rados, io) => this.#list(life, io))
   }
 
   /** A listing has once each object that is there from its beginning to its end, and none that was gone before. */

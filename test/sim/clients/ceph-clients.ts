@@ -1,13 +1,27 @@
 // The clients of a run that speak Ceph's protocol: which ones do, how each is configured, and what happened to them.
+
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { cephKeyOf } from '../../../src/msg/mod.ts'
 import type { Settings } from '../ceph-client/context.ts'
 import { CephRados } from '../ceph-client/rados.ts'
-import type { SimCluster } from '../cluster.ts'
+import type { AnyRados } from './either.ts'
 
 const SHARE = 0.65
 /** Ceph's own intervals are as long as a whole run: most clients have shorter ones. */
 const HASTES = [1, 5, 10, 10]
+
+const clientsOf = new WeakMap<SimCluster, CephClients>()
+
+/** From now on some clients of the cluster speak Ceph's protocol. */
+export const admitCephClients = (cluster: SimCluster): void => void clientsOf.set(cluster, new CephClients(cluster))
+export const cephClientsOf = (cluster: SimCluster): CephClients | undefined => clientsOf.get(cluster)
+
+/** By one protocol or the other, in a run that has both. */
+export function connectEither(cluster: SimCluster, process: string): Promise<AnyRados> {
+  const ceph = clientsOf.get(cluster)
+  return ceph?.takes(process) ? ceph.connect(process) : cluster.connect(process)
+}
 
 export class CephClients {
   readonly counts: Record<string, number> = {}

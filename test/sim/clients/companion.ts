@@ -1,8 +1,9 @@
 // Companions: clients with a purpose of their own beside those that read and write.
+
+import type { FaultContext } from '../../../cluster/simulation/faults/context.ts'
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados, RadosIoCtx } from '../../../src/librados/mod.ts'
-import type { SimCluster } from '../cluster.ts'
-import type { FaultContext } from '../faults/context.ts'
 import type { Counts } from '../workloads.ts'
 import { type Life, Lives } from './lives.ts'
 

@@ -2,11 +2,12 @@
 // them; and a count that everybody raises. What must hold, whatever fails meanwhile: of a fenced holder nothing takes effect after the next
 // holder's first operation; a watcher that is still confirmed later heard every notify that did not name it as late; and
 // every addition counts once.
+
+import { deafen, type FaultContext } from '../../../cluster/simulation/faults/context.ts'
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, RadosError } from '../../../src/librados/mod.ts'
-import type { SimCluster } from '../cluster.ts'
-import { deafen, type FaultContext } from '../faults/context.ts'
 import { Companion } from './companion.ts'
 import { type AnyIo, type AnyRados, type AnyWatch, addition, globalIdOfEither, type Holder } from './either.ts'
 import type { Life } from './lives.ts'

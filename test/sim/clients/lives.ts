@@ -1,6 +1,8 @@
 // Clients of a role that outlives them: when the process of one ends, by a fault or by itself, another life begins a little later.
+
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { isCode } from '../../../src/librados/mod.ts'
-import type { SimCluster } from '../cluster.ts'
+import { connectEither } from './ceph-clients.ts'
 import type { AnyIo, AnyRados } from './either.ts'
 
 /** One life of a client process. */
@@ -45,7 +47,7 @@ export class Lives {
     this.#lives.set(process, life)
     this.running.add(process)
     const run = async (): Promise<void> => {
-      const rados = await this.#cluster.connectEither(process)
+      const rados = await connectEither(this.#cluster, process)
       await role(life, rados, await rados.openPool(this.#cluster.pool?.name ?? ''))
       await rados.close()
       if (!life.over) this.#cluster.kill(process) // and another life begins

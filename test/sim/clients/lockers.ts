@@ -1,9 +1,9 @@
 // Clients that count in one file, each step under an exclusive lock on it. They end while others wait, by themselves or killed, and others take their places; the
 // connections of those that live break now and then, and cost them nothing. Two that believed they held the lock would both get to the same number.
 import { Buffer } from 'node:buffer'
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { FileSystem } from '../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
-import type { SimCluster } from '../cluster.ts'
 
 const PATH = '/counter'
 const DIGITS = 12

@@ -1,8 +1,9 @@
 // Clients that change something at the monitors and ask for it: what one has been told is done, nobody is told is not, whichever monitor he asks,
 // cut off or not. What they change is the newest snapshot of a pool: a command that is carried out twice leaves it true that it only grows.
+
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
-import type { SimCluster } from '../cluster.ts'
 import { Companion } from './companion.ts'
 import type { AnyRados } from './either.ts'
 import type { Life } from './lives.ts'

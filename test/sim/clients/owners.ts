@@ -1,7 +1,8 @@
 // Clients that each have objects of their own, and know at any time what those must hold.
+
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, isCode } from '../../../src/librados/mod.ts'
-import type { SimCluster } from '../cluster.ts'
 
 const PAUSE_MS_MAX = 50
 

@@ -1,9 +1,10 @@
 // Clients of Ceph's protocol that append numbered records to objects of their own without waiting for answers, as librbd and journals write.
 // However often they are sent, the appends to an object are answered in their order, and each is in it once, in that order. Some go to a pool
 // whose quota is used up again and again: they wait, and do not fail.
+
+import type { FaultContext } from '../../../cluster/simulation/faults/context.ts'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
-import type { FaultContext } from '../faults/context.ts'
 import { Companion } from './companion.ts'
 import type { AnyIo, AnyRados } from './either.ts'
 import type { Life } from './lives.ts'

@@ -1,8 +1,10 @@
 // Clients that read and change a few objects at random and write down what they called, when, and what they were told.
+
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode, NO_SNAPS, RadosError, type SnapContext } from '../../../src/librados/mod.ts'
 import { type Input, type ObjectOperation, type Output, perform, type Step } from '../checks/object-model.ts'
-import type { SimCluster } from '../cluster.ts'
+import { connectEither } from './ceph-clients.ts'
 import { type AnyIo, speaksCeph } from './either.ts'
 
 export const POOL = 'data'
@@ -85,7 +87,7 @@ export class Workload {
   #live(process: string, pauseMsMax: number, lanes: readonly (string | undefined)[]): void {
     this.running.add(process)
     const life = async (): Promise<void> => {
-      const rados = await this.cluster.connectEither(process)
+      const rados = await connectEither(this.cluster, process)
       const io = await rados.openPool(POOL)
       const lane = async (oid: string | undefined): Promise<void> => {
         while (!this.#stopped) {

@@ -1,7 +1,8 @@
 // Chains of failures that chance seldom makes, each link at the time that it takes.
+
+import { type Fault, idOf, markDown } from '../../../cluster/simulation/faults/context.ts'
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { pgIdString } from '../../../src/base/mod.ts'
-import type { SimCluster } from '../cluster.ts'
-import { type Fault, idOf, markDown } from './context.ts'
 import { begin, moveAway, newestMap } from './moves.ts'
 
 const POLL_MS = 20

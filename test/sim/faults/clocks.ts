@@ -1,5 +1,5 @@
 // Clocks that jump, and clocks that run at another rate.
-import type { Fault } from './context.ts'
+import type { Fault } from '../../../cluster/simulation/faults/context.ts'
 
 /** Wall clocks are set, by seconds or by hours; the monotonic ones begin to run at another rate, within what leases allow for. */
 export const clocks: Fault = async ({ cluster, random, sleep }) => {

@@ -1,12 +1,31 @@
 // Every kind of fault by its name, as plans draw them.
+
+import type { Fault } from '../../../cluster/simulation/faults/context.ts'
+import {
+  clientCrash,
+  crash,
+  crashAfterAck,
+  crashAll,
+  crashInWrite,
+  crashLoop,
+  pause,
+  restart,
+} from '../../../cluster/simulation/faults/crashes.ts'
+import {
+  bitRot,
+  failingDisk,
+  fullDisk,
+  lateDisks,
+  replaced,
+  slowDisk,
+  slowDisksAfterAck,
+  unreadable,
+} from '../../../cluster/simulation/faults/disks.ts'
+import { island, oneWay, partition, resets, slowLinks, slowNetwork, swizzle } from '../../../cluster/simulation/faults/network.ts'
 import { clocks } from './clocks.ts'
-import type { Fault } from './context.ts'
-import { clientCrash, crash, crashAfterAck, crashAll, crashInWrite, crashLoop, pause, restart } from './crashes.ts'
-import { bitRot, failingDisk, fullDisk, lateDisks, replaced, slowDisk, slowDisksAfterAck, unreadable } from './disks.ts'
 import { admin, crush, flags, temps } from './maps.ts'
 import { monitorFaults } from './monitors.ts'
 import { moved } from './moves.ts'
-import { island, oneWay, partition, resets, slowLinks, slowNetwork, swizzle } from './network.ts'
 import { halfDone, succession } from './take-overs.ts'
 
 /** One stream of randomness chooses among all of these: a new kind here would change every seed. */

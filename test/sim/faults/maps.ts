@@ -1,6 +1,6 @@
 // Maps that administrators change while a cluster works: OSDs out and in, flags that hold it still, weights and places in CRUSH, members and primaries
 // named by hand.
-import type { Fault } from './context.ts'
+import type { Fault } from '../../../cluster/simulation/faults/context.ts'
 
 /** A flag of the map, or of one OSD, for a while. */
 export const flags: Fault = async ({ cluster, random, sleep }) => {

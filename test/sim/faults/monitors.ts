@@ -1,5 +1,5 @@
 // Faults of monitors: leaders that follow one another in haste, are cut off, or believe that they still lead.
-import { type Fault, NETWORK, withNetwork } from './context.ts'
+import { type Fault, NETWORK, withNetwork } from '../../../cluster/simulation/faults/context.ts'
 
 /** A monitor, the leader more often than not, alone with the clients that ask it: it must tell them nothing that is no longer true. */
 const monitorIsland: Fault = (context) =>

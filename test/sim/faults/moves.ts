@@ -1,9 +1,10 @@
 // Moves PGs to OSDs that do not have them, from one epoch to the next.
+
+import type { Fault } from '../../../cluster/simulation/faults/context.ts'
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { PgId } from '../../../src/base/mod.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { OSDMap } from '../../../src/maps/mod.ts'
-import type { SimCluster } from '../cluster.ts'
-import type { Fault } from './context.ts'
 
 /** The newest that any OSD has; one that is new has none yet. */
 export const newestMap = (cluster: SimCluster): OSDMap | undefined => {

@@ -1,5 +1,5 @@
 // OSDs that take over from one another, so that none has seen all: in turns, or with writes of the last one half done.
-import { type Fault, markDown, NETWORK } from './context.ts'
+import { type Fault, markDown, NETWORK } from '../../../cluster/simulation/faults/context.ts'
 
 /** OSDs take over from one another: now these run, now those, with nobody in between who has seen both. */
 export const succession: Fault = async ({ cluster, random, sleep, busy }) => {

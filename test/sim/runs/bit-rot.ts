@@ -1,13 +1,14 @@
 // One OSD's disk rots under load: bits of objects turn over at rest, in its block file or its memory store. Every object has a good copy
 // elsewhere, so no client may notice, and nothing may be lost. In the end a deep scrub must name exactly the copies that cannot be read, and a
 // repair must leave none.
+
+import { DATA, type SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { pgIdString } from '../../../src/base/mod.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { osdOf, shardOf } from '../../../src/osd/core/mod.ts'
 import { isMember } from '../../../src/osd/disk/pg-store.ts'
 import type { Pg } from '../../../src/osd/pg/pg.ts'
 import type { ObjectKey } from '../../../src/store/mod.ts'
-import { DATA, type SimCluster } from '../cluster.ts'
 import { type Plan, step } from '../scenario.ts'
 
 /** Behind the superblock of a block store. */

@@ -2,12 +2,12 @@
 // and what came later is there, as when a log of LevelDB that was never synced is lost. Clients go on, each with objects of its own. No answer may be wrong
 // at any time, nothing acknowledged may be lost, nothing removed may come back, and health must say whose records are missing.
 
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { KvMedium } from '../../../src/env/sim/kv-medium.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { SortedMap } from '../../../src/env/sim/sorted-map.ts'
 import { scrubAll } from '../checks/end-checks.ts'
 import { Owners } from '../clients/owners.ts'
-import type { SimCluster } from '../cluster.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
 import type { Counts } from '../workloads.ts'
 

@@ -1,4 +1,7 @@
 // One seed, one run: boot, workload under faults, heal, converge, check. Everything follows from the seed.
+
+import { READER } from '../../../cluster/simulation/faults/context.ts'
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { checkOsds, checkStores, repairAll, scrubAll } from '../checks/end-checks.ts'
 import { compareReplicas, Watch } from '../checks/invariants.ts'
@@ -7,7 +10,7 @@ import { describeOperations, snapshotModel } from '../checks/object-model.ts'
 import { compareShards, createErasurePool, erasurePlanOf } from '../checks/shards.ts'
 import { inVersionOrder } from '../checks/version-order.ts'
 import { Arrivals } from '../clients/arrivals.ts'
-import { CephClients } from '../clients/ceph-clients.ts'
+import { admitCephClients, cephClientsOf } from '../clients/ceph-clients.ts'
 import type { Companion } from '../clients/companion.ts'
 import { Coordination } from '../clients/coordination.ts'
 import { Monitors } from '../clients/monitors.ts'
@@ -15,8 +18,6 @@ import { Pipelines } from '../clients/pipelines.ts'
 import { Pools } from '../clients/pools.ts'
 import { Ring } from '../clients/ring.ts'
 import { POOL, Workload } from '../clients/workload.ts'
-import type { SimCluster } from '../cluster.ts'
-import { READER } from '../faults/context.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, type Plan, planOf, step, type Verdict } from '../scenario.ts'
 import type { Counts, RunOptions } from '../workloads.ts'
 import { BitRot, withRot } from './bit-rot.ts'
@@ -59,7 +60,7 @@ export async function runSeed(
   const rotting = mixed.rot ? withRot(mixed) : mixed
   const plan = shards ? { ...rotting, osds: shards.osds, size: shards.k + shards.m } : rotting
   const cluster = clusterOf(seed, plan, log)
-  if (ceph) cluster.ceph = new CephClients(cluster)
+  if (ceph) admitCephClients(cluster)
   cluster.mayFailReads = plan.faults.includes('unreadable') || plan.faults.includes('bitRot')
   if (plan.faults.includes('bitRot')) cluster.rotten = `osd.${new SimRandom(seed, 'rotten').pick(cluster.osdIds)}`
   const { world } = cluster
@@ -120,7 +121,7 @@ export async function runSeed(
     events: world.scheduler.delivered,
     operations: workload.done,
     convergedAfterMs,
-    companions: Object.assign({}, ...companions.map(({ done }) => done), rot?.done, cluster.ceph?.counts) as Counts,
+    companions: Object.assign({}, ...companions.map(({ done }) => done), rot?.done, cephClientsOf(cluster)?.counts) as Counts,
     plan,
     faultCounts: lanes.counts,
     operationCounts: workload.counts,

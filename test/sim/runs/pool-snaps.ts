@@ -1,12 +1,13 @@
 // One seed, one run of a pool with snapshots of its own: each client writes objects of its own, makes and removes snapshots, copies its objects
 // from one another on the server, and reads everybody's at snapshots. A snapshot of an object is a version between the one that was there when
 // the snapshot was asked for and the last that its writer began before its map had the snapshot; and it is the same for whoever looks.
+
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { compareReplicas } from '../checks/invariants.ts'
-import { CephClients } from '../clients/ceph-clients.ts'
+import { admitCephClients, cephClientsOf, connectEither } from '../clients/ceph-clients.ts'
 import type { AnyIo } from '../clients/either.ts'
-import type { SimCluster } from '../cluster.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
 import type { Counts, RunOptions } from '../workloads.ts'
 
@@ -51,7 +52,7 @@ export async function runPoolSnapsSeed(
   const random = new SimRandom(seed, 'plan')
   const plan = planOf(seed, random, { snapshots: true, coordination: false, changePgNum: false, plain })
   const cluster = clusterOf(seed, plan, log)
-  if (ceph) cluster.ceph = new CephClients(cluster)
+  if (ceph) admitCephClients(cluster)
   const run = new PoolSnapsRun(cluster, seed)
   const lanes = new FaultLanes(cluster, random)
   const { world } = cluster
@@ -76,7 +77,7 @@ export async function runPoolSnapsSeed(
     await world.run(compareReplicas(cluster, run.removed), 60_000)
   }
   const verdict = await judged(seed, cluster, scenario, () => `faults ${plan.faults.join(' ')}\n${run.log.slice(-60).join('\n')}`)
-  return { ...verdict, operations: { ...run.counts, ...cluster.ceph?.counts }, faultCounts: lanes.counts, convergedAfterMs }
+  return { ...verdict, operations: { ...run.counts, ...cephClientsOf(cluster)?.counts }, faultCounts: lanes.counts, convergedAfterMs }
 }
 
 class PoolSnapsRun {
@@ -114,7 +115,7 @@ class PoolSnapsRun {
     })
     this.#objects.push(...own)
     const life = async (): Promise<void> => {
-      const rados = await this.#cluster.connectEither(`client.owner${n}`)
+      const rados = await connectEither(this.#cluster, `client.owner${n}`)
       const io = await rados.openPool(POOL)
       while (!this.stopped) {
         await this.#step(io, own, random)

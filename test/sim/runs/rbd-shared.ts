@@ -2,12 +2,12 @@
 // another while they are paused, cut off and killed, and what one was told is never undone by another that was shut out.
 // Some reads are of a snapshot that the owner is asked for as librbd asks.
 
+import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode, type Rados } from '../../../src/librados/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { askOwner } from '../../support/owner-requests.ts'
 import { checkLinearizable, type Model, type Operation } from '../checks/linearizability.ts'
-import type { SimCluster } from '../cluster.ts'
 
 const IMAGE = 'shared'
 const BLOCK = 512

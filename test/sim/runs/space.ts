@@ -1,9 +1,10 @@
 // One seed, one run of small disks: clients write until they are told that there is no room, read what was acknowledged, remove some of it
 // and go on, under the faults of the whole-cluster runs. No OSD may end because its disk is full, nothing acknowledged may be lost, and
 // writing must go on by itself once there is room.
+
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, isCode } from '../../../src/librados/mod.ts'
-import { CephClients } from '../clients/ceph-clients.ts'
+import { admitCephClients, cephClientsOf } from '../clients/ceph-clients.ts'
 import { Pipelines } from '../clients/pipelines.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
 import type { Counts, RunOptions } from '../workloads.ts'
@@ -37,7 +38,7 @@ export async function runSpaceSeed(seed: number, { log, ceph }: RunOptions & { l
   }
   const cluster = clusterOf(seed, { ...plan, options }, log)
   const { world } = cluster
-  if (ceph) cluster.ceph = new CephClients(cluster)
+  if (ceph) admitCephClients(cluster)
   // Ceph's clients are not told that there is no room: they wait for it.
   const pipelines = ceph ? new Pipelines(cluster, new SimRandom(seed, 'pipelines')) : undefined
   const counts = { written: 0, refused: 0, removed: 0, read: 0, wentOn: 0 }
@@ -140,7 +141,7 @@ export async function runSpaceSeed(seed: number, { log, ceph }: RunOptions & { l
   const verdict = await judged(seed, cluster, scenario, () => `faults ${faults.join(' ')}\n${cluster.describe()}`)
   return {
     ...verdict,
-    operations: { ...counts, ...pipelines?.done, ...cluster.ceph?.counts },
+    operations: { ...counts, ...pipelines?.done, ...cephClientsOf(cluster)?.counts },
     faults,
     faultCounts: lanes.counts,
     convergedAfterMs,

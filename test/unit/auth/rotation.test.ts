@@ -1,10 +1,10 @@
 // Keys and capabilities that change under load, on the production daemons in simulation: service secrets that rotate every few seconds while clocks
 // are off and daemons are down, a client that is removed, one whose capabilities are taken, a daemon whose key is replaced while it runs.
 import { expect, test } from 'vitest'
+import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { EntityName } from '../../../src/base/mod.ts'
 import { type IoCtx, Rados } from '../../../src/librados/mod.ts'
 import type { KeyringEntry } from '../../../src/msg/mod.ts'
-import { SimCluster } from '../../sim/cluster.ts'
 
 const TTL_MS = 4000
 /** A ticket lives as long as its secret opens it, which may be twice as long; and it takes a little for a session to be closed. */

@@ -1,9 +1,9 @@
 // A client without leave tries everything: every operation code, and every type of message there is, at OSDs and at monitors.
 import { expect, test } from 'vitest'
+import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { type MessageName, messageTypes, OpCode } from '../../../proto/mod.ts'
 import { type EntityName, errno, Options, silentLogger, utf8 } from '../../../src/base/mod.ts'
 import { createMessenger, type Message, MonClient } from '../../../src/msg/mod.ts'
-import { SimCluster } from '../../sim/cluster.ts'
 import { POOL, TestCluster } from '../osd/harness.ts'
 
 const SECRET = 'what nobody may see'

@@ -1,5 +1,6 @@
 // Traces of operations, on a simulated cluster whose collector is a list.
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { Options, silentLogger, utf8 } from '../../../src/base/mod.ts'
 import type { SpanRecord, Tracing } from '../../../src/env/mod.ts'
 import { nodeTracing } from '../../../src/env/node/tracing.ts'
@@ -8,7 +9,6 @@ import type { IoCtx, Rados } from '../../../src/librados/mod.ts'
 import { Tracer } from '../../../src/trace/mod.ts'
 import { QUEUED_MAX } from '../../../src/trace/queue.ts'
 import { parseTraceparent } from '../../../src/trace/traceparent.ts'
-import { SimCluster } from '../../sim/cluster.ts'
 
 const ENDPOINT = 'otel_exporter_otlp_endpoint'
 const COLLECTOR = 'http://collector.invalid'

@@ -1,7 +1,8 @@
 // A cluster to act on: monitors, OSDs with memory stores, one pool, two clients and an administrator. It runs for ever.
+
+import { SimCluster, split } from '../../../../cluster/simulation/sim-cluster.ts'
 import { fromUtf8, SepiolaError, utf8 } from '../../../../src/base/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
-import { SimCluster, split } from '../../../../test/sim/cluster.ts'
 import { type LabAction, type LabShape, labClients } from '../../../contract/lab.ts'
 import type { Begun } from '../watch/operations.ts'
 import { TICK_MS, type Watcher } from '../watch/watcher.ts'

@@ -1,5 +1,5 @@
 // A simulation that the laboratory can play: each one made from the same origin goes the same way.
-import type { SimCluster } from '../../../../test/sim/cluster.ts'
+import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import type { LabAction, LabVerdict } from '../../../contract/lab.ts'
 import type { Watcher } from '../watch/watcher.ts'
 

@@ -1,5 +1,5 @@
 // A run of `npm run sim`. The workloads bring images, files and S3 with them, so they are loaded only when such a run is opened.
-import { SimCluster } from '../../../../test/sim/cluster.ts'
+import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type LabOrigin, LabRefusal } from '../../../contract/lab.ts'
 import type { Simulation } from './types.ts'
 

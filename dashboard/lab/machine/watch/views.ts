@@ -1,8 +1,9 @@
 // Views of processes and maps: plain values, read from the running daemons without touching them.
+
+import { type SimCluster, split } from '../../../../cluster/simulation/sim-cluster.ts'
 import { eversionString } from '../../../../src/base/mod.ts'
 import type { OSDMap } from '../../../../src/maps/mod.ts'
 import type { Pg } from '../../../../src/osd/pg/pg.ts'
-import { type SimCluster, split } from '../../../../test/sim/cluster.ts'
 import type { LabCopy, LabNode, LabPg, LabPool } from '../../../contract/lab.ts'
 import { pgText } from '../wire/values.ts'
 

@@ -1,7 +1,8 @@
 // Watches a simulated cluster between its events, and makes a step of each moment at which something can be seen.
 // It draws no random number, schedules nothing and changes no daemon: a watched run is the run that nobody watches.
+
+import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import type { OSDMap } from '../../../../src/maps/mod.ts'
-import type { SimCluster } from '../../../../test/sim/cluster.ts'
 import type { LabEvent, LabOperation } from '../../../contract/lab.ts'
 import { MessageTap, type Settle } from '../wire/tap.ts'
 import type { Decoded } from '../wire/types.ts'

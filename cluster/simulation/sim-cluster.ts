@@ -8,8 +8,6 @@ import { type Monitor, mkfsMonitor, startMonitor } from '../../src/mon/mod.ts'
 import { formatKeyring, generateKey, type KeyringEntry } from '../../src/msg/mod.ts'
 import { mkfsOsd, type Osd, startOsd } from '../../src/osd/mod.ts'
 import { MemoryDisk } from '../../src/store/mod.ts'
-import type { CephClients } from './clients/ceph-clients.ts'
-import type { AnyRados } from './clients/either.ts'
 
 export interface SimClusterOptions {
   readonly seed: number
@@ -80,8 +78,6 @@ export class SimCluster {
   readonly undo: object[] = []
   /** The workload's pool, once it is there. */
   pool: { readonly id: number; readonly name: string; readonly pgNum: number; readonly size: number; readonly erasure?: true } | undefined
-  /** Set where some clients speak Ceph's protocol. */
-  ceph: CephClients | undefined
   readonly #options: SimClusterOptions
   readonly #disks: MemoryDisk[]
   readonly #clocks = new Map<string, ProcessOptions>()
@@ -276,10 +272,6 @@ export class SimCluster {
       { monHosts: this.monHosts, name: 'client.admin', key, options: this.#options.options, log: env.log, timeoutMs: 0 },
       { env },
     )
-  }
-  /** By one protocol or the other, in a run that has both. */
-  connectEither(process: string): Promise<AnyRados> {
-    return this.ceph?.takes(process) ? this.ceph.connect(process) : this.connect(process)
   }
 
   /** Gives a command to some monitor that leads; nobody waits for the answer. */

@@ -1,6 +1,6 @@
 // FaultContext, which every kind of fault is given: the cluster, its own stream of randomness, and what other faults have in their hands.
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
-import type { SimCluster } from '../cluster.ts'
+import type { SimCluster } from '../sim-cluster.ts'
 
 export interface FaultContext {
   readonly cluster: SimCluster

@@ -1,5 +1,5 @@
 // Disks that are slow, full, fail, rot or are lost.
-import { DATA } from '../cluster.ts'
+import { DATA } from '../sim-cluster.ts'
 import { anyKind, type Fault, idOf, markDown, withDaemon } from './context.ts'
 
 const BLOCKS = `${DATA}/block`
