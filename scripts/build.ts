@@ -3,8 +3,9 @@
 
 import { execFileSync } from 'node:child_process'
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { build, type Plugin } from 'esbuild'
+import { writeCommonJs } from './build-commonjs.ts'
 import { buildPage } from './build-page.ts'
 import { hashSources, isFresh, noteBuilt } from './fresh.ts'
 import { noticesOf } from './notices.ts'
@@ -73,6 +74,7 @@ if (import.meta.main && !isFresh(dist, sources)) {
   rmSync(dist, { recursive: true, force: true })
   const { metafile } = await build({
     metafile: true,
+    absWorkingDir: root,
     entryPoints: Object.fromEntries(Object.entries(entryPoints).map(([name, source]) => [name, join(root, source)])),
     outdir: dist,
     bundle: true,
@@ -91,6 +93,10 @@ if (import.meta.main && !isFresh(dist, sources)) {
     logLevel: 'warning',
   })
   for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' })) if (file.endsWith('.js')) restoreClassNames(join(dist, file))
+  for (const [file, { entryPoint, exports }] of Object.entries(metafile.outputs)) {
+    const name = basename(file, '.js')
+    if (name !== 'sepiola' && entryPoint && Object.hasOwn(entryPoints, name)) writeCommonJs(dist, name, entryPoint, exports)
+  }
   chmodSync(join(dist, 'sepiola.js'), 0o755)
   writeFileSync(join(dist, 'NOTICES.txt'), noticesOf([metafile, ...(await buildPage())]))
   if (withTypes) {

@@ -603,12 +603,12 @@ describe('files', () => {
   })
   test('package.json exports what the build makes', () => {
     const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
-      exports: Record<string, { default: string } | string>
+      exports: Record<string, { require: string; default: string } | string>
     }
-    const exported = Object.values(exports).flatMap((e) => (typeof e === 'string' ? [] : [e.default]))
+    const exported = Object.values(exports).flatMap((e) => (typeof e === 'string' ? [] : [e.require, e.default]))
     const built = Object.keys(entryPoints)
       .filter((name) => name !== 'sepiola')
-      .map((name) => `./dist/${name}.js`)
+      .flatMap((name) => [`./dist/${name}.cjs`, `./dist/${name}.js`])
     expect(exported.sort()).toEqual(built.sort())
   })
 })
