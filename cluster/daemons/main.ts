@@ -1,9 +1,9 @@
 // The body of a daemon's process: `sepiola daemon NAME --dir D`, started by `up`, `cluster start` and Cluster.start.
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { countBuffers, createNodeEnv, createPinoLogger, shrinkAfterStart } from '../../src/env/node/mod.ts'
+import { countBuffers, createNodeEnv, createPinoLogger, receiveSignals, removeTreeAtEnd, shrinkAfterStart } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { replaceFile } from '../directory/files.ts'
 import {
@@ -99,7 +99,8 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       control.set(readPartition(paths.partition(dir)))
     }
     followFaults()
-    process.on('SIGUSR2', followFaults)
+    const signals = receiveSignals(paths.pid(dir, name))
+    signals.on('SIGUSR2', followFaults)
     await takePidFile(base, dir, name, logFrom)
     isRunning = true
     const keepAlive = setInterval(() => {}, 1 << 30)
@@ -116,8 +117,8 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     }
     const stop = (reason: string): Promise<void> => (stopping ??= end(reason))
     const stopAndExit = (reason: string): void => void stop(reason).then(() => process.exit(0))
-    process.on('SIGTERM', () => stopAndExit('SIGTERM'))
-    process.on('SIGINT', () => stopAndExit('SIGINT'))
+    signals.on('SIGTERM', () => stopAndExit('SIGTERM'))
+    signals.on('SIGINT', () => stopAndExit('SIGINT'))
     whenAbandoned(dir, async (owner) => {
       if (!owner) return fail('ended', new Error(movedText(dir)))
       setTimeout(() => process.exit(1), ABANDONED_STOP_MS)
@@ -126,7 +127,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       wakePaused(dir, now)
       await othersFirst(dir, now, daemon)
       await stop(owner.why)
-      if (owner.isTemporary && alive(dir, now).length === 0) rmSync(dir, { recursive: true, force: true })
+      if (owner.isTemporary && alive(dir, now).length === 0) removeTreeAtEnd(dir)
       process.exit(0)
     })
     started = await startDaemon(
@@ -137,7 +138,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       (error) => void fail('cannot go on', error),
     )
     followFaults()
-    process.on('SIGHUP', () => {
+    signals.on('SIGHUP', () => {
       try {
         started?.useKey?.()
         log.info({ daemon: name }, 'the keyring has been read again')

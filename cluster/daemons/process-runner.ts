@@ -1,7 +1,8 @@
 // The runner of daemons that have a process each.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { writeFileDurably } from '../directory/files.ts'
+import { signalTaken, statusOf } from '../../src/env/node/mod.ts'
+import { replaceFile, writeFileDurably } from '../directory/files.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
 import { disown, lostOwner } from '../directory/owner.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
@@ -9,7 +10,6 @@ import { type Faults, faultTexts, machineFaults, readFaults } from '../faults/in
 import { readPartition } from '../faults/partitions.ts'
 import { isStoredFault, leftOf, readUses, stored } from '../faults/s3-faults.ts'
 import { signalDaemon, spawnDaemon, stopDaemon, waitForEnd } from './processes.ts'
-
 import { type Runner, stopAll } from './runner.ts'
 
 const FAULTS_KNOWN_MS = 2000
@@ -22,6 +22,7 @@ async function s3FaultsKnown(dir: string, name: string): Promise<void> {
 }
 
 export function processRunner(dir: string, layout: () => ClusterLayout): Runner {
+  const tell = (name: string, signal: NodeJS.Signals): Promise<void> => signalTaken(signalDaemon(dir, name, signal), signal)
   return {
     isInline: false,
     async start(name, signal): Promise<void> {
@@ -31,20 +32,23 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
     },
     stop: (name) => stopDaemon(dir, name),
     async kill(name, signal = 'SIGKILL'): Promise<void> {
-      const pid = signalDaemon(dir, name, signal)
-      if ((signal === 'SIGKILL' || signal === 'SIGTERM') && !(await waitForEnd(pid, 30_000))) {
+      const to = signalDaemon(dir, name, signal)
+      if ((signal === 'SIGKILL' || signal === 'SIGTERM') && !(await waitForEnd(to, 30_000))) {
         throw new SepiolaError('ETIMEDOUT', `${name} still runs after ${signal}`)
       }
+      // The shell that waits for it notes this a moment later, and not every system has one.
+      if (signal === 'SIGKILL') replaceFile(paths.ended(dir, name), String(statusOf(signal)))
     },
     async pause(name): Promise<void> {
-      signalDaemon(dir, name, 'SIGSTOP')
+      await tell(name, 'SIGSTOP')
     },
     async resume(name): Promise<void> {
       signalDaemon(dir, name, 'SIGCONT')
     },
     async partition(partition): Promise<void> {
       writeFileDurably(paths.partition(dir), JSON.stringify(partition))
-      for (const { name } of daemonsOf(layout())) if (isAlive(daemonState(dir, name))) signalDaemon(dir, name, 'SIGUSR2')
+      const alive = daemonsOf(layout()).filter(({ name }) => isAlive(daemonState(dir, name)))
+      await Promise.all(alive.map(({ name }) => tell(name, 'SIGUSR2')))
     },
     partitioned: () => readPartition(paths.partition(dir)),
     async inject(name, faults): Promise<void> {
@@ -57,7 +61,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       const texts = Object.entries(all).flatMap(([daemon, own]) => (faultTexts(own).length > 0 ? [[daemon, entries(daemon, own)]] : []))
       writeFileDurably(paths.faults(dir), JSON.stringify(Object.fromEntries(texts)))
       if (!isAlive(daemonState(dir, name))) return
-      signalDaemon(dir, name, 'SIGUSR2')
+      await tell(name, 'SIGUSR2')
       if (name.startsWith('rgw.')) await s3FaultsKnown(dir, name)
     },
     faults() {

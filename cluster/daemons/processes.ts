@@ -1,13 +1,12 @@
 // Daemons as processes of their own: starting, signalling and ending them.
-import { spawn } from 'node:child_process'
-import { closeSync, existsSync, openSync, rmSync, writeSync } from 'node:fs'
+import { closeSync, openSync, rmSync, writeSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { processIdentity } from '../../src/env/node/mod.ts'
-import { bySignal, lastError, signalIn } from '../directory/exit-cause.ts'
+import { isRunning, type ProcessName, type Receiver, sendSignal, signalIn, startInBackground } from '../../src/env/node/mod.ts'
+import { bySignal, lastError } from '../directory/exit-cause.ts'
 import { unwritable } from '../directory/files.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
-import { daemonState, logBytes, removePidFile } from '../directory/states.ts'
+import { daemonState, logBytes, processOf, removePidFile } from '../directory/states.ts'
 
 /** What to run for a daemon: this program as it was shipped (this file is then bundled into a chunk of dist/), or its sources. */
 function entryPoint(): string {
@@ -28,13 +27,6 @@ const FEW_ARENAS = { MALLOC_ARENA_MAX: '2' }
  * Node's own option: those that V8 alone knows come and go, and Node does not start with one it does not know.
  */
 const OSD_NODE_OPTIONS = ['--max-semi-space-size=8']
-
-/**
- * Waits for the daemon and notes the signal that ends it, whoever started it and is gone by then: an error of the disk under a file that is mapped into
- * memory, as the ordered store's are, ends a process by SIGBUS without a word.
- */
-const SHELL = '/bin/sh'
-const NOTE_SIGNAL = 'note=$1; shift; "$@"; status=$?; [ $status -le 128 ] || echo $status > "$note"; exit $status'
 
 function openLog(dir: string, daemon: string): number {
   try {
@@ -63,22 +55,16 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   if (ended !== undefined) writeSync(log, `${JSON.stringify({ level: 40, time: new Date(), daemon, msg: `its last run ${ended}` })}\n`)
   rmSync(paths.ended(dir, daemon), { force: true })
   const isOsd = daemon.startsWith('osd.')
-  const command = [process.execPath, ...(isOsd ? OSD_NODE_OPTIONS : []), entryPoint(), 'daemon', daemon, '--dir', dir]
-  const [program, ...args] = existsSync(SHELL) ? [SHELL, '-c', NOTE_SIGNAL, daemon, paths.ended(dir, daemon), ...command] : command
-  const child = spawn(program as string, args, {
-    detached: true,
-    stdio: ['ignore', log, log, 'ipc'],
+  const { child, giveUp } = startInBackground({
+    args: [entryPoint(), 'daemon', daemon, '--dir', dir],
+    nodeOptions: isOsd ? OSD_NODE_OPTIONS : [],
     env: { ...FEW_ARENAS, ...(isOsd ? KEPT_MEMORY : {}), ...process.env, SEPIOLA_DIR: '' },
+    log,
+    name: daemon,
+    // An error of the disk under a file that is mapped into memory, as the ordered store's are, ends a process by SIGBUS without a word.
+    note: paths.ended(dir, daemon),
   })
   closeSync(log)
-  // It leads a group of its own, with the daemon in it.
-  const giveUp = (): void => {
-    try {
-      if (child.pid !== undefined) process.kill(-child.pid, 'SIGTERM')
-    } catch {
-      // It has ended by itself.
-    }
-  }
   signal?.addEventListener('abort', giveUp)
   await new Promise<void>((resolve, reject) => {
     let said: { readonly error: string; readonly code?: unknown } | undefined
@@ -100,15 +86,15 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   child.unref()
 }
 
-/** @returns the pid. @throws SepiolaError ESHUTDOWN when it is not running. */
-export function signalDaemon(dir: string, daemon: string, signal: NodeJS.Signals): number {
-  const { pid, state } = daemonState(dir, daemon)
-  if (pid === undefined) throw new SepiolaError('ESHUTDOWN', `${daemon} is not running (${state})`)
+/** @returns its process. @throws SepiolaError ESHUTDOWN when it is not running. */
+export function signalDaemon(dir: string, daemon: string, signal: NodeJS.Signals): Receiver {
+  const to = processOf(dir, daemon)
+  if (!to) throw new SepiolaError('ESHUTDOWN', `${daemon} is not running (${daemonState(dir, daemon).state})`)
   try {
-    process.kill(pid, signal)
-    return pid
+    sendSignal(to, signal)
+    return to
   } catch (cause) {
-    throw new SepiolaError('ESHUTDOWN', `${daemon} (pid ${pid}) could not be signalled: ${(cause as Error).message}`, { cause })
+    throw new SepiolaError('ESHUTDOWN', `${daemon} (pid ${to.pid}) could not be signalled: ${(cause as Error).message}`, { cause })
   }
 }
 
@@ -124,10 +110,9 @@ export function wakePaused(dir: string, layout: ClusterLayout): void {
 }
 
 /** Resolves when the process is gone; false when it still lives after `timeoutMs`. A daemon that stops takes its pid file away first. */
-export async function waitForEnd(pid: number, timeoutMs: number): Promise<boolean> {
-  const life = processIdentity(pid)?.startTime
+export async function waitForEnd(name: ProcessName, timeoutMs: number): Promise<boolean> {
   const deadline = performance.now() + timeoutMs
-  while (life !== undefined && processIdentity(pid)?.startTime === life) {
+  while (isRunning(name)) {
     if (performance.now() > deadline) return false
     await new Promise((resolve) => setTimeout(resolve, 5))
   }
@@ -139,10 +124,10 @@ export async function stopDaemon(dir: string, daemon: string, patienceMs = 10_00
   const { pid, state } = daemonState(dir, daemon)
   if (pid !== undefined) {
     if (state === 'paused') signalDaemon(dir, daemon, 'SIGCONT')
-    signalDaemon(dir, daemon, 'SIGTERM')
-    if (!(await waitForEnd(pid, patienceMs))) {
-      process.kill(pid, 'SIGKILL')
-      await waitForEnd(pid, patienceMs)
+    const to = signalDaemon(dir, daemon, 'SIGTERM')
+    if (!(await waitForEnd(to, patienceMs))) {
+      sendSignal(to, 'SIGKILL')
+      await waitForEnd(to, patienceMs)
     }
   }
   removePidFile(dir, daemon)

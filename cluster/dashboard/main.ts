@@ -1,9 +1,9 @@
 // The body of the dashboard's process. It is no daemon of the cluster: no fault reaches it, so that it can show and end them all.
 import { startDashboard } from '../../dashboard/mod.ts'
-import { createPinoLogger } from '../../src/env/node/mod.ts'
+import { createPinoLogger, receiveSignals } from '../../src/env/node/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { tellParent, wakePaused } from '../daemons/processes.ts'
-import { DASHBOARD, daemonsOf, followLayout, readLayout } from '../directory/layout.ts'
+import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../directory/layout.ts'
 import { whenAbandoned } from '../directory/owner.ts'
 import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../directory/states.ts'
 import { readSettings } from './settings.ts'
@@ -32,7 +32,9 @@ export async function dashboardMain(dir: string): Promise<void> {
         process.exit(0)
       })
     }
-    process.on('SIGTERM', end).on('SIGINT', end)
+    const signals = receiveSignals(paths.pid(dir, DASHBOARD))
+    signals.on('SIGTERM', end)
+    signals.on('SIGINT', end)
     whenAbandoned(dir, () => {
       wakePaused(dir, layout())
       end()

@@ -1,6 +1,6 @@
 // The cause of a daemon's end when it was not in order: a signal, of which its own log has no word, or the last error in its log.
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
-import { constants } from 'node:os'
+import { signalIn } from '../../src/env/node/mod.ts'
 import { paths } from './layout.ts'
 
 const LOG_TAIL_BYTES = 64 << 10
@@ -40,10 +40,6 @@ function errorIn(line: string): string | undefined {
     return undefined
   }
 }
-
-/** The signal in a shell's exit status. */
-export const signalIn = (status: number): string | undefined =>
-  Object.entries(constants.signals).find(([, number]) => number === status - 128)?.[0]
 
 /** What a signal means for whoever looks for the cause. */
 export function bySignal(dir: string, daemon: string, signal: string): string {

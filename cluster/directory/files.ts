@@ -1,10 +1,10 @@
 // Writes files of a cluster's directory so that they are whole and under their names after a power failure: a file's content is durable with its fsync,
 // its name with that of its folder alone (POSIX).
 import { randomUUID } from 'node:crypto'
-import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { open } from 'node:fs/promises'
+import { closeSync, existsSync, mkdirSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
+import { renameOverSync, syncFile, syncFolderSync, syncFolder as syncNames, syncOpenFile } from '../../src/env/node/mod.ts'
 
 const reasons: Partial<Record<ErrorCode, string>> = {
   EACCES: 'permission denied',
@@ -29,11 +29,11 @@ export function replaceFile(path: string, text: string, durably = false): void {
     const fd = openSync(temporary, 'wx', 0o600)
     try {
       writeFileSync(fd, text)
-      if (durably) fsyncSync(fd)
+      if (durably) syncOpenFile(fd)
     } finally {
       closeSync(fd)
     }
-    renameSync(temporary, path)
+    renameOverSync(temporary, path)
   } catch (error) {
     rmSync(temporary, { force: true })
     throw error
@@ -45,26 +45,15 @@ export function writeFileDurably(path: string, text: string): void {
 }
 /** One above the cluster's may be somebody else's, who does not let it be read: that cannot be synced. */
 export function syncFolder(path: string): void {
-  let fd: number
   try {
-    fd = openSync(path, 'r')
+    syncFolderSync(path)
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EACCES') return
-    throw error
-  }
-  try {
-    fsyncSync(fd)
-  } finally {
-    closeSync(fd)
+    if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error
   }
 }
 /** Files and folders all at once, which takes a disk hardly longer than one. */
 export async function syncAll(paths: Iterable<string>): Promise<void> {
-  const sync = async (path: string): Promise<void> => {
-    const file = await open(path)
-    await file.sync().finally(() => file.close())
-  }
-  await Promise.all([...paths].map(sync))
+  await Promise.all([...paths].map((path) => (statSync(path).isDirectory() ? syncNames(path) : syncFile(path))))
 }
 
 /** Makes a folder and those above it that are missing, and their names durable. @returns those that it has made, the innermost first. */

@@ -1,19 +1,17 @@
 // The owner of a directory's daemons: those that a program started (`sepiola up` in the foreground, Cluster.start) end with it, however it ends.
 // run/owner.json names it by pid and start time; without that file daemons go on by themselves.
 import { readFileSync, rmSync, statSync } from 'node:fs'
-import { processIdentity } from '../../src/env/node/mod.ts'
+import { isRunning, type ProcessName, thisProcess } from '../../src/env/node/mod.ts'
 import { replaceFile } from './files.ts'
 import { paths } from './layout.ts'
 
-interface Owner {
-  readonly pid: number
-  readonly startTime: string
+interface Owner extends ProcessName {
   /** The directory is of no use to anybody without it. */
   readonly temporary: boolean
 }
 
 export function own(dir: string, temporary: boolean): void {
-  const owner: Owner = { pid: process.pid, startTime: processIdentity(process.pid)?.startTime ?? '', temporary }
+  const owner: Owner = { ...thisProcess(), temporary }
   replaceFile(paths.owner(dir), JSON.stringify(owner))
 }
 export const disown = (dir: string): void => rmSync(paths.owner(dir), { force: true })
@@ -28,7 +26,7 @@ function readOwner(dir: string): Owner | undefined {
 /** The owner that has ended without stopping its daemons. */
 export function lostOwner(dir: string): Owner | undefined {
   const owner = readOwner(dir)
-  return owner && processIdentity(owner.pid)?.startTime !== owner.startTime ? owner : undefined
+  return owner && !isRunning(owner) ? owner : undefined
 }
 
 const LOOK_EVERY_MS = 500

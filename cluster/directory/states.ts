@@ -3,7 +3,7 @@
 import { readFileSync, rmSync, statSync } from 'node:fs'
 import { connect } from 'node:net'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { processIdentity } from '../../src/env/node/mod.ts'
+import { commandWord, isRunning, type ProcessName, type Receiver, stateOf, thisProcess } from '../../src/env/node/mod.ts'
 import { howItEnded } from './exit-cause.ts'
 import { replaceFile } from './files.ts'
 import { type ClusterLayout, daemonsOf, paths } from './layout.ts'
@@ -16,16 +16,14 @@ export interface DaemonState {
   /** Of one that is dead: how it ended, and why. */
   readonly ended?: string
 }
-interface PidFile {
-  readonly pid: number
-  readonly startTime: string
+interface PidFile extends ProcessName {
   readonly ready: boolean
   /** How long its log was when it started. */
   readonly logFrom?: number
 }
 
 export function writePidFile(dir: string, daemon: string, ready: boolean, logFrom?: number): void {
-  const file: PidFile = { pid: process.pid, startTime: processIdentity(process.pid)?.startTime ?? '', ready, logFrom }
+  const file: PidFile = { ...thisProcess(), ready, logFrom }
   replaceFile(paths.pid(dir, daemon), JSON.stringify(file))
 }
 export function removePidFile(dir: string, daemon: string): void {
@@ -34,17 +32,26 @@ export function removePidFile(dir: string, daemon: string): void {
 }
 export const logBytes = (dir: string, daemon: string): number => statSync(paths.log(dir, daemon), { throwIfNoEntry: false })?.size ?? 0
 
-export function daemonState(dir: string, daemon: string): DaemonState {
-  let file: PidFile
+function readPidFile(dir: string, daemon: string): (PidFile & Receiver) | undefined {
+  const path = paths.pid(dir, daemon)
   try {
-    file = JSON.parse(readFileSync(paths.pid(dir, daemon), 'utf8')) as PidFile
+    return { ...(JSON.parse(readFileSync(path, 'utf8')) as PidFile), inbox: path }
   } catch {
-    return { name: daemon, pid: undefined, state: 'stopped' }
+    return undefined
   }
-  const found = processIdentity(file.pid)
-  if (!found || found.startTime !== file.startTime)
-    return { name: daemon, pid: undefined, state: 'dead', ended: howItEnded(dir, daemon, file.ready, file.logFrom) }
-  return { name: daemon, pid: file.pid, state: found.stopped ? 'paused' : file.ready ? 'running' : 'starting' }
+}
+/** undefined: it does not run. */
+export function processOf(dir: string, daemon: string): Receiver | undefined {
+  const file = readPidFile(dir, daemon)
+  return file && isRunning(file) ? file : undefined
+}
+
+export function daemonState(dir: string, daemon: string): DaemonState {
+  const file = readPidFile(dir, daemon)
+  if (!file) return { name: daemon, pid: undefined, state: 'stopped' }
+  const state = stateOf(file)
+  if (!state) return { name: daemon, pid: undefined, state: 'dead', ended: howItEnded(dir, daemon, file.ready, file.logFrom) }
+  return { name: daemon, pid: file.pid, state: state === 'paused' || file.ready ? state : 'starting' }
 }
 
 export const isAlive = (state: DaemonState): boolean => state.pid !== undefined
@@ -71,8 +78,8 @@ export const downMonitors = (dir: string, { mons }: ClusterLayout): string[] =>
 /** Somebody has the directory's lock, which names its owner by pid and start time. */
 export function isStarting(dir: string): boolean {
   try {
-    const [pid, startTime] = readFileSync(paths.lock(dir), 'utf8').trim().split(' ')
-    return processIdentity(Number(pid))?.startTime === (startTime ?? '')
+    const [pid, startTime = ''] = readFileSync(paths.lock(dir), 'utf8').trim().split(' ')
+    return isRunning({ pid: Number(pid), startTime })
   } catch {
     return false
   }
@@ -86,9 +93,12 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
   const ended = down.find((text) => !text.endsWith(' is stopped'))
   // `up` refuses a cluster of which any daemon runs.
   if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
-    throw new SepiolaError('ESHUTDOWN', `no monitor is running (${down.join('; ')}): 'sepiola cluster start ID --dir ${dir}' starts one`)
+    throw new SepiolaError(
+      'ESHUTDOWN',
+      `no monitor is running (${down.join('; ')}): 'sepiola cluster start ID --dir ${commandWord(dir)}' starts one`,
+    )
   throw new SepiolaError(
     'ESHUTDOWN',
-    `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: 'sepiola up --dir ${dir}' starts it`,
+    `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: 'sepiola up --dir ${commandWord(dir)}' starts it`,
   )
 }

@@ -4,7 +4,7 @@ import { writeSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import module from 'node:module'
 import { textOrBytes } from '../base/byte-names.ts'
-import { typedArguments } from './arguments.ts'
+import { onInterrupt, typedArguments } from '../env/node/program.ts'
 import { FAILED } from './common/exit-code.ts'
 import type { CliIo } from './common/io.ts'
 
@@ -46,8 +46,7 @@ stderr.on('error', () => {})
 const { main } = await import('./command.ts')
 const isDaemon = process.argv[2] === 'daemon'
 if (!isDaemon) {
-  // The last is the end of the terminal, to which nothing can be written any more.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => interrupted.abort())
+  onInterrupt(() => interrupted.abort())
   // Only for those that go on for longer.
   setTimeout(async () => (await import('../env/node/mod.ts')).countBuffers(), 500).unref()
 }

@@ -184,13 +184,19 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
     to: /^cluster\/directory\/access\.ts$/,
     reason: 'a client needs to know where a cluster is and whether it runs, not what starts and breaks it',
   },
+  { from: /^src\/cli\/main\.ts$/, to: /^src\/env\/node\/program\.ts$/, reason: 'help and usage errors answer before the rest is loaded' },
+  {
+    from: /^src\/env\/node\/program\.ts$/,
+    to: /^src\/base\/byte-names\.ts$/,
+    reason: 'help and usage errors answer before the rest is loaded',
+  },
   {
     from: /^src\/cli\/command\.ts$/,
     to: /^cluster\/(daemons|dashboard)\/main\.ts$/,
     reason: 'a daemon loads what its kind needs, not what starts and breaks clusters',
   },
   {
-    from: /^src\/cli\/(main|arguments|command|common\/exit-code|common\/globals)\.ts$/,
+    from: /^src\/cli\/(main|command|common\/exit-code|common\/globals)\.ts$/,
     to: /^src\/base\/[\w-]+\.ts$/,
     reason: 'help and usage errors answer before the rest is loaded',
   },

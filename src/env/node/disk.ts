@@ -1,4 +1,5 @@
-// The Disk port on this machine's files. Writes are positional and gathered (pwritev); `sync` is fdatasync.
+// The Disk port on this machine's files. Writes are positional and gathered (pwritev); `sync` is fdatasync, of which libuv makes F_FULLFSYNC
+// on macOS and FlushFileBuffers on Windows.
 import { randomUUID } from 'node:crypto'
 import {
   close,
@@ -6,7 +7,6 @@ import {
   fdatasync,
   fdatasyncSync,
   fstat,
-  fsync,
   ftruncate,
   link,
   mkdir,
@@ -15,7 +15,6 @@ import {
   readdir,
   readFile,
   readSync,
-  rename,
   rm,
   stat,
   statfs,
@@ -30,21 +29,20 @@ import { promisify } from 'node:util'
 import { allocateBytes, chunksLength, SepiolaError } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../types.ts'
 import { systemError } from './errors.ts'
-import { processIdentity } from './process.ts'
+import { renameOver, syncFolder, WHOLE_TREE } from './files.ts'
+import { isRunning, thisProcess } from './process/identity.ts'
 import { Quick } from './quick.ts'
 
 const fs = {
   close: promisify(close),
   fdatasync: promisify(fdatasync),
   fstat: promisify(fstat),
-  fsync: promisify(fsync),
   ftruncate: promisify(ftruncate),
   link: promisify(link),
   mkdir: promisify(mkdir),
   open: promisify(open),
   readdir: promisify(readdir),
   readFile: promisify(readFile),
-  rename: promisify(rename),
   rm: promisify(rm),
   stat: promisify(stat),
   statfs: promisify(statfs),
@@ -180,17 +178,10 @@ export const nodeDisk: Disk = {
       throw systemError(`looking at ${path}`, cause)
     }
   },
-  rename: (from, to) => guard(`renaming ${from}`, fs.rename(from, to)),
+  rename: (from, to) => guard(`renaming ${from}`, renameOver(from, to)),
   unlink: (path) => guard(`removing ${path}`, fs.unlink(path)),
-  removeTree: (path) => guard(`removing ${path}`, fs.rm(path, { recursive: true, force: true })),
-  async syncDirectory(path) {
-    const fd = await guard(`opening ${path}`, fs.open(path, constants.O_RDONLY))
-    try {
-      await guard(`syncing ${path}`, fs.fsync(fd))
-    } finally {
-      await fs.close(fd)
-    }
-  },
+  removeTree: (path) => guard(`removing ${path}`, fs.rm(path, WHOLE_TREE)),
+  syncDirectory: (path) => guard(`syncing ${path}`, syncFolder(path)),
   async space(path) {
     const found = await guard(`looking at ${path}`, fs.statfs(path))
     const { dev } = await guard(`looking at ${path}`, fs.stat(path))
@@ -210,7 +201,7 @@ async function lock(path: string): Promise<{ release(): Promise<void> }> {
   const refused = (owner: string): SepiolaError => new SepiolaError('EBUSY', `${dirname(path)} is in use by ${owner}`, { retriable: false })
   if (held.has(path)) throw refused('this process')
   held.add(path)
-  const mine = `${process.pid} ${processIdentity(process.pid)?.startTime ?? ''}\n`
+  const mine = `${process.pid} ${thisProcess().startTime}\n`
   const aside = `${path}.${randomUUID()}`
   try {
     await guard(`locking ${path}`, fs.writeFile(aside, mine, { mode: 0o600, flag: 'wx' }))
@@ -222,9 +213,8 @@ async function lock(path: string): Promise<{ release(): Promise<void> }> {
         } catch (cause) {
           if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw systemError(`locking ${path}`, cause)
         }
-        const [pid, started] = (await fs.readFile(path, 'utf8').catch(() => '')).trim().split(' ')
-        const owner = Number(pid) === process.pid ? undefined : processIdentity(Number(pid))
-        if (owner && owner.startTime === (started ?? '')) throw refused(`process ${pid}`)
+        const [pid, startTime = ''] = (await fs.readFile(path, 'utf8').catch(() => '')).trim().split(' ')
+        if (Number(pid) !== process.pid && isRunning({ pid: Number(pid), startTime })) throw refused(`process ${pid}`)
         if (tries > 10) throw refused('another process')
         await fs.unlink(path).catch(() => {})
       }

@@ -6,7 +6,9 @@ import { SepiolaError } from '../../base/mod.ts'
 import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
 import type { Kv, KvOp, KvOpenOptions, KvProvider } from '../types.ts'
 import { nodeDisk } from './disk.ts'
+import { syncFile } from './files.ts'
 import { logNumbers, logPath, mendLogs } from './kv-logs.ts'
+import { codeOf, thisSystem } from './system.ts'
 
 type Db = ClassicLevel<Uint8Array, Uint8Array>
 
@@ -36,18 +38,24 @@ async function write(db: Db, first: KvOp, ops: readonly KvOp[], sync: boolean): 
   await batch.write({ sync })
 }
 
-const engineOf = (db: Db, path: string): LogEngine => ({
-  write: (first, ops, sync) => write(db, first, ops, sync),
+async function syncLog(path: string, log: number): Promise<void> {
+  try {
+    await syncFile(logPath(path, log))
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error
+  }
+}
+
+export const engineOf = (db: Db, path: string, system = thisSystem, sync = syncLog): LogEngine => ({
+  async write(first, ops, isSynced) {
+    await write(db, first, ops, isSynced)
+    // LevelDB calls fsync, which on macOS leaves the data in the drive's cache. Node's sync empties that.
+    if (isSynced && system === 'macos') await sync(path, logNumbers(path).at(-1) ?? 0)
+  },
   deleteRange: ({ gte, lt }) => db.clear({ gte, lt }),
   logs: () => logNumbers(path),
-  async syncLog(log) {
-    try {
-      const file = await nodeDisk.open(logPath(path, log), 'r')
-      await file.sync().finally(() => file.close())
-    } catch (error) {
-      if ((error as SepiolaError).code !== 'ENOENT') throw error
-    }
-  },
+  // On Windows LevelDB syncs a log as it closes it, and could not remove one that is open here.
+  syncLog: async (log) => (system === 'windows' ? undefined : sync(path, log)),
   syncNames: () => nodeDisk.syncDirectory(path),
 })
 

@@ -1,6 +1,11 @@
-// The real environment: this machine's clock, timers, randomness, sockets, files and LevelDB.
+// The real environment: this machine's clock, timers, randomness, sockets, files and LevelDB. All that differs between systems and runtimes is in this folder.
 export { anchor, createNodeEnv } from './env.ts'
+export { removeTreeAtEnd, removeTreeSync, renameOverSync, syncFile, syncFolder, syncFolderSync, syncOpenFile } from './files.ts'
 export { countBuffers, shrinkAfterStart } from './heap.ts'
 export { createPinoLogger } from './logger.ts'
-export { type ProcessIdentity, processIdentity } from './process.ts'
+export { signalIn, startInBackground, statusOf } from './process/background.ts'
+export { type CommandOptions, runCommand } from './process/command.ts'
+export { isRunning, type ProcessIdentity, type ProcessName, processIdentity, thisProcess } from './process/identity.ts'
+export { type Receiver, receiveSignals, sendSignal, signalTaken, stateOf } from './process/signals.ts'
+export { commandWord, setVariables } from './shell.ts'
 export type { TlsSettings } from './tls.ts'

@@ -1,7 +1,8 @@
 // The Processes port: names of processes that are never used again, and whether their owners have ended.
 import { readFileSync, readlinkSync } from 'node:fs'
 import type { Processes } from '../types.ts'
-import { exists, processStat } from './process.ts'
+import { exists } from './process/identity.ts'
+import { processStat } from './process/procfs.ts'
 
 /** This start of the machine, and the space that pids are counted in: elsewhere the same pid is another process. */
 function placeOfPids(): string | undefined {

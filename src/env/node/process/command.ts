@@ -1,0 +1,78 @@
+// Runs a command of the user's on this terminal, as a shell would.
+import { spawn } from 'node:child_process'
+import { statSync } from 'node:fs'
+import { win32 } from 'node:path'
+import { SepiolaError } from '../../../base/mod.ts'
+import { INTERRUPTS } from '../program.ts'
+import { codeOf, thisSystem } from '../system.ts'
+import { statusOf } from './background.ts'
+
+export interface CommandOptions {
+  readonly env?: NodeJS.ProcessEnv
+  readonly cwd?: string
+}
+interface Launch {
+  readonly program: string
+  readonly args: readonly string[]
+  /** The arguments are quoted already. */
+  readonly verbatim: boolean
+}
+
+const isFileHere = (path: string): boolean => {
+  try {
+    return statSync(path).isFile()
+  } catch {
+    return false
+  }
+}
+const escaped = (text: string): string => text.replace(/[()[\]%!^"`<>&|;, *?]/g, '^$&')
+/** As the C runtime of a program reads a word: backslashes count double before a quote. */
+const quoted = (word: string): string => `"${word.replace(/(\\*)("|$)/g, (_, slashes, quote) => `${slashes}${slashes}${quote && '\\"'}`)}"`
+
+/**
+ * Windows starts only `.exe` files by a bare name. npm, npx and what packages install are `.cmd` files, which need cmd.exe. It reads their arguments
+ * twice: in the command, and where the file passes them on.
+ * @throws SepiolaError EINVAL for an argument that cmd.exe would cut off.
+ */
+export function windowsLaunch([name = '', ...args]: readonly string[], env: NodeJS.ProcessEnv, cwd: string, isFile = isFileHere): Launch {
+  const variable = (wanted: string): string | undefined => Object.entries(env).findLast(([key]) => key.toUpperCase() === wanted)?.[1]
+  const endings = (variable('PATHEXT') ?? '.COM;.EXE;.BAT;.CMD').split(';').filter((one) => /^\.(com|exe|bat|cmd)$/i.test(one))
+  const folders = /[\\/:]/.test(name) ? [''] : ['', ...(variable('PATH') ?? '').replaceAll('"', '').split(';')]
+  const names = /\.(com|exe|bat|cmd)$/i.test(name) ? [name] : endings.map((ending) => name + ending)
+  const program = folders.flatMap((folder) => names.map((one) => win32.resolve(cwd, folder, one))).find(isFile)
+  if (program === undefined) return { program: name, args, verbatim: false }
+  if (!/\.(bat|cmd)$/i.test(program)) return { program, args, verbatim: false }
+  if (args.some((arg) => /[\r\n]/.test(arg))) throw new SepiolaError('EINVAL', `${program} cannot be given an argument of several lines`)
+  const line = [escaped(program), ...args.map((arg) => escaped(escaped(quoted(arg))))].join(' ')
+  return { program: variable('COMSPEC') ?? 'cmd.exe', args: ['/d', '/s', '/c', `"${line}"`], verbatim: true }
+}
+
+/**
+ * Signals that would end this process go to the command while it runs.
+ * @returns its status; 128 and the number of a signal that ended it. @throws SepiolaError ENOENT (no such program), EACCES (it cannot be run), EINVAL.
+ */
+export async function runCommand(command: readonly string[], { env = process.env, cwd = '.' }: CommandOptions = {}): Promise<number> {
+  const [name = '', ...rest] = command
+  if (name === '') throw new SepiolaError('ENOENT', 'the name of the program is empty')
+  const isWindows = thisSystem === 'windows'
+  const { program, args, verbatim } = isWindows ? windowsLaunch(command, env, cwd) : { program: name, args: rest, verbatim: false }
+  const forget: (() => void)[] = []
+  try {
+    const child = spawn(program, args, { env, cwd, stdio: 'inherit', windowsVerbatimArguments: verbatim })
+    for (const signal of INTERRUPTS) {
+      // Ctrl-C reaches all who have the terminal, and many programs take a second one as the order to end at once. On Windows, passing on is killing.
+      const hasIt = isWindows || (signal === 'SIGINT' && process.stdin.isTTY === true)
+      const passOn = (): void => void (hasIt || child.kill(signal))
+      process.on(signal, passOn)
+      forget.push(() => process.off(signal, passOn))
+    }
+    return await new Promise<number>((resolve, reject) => {
+      child.once('error', reject).once('exit', (code, signal) => resolve(signal ? statusOf(signal) : (code ?? 1)))
+    })
+  } catch (cause) {
+    if (codeOf(cause) === 'ENOENT') throw new SepiolaError('ENOENT', `${name}: no such program`, { cause })
+    throw new SepiolaError('EACCES', `${name} cannot be run: ${(cause as Error).message}`, { cause })
+  } finally {
+    for (const one of forget) one()
+  }
+}

@@ -1,0 +1,18 @@
+// Commands that are shown to be pasted, for the shell of this machine: a POSIX one, or cmd and PowerShell.
+import { shellWord } from '../../base/shell-word.ts'
+import { thisSystem } from './system.ts'
+
+/** Double quotes are what both shells of Windows know. No path there holds one. */
+export function commandWord(text: string, system = thisSystem): string {
+  if (system !== 'windows') return shellWord(text)
+  return /^[\w./\\:+-]+$/.test(text) ? text : `"${text.replace(/\\+$/, '$&$&').replaceAll('"', '""')}"`
+}
+
+/** The lines that set variables for the commands after them. */
+export function setVariables(variables: Readonly<Record<string, string>>, system = thisSystem, env = process.env): string[] {
+  const all = Object.entries(variables)
+  if (system !== 'windows') return [`export ${all.map(([name, value]) => `${name}=${shellWord(value)}`).join(' ')}`]
+  // cmd sets PROMPT, PowerShell does not. npm runs everything through cmd, but PowerShell has put a folder of the user's before the system's modules.
+  const isPowerShell = env['PROMPT'] === undefined || /\\Documents\\(Windows)?PowerShell\\Modules/i.test(env['PSModulePath'] ?? '')
+  return all.map(([name, value]) => (isPowerShell ? `$env:${name} = '${value.replaceAll("'", "''")}'` : `set "${name}=${value}"`))
+}
