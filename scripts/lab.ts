@@ -1,19 +1,21 @@
-// `npm run lab`: `sepiola lab` on the sources as they are. The page is built first, and again whenever a source changes.
+// `npm run lab`: `sepiola lab` on the sources as they are. They are built first, and again whenever one changes.
+import { execFile } from 'node:child_process'
 import { watch } from 'node:fs'
 import { join } from 'node:path'
-import { buildPage } from './build-page.ts'
+import { promisify } from 'node:util'
 import { sourceFolders } from './fresh.ts'
 
 /** An editor or git changes many files at once. */
 const SETTLE_MS = 200
 
-let building: Promise<unknown> = buildPage()
+const build = (): Promise<unknown> => promisify(execFile)(process.execPath, [join(import.meta.dirname, 'build.ts'), '--no-types'])
+let building = build()
 let timer: NodeJS.Timeout | undefined
 
 function rebuild(): void {
-  building = building.then(buildPage).then(
+  building = building.then(build).then(
     () => console.error('The sources have changed: reload the page.'),
-    () => console.error('The sources do not build.'),
+    (error: { stderr: string }) => console.error(`${error.stderr}\nThe sources do not build.`),
   )
 }
 

@@ -2,6 +2,8 @@
 import type { LabFrame, LabProgress, LabRequest, Words } from './lab.ts'
 
 export const WORKER_FILE = 'lab-worker.js'
+/** The worker finds the program's own bundles here: it runs the files that Node runs. */
+export const PROGRAM_FOLDER = 'program/'
 
 export type ToWorker = LabRequest | { readonly kind: 'interrupt' }
 export type FromWorker = { readonly progress: LabProgress } | { readonly frame: LabFrame } | { readonly refusal: Words }

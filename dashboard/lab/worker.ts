@@ -1,4 +1,4 @@
-// The laboratory's Web Worker: serves the page's requests from one machine. scripts/build-lab.ts bundles it with runtime/ in place of Node.
+// The laboratory's Web Worker: serves the page's requests from one machine. It is bundled with the program, and loaded after runtime/globals.ts.
 import { LabRefusal, type Words } from '../contract/lab.ts'
 import type { FromWorker, ToWorker } from '../contract/lab-worker.ts'
 import { LabMachine } from './machine/mod.ts'

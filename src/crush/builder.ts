@@ -53,7 +53,7 @@ export function createDefaultMap(options: { rule?: boolean; failureDomain?: stri
 }
 
 const locationEntries = (location: CrushLocation): [string, string][] =>
-  location instanceof Map ? [...location] : Object.entries(location as Record<string, string>)
+  Symbol.iterator in location ? [...(location as ReadonlyMap<string, string>)] : Object.entries(location as Record<string, string>)
 
 function requireType(map: CrushMap, name: string): number {
   const type = map.typeId(name)

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
-import { labEntries } from '../../scripts/build-lab.ts'
+import { labEntry, RUNTIME_ENTRY } from '../../scripts/build-lab.ts'
 import { PAGE_ENTRY } from '../../scripts/build-page.ts'
 
 const root = join(import.meta.dirname, '..', '..')
@@ -547,7 +547,8 @@ describe('imports', () => {
           .split('/')
           .slice(0, i.specifier.startsWith('@') ? 2 : 1)
           .join('/')
-        const isBundled = /^(dashboard\/(page|lab)\/|src\/env\/node\/otlp\.ts)/.test(i.from) && name in manifest.devDependencies
+        const isBundled =
+          /^(dashboard\/(page|lab)\/|src\/(env\/node\/otlp\.ts|rgw\/|cephfs\/sftp\/))/.test(i.from) && name in manifest.devDependencies
         if (!declared.includes(name) && !isBundled) return [`${i.from}: ${name} is not a dependency of package.json`]
         return packages[name]?.some((prefix) => i.from.startsWith(prefix)) ? [] : [`${i.from} may not import the package ${name}`]
       })
@@ -596,7 +597,7 @@ describe('files', () => {
       for (const i of file.startsWith('proto/generated/') ? importsOf(file) : local) if (i.from === file) visit(target(i))
     }
     for (const entry of files.filter((file) => file.startsWith('cluster/simulation/faults/'))) visit(entry)
-    for (const entry of [...Object.values(entryPoints), PAGE_ENTRY, ...labEntries]) visit(entry)
+    for (const entry of [...Object.values(entryPoints), PAGE_ENTRY, labEntry.source, RUNTIME_ENTRY]) visit(entry)
     expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
   })
   test(`none is longer than ${LINES_MAX} lines`, () => {

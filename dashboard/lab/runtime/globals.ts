@@ -1,4 +1,7 @@
-// Node's globals for a worker. The bundler puts them wherever the code names them.
-export { Buffer } from './buffer.ts'
-export { setImmediate } from './immediate.ts'
-export { process } from './process.ts'
+// Node's globals for a worker. They are set before the program's chunks load, which ask `process` for Node's modules.
+import { Buffer } from './buffer.ts'
+import { setImmediate } from './immediate.ts'
+import { getBuiltinModule } from './modules.ts'
+import { process } from './process.ts'
+
+Object.assign(globalThis, { Buffer, setImmediate, process: { ...process, getBuiltinModule }, SEPIOLA_LABORATORY: true })

@@ -1,12 +1,13 @@
-// Serves the files of the page, as scripts/build-page.ts made them.
+// Serves the files of the page, as scripts/build-page.ts made them, and those of the program to the laboratory.
 import { readFile, stat } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
+import { PROGRAM_FOLDER } from '../../contract/lab-worker.ts'
 import { type Call, HttpError } from './route.ts'
 
 const here = import.meta.url
 /** From the sources, or from a chunk of dist/. */
-const folder = new URL(here.endsWith('.ts') ? '../../../dist/page/' : '../page/', here)
+const dist = new URL(here.endsWith('.ts') ? '../../../dist/' : '../', here)
 
 const types: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',
@@ -20,7 +21,9 @@ const ASSET = /^(?:[\w-]+\/)?[\w-]+\.(html|js|css|txt|svg)$/
 
 /** @throws HttpError 404. */
 export async function sendAsset({ request, response }: Call, path: string): Promise<void> {
-  const name = path || 'index.html'
+  const isOfProgram = path.startsWith(PROGRAM_FOLDER) && path.endsWith('.js')
+  const folder = isOfProgram ? dist : new URL('page/', dist)
+  const name = isOfProgram ? path.slice(PROGRAM_FOLDER.length) : path || 'index.html'
   const type = types[ASSET.exec(name)?.[1] ?? '']
   const found = type && (await stat(new URL(name, folder)).catch(() => undefined))
   if (!found) throw new HttpError(404, path ? `there is no /${path}` : "the page has not been built: 'npm run build' does that")

@@ -73,8 +73,9 @@ export function checkFlags(flags: readonly OperationFlag[] | undefined): void {
 
 /** @throws TypeError for a builder that has yet to go on: its later steps would be lost. */
 export function mustBeDone(built: unknown): void {
-  if (built instanceof Promise) {
-    built.catch(() => {})
+  // Not `instanceof`: Jest's tests have a Promise of their own.
+  if (Object.prototype.toString.call(built) === '[object Promise]') {
+    Promise.resolve(built).catch(() => {})
     throw new TypeError('the steps of an operation are gathered at once: the function must not be async')
   }
 }

@@ -8,13 +8,16 @@ import { BlockList, isIP, type LookupFunction } from 'node:net'
 const TIMEOUT_MS = 8000
 
 /** Addresses of the link, where clouds tell machines their secrets: whoever has a topic must not send the gateway there. */
-const linkLocal = new BlockList()
-linkLocal.addSubnet('169.254.0.0', 16, 'ipv4')
-linkLocal.addSubnet('fe80::', 10, 'ipv6')
-linkLocal.addAddress('fd00:ec2::254', 'ipv6')
+function linkLocal(): BlockList {
+  const list = new BlockList()
+  list.addSubnet('169.254.0.0', 16, 'ipv4')
+  list.addSubnet('fe80::', 10, 'ipv6')
+  list.addAddress('fd00:ec2::254', 'ipv6')
+  return list
+}
 export function isForbiddenAddress(address: string): boolean {
   const version = isIP(address)
-  return version > 0 && linkLocal.check(address, version === 6 ? 'ipv6' : 'ipv4')
+  return version > 0 && linkLocal().check(address, version === 6 ? 'ipv6' : 'ipv4')
 }
 
 const guardedLookup: LookupFunction = (name, options, done) => {

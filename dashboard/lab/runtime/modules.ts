@@ -1,0 +1,18 @@
+// Node's modules for a worker: as much of each as simulated runs use. Every other part fails by its name when it is used.
+import { absent } from './absent.ts'
+import * as buffer from './buffer.ts'
+import * as crypto from './crypto.ts'
+import * as events from './events.ts'
+import * as zlib from './zlib.ts'
+
+const standIns: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
+  'node:buffer': buffer,
+  'node:crypto': crypto,
+  'node:events': events,
+  'node:module': { createRequire: () => getBuiltinModule },
+  'node:zlib': zlib,
+}
+
+export function getBuiltinModule(module: string): object {
+  return new Proxy({}, { get: (_, name: string) => standIns[module]?.[name] ?? absent(`${name} of ${module}`) })
+}

@@ -1,0 +1,37 @@
+// Writes the type declarations of the package's exports into dist/types, and only those that an export leads to.
+import { execFileSync } from 'node:child_process'
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { posix } from 'node:path'
+
+const { dirname, join } = posix
+const root = `${import.meta.dirname}/..`
+const GENERATED = 'proto/generated/sepiola.d.ts'
+/** The insides of daemons: types lead there, people do not. Only files that an export names keep their comments. */
+const INSIDE = /^src\/(ceph|mds|mon|osd|paxos|rgw)\//
+
+const declarationOf = (source: string): string => source.replace(/\.[jt]s$/, '.d.ts')
+
+export function buildTypes(dist: string, sources: readonly string[]): void {
+  const all = join(dist, 'all-types')
+  const tsc = `${root}/node_modules/typescript/bin/tsc`
+  execFileSync(process.execPath, [tsc, '-p', `${root}/tsconfig.build.json`, '--outDir', all], { stdio: 'inherit' })
+  cpSync(`${root}/${GENERATED}`, join(all, GENERATED))
+  const read = (file: string): string => readFileSync(join(all, file), 'utf8')
+  const importsOf = (file: string): string[] =>
+    [...read(file).matchAll(/(?:from |import ?\(?)['"](\.\.?\/[^'"]+)['"]/g)].map(([, path = '']) =>
+      join(dirname(file), declarationOf(path)),
+    )
+
+  const entries = sources.map(declarationOf)
+  const named = new Set([...entries, ...entries.flatMap(importsOf)])
+  const reached = new Set(named)
+  for (const file of reached) {
+    for (const next of importsOf(file)) reached.add(next)
+    const text = INSIDE.test(file) && !named.has(file) ? read(file).replace(/^ *\/\*\*[\s\S]*?\*\/\n?/gm, '') : read(file)
+    const kept = join(dist, 'types', file)
+    mkdirSync(dirname(kept), { recursive: true })
+    // Programs that name no types of their own still get Node's, which the declarations speak of.
+    writeFileSync(kept, entries.includes(file) ? `/// <reference types="node" />\n${text}` : text)
+  }
+  rmSync(all, { recursive: true })
+}
