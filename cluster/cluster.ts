@@ -45,6 +45,7 @@ import { isPortTaken } from './setup/ports.ts'
 import { type Prepared, prepare } from './setup/prepare.ts'
 import { rebuildMonitor } from './setup/rebuild-monitor.ts'
 import { addServer } from './setup/servers.ts'
+import type { SeedsOptions, SimulatedRun, Simulation, SimulationOptions } from './simulation/types.ts'
 
 /** Temporary directories of clusters inside this process: nobody else takes them away when it ends without `stop`. */
 const leftAtExit = new Set<string>()
@@ -122,6 +123,14 @@ export class Cluster implements AsyncDisposable {
       if (mayChooseAnew && isPortTaken(error)) return Cluster.#attempt(options)
       throw error
     }
+  }
+
+  /** A cluster on virtual time, with faults drawn from a seed. With a body: once for each seed. @throws SimulationFailure of the first that fails. */
+  static simulate(options?: SimulationOptions): Promise<Simulation>
+  static simulate(options: SeedsOptions, body: (sim: Simulation) => unknown): Promise<SimulatedRun[]>
+  static simulate(options?: SeedsOptions, body?: (sim: Simulation) => unknown): Promise<Simulation | SimulatedRun[]> {
+    const { stack = '' } = new Error()
+    return import('./simulation/simulate.ts').then(({ simulate }) => simulate(stack, options, body))
   }
   static async #attempt(options: ClusterOptions): Promise<Cluster> {
     const startedAt = performance.now()

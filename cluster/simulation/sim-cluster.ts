@@ -2,7 +2,7 @@
 import { type EntityName, errno, Options, utf8 } from '../../src/base/mod.ts'
 import type { Endpoint, Env } from '../../src/env/mod.ts'
 import { type KillOptions, type LogSink, type ProcessOptions, SimRandom, SimStorage, SimWorld } from '../../src/env/sim/mod.ts'
-import { Rados } from '../../src/librados/mod.ts'
+import { type Anchor, Rados } from '../../src/librados/mod.ts'
 import { type Mds, startMds } from '../../src/mds/mod.ts'
 import { type Monitor, mkfsMonitor, startMonitor } from '../../src/mon/mod.ts'
 import { formatKeyring, generateKey, type KeyringEntry } from '../../src/msg/mod.ts'
@@ -266,11 +266,11 @@ export class SimCluster {
     this.world.kill(process, { powerLoss: false })
   }
 
-  async connect(process: string, env = this.world.process(process, this.#clocks.get(process))): Promise<Rados> {
+  async connect(process: string, env = this.world.process(process, this.#clocks.get(process)), anchor?: Anchor): Promise<Rados> {
     const key = this.adminSecret
     return Rados.connect(
       { monHosts: this.monHosts, name: 'client.admin', key, options: this.#options.options, log: env.log, timeoutMs: 0 },
-      { env },
+      { env, anchor },
     )
   }
 

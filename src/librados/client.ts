@@ -26,7 +26,7 @@ import { ClusterLog, type LogLine } from './monitors/cluster-log.ts'
 import { Registration } from './monitors/registration.ts'
 import { clusterStats } from './monitors/stats.ts'
 import { tellMon } from './monitors/tell-mon.ts'
-import { Awaited } from './objecter/keep-alive.ts'
+import { type Anchor, Awaited } from './objecter/keep-alive.ts'
 import { Objecter, type ObjectTarget } from './objecter/objecter.ts'
 import { RadosPoolIoCtx } from './pool/rados-ioctx.ts'
 import {
@@ -165,9 +165,9 @@ export class Rados implements RadosClient, AsyncDisposable {
    * @throws RadosError EACCES (refused), ETIMEDOUT (no monitor in quorum answered), ENOENT (no cluster in `dir`), ESHUTDOWN (it does not run); TypeError for
    * wrong arguments.
    */
-  static async connect(connect: ConnectOptions, inject: { env?: Env; tracer?: Tracer } = {}): Promise<Rados> {
+  static async connect(connect: ConnectOptions, inject: { env?: Env; tracer?: Tracer; anchor?: Anchor } = {}): Promise<Rados> {
     const name = connect.name ?? 'client.admin'
-    const around = await surroundings(connect, name, inject.env)
+    const around = await surroundings(connect, name, inject)
     const { found, explain, over } = around
     try {
       const hosts = connect.monHosts ?? found.monHosts
@@ -278,7 +278,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
   /** Resolves once this connection has the map of an epoch or a later one. */
   async waitForOsdMap(epoch: number): Promise<number> {
-    return (await this.#objecter.mapAtLeast(epoch)).epoch
+    return (await this.awaited.during(this.#objecter.mapAtLeast(epoch))).epoch
   }
 
   /** The map as the monitors have it now. */

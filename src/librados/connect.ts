@@ -38,8 +38,12 @@ export interface Surroundings {
   over(): void
 }
 
-/** An Env that is given has its network already, and keeps its program alive by itself. @throws RadosError. */
-export async function surroundings(connect: ConnectOptions, name: string, given: Env | undefined): Promise<Surroundings> {
+/** An Env that is given has its network already, and keeps its program alive by itself or by the anchor given. @throws RadosError. */
+export async function surroundings(
+  connect: ConnectOptions,
+  name: string,
+  { env: given, anchor }: { env?: Env; anchor?: Anchor },
+): Promise<Surroundings> {
   const { dir } = connect
   const [node, directory] = await Promise.all([
     given ? undefined : import('../env/node/mod.ts'),
@@ -56,7 +60,7 @@ export async function surroundings(connect: ConnectOptions, name: string, given:
       found: found ?? {},
       explain: (error) => directory?.withDownMonitors(dir as string, error) ?? error,
       over,
-      anchor: node?.anchor,
+      anchor: anchor ?? node?.anchor,
     }
   } catch (error) {
     over()

@@ -20,6 +20,8 @@ export interface WireRequest {
   addHeaders(headers: Readonly<Record<string, string>>): void
   readonly peer: Peer
   readonly notes: RequestNotes
+  /** The time that its signature's date is held against; default: the gateway's. */
+  readonly signersNowMs?: number | undefined
 }
 /** For counters and traces; filled in while the request is served. */
 export interface RequestNotes {
@@ -49,6 +51,7 @@ export interface ParsedRequest extends SignedHead {
   readonly bucket: string
   /** '' for the bucket itself. */
   readonly key: string
+  readonly signersNowMs?: number | undefined
 }
 
 export class Query {
@@ -134,7 +137,10 @@ export function bucketOfHost(host: string, domains: readonly string[]): string |
 }
 
 /** @throws S3Error InvalidURI. */
-export function parseRequest(wire: Pick<WireRequest, 'method' | 'url' | 'rawHeaders'>, domains: readonly string[]): ParsedRequest {
+export function parseRequest(
+  wire: Pick<WireRequest, 'method' | 'url' | 'rawHeaders' | 'signersNowMs'>,
+  domains: readonly string[],
+): ParsedRequest {
   const headers = parseHeaders(wire.rawHeaders)
   const url = wire.url.startsWith('/') ? wire.url : wire.url.replace(/^https?:\/\/[^/?#]*/i, '')
   const hash = url.indexOf('#')
@@ -147,7 +153,7 @@ export function parseRequest(wire: Pick<WireRequest, 'method' | 'url' | 'rawHead
   const hosted = bucketOfHost(headers.get('host') ?? '', domains)
   const slash = path.indexOf('/')
   const [bucket, key] = hosted !== undefined ? [hosted, path] : slash < 0 ? [path, ''] : [path.slice(0, slash), path.slice(slash + 1)]
-  return { method: wire.method, rawPath, query, headers, bucket, key }
+  return { method: wire.method, rawPath, query, headers, bucket, key, signersNowMs: wire.signersNowMs }
 }
 
 /**

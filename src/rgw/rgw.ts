@@ -19,6 +19,7 @@ import type { WireRequest } from './request.ts'
 import { deliverLog } from './s3/logging.ts'
 import { Store } from './store.ts'
 import type { UserStore } from './users.ts'
+import { answerWhole, type WholeAnswer, type WholeRequest } from './whole.ts'
 
 export interface InitialUser {
   readonly uid: string
@@ -31,8 +32,8 @@ export interface RgwOptions {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random'>
   readonly rados: RgwRados
   readonly host: string
-  /** 0: a free one. */
-  readonly port: number
+  /** 0: a free one. 'none': it does not listen, and is asked by `answer` alone. */
+  readonly port: number | 'none'
   /** PEM. HTTPS instead of HTTP. */
   readonly tls?: { readonly cert: string; readonly key: string } | undefined
   /** Default us-east-1. */
@@ -64,6 +65,8 @@ export interface Rgw {
   readonly users: UserStore
   readonly store: Store
   readonly counters: RgwCounters
+  /** Answers a request that has come by another way than its port. */
+  answer(request: WholeRequest): Promise<WholeAnswer>
   /** Errors on demand, in place of those in force. @param onUse of one with `times`, before the request is answered. */
   setFaults(faults: readonly S3Fault[], onUse: (fault: S3Fault) => void): void
   /** Lets requests under way end, completes the index, closes the port. */
@@ -85,8 +88,10 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
   let ready: Promise<Gateway> | undefined
   const counters = new RgwCounters()
-  const shell = new HttpShell({ env, gateway: new Waiting(() => ready), host, port: given.port, tls, log, limits, counters, tracer })
-  const port = await shell.listen()
+  const gateway = new Waiting(() => ready)
+  const wanted = given.port === 'none' ? 0 : given.port
+  const shell = new HttpShell({ env, gateway, host, port: wanted, tls, log, limits, counters, tracer })
+  const port = given.port === 'none' ? 0 : await shell.listen()
   const freePort = (): void => void shell.stop(0)
   given.givenUp?.addEventListener('abort', freePort)
   try {
@@ -127,6 +132,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       users: store.users,
       store,
       counters,
+      answer: (request) => answerWhole(gateway, env.random, request),
       setFaults: (next, onUse) => faults.set(next, onUse),
       async stop(): Promise<void> {
         stopped = true

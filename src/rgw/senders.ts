@@ -44,7 +44,7 @@ export class Senders {
 
   async ofRequest(request: ParsedRequest): Promise<Sender> {
     const { store } = this.#options
-    const nowMs = store.context.env.clock.now()
+    const nowMs = request.signersNowMs ?? store.context.env.clock.now()
     const old = parseClaimV2(request, nowMs)
     if (old) {
       const { user, requester, secret } = await holderOf(store, old.accessKey, tokenOf(request))
@@ -77,7 +77,7 @@ export class Senders {
   /** Of a call of IAM, STS or SNS. @param hash of its body. */
   async ofServiceCall(request: ParsedRequest, hash: string): Promise<Holder> {
     const { store } = this.#options
-    const claim = parseClaim(request, store.context.env.clock.now(), hash)
+    const claim = parseClaim(request, request.signersNowMs ?? store.context.env.clock.now(), hash)
     if (!claim) return nobody
     const holder = await holderOf(store, claim.accessKey, tokenOf(request))
     verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, holder.secret, claim.scope))

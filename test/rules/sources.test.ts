@@ -53,7 +53,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     'bring-up': ['directory', 'setup'],
     thrash: ['s3.ts', 'directory', 'faults', 'daemons'],
     dashboard: ['directory', 'daemons', 'setup'],
-    simulation: ['s3.ts'],
+    simulation: ['s3.ts', 'bring-up', 'faults', 'setup'],
   },
   dashboard: { contract: [], server: ['contract'], page: ['contract', 'lab/lessons/catalogue.ts'], lab: ['contract'] },
   'src/base': { caps: [], checksums: ['bytes.ts', 'generated'], generated: [] },
@@ -596,7 +596,6 @@ describe('files', () => {
       reached.add(file)
       for (const i of file.startsWith('proto/generated/') ? importsOf(file) : local) if (i.from === file) visit(target(i))
     }
-    for (const entry of files.filter((file) => file.startsWith('cluster/simulation/faults/'))) visit(entry)
     for (const entry of [...Object.values(entryPoints), PAGE_ENTRY, labEntry.source, RUNTIME_ENTRY]) visit(entry)
     expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
   })

@@ -7,3 +7,6 @@ export function runtimeWords(nodeOptions: readonly string[]): readonly string[] 
   if (deno !== undefined) return ['run', '--allow-all']
   return bun === undefined ? nodeOptions : []
 }
+
+/** Those that this process was started with. */
+export const ownRuntimeWords = (): readonly string[] => runtimeWords(process.execArgv)

@@ -16,3 +16,16 @@ export function setVariables(variables: Readonly<Record<string, string>>, system
   const isPowerShell = env['PROMPT'] === undefined || /\\Documents\\(Windows)?PowerShell\\Modules/i.test(env['PSModulePath'] ?? '')
   return all.map(([name, value]) => (isPowerShell ? `$env:${name} = '${value.replaceAll("'", "''")}'` : `set "${name}=${value}"`))
 }
+
+/** One line that runs a command with variables. On Windows they stay set. */
+export function commandLine(
+  variables: Readonly<Record<string, string>>,
+  words: readonly string[],
+  system = thisSystem,
+  env = process.env,
+): string {
+  const command = words.map((word) => commandWord(word, system)).join(' ')
+  const lines = setVariables(variables, system, env)
+  if (system !== 'windows') return `${lines[0]?.slice('export '.length)} ${command}`
+  return [...lines, command].join(lines[0]?.startsWith('$') ? '; ' : ' && ')
+}

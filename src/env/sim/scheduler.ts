@@ -42,6 +42,8 @@ export class Scheduler {
   onUncaught: (life: Life | undefined, error: unknown) => void = (_, error) => {
     throw error
   }
+  /** Calls in a turn of its own, with every microtask run before it. */
+  nextTurn: (step: () => void) => void = (step) => void setImmediate(step)
   readonly #heap: SimEvent[] = []
   readonly #soon: SimEvent[] = []
   #soonAt = 0
@@ -125,7 +127,7 @@ export class Scheduler {
       }
       const schedule = (): void => {
         queued = BATCH
-        for (let i = 0; i < BATCH; i++) setImmediate(step)
+        for (let i = 0; i < BATCH; i++) this.nextTurn(step)
       }
       schedule()
     })

@@ -58,6 +58,8 @@ export interface RadosClient {
   waitForLatestOsdMap(): Promise<unknown>
   /** Says what a call has been waiting for. */
   tellWait?(what: string): void
+  /** @internal Keeps the program alive while a call waits for something other than an answer. */
+  readonly awaited?: { during<T>(wait: Promise<T>): Promise<T> }
 }
 
 /** A pool (and namespace in it). Object operations on one object from one IoCtx take effect in the order they were called. */

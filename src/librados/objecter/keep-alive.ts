@@ -5,6 +5,8 @@
 export interface Anchor {
   hold(): void
   release(): void
+  /** Hears of each call, also of one that begins while it is held. What it throws refuses the call. */
+  onCall?(): void
 }
 
 /** Those that hold the program now. */
@@ -25,6 +27,7 @@ export class Awaited {
     for (const awaited of holding) if (awaited.#fsid() === fsid) awaited.letGo()
   }
   begin(): void {
+    this.#anchor?.onCall?.()
     if (this.#count++ > 0 || !this.#anchor) return
     this.#anchor.hold()
     holding.add(this)

@@ -113,7 +113,9 @@ export class StripedObjects {
         break
       } catch (error) {
         if (!isCode(error, 'EBUSY') || tries === LOCK_TRIES_MAX) throw error
-        await new Promise<void>((resolve) => this.io.client.env.timers.after(LOCK_RETRY_MS, resolve))
+        const { awaited, env } = this.io.client
+        const pause = new Promise<void>((resolve) => env.timers.after(LOCK_RETRY_MS, resolve))
+        await (awaited?.during(pause) ?? pause)
         options.signal?.throwIfAborted()
       }
     }

@@ -1,0 +1,102 @@
+// The report of a failed simulation: its seed, its faults, and the command that runs it again under the test runner that is at work.
+import { basename, isAbsolute, relative } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { inspect } from 'node:util'
+import { commandLine, ownRuntimeWords } from '../../src/env/node/mod.ts'
+import type { SimulatedRun, SimulationFailure } from './types.ts'
+
+const FAULTS_SHOWN = 12
+const LINES_AT_EXIT_MAX = 5
+
+/** Vitest's record of the test that runs. It is no promise of Vitest's: without it the line names the file alone. */
+interface VitestTest {
+  readonly type?: string
+  readonly name?: string
+  readonly context?: { onTestFailed?(handler: () => void): void }
+}
+const vitestTest = (): VitestTest | undefined => {
+  const current = (globalThis as { __vitest_worker__?: { current?: VitestTest } }).__vitest_worker__?.current
+  return current?.type === 'test' ? current : undefined
+}
+
+const shortPath = (path: string): string => (isAbsolute(path) && !relative('.', path).startsWith('..') ? relative('.', path) : path)
+
+/** The file of the test: the last in the stack that is nobody's package, where its name says so, else the first. */
+function testFileOf(stack: string): string[] {
+  const files = stack
+    .split('\n')
+    .slice(2)
+    .flatMap((line) => /(?:\(|at (?:async )?)((?:file:\/\/|\/|[A-Z]:\\).*):\d+:\d+\)?$/.exec(line)?.[1] ?? [])
+    .map((file) => (file.startsWith('file:') ? fileURLToPath(file) : file))
+  const file = files.find((one) => /[._-](test|spec)\.\w+$|__tests__/.test(one) && !one.includes('node_modules'))
+  return file === undefined ? [] : [shortPath(file)]
+}
+
+/** Gives the command for a seed. @param stack of the call of `Cluster.simulate`. */
+export function replayOf(stack: string): (seed: number) => string {
+  const { VITEST, JEST_WORKER_ID, NODE_TEST_CONTEXT, NODE_OPTIONS } = process.env
+  const [, script, ...args] = process.argv
+  const name = vitestTest()?.name
+  const words = VITEST
+    ? ['npx', 'vitest', 'run', ...testFileOf(stack), ...(name ? ['-t', `${name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`] : [])]
+    : JEST_WORKER_ID
+      ? ['npx', 'jest', ...testFileOf(stack)]
+      : NODE_TEST_CONTEXT
+        ? ['node', ...loaders(), '--test', shortPath(script ?? '')]
+        : [basename(process.argv0), ...ownRuntimeWords(), ...(script === undefined ? [] : [shortPath(script)]), ...args]
+  return (seed) => commandLine({ SEPIOLA_SEED: String(seed), ...(NODE_OPTIONS?.trim() ? { NODE_OPTIONS } : {}) }, words)
+}
+
+/** Node's test runner gives its processes dozens of options; the file needs those that load something. */
+function loaders(): string[] {
+  const given = ownRuntimeWords().flatMap((word, i, all) =>
+    /^(--import|--require|--loader|-r)$/.test(word) ? `${word}=${all[i + 1]}` : word,
+  )
+  return [...new Set(given.filter((word) => /^--(import|require|loader|experimental-(transform-types|test-module-mocks))\b/.test(word)))]
+}
+
+export function accountOf({ faults, replay }: SimulatedRun): string {
+  const shown = faults.slice(-FAULTS_SHOWN).map(({ atMs, kind, what }) => `  ${(atMs / 1000).toFixed(3).padStart(7)} s  ${kind}: ${what}`)
+  const head =
+    faults.length === 0 ? 'No faults.' : faults.length > shown.length ? `The last ${shown.length} of ${faults.length} faults:` : 'Faults:'
+  return [head, ...shown, `Replay: ${replay}`].join('\n')
+}
+
+export const recordOf = ({ seed, traceHash, elapsedMs, faults, replay }: SimulatedRun): SimulatedRun => ({
+  ...{ seed, traceHash, elapsedMs, replay },
+  faults: [...faults],
+})
+
+export function failureOf(run: SimulatedRun, what: string, more: { cause?: unknown; note?: string | undefined } = {}): SimulationFailure {
+  const head = `seed ${run.seed} failed after ${(run.elapsedMs / 1000).toFixed(3)} s of virtual time: ${what.trimEnd()}`
+  const message = [head, ...(more.note ? [more.note] : []), accountOf(run)].join('\n')
+  const error = new Error(message, 'cause' in more ? { cause: more.cause } : {})
+  // Not enumerable: runners would print all of it once more.
+  const fields = Object.entries({ name: 'SimulationFailure', ...recordOf(run) }).map(([name, value]) => [
+    name,
+    { value, configurable: true },
+  ])
+  // Where it was made says nothing; the cause has the test's own lines.
+  error.stack = `SimulationFailure: ${message}`
+  return Object.defineProperties(error, Object.fromEntries(fields)) as SimulationFailure
+}
+
+export const textOf = (thrown: unknown): string => {
+  const { name, message } = Object(thrown) as Partial<Error>
+  return typeof message === 'string' ? `${name && name !== 'Error' ? `${name}: ` : ''}${message}` : inspect(thrown)
+}
+
+const toTellAtExit: (() => string)[] = []
+
+/** A simulation without a body does not see its test fail. Vitest says when it does; elsewhere the exit status of the process has to. */
+export function tellIfTestFails(run: () => SimulatedRun): void {
+  const text = (): string => `The simulation had seed ${run().seed}. ${accountOf(run())}\n`
+  const context = vitestTest()?.context
+  if (context?.onTestFailed) context.onTestFailed(() => void process.stderr.write(text()))
+  else if (toTellAtExit.push(text) === 1) {
+    process.once('exit', (status) => {
+      if (status !== 0 || process.exitCode) for (const one of toTellAtExit) process.stderr.write(one())
+    })
+  }
+  if (toTellAtExit.length > LINES_AT_EXIT_MAX) toTellAtExit.shift()
+}

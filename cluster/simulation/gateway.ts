@@ -1,0 +1,106 @@
+// The S3 gateway as a process of a simulated cluster: the production gateway, with whole requests in place of HTTP.
+import { Options } from '../../src/base/mod.ts'
+import type { Env } from '../../src/env/mod.ts'
+import { type Rgw, type S3Fault, startRgw, type WholeAnswer, type WholeRequest } from '../../src/rgw/mod.ts'
+import type { Settings } from './settings.ts'
+import type { SimCluster } from './sim-cluster.ts'
+
+export const GATEWAY = 'rgw.a'
+export const REGION = 'us-east-1'
+export const CREDENTIALS = { accessKeyId: 'SIMULATED', secretAccessKey: 'simulated-secret-key' } as const
+/** An idle PG costs time in every run. */
+const PG_NUM = 2
+const RESTART_MS = 1000
+
+interface Life {
+  readonly env: Env
+  readonly started: Promise<Rgw>
+  /** Of the requests under way. */
+  readonly onDeath: Set<() => void>
+}
+
+export class GatewayProcess {
+  readonly #cluster: SimCluster
+  readonly #settings: Settings
+  #life: Life | undefined
+  #rgw: Rgw | undefined
+  /** They outlive its process. */
+  #faults: { -readonly [Key in keyof S3Fault]: S3Fault[Key] }[] = []
+
+  constructor(cluster: SimCluster, settings: Settings) {
+    this.#cluster = cluster
+    this.#settings = settings
+    cluster.world.onDeath((process) => {
+      if (process !== GATEWAY) return
+      for (const tell of this.#life?.onDeath ?? []) tell()
+      this.#life = this.#rgw = undefined
+    })
+  }
+  get isServing(): boolean {
+    return this.#rgw !== undefined
+  }
+
+  /** Requests wait for it from now on. One that gives up, for monitors that are away say, is started again. */
+  start(): void {
+    if (this.#life) return
+    const { world } = this.#cluster
+    const env = world.process(GATEWAY)
+    const started = new Promise<Rgw>((resolve) => {
+      const attempt = (): void => void this.#open(env).then(resolve, () => env.timers.after(RESTART_MS, attempt))
+      attempt()
+    })
+    this.#life = { env, started, onDeath: new Set() }
+  }
+  async #open(env: Env): Promise<Rgw> {
+    const { buckets, options, onS3Event } = this.#settings
+    const rados = await this.#cluster.connect(GATEWAY, env)
+    try {
+      this.#rgw = await startRgw({
+        env,
+        rados: {
+          createPool: (name, shape) => rados.createPool(name, { ...shape, pgNum: PG_NUM }),
+          openPool: (name) => rados.openPool(name),
+          monCommand: (args) => rados.monCommand(args),
+        },
+        host: GATEWAY,
+        port: 'none',
+        region: REGION,
+        options: new Options(options),
+        log: env.log,
+        initialUser: { uid: 'admin', displayName: 'Admin', accessKey: CREDENTIALS.accessKeyId, secretKey: CREDENTIALS.secretAccessKey },
+        // Once: one that the test has removed stays away.
+        buckets: this.#hasStarted ? [] : buckets,
+        onEvent: onS3Event,
+      })
+    } catch (error) {
+      await rados.close()
+      throw error
+    }
+    this.#hasStarted = true
+    this.inject(this.#faults)
+    return this.#rgw
+  }
+  #hasStarted = false
+
+  inject(faults: readonly S3Fault[]): void {
+    this.#faults = faults.filter(({ times }) => times !== 0).map((fault) => ({ ...fault }))
+    this.#rgw?.setFaults(this.#faults, (used) => Object.assign(used, { times: (used.times ?? 1) - 1 }))
+  }
+
+  /** 'refused': it is down. 'died': before it had answered. */
+  answer(request: WholeRequest): Promise<WholeAnswer | 'refused' | 'died'> {
+    const life = this.#life
+    if (!life) return Promise.resolve('refused')
+    return new Promise((resolve, reject) => {
+      const died = (): void => resolve('died')
+      life.onDeath.add(died)
+      // In a turn of its own life, which waits while it is paused.
+      life.env.timers.soon(() => {
+        life.started
+          .then((rgw) => rgw.answer(request))
+          .then(resolve, reject)
+          .finally(() => life.onDeath.delete(died))
+      })
+    })
+  }
+}

@@ -1,0 +1,247 @@
+// One run of a user's simulation: a cluster booted from a seed, the handle that the test holds, and how the run ends.
+import { SepiolaError } from '../../src/base/mod.ts'
+import { FileSystem } from '../../src/cephfs/mod.ts'
+import { SimRandom } from '../../src/env/sim/mod.ts'
+import { type Anchor, type Rados, RadosError } from '../../src/librados/mod.ts'
+import { allClean, type ClusterStatus } from '../bring-up/status.ts'
+import { byHand } from './by-hand.ts'
+import { Driver, lengthOf } from './driver.ts'
+import { failureOf } from './failure.ts'
+import { Weather } from './faults/weather.ts'
+import { GATEWAY, GatewayProcess } from './gateway.ts'
+import { fetchOver, sdkSettings } from './s3-clients.ts'
+import { EPOCH_MS, S3Link } from './s3-link.ts'
+import type { Settings } from './settings.ts'
+import { SimCluster } from './sim-cluster.ts'
+import type { Simulation, SimulationFailure } from './types.ts'
+
+const BOOT_MS_MAX = 120_000
+/** A mount gives up twice after five seconds. */
+const CLOSING_MS = 11_000
+const STATUS_POLL_MS = 100
+/** A block store reads its whole log at each start. */
+const LOG_BYTES = 1 << 20
+
+export class Run {
+  readonly sim: Simulation
+  /** Resolves when the run cannot go on: it hangs, its signal has aborted, or the cluster is at fault. */
+  readonly broken: Promise<SimulationFailure>
+  readonly #settings: Settings
+  readonly #hasBody: boolean
+  readonly #cluster: SimCluster
+  readonly #driver: Driver
+  readonly #gateway: GatewayProcess
+  readonly #weather: Weather
+  readonly #connections = new Map<string, Rados>()
+  readonly #mounts: FileSystem[] = []
+  /** The clients that wait for the cluster. */
+  readonly #waiting = new Set<string>()
+  readonly #tellBroken: (failure: SimulationFailure) => void
+  #failure: SimulationFailure | undefined
+  #admin: Rados | undefined
+  #clients = 0
+  #isOver = false
+
+  constructor(seed: number, settings: Settings, replay: string, hasBody: boolean) {
+    const { mons, osds, mds, store, options } = settings
+    this.#settings = settings
+    this.#hasBody = hasBody
+    this.#cluster = new SimCluster({ seed, mons, osds, mdss: mds, store, commitMs: 1, options, logBytes: LOG_BYTES })
+    this.#driver = new Driver(this.#cluster.world, {
+      isBroken: () => this.#cluster.violations.length > 0,
+      onHalt: (error) => this.#halted(error),
+    })
+    this.#gateway = new GatewayProcess(this.#cluster, settings)
+    this.#weather = new Weather(this.#cluster, this.#gateway, settings)
+    ;({ promise: this.broken, resolve: this.#tellBroken } = Promise.withResolvers<SimulationFailure>())
+    this.sim = this.#handle(replay)
+  }
+
+  /** @throws SimulationFailure. */
+  async boot(): Promise<void> {
+    const [cluster, driver] = [this.#cluster, this.#driver]
+    const { mds, rgw, timeoutMs, stallMs, signal } = this.#settings
+    await cluster.mkfs()
+    driver.deadlineMs = BOOT_MS_MAX
+    signal?.addEventListener('abort', this.#onAbort)
+    if (signal?.aborted) this.#onAbort()
+    const booting = driver.wait('the start of the cluster', async () => {
+      cluster.startAll()
+      this.#admin = await cluster.connect('client.admin')
+      // Pools that are made before the OSDs are up would have to peer twice.
+      await driver.until(
+        'the OSDs',
+        () => [...cluster.osds.values()].filter(({ state }) => state === 'active').length === cluster.osdIds.length,
+      )
+      if (mds > 0) await this.#command({ prefix: 'fs volume create', name: 'cephfs' })
+      if (rgw > 0) {
+        cluster.clients.push(GATEWAY)
+        this.#gateway.start()
+      }
+      await driver.until('a clean cluster', () => (rgw === 0 || this.#gateway.isServing) && cluster.unconverged === undefined)
+    })
+    await Promise.race([booting.catch((error: unknown) => this.#halted(error)), this.broken])
+    if (this.#failure) throw this.#failure
+    driver.deadlineMs = cluster.world.nowMs + timeoutMs
+    this.#weather.begin()
+    if (this.#hasBody) driver.watchForStall(stallMs, () => this.#break(stalled(stallMs)))
+  }
+
+  end(): void {
+    this.#settings.signal?.removeEventListener('abort', this.#onAbort)
+    this.#driver.end(new SepiolaError('ESHUTDOWN', 'this simulation has ended'))
+    this.#isOver = true
+    // The anchor refuses the call, so nothing under way is told; a later `close` finds it done.
+    for (const rados of this.#connections.values()) rados.close().catch(() => {})
+  }
+
+  readonly #onAbort = (): void => this.#break('its signal has aborted', { cause: this.#settings.signal?.reason })
+
+  #halted(error: unknown): void {
+    const [violation] = this.#cluster.violations
+    if (violation) this.#break(violation.what)
+    else if (error) this.#break((error as Error).message, { cause: error })
+    else {
+      const waits = [...this.#driver.waits, ...[...this.#waiting].map((name) => this.#waitOf(name))]
+      const note = `The cluster: ${this.#cluster.unconverged ?? 'all is clean'}.`
+      this.#break(`it has not ended in time (timeoutMs), and waits for ${waits.slice(0, 5).join(', ')}`, { note })
+    }
+  }
+  #waitOf(client: string): string {
+    const objects = this.#connections.get(client)?.unanswered() ?? []
+    return `a call of ${client}${objects[0] ? ` on '${objects[0].name}'` : ''}`
+  }
+  #break(what: string, more?: Parameters<typeof failureOf>[2]): void {
+    if (this.#driver.ended) return
+    this.#failure = failureOf(this.sim, what, more)
+    this.#tellBroken(this.#failure)
+    if (this.#hasBody) this.end()
+    else void this.#failCalls(this.#failure)
+  }
+  /** Nobody else can tell a test without a body that is waiting. librados has errors of its own, so the reason is printed too. */
+  async #failCalls(failure: SimulationFailure): Promise<void> {
+    if (this.#waiting.size > 0) process.stderr.write(`${failure.stack}\n`)
+    this.#weather.calm()
+    for (const fs of this.#mounts) fs.unmount().catch(() => {})
+    for (const rados of this.#connections.values()) rados.close().catch(() => {})
+    await this.#driver.fail(failure, this.#connections.size > 0 ? CLOSING_MS : 0)
+    this.end()
+  }
+
+  async #command(args: Readonly<Record<string, unknown>>): Promise<Uint8Array> {
+    const { rc, outs, out } = await (this.#admin as Rados).monCommand(args, undefined, { timeoutMs: 0 })
+    if (rc < 0) throw RadosError.of(rc, `${String(args['prefix'])}: ${outs}`)
+    return out
+  }
+  async #status(): Promise<ClusterStatus> {
+    return JSON.parse(new TextDecoder().decode(await this.#command({ prefix: 'status', format: 'json' }))) as ClusterStatus
+  }
+  async #untilClean(): Promise<void> {
+    const { world, osdIds } = this.#cluster
+    for (;;) {
+      const status = await this.#status()
+      const running = osdIds.filter((id) => world.alive(`osd.${id}`) && !world.paused(`osd.${id}`)).length
+      if (status.osdmap.num_up_osds === running && allClean(status)) return
+      await world.sleep(STATUS_POLL_MS)
+    }
+  }
+
+  #connect(): Promise<Rados> {
+    const [cluster, driver, weather] = [this.#cluster, this.#driver, this.#weather]
+    const name = `client.${++this.#clients}`
+    const anchor: Anchor = {
+      hold: () => {
+        this.#waiting.add(name)
+        driver.hold()
+      },
+      release: () => {
+        this.#waiting.delete(name)
+        driver.release()
+        if (!driver.ended) weather.onAnswer()
+      },
+      onCall: () => {
+        if (this.#isOver) throw driver.ended
+        weather.onCall()
+      },
+    }
+    return driver.wait(`the connection of ${name}`, async () => {
+      cluster.clients.push(name)
+      const rados = await cluster.connect(name, undefined, anchor)
+      this.#connections.set(name, rados)
+      return rados
+    })
+  }
+
+  #handle(replay: string): Simulation {
+    const [settings, driver, weather, { world }] = [this.#settings, this.#driver, this.#weather, this.#cluster]
+    const link = new S3Link(world, driver, this.#gateway, weather)
+    const s3 = sdkSettings(link, driver, new SimRandom(world.seed, 'retries'))
+    const needs = (option: 'rgw' | 'mds', what: string): void => {
+      if (settings[option] === 0) throw new SepiolaError('ENOENT', `this simulation has no ${what}: start it with { ${option}: 1 }`)
+    }
+    const stop = async (): Promise<void> => {
+      this.end()
+      if (this.#failure) throw this.#failure
+    }
+    return {
+      seed: world.seed,
+      replay,
+      faults: weather.events,
+      get traceHash() {
+        return world.traceHash
+      },
+      get elapsedMs() {
+        return Math.round(world.nowMs - weather.sinceMs)
+      },
+      get s3() {
+        needs('rgw', 'S3 gateway')
+        return s3
+      },
+      fetch: fetchOver(link),
+      connect: () => this.#connect(),
+      mount: async (options) => {
+        needs('mds', 'file system')
+        const fs = await FileSystem.mount(await this.#connect(), options)
+        this.#mounts.push(fs)
+        return fs
+      },
+      now: () => Math.floor(EPOCH_MS + world.nowMs),
+      random: () => world.random.float(),
+      randomUUID: () =>
+        Buffer.from(world.random.bytes(16))
+          .toString('hex')
+          .replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-'),
+      sleep: (ms) => driver.sleep(ms),
+      timeout: (ms) => {
+        const controller = new AbortController()
+        void world
+          .sleep(lengthOf(ms))
+          .then(() => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')))
+        return controller.signal
+      },
+      until: <T>(what: PromiseLike<T> | (() => boolean)) =>
+        typeof what === 'function'
+          ? (driver.until('the condition of sim.until', () => conditionOf(what())) as Promise<T>)
+          : driver.wait('the promise of sim.until', () => Promise.resolve(what)),
+      ...byHand(this.#cluster, this.#gateway, weather, driver),
+      calm: () => {
+        weather.calm()
+        return driver.until('the end of the faults', () => weather.isOver)
+      },
+      status: () => driver.wait('the status', () => this.#status()),
+      waitForClean: () => driver.wait('a clean cluster', () => this.#untilClean()),
+      stop,
+      [Symbol.asyncDispose]: stop,
+    }
+  }
+}
+
+/** A promise would count as true. */
+function conditionOf(result: unknown): boolean {
+  if (typeof (result as PromiseLike<unknown> | undefined)?.then !== 'function') return Boolean(result)
+  throw new TypeError('the condition of sim.until cannot be async: write a loop with sim.sleep')
+}
+
+const stalled = (ms: number): string =>
+  `for ${ms} ms of real time (stallMs) the body has waited for something outside the simulation: a timer, a socket, or a promise that nobody settles. ` +
+  'Virtual time passes only during calls to the cluster, sim.sleep and sim.until'

@@ -1,0 +1,71 @@
+// The settings of a simulation: checked, with their defaults, and with the seeds that the environment asks for.
+import { isBucketName } from '../../src/rgw/mod.ts'
+import { checkChoices, checkRange, daemonOptions, invalid } from '../setup/options.ts'
+import type { FaultKind, SeedsOptions } from './types.ts'
+
+const USUAL: readonly FaultKind[] = ['lost-request', 'lost-answer', 'slow-down', 'delay', 'crash', 'pause', 'partition', 'network', 'disk']
+const ALL: readonly FaultKind[] = [...USUAL, 'half-answer', 'late-request']
+const SEEDS_MAX = 1_000_000
+const YEAR_MS = 365 * 86_400_000
+
+/** @throws SepiolaError EINVAL. */
+export function settingsOf(asked: SeedsOptions, hasBody: boolean) {
+  if (typeof asked !== 'object' || asked === null) throw invalid('Cluster.simulate takes options first: ({ seeds: 20 }, async (sim) => {})')
+  const { seed = 1, seeds = 1, faults, intensity = 1, timeoutMs = 300_000, stallMs = 3000, signal, onS3Event, ...ofCluster } = asked
+  const { mons = 3, osds = 3, mds = 0, rgw = 1, size = Math.min(3, osds), store = 'block', buckets = [], options, ...unknown } = ofCluster
+  const [stranger] = Object.keys(unknown)
+  if (stranger !== undefined) throw invalid(`a simulation has no option '${stranger}'`)
+  const forBody = (['seeds', 'stallMs'] as const).find((name) => asked[name] !== undefined)
+  if (forBody && !hasBody) throw invalid(`'${forBody}' is for a body: Cluster.simulate({ seeds: 20 }, async (sim) => {})`)
+  checkRange('the number of monitors', mons, 1, 7)
+  checkRange('the number of OSDs', osds, 1, 10)
+  checkRange('the number of metadata servers', mds, 0, 3)
+  checkRange('the number of gateways', rgw, 0, 1)
+  checkRange('the pool size', size, 1, osds)
+  checkRange('timeoutMs', timeoutMs, 1, YEAR_MS)
+  checkRange('stallMs', stallMs, 1, 86_400_000)
+  checkChoices({ store })
+  if (typeof intensity !== 'number' || !(intensity >= 0 && intensity <= 10)) throw invalid(`intensity is from 0 to 10, not ${intensity}`)
+  if (!Array.isArray(buckets)) throw invalid('buckets is a list of names')
+  for (const name of buckets) {
+    if (!isBucketName(name)) throw invalid(`'${name}' is no name for a bucket: 3 to 63 of a-z, 0-9, '.' and '-', as S3 has it`)
+  }
+  if (rgw === 0 && buckets.length > 0) throw invalid('buckets need a gateway, and rgw is 0')
+  return {
+    ...{ mons, osds, mds, rgw, size, store, buckets: buckets as readonly string[], onS3Event, intensity, timeoutMs, stallMs, signal },
+    options: { osd_pool_default_size: size, ...daemonOptions({ options }) },
+    kinds: kindsOf(faults),
+    seeds: seedsOf(seed, seeds, hasBody),
+  }
+}
+export type Settings = ReturnType<typeof settingsOf>
+
+/** In one order, however they were listed. */
+function kindsOf(faults: SeedsOptions['faults']): readonly FaultKind[] {
+  if (faults === undefined) return USUAL
+  if (faults === 'none' || faults === 'all') return faults === 'all' ? ALL : []
+  const wrong = Array.isArray(faults) ? faults.filter((kind) => !ALL.includes(kind)) : [faults]
+  if (wrong.length > 0) throw invalid(`faults is 'none', 'all' or a list of ${ALL.join(', ')}; not ${JSON.stringify(wrong[0])}`)
+  return ALL.filter((kind) => faults.includes(kind))
+}
+
+function fromEnvironment(name: string, min: number, max: number): number | undefined {
+  const text = process.env[name]?.trim()
+  if (!text) return undefined
+  if (!/^\d+$/.test(text)) throw invalid(`${name} must be a whole number, not '${text}'`)
+  checkRange(name, Number(text), min, max)
+  return Number(text)
+}
+
+/** The one seed that is to run again, if there is one. */
+export const replayedSeed = (): number | undefined => fromEnvironment('SEPIOLA_SEED', 0, Number.MAX_SAFE_INTEGER)
+
+function seedsOf(first: number, seeds: number | readonly number[], hasBody: boolean): readonly number[] {
+  const isList = typeof seeds === 'object' && seeds !== null
+  checkRange('the number of seeds', isList ? seeds.length : seeds, 1, SEEDS_MAX)
+  for (const seed of isList ? [first, ...seeds] : [first]) checkRange('a seed', seed, 0, Number.MAX_SAFE_INTEGER - SEEDS_MAX)
+  const replayed = replayedSeed()
+  if (replayed !== undefined) return [replayed]
+  if (isList) return seeds
+  return Array.from({ length: (hasBody && fromEnvironment('SEPIOLA_SEEDS', 1, SEEDS_MAX)) || seeds }, (_, i) => first + i)
+}
