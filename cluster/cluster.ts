@@ -39,6 +39,7 @@ import type { Faults } from './faults/injected.ts'
 import type { Partition } from './faults/partitions.ts'
 import { checkS3Faults } from './faults/s3-faults.ts'
 import { type S3Access, s3Access } from './s3.ts'
+import { awaitMonitor } from './setup/monitors.ts'
 import { type ClusterOptions, registerClasses } from './setup/options.ts'
 import { addOsd, type OsdPlace } from './setup/osds.ts'
 import { isPortTaken } from './setup/ports.ts'
@@ -301,11 +302,12 @@ export class Cluster implements AsyncDisposable {
     return name
   }
 
-  /** Makes one more metadata server or gateway and starts it; the first metadata server brings the file system. @returns its name. */
-  async addServer(kind: 'mds' | 'rgw'): Promise<string> {
-    if (kind !== 'mds' && kind !== 'rgw') throw new SepiolaError('EINVAL', `a server is mds or rgw, not ${JSON.stringify(kind)}`)
+  /** Makes one more monitor, metadata server or gateway and starts it; the first metadata server brings the file system. @returns its name. */
+  async addServer(kind: 'mon' | 'mds' | 'rgw'): Promise<string> {
+    if (!['mon', 'mds', 'rgw'].includes(kind)) throw new SepiolaError('EINVAL', `a server is mon, mds or rgw, not ${JSON.stringify(kind)}`)
     const name = await addServer(this.dir, kind, (args) => this.#command(args))
     await this.#runner.start(name)
+    if (kind === 'mon') await awaitMonitor((args) => this.#command(args), parseDaemonId(name).id)
     return name
   }
 

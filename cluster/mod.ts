@@ -31,6 +31,7 @@ export { type Faults, faultNames, faultTexts, withFault, withoutFault } from './
 export type { Partition } from './faults/partitions.ts'
 export { checkS3Faults } from './faults/s3-faults.ts'
 export { type S3Access, type S3ClientSettings, s3Access } from './s3.ts'
+export { awaitMonitor } from './setup/monitors.ts'
 export type { ClusterOptions, DashboardOptions, S3TlsChoice } from './setup/options.ts'
 export { addOsd, type OsdPlace } from './setup/osds.ts'
 export { rebuildMonitor } from './setup/rebuild-monitor.ts'

@@ -50,6 +50,8 @@ export const messageTypes = {
   MonForwardReply: { id: 98, codec: pb.MonForwardReply },
   MonRoute: { id: 99, codec: pb.MonRoute },
   MonMemory: { id: 100, codec: pb.MonMemory },
+  MonJoin: { id: 101, codec: pb.MonJoin },
+  MonRefusal: { id: 102, codec: pb.MonRefusal },
 
   OsdPing: { id: 128, codec: pb.OsdPing },
   PgQuery: { id: 129, codec: pb.PgQuery },

@@ -7,6 +7,7 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { type AdminCommand, askMonitors, ensureKey, entityOf } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, parseDaemonId, paths } from '../directory/layout.ts'
 import type { DaemonState } from '../directory/states.ts'
+import { awaitMonitor, makeMonitor, settleMonitors } from '../setup/monitors.ts'
 import { type ClusterOptions, invalid } from '../setup/options.ts'
 import { forgetPurged, makeOsd } from '../setup/osds.ts'
 import type { Prepared } from '../setup/prepare.ts'
@@ -37,6 +38,8 @@ export interface Risen {
 const LOOK_EVERY_MS = 100
 /** For how long nothing may change before a cluster counts as being as well as it will get. */
 const SETTLED_MS = 2000
+/** For how long monitors may take to answer where most of the directory's are missing: those may have been removed. */
+const QUORUM_MS = 5000
 
 /**
  * Resolves at HEALTH_OK. A cluster that there was is also up when data is served and waiting changes nothing more: without daemons that cannot start, or with
@@ -57,7 +60,8 @@ class Start {
   /** Daemons that have been ready. */
   readonly #ready = new Set<string>()
   readonly #missing = new Map<string, Missing>()
-  #areMonitorsTried = false
+  /** From then on a start is given up where most monitors are missing. */
+  #quorumBy: number | undefined
   #isOver = false
 
   constructor(rising: Rising, prepared: Prepared, given: Given) {
@@ -106,16 +110,30 @@ class Start {
       if (this.#given.signal?.aborted) throw new SepiolaError('ECANCELED', 'interrupted before the cluster was healthy')
       const absent = this.#absent()
       if (!this.#prepared.before && absent[0]) throw new SepiolaError('EIO', `${absent[0].name} ${absent[0].reason}`)
-      if (this.#areMonitorsTried) this.#assertQuorum(absent)
+      if (this.#quorumBy !== undefined && performance.now() >= this.#quorumBy) this.#assertQuorum(absent)
     }
     return new Promise(() => {})
   }
 
+  /** `monHosts` are those of other machines too. */
   #assertQuorum(absent: readonly Missing[]): void {
     const lost = absent.filter(({ name }) => name.startsWith('mon.'))
-    const { mons } = this.#rising.layout
-    if (lost.length > 0 && (mons.length - lost.length) * 2 <= mons.length)
-      throw cannotServe(this.#rising, lost, 'the monitors have no quorum')
+    const count = this.#rising.layout.monHosts.length
+    if (lost.length > 0 && (count - lost.length) * 2 <= count) throw cannotServe(this.#rising, lost, 'the monitors have no quorum')
+  }
+
+  /** Monitors may have been removed since the last start, and more may be asked for. */
+  async #followMonitors(): Promise<void> {
+    const rising = this.#rising
+    const mayAnswer = this.#missing.size < rising.layout.monHosts.length
+    this.#quorumBy = performance.now() + (mayAnswer ? QUORUM_MS : 0)
+    await settleMonitors(rising.dir, rising.command, QUORUM_MS)
+    while (rising.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
+      const name = await makeMonitor(rising.dir, rising.command)
+      await rising.start(name)
+      this.#ready.add(name)
+      await awaitMonitor(rising.command, parseDaemonId(name).id)
+    }
   }
 
   /** Of a cluster that there was the others go on without a daemon that cannot start. */
@@ -142,8 +160,7 @@ class Start {
     const mons = all.filter(({ kind }) => kind === 'mon').map(({ name }) => this.#start(name))
     if (before) {
       await Promise.all(mons)
-      this.#areMonitorsTried = true
-      this.#assertQuorum(this.#absent())
+      await this.#followMonitors()
       await forgetPurged(rising.dir, rising.layout, rising.command)
       await forget(rising, gone)
       for (const [name, value] of Object.entries(options)) {

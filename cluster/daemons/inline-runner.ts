@@ -55,6 +55,7 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
       const onFatal = (error: Error): void => {
         failed.set(name, `ended: ${error.message}`)
         daemons.delete(name)
+        removePidFile(dir, name)
         void life.kill()
         listeners.onFatal(name, error)
       }

@@ -13,6 +13,8 @@ export interface Changes {
   readonly layout: ClusterLayout
   /** OSDs to be made once the monitors answer. */
   readonly newOsds: readonly OsdPlace[]
+  /** With fewer of its own once the monitors answer, the directory gets more. */
+  readonly leastMons?: number | undefined
   /** Daemons that are no more: the monitors are to forget them. */
   readonly gone: readonly string[]
   /** What the monitors' configuration is to say from now on. */
@@ -26,7 +28,6 @@ const FOR_NEW_CLUSTERS = ['osd_crush_chooseleaf_type']
 const FOR_NEW_OSDS = ['bluestore_block_size_bytes']
 
 const letters = 'abcdefghijklmnopqrstuvwxyz'
-const plural = (n: number, what: string): string => `${n} ${what}${n === 1 ? '' : 's'}`
 
 /** @param given as daemons take them (options.ts). @throws SepiolaError EINVAL for what cannot be. */
 export async function compare(layout: ClusterLayout, asked: ClusterOptions, given: DaemonOptions): Promise<Changes> {
@@ -34,11 +35,8 @@ export async function compare(layout: ClusterLayout, asked: ClusterOptions, give
   const placement = asked.topology && placeByTopology(asked.topology)
   const { osds = placement?.osds.length, mons = placement?.mons, mds = placement?.mds, rgw = placement?.rgw, size, store } = asked
   checkRange('the number of OSDs', osds, 1, 100)
-  if (mons !== undefined && mons !== layout.mons.length) {
-    throw invalid(
-      `this cluster has ${plural(layout.mons.length, 'monitor')} for good, not ${mons}: leave --mons out, or make a new cluster`,
-    )
-  }
+  checkRange('the number of monitors', mons, 1, 25)
+  if (mons !== undefined && mons < layout.mons.length) notes.push("--mons takes no monitor away: 'mon remove' does")
   if (store !== undefined && store !== layout.store) {
     throw invalid(
       `the OSDs of this cluster have the store '${layout.store}' for good, not '${store}': leave --store out, or make a new cluster`,
@@ -67,7 +65,7 @@ export async function compare(layout: ClusterLayout, asked: ClusterOptions, give
     notes.push(`the access key ${layout.s3.accessKeyId} stays valid until 'user key rm' takes it away`)
   const next = { ...moved(servers, asked), s3 }
   const names = ({ mdss, rgws }: ClusterLayout): string[] => [...mdss.map(({ id }) => `mds.${id}`), ...rgws.map(({ id }) => `rgw.${id}`)]
-  return { layout: next, newOsds, gone: names(layout).filter((name) => !names(next).includes(name)), options, notes }
+  return { layout: next, newOsds, leastMons: mons, gone: names(layout).filter((name) => !names(next).includes(name)), options, notes }
 }
 
 /** Places of a topology where no OSD is yet. @throws SepiolaError EINVAL when a host stands elsewhere. */

@@ -1,7 +1,8 @@
-// Adds a metadata server or a gateway while a cluster lives.
+// Adds a monitor, a metadata server or a gateway while a cluster lives.
 import { type AdminCommand, askMonitors, ensureKey } from '../directory/keys.ts'
 import { readLayout, writeLayout } from '../directory/layout.ts'
 import { resize } from './changes.ts'
+import { makeMonitor } from './monitors.ts'
 import { whileClaimed } from './osds.ts'
 
 /** What `Cluster.start` and `sepiola up` call the file system they make. */
@@ -13,9 +14,13 @@ export async function makeFirstFileSystem(command: AdminCommand): Promise<void> 
   if (next_fscid === 1) await command({ prefix: 'fs volume create', name: FILE_SYSTEM })
 }
 
-/** It is part of the cluster's directory once this resolves, and starts like any other. @returns its name. @throws SepiolaError EINVAL, EBUSY. */
-export function addServer(dir: string, kind: 'mds' | 'rgw', command: AdminCommand): Promise<string> {
+/**
+ * It is part of the cluster's directory once this resolves, and starts like any other.
+ * @param id of a monitor. @returns its name. @throws SepiolaError EINVAL, EEXIST, EBUSY.
+ */
+export function addServer(dir: string, kind: 'mon' | 'mds' | 'rgw', command: AdminCommand, id?: string): Promise<string> {
   return whileClaimed(dir, async () => {
+    if (kind === 'mon') return makeMonitor(dir, command, id)
     const before = readLayout(dir)
     const count = before[`${kind}s`].length + 1
     const layout = await (kind === 'mds' ? resize(before, count, undefined) : resize(before, undefined, count))

@@ -1281,6 +1281,7 @@ export namespace sepiola {
     addr?: Addr.$Properties | null
     grpcAddr?: Addr.$Properties | null
     rank: number
+    seat: string
     constructor(properties?: MonInfo.$Properties)
     static encode(message: MonInfo.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -1292,6 +1293,7 @@ export namespace sepiola {
       addr?: Addr.$Properties | null
       grpcAddr?: Addr.$Properties | null
       rank?: number | null
+      seat?: string | null
     }
   }
   class MonMap {
@@ -1300,6 +1302,7 @@ export namespace sepiola {
     modifiedMs: number
     mons: MonInfo.$Properties[]
     createdMs: number
+    membersEpoch: number
     constructor(properties?: MonMap.$Properties)
     static encode(message: MonMap.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -1312,6 +1315,7 @@ export namespace sepiola {
       modifiedMs?: number | null
       mons?: MonInfo.$Properties[] | null
       createdMs?: number | null
+      membersEpoch?: number | null
     }
   }
   class PoolSnap {
@@ -3484,6 +3488,8 @@ export namespace sepiola {
     end: boolean
     entries: StoreEntry.$Properties[]
     active: boolean
+    membersEpoch: number
+    seat: string
     constructor(properties?: MonPaxos.$Properties)
     static encode(message: MonPaxos.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -3516,6 +3522,38 @@ export namespace sepiola {
       end?: boolean | null
       entries?: StoreEntry.$Properties[] | null
       active?: boolean | null
+      membersEpoch?: number | null
+      seat?: string | null
+    }
+  }
+  class MonJoin {
+    seat: string
+    addr?: Addr.$Properties | null
+    grpcAddr?: Addr.$Properties | null
+    constructor(properties?: MonJoin.$Properties)
+    static encode(message: MonJoin.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): MonJoin
+  }
+  namespace MonJoin {
+    interface $Properties {
+      seat?: string | null
+      addr?: Addr.$Properties | null
+      grpcAddr?: Addr.$Properties | null
+    }
+  }
+  class MonRefusal {
+    why: string
+    isRemoved: boolean
+    constructor(properties?: MonRefusal.$Properties)
+    static encode(message: MonRefusal.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): MonRefusal
+  }
+  namespace MonRefusal {
+    interface $Properties {
+      why?: string | null
+      isRemoved?: boolean | null
     }
   }
   class MonForward {

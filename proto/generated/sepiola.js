@@ -2787,6 +2787,7 @@ class MonInfo {
     this.addr = null
     this.grpcAddr = null
     this.rank = 0
+    this.seat = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMonInfo, m) }
@@ -2802,6 +2803,8 @@ function writeMonInfo(m, b, p) {
   if (v != null) { b[p++] = 26; s = p++; p = writeAddr(v, b, p); p = w.writeLength(b, s, p) }
   v = m.rank
   if (v != null && v !== 0) { b[p++] = 32; p = w.writeU32(b, p, v) }
+  v = m.seat
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
   return p
 }
 function readMonInfo(b, p, to) {
@@ -2815,6 +2818,7 @@ function readMonInfo(b, p, to) {
       case 18: e = w.readEnd(b, p, to); v = readAddr(b, w.readTo, e); p = e; m.addr = v; continue
       case 26: e = w.readEnd(b, p, to); v = readAddr(b, w.readTo, e); p = e; m.grpcAddr = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.rank = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.seat = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -2828,6 +2832,7 @@ class MonMap {
     this.modifiedMs = 0
     this.mons = w.NONE
     this.createdMs = 0
+    this.membersEpoch = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMonMap, m) }
@@ -2844,6 +2849,8 @@ function writeMonMap(m, b, p) {
   { const list = m.mons; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 34; s = p++; p = writeMonInfo(v, b, p); p = w.writeLength(b, s, p) } }
   v = m.createdMs
   if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  v = m.membersEpoch
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU32(b, p, v) }
   return p
 }
 function readMonMap(b, p, to) {
@@ -2858,6 +2865,7 @@ function readMonMap(b, p, to) {
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.modifiedMs = v; continue
       case 34: e = w.readEnd(b, p, to); v = readMonInfo(b, w.readTo, e); p = e; if (m.mons === w.NONE) m.mons = [v]; else m.mons.push(v); continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.membersEpoch = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -7533,6 +7541,8 @@ class MonPaxos {
     this.end = false
     this.entries = w.NONE
     this.active = false
+    this.membersEpoch = 0
+    this.seat = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMonPaxos, m) }
@@ -7587,6 +7597,10 @@ function writeMonPaxos(m, b, p) {
   { const list = m.entries; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 1; s = p++; p = writeStoreEntry(v, b, p); p = w.writeLength(b, s, p) } }
   v = m.active
   if (v != null && v !== false) { b[p++] = 200; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.membersEpoch
+  if (v != null && v !== 0) { b[p++] = 208; b[p++] = 1; p = w.writeU32(b, p, v) }
+  v = m.seat
+  if (v != null && v !== '') { b[p++] = 218; b[p++] = 1; p = w.writeText(b, p, v) }
   return p
 }
 function readMonPaxos(b, p, to) {
@@ -7622,6 +7636,76 @@ function readMonPaxos(b, p, to) {
       case 184: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.end = v; continue
       case 194: e = w.readEnd(b, p, to); v = readStoreEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
       case 200: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.active = v; continue
+      case 208: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.membersEpoch = v; continue
+      case 218: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.seat = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class MonJoin {
+  constructor(m) {
+    this.seat = ''
+    this.addr = null
+    this.grpcAddr = null
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeMonJoin, m) }
+  static decode(b) { return w.decode(readMonJoin, b) }
+}
+function writeMonJoin(m, b, p) {
+  let v, s
+  v = m.seat
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.addr
+  if (v != null) { b[p++] = 18; s = p++; p = writeAddr(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.grpcAddr
+  if (v != null) { b[p++] = 26; s = p++; p = writeAddr(v, b, p); p = w.writeLength(b, s, p) }
+  return p
+}
+function readMonJoin(b, p, to) {
+  const m = new MonJoin()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.seat = v; continue
+      case 18: e = w.readEnd(b, p, to); v = readAddr(b, w.readTo, e); p = e; m.addr = v; continue
+      case 26: e = w.readEnd(b, p, to); v = readAddr(b, w.readTo, e); p = e; m.grpcAddr = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class MonRefusal {
+  constructor(m) {
+    this.why = ''
+    this.isRemoved = false
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeMonRefusal, m) }
+  static decode(b) { return w.decode(readMonRefusal, b) }
+}
+function writeMonRefusal(m, b, p) {
+  let v, s
+  v = m.why
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.isRemoved
+  if (v != null && v !== false) { b[p++] = 16; p = w.writeU32(b, p, v ? 1 : 0) }
+  return p
+}
+function readMonRefusal(b, p, to) {
+  const m = new MonRefusal()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.why = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.isRemoved = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12417,4 +12501,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwSwiftItem, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StoreSuperblock, StoreStats, StoreCheckpoint, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwSwiftItem, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StoreSuperblock, StoreStats, StoreCheckpoint, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

@@ -8,6 +8,7 @@ const commands: Readonly<Record<string, readonly [args: string, does: string]>> 
   pause: ['ID', 'Freezes a daemon (SIGSTOP).'],
   resume: ['ID', 'Lets it go on.'],
   'add-osd': ['[--host H] [--rack R]', 'Makes a new OSD and starts it; data moves to it.'],
+  'add-mon': ['[NAME]', "Makes one more monitor, starts it and waits until it votes; 'sepiola mon remove' takes one away."],
   'add-mds': ['', 'Makes one more metadata server and starts it; the first brings the file system.'],
   'add-rgw': ['', 'Makes one more S3 gateway and starts it.'],
   rebuild: ['ID', 'Makes a monitor anew that nothing repairs, from what the others know.'],

@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import {
   addOsd,
   addServer,
+  awaitMonitor,
   checkS3Faults,
   daemonsOf,
   endAbandoned,
@@ -59,11 +60,16 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
   const oneDaemon = (): string =>
     known(parseFlags(rest, {}, { min: 1, max: 1, usage: `sepiola cluster ${verb} ID` }).positionals[0] as string)
   const runner = () => io.runner ?? processRunner(dir, () => readLayout(dir))
-  const add = async (make: (rados: Rados) => Promise<string>): Promise<number> => {
+  const add = async (make: (rados: Rados) => Promise<string>, ready?: (rados: Rados, name: string) => Promise<void>): Promise<number> => {
     const { connect, close } = connector(globals, io.signal)
     using _cutOff = io.cutOff && addAbortListener(io.cutOff, close)
-    const name = await connect().then(make).finally(close)
-    await runner().start(name, io.cutOff)
+    const start = async (rados: Rados): Promise<string> => {
+      const made = await make(rados)
+      await runner().start(made, io.cutOff)
+      await ready?.(rados, made)
+      return made
+    }
+    const name = await connect().then(start).finally(close)
     io.out(globals.format === 'plain' ? `${name}\n` : `${JSON.stringify({ id: name })}\n`)
     io.err(`started ${name}`)
     return 0
@@ -117,6 +123,15 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
         { min: 0, max: 0, usage: 'sepiola cluster add-osd [--host H] [--rack R]' },
       )
       return add(async (rados) => (await addOsd(dir, values, commandOf(rados))).name)
+    }
+    case 'add-mon': {
+      const [id] = parseFlags(rest, {}, { min: 0, max: 1, usage: 'sepiola cluster add-mon [NAME]' }).positionals
+      if (id !== undefined && !/^(mon\.)?[\w-]{1,64}$/.test(id))
+        throw new UsageError("a monitor's name has 1 to 64 letters, digits, '-' and '_'")
+      return add(
+        (rados) => addServer(dir, 'mon', commandOf(rados), id?.replace(/^mon\./, '')),
+        (rados, name) => awaitMonitor(commandOf(rados), parseDaemonId(name).id),
+      )
     }
     case 'add-mds':
     case 'add-rgw':

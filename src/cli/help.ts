@@ -12,7 +12,7 @@ Start and break a cluster
   up                 start a cluster, or restart the one in DIR, and wait for HEALTH_OK
   down               stop it
   dashboard          the address and password of the page that shows it live
-  cluster            ls, add-osd, add-mds, add-rgw, rotate-key, kill, start, pause, resume, partition, heal, inject: its daemons, and faults on purpose
+  cluster            ls, add-osd, add-mon, add-mds, add-rgw, rotate-key, kill, start, pause, resume, partition, heal, inject: its daemons, and faults on purpose
   thrash             break the cluster for N minutes under a load whose every answer is checked
 
 Look and administer (as ceph)

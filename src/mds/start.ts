@@ -86,11 +86,11 @@ class Runner implements Mds {
 
   /** A new life: its own nonces, so that what knew the last one notices. */
   async listen(): Promise<void> {
-    const { env, host, log, options, monHosts, secret } = this.#start
+    const { env, host, log, options, secret } = this.#start
     const nonce = randomNonce(env)
     const mon = new MonClient({
       env,
-      monHosts,
+      monHosts: this.#mon?.monHosts ?? this.#start.monHosts,
       name: this.#self,
       secret,
       options,
@@ -127,14 +127,14 @@ class Runner implements Mds {
     void this.#connect(mon, messenger)
   }
   async #connect(mon: MonClient, messenger: Messenger): Promise<void> {
-    const { env, monHosts, log, options } = this.#start
+    const { env, log, options } = this.#start
     for (;;) {
       const { secret } = this.#start
       try {
         await mon.start()
         const rados = await Rados.connect(
           {
-            monHosts: monHosts.map(hostPort),
+            monHosts: mon.monHosts.map(hostPort),
             name: this.#self,
             key: secret,
             log,

@@ -20,6 +20,8 @@ export interface ClientSessionsHost extends Pick<AuthServer, 'lookupKey'> {
   /** An entity has shown its pending key. */
   keyUsed(name: EntityName): void
   dispatch(request: Request): void
+  /** undefined: it is the one that the cluster was made with. */
+  changedMonMap(): pb.MonMap.$Properties | undefined
   /** undefined while this monitor may not answer reads. */
   readable(): MonContext | undefined
 }
@@ -28,6 +30,8 @@ export class ClientSessions {
   readonly #host: ClientSessionsHost
   readonly #keys: AuthSessions
   readonly #requesters = new Map<ClientSession, Requester>()
+  /** Who has been given tickets stays, and is told of other monitors without having asked. */
+  readonly #staying = new Set<ClientSession>()
 
   constructor(host: ClientSessionsHost) {
     this.#host = host
@@ -88,11 +92,21 @@ export class ClientSessions {
       get closed() {
         return session.closed
       },
-      send: (type, body, data = EMPTY_BYTES) => session.send(type, body, data.length > 0 ? [data] : undefined),
+      send: (type, body, data = EMPTY_BYTES) => {
+        session.send(type, body, data.length > 0 ? [data] : undefined)
+        if (type !== 'AuthTickets' || this.#staying.has(session) || session.closed) return
+        this.#staying.add(session)
+        this.tellMonMap([session])
+      },
       done: () => {},
     }
     this.#requesters.set(session, requester)
     return requester
+  }
+
+  tellMonMap(sessions: Iterable<ClientSession> = this.#staying): void {
+    const map = this.#host.changedMonMap()
+    if (map) for (const session of sessions) session.send('MonMaps', { map })
   }
 
   /** To the sessions that an entity has here. @returns whether it has any. */
@@ -119,6 +133,7 @@ export class ClientSessions {
 
   ended(session: ClientSession): void {
     this.#requesters.delete(session)
+    this.#staying.delete(session)
     this.#keys.closed(session)
     this.#host.subscriptions.drop(session)
   }

@@ -249,6 +249,7 @@ export class Dispatch {
     if (message.type === 'MdsBeacon') return requester.name === `mds.${message.body.name}`
     // Also what a monitor sees for itself.
     if (message.type === 'MdsFailure') return who.type === 'mds' || who.type === 'mon'
+    if (message.type === 'MonJoin') return who.type === 'mon'
     if (!CLAIMS.has(message.type)) return who.type === 'osd'
     return requester.name === `osd.${(message.body as { osd?: number }).osd}`
   }

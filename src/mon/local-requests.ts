@@ -38,8 +38,13 @@ export function commandRequest(
   return { requester, message: { type: 'MonCommand', body, data } }
 }
 
-/** What this monitor has seen for itself, as any report. undefined: a message that does not decode. */
-export function reportRequest(mon: string, type: 'MdsFailure', body: { gid: number; reporter: string }): Request | undefined {
+/** What a monitor has seen for itself or asks for, as any report. undefined: a message that does not decode. */
+export function reportRequest(
+  mon: string,
+  type: 'MdsFailure' | 'MonJoin',
+  body: object,
+  send: Requester['send'] = () => {},
+): Request | undefined {
   const encoded = encodeMessage(type, body)
   const message = decodeMessage(encoded.type, encoded.body, EMPTY_BYTES)
   const requester: Requester = {
@@ -50,7 +55,7 @@ export function reportRequest(mon: string, type: 'MdsFailure', body: { gid: numb
     host: undefined,
     isLocal: true,
     closed: false,
-    send: () => {},
+    send,
     done: () => {},
   }
   return message && { requester, message }

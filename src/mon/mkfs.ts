@@ -3,9 +3,10 @@ import { pb } from '../../proto/mod.ts'
 import { assert, fromUtf8, type Logger, type Options, SepiolaError, utf8 } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseKeyring } from '../msg/mod.ts'
-import type { MonPlace } from './core/cluster/monmap.ts'
+import { newSeat } from './core/cluster/membership.ts'
+import { type MonPlace, placesThatCount } from './core/cluster/places.ts'
 import { createServices, type Services } from './core/services.ts'
-import { forgotten, MON_PREFIX, MonStore, storePath } from './store.ts'
+import { forgotten, MON_PREFIX, MonStore, seatEntry, storePath } from './store.ts'
 
 const IDENTITY_VERSION = 1
 
@@ -14,10 +15,14 @@ export interface MonMapSeed {
   readonly epoch?: number
   readonly createdMs?: number
   readonly modifiedMs?: number
+  /** The last epoch that added or removed a monitor. */
+  readonly membersEpoch?: number
   /** Rank is the place in this list. */
   readonly mons: readonly {
     readonly name: string
     readonly rank?: number
+    /** Tells it from others that have had its name. */
+    readonly seat?: string
     readonly addr: { readonly host: string; readonly port: number; readonly nonce?: number }
     readonly grpcAddr?: { readonly host: string; readonly port: number; readonly nonce?: number }
   }[]
@@ -26,6 +31,7 @@ export interface MkfsMonitorOptions {
   readonly env: Env
   readonly dataDir: string
   readonly name: string
+  /** Without `name` in it, the monitor joins those that are: it takes a copy of their store and asks to be added. */
   readonly monmap: MonMapSeed
   /** `mon.` (the monitors' shared key) and the entities the cluster is born with, client.admin at least. */
   readonly keyring: ReadonlyMap<string, KeyringEntry>
@@ -45,7 +51,7 @@ export async function mkfsMonitor({
   initialConfig = {},
   hasForgotten,
 }: MkfsMonitorOptions): Promise<void> {
-  if (!monmap.mons.some((m) => m.name === name)) throw new SepiolaError('EINVAL', `mon.${name} is not in the monmap`)
+  if (monmap.mons.length === 0) throw new SepiolaError('EINVAL', 'the monmap has no monitor')
   if (new Set(monmap.mons.map((m) => m.name)).size !== monmap.mons.length) throw new SepiolaError('EINVAL', 'two monitors have one name')
   if (!keyring.has(MON_KEY)) throw new SepiolaError('EINVAL', "the keyring lacks [mon.], the monitors' key")
   await env.disk.mkdir(dataDir)
@@ -59,19 +65,24 @@ export async function mkfsMonitor({
       epoch: monmap.epoch ?? 1,
       createdMs: monmap.createdMs ?? now,
       modifiedMs: monmap.modifiedMs ?? now,
+      membersEpoch: monmap.membersEpoch || undefined,
       mons: monmap.mons.map((m, rank) => ({
         name: m.name,
         rank,
+        seat: m.seat || undefined,
         addr: { nonce: 0, ...m.addr },
         grpcAddr: m.grpcAddr && { nonce: 0, ...m.grpcAddr },
       })),
     }
     const identity = pb.MonIdentity.encode({ version: IDENTITY_VERSION, fsid: monmap.fsid, name, createdMs: now })
+    const own = monmap.mons.find((m) => m.name === name)
+    const seat = own ? own.seat : newSeat((length) => env.random.bytes(length))
     await store.seed([
       { prefix: MON_PREFIX, key: 'identity', value: identity },
       { prefix: MON_PREFIX, key: 'monmap', value: pb.MonMap.encode(map) },
       { prefix: MON_PREFIX, key: 'keyring', value: utf8(formatKeyring(keyring)) },
       { prefix: MON_PREFIX, key: 'config', value: utf8(JSON.stringify(initialConfig)) },
+      ...(seat ? [seatEntry(seat)] : []),
       ...(hasForgotten ? [forgotten] : []),
     ])
     if (failed) throw failed
@@ -84,6 +95,9 @@ export interface OpenedStore {
   readonly store: MonStore
   readonly services: Services
   readonly monSecret: Uint8Array
+  readonly seat: string
+  /** Where this monitor has been told to listen. */
+  readonly place: MonPlace | undefined
 }
 
 /** @throws SepiolaError ENOENT (no mkfs), EINVAL (another monitor's), EIO (damaged), EBUSY (in use). */
@@ -120,14 +134,16 @@ export async function openMonitorStore(
     const config = decoded('configuration', () => JSON.parse(fromUtf8(read('config'))) as Record<string, string | number | boolean>)
     const monKey = keyring.get(MON_KEY)
     assert(monKey, 'mkfs wants the key of the monitors')
+    const seat = fromUtf8(store.get(MON_PREFIX, 'seat') ?? new Uint8Array(0))
+    const newest = decoded('monmap', () => pb.MonMap.decode(store.newestMonMap() as Uint8Array))
     const services = createServices({
       monmap,
-      places: options.places,
+      places: placesThatCount(newest, options.places ?? [], { name, seat }),
       keyring,
       config,
       codec: { parse: parseKeyring, format: formatKeyring, formatKey, cephKeyOf },
     })
-    return { store, services, monSecret: monKey.key }
+    return { store, services, monSecret: monKey.key, seat, place: options.places?.find((one) => one.name === name) }
   } catch (error) {
     await store.close()
     throw error

@@ -5,7 +5,7 @@ import type { MessageName } from '../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, entity, type Logger, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
 import { createMessenger, type Dispatcher, type Message, type Messenger, type Session } from '../msg/mod.ts'
-import { decodePaxos, encodePaxos, type PaxosNode } from '../paxos/mod.ts'
+import type { PaxosNode } from '../paxos/mod.ts'
 import { cephDoor } from './ceph/door.ts'
 import { ClientSessions } from './client-sessions.ts'
 import type { Entity } from './core/auth/service.ts'
@@ -14,8 +14,9 @@ import type { Services } from './core/services.ts'
 import { Dispatch } from './dispatch.ts'
 import { commandRequest, type Reply, reportRequest } from './local-requests.ts'
 import { MdsProbe } from './mds-probe.ts'
+import { Members } from './members.ts'
+import type { OpenedStore } from './mkfs.ts'
 import { type Changes, PaxosDriver } from './paxos-driver.ts'
-import { monitorsOf, PeerLinks } from './peers.ts'
 import { Proposals } from './proposals.ts'
 import { Reign } from './reign.ts'
 import type { MonStore } from './store.ts'
@@ -27,12 +28,9 @@ const TICK_MS = 1000
 /** A monitor this long out of quorum closes its clients' sessions, so that they find another. */
 const ZAP_AFTER_MS = 2000
 
-export interface MonitorParts {
+export interface MonitorParts extends OpenedStore {
   readonly env: Env
   readonly name: string
-  readonly store: MonStore
-  readonly services: Services
-  readonly monSecret: Uint8Array
   readonly options: Options
   readonly log: Logger
   readonly onFatal: (error: Error) => void
@@ -47,11 +45,10 @@ export class MonitorDaemon {
   readonly #log: Logger
   readonly #onFatal: (error: Error) => void
   readonly #monSecret: Uint8Array
-  readonly #mons: readonly (MonPeer & Endpoint)[]
+  readonly #members: Members
   readonly #paxos: PaxosDriver
   readonly #node: PaxosNode
   readonly #messenger: Messenger
-  readonly #peers: PeerLinks
   readonly #dispatch: Dispatch
   readonly #subscriptions: Subscriptions
   #willTellAll = false
@@ -73,23 +70,32 @@ export class MonitorDaemon {
     this.#log = log
     this.#onFatal = parts.onFatal
     this.#monSecret = parts.monSecret
-    this.#mons = monitorsOf(services.monmap.map)
-    const rank = this.#mons.findIndex((m) => m.name === parts.name)
-    if (rank < 0) throw new SepiolaError('EINVAL', `mon.${parts.name} is not in the monmap`)
+    const self = entity(`mon.${parts.name}`)
     const { options } = parts
+    services.monmap.load(store)
+    this.#members = new Members({
+      ...parts,
+      messenger: () => this.#messenger,
+      node: () => this.#node,
+      step: (event) => this.#paxos.step(event),
+      reign: () => this.#reign,
+      dispatch: (request) => this.#dispatch.handle(request),
+      onMonMap: () => this.#clients.tellMonMap(),
+      end: (error) => this.#fatal(error, error.message),
+    })
     this.#paxos = new PaxosDriver({
       env,
       store,
       config: {
-        rank,
-        count: this.#mons.length,
+        rank: this.#members.rank,
+        count: this.#members.all.length,
         leaseMs: options.get('mon_lease_ms'),
         electionTimeoutMs: options.get('mon_election_timeout_ms'),
         get maxVersions() {
           return options.get('paxos_max_versions')
         },
       },
-      send: (to, message) => this.#peers.send(to, 'MonPaxos', encodePaxos(message)),
+      send: (to, message) => this.#members.sendPaxos(to, message),
       onChanges: (changes) => this.#onChanges(changes),
       onFatal: (error) => this.#fatal(error),
     })
@@ -111,8 +117,8 @@ export class MonitorDaemon {
       keyUsed: (name) => this.keyUsed(name),
       dispatch: (request) => this.#dispatch.handle(request),
       readable: () => (this.isReadable ? this.#context() : undefined),
+      changedMonMap: () => (services.monmap.map.epoch > 1 ? services.monmap.map : undefined),
     })
-    const self = entity(`mon.${parts.name}`)
     this.#messenger = createMessenger({
       env,
       self,
@@ -121,22 +127,9 @@ export class MonitorDaemon {
         server: { lookupKey: (name) => this.lookupKey(name), openTicket: () => undefined },
       },
       dispatcher: this.#dispatcher(),
-      other: cephDoor(parts, rank, this, this.#clients),
+      other: cephDoor(parts, this, this.#clients),
       options: parts.options,
       log,
-    })
-    this.#peers = new PeerLinks({
-      env,
-      messenger: this.#messenger,
-      log,
-      peers: this.#mons
-        .filter((m) => m.rank !== rank)
-        .map((m) => ({ rank: m.rank, name: entity(`mon.${m.name}`), host: m.host, port: m.port })),
-      onConnected: (peer) => this.#paxos.step({ type: 'connected', rank: peer }),
-      onLost: (peer, dead) => {
-        this.#reign.lost(peer)
-        this.#paxos.step({ type: 'lost', rank: peer, dead })
-      },
     })
     this.#mdsProbe = new MdsProbe(
       env,
@@ -154,7 +147,7 @@ export class MonitorDaemon {
       context: () => this.#context(),
       quorum: () => this.quorum,
       isNew: (service) => store.keys(service).length === 0,
-      sendMemory: (to, service, state) => this.#peers.send(to, 'MonMemory', { service, state }),
+      sendMemory: (to, service, state) => this.#members.links.send(to, 'MonMemory', { service, state }),
       requestsLostLeader: () => this.#dispatch.reignEnded(),
     })
   }
@@ -162,13 +155,14 @@ export class MonitorDaemon {
   // ---- what others may ask
 
   get addr(): Endpoint {
-    const { host, port } = this.#self()
-    return { host, port }
+    return this.#members.addr
   }
-  /** Where the monmap says that gRPC listens. */
+  /** Where gRPC is to listen. */
   get grpcAddr(): Endpoint | undefined {
-    const addr = this.#services.monmap.map.mons.find((m) => m.name === this.name)?.grpcAddr
-    return addr?.host ? { host: addr.host, port: addr.port ?? 0 } : undefined
+    return this.#members.grpcAddr
+  }
+  get rank(): number {
+    return this.#members.rank
   }
   get isLeader(): boolean {
     return this.#reign.isOn
@@ -183,7 +177,7 @@ export class MonitorDaemon {
     return this.#node.isReadable(this.#env.clock.monotonic())
   }
   get quorum(): readonly string[] {
-    return this.#node.quorum.map((rank) => (this.#mons[rank] as MonPeer).name)
+    return this.#node.quorum.map((rank) => (this.#members.all[rank] as MonPeer).name)
   }
   get services(): Services {
     return this.#services
@@ -192,13 +186,10 @@ export class MonitorDaemon {
     return this.#node.lastCommitted
   }
 
-  /** The secret and caps of who shows a key. All monitors share one secret. */
+  /** The secret and caps of who shows a key. All monitors share one secret, also those that are yet to be added. */
   lookupKey(name: EntityName): (Entity & { secret: Uint8Array; pendingSecret?: Uint8Array | undefined }) | undefined {
     const parsed = parseEntity(name)
-    if (parsed?.type === 'mon') {
-      if (!this.#mons.some((m) => m.name === parsed.id)) return undefined
-      return { key: this.#monSecret, secret: this.#monSecret, caps: { mon: 'allow *' } }
-    }
+    if (parsed?.type === 'mon') return { key: this.#monSecret, secret: this.#monSecret, caps: { mon: 'allow *' } }
     const found = this.#services.auth.entity(name)
     return found && { ...found, secret: found.key, pendingSecret: found.pendingKey }
   }
@@ -230,9 +221,8 @@ export class MonitorDaemon {
 
   async start(): Promise<void> {
     this.#refresh()
-    const { host, port } = this.#self()
-    await this.#messenger.listen({ host, port })
-    this.#peers.open()
+    await this.#messenger.listen(this.addr)
+    this.#members.links.open()
     this.#reign.start()
     this.#ticker = this.#env.timers.every(TICK_MS, () => this.#tick())
     this.#paxos.step({ type: 'start' })
@@ -244,20 +234,16 @@ export class MonitorDaemon {
     this.#paxos.stop()
     this.#ticker?.cancel()
     this.#mdsProbe.close()
-    this.#peers.close()
+    this.#members.links.close()
     await this.#messenger.close()
     await this.#store.close()
   }
 
-  #self(): MonPeer & Endpoint {
-    return this.#mons[this.#node.config.rank] as MonPeer & Endpoint
-  }
-
   // ---- the Paxos core
 
-  #fatal(error: Error): void {
+  #fatal(error: Error, told = error.stack ?? String(error)): void {
     if (this.#stopped) return
-    this.#log.error({ error: error.stack ?? String(error) }, `mon.${this.name} cannot go on`)
+    this.#log.error({ error: told }, `mon.${this.name} cannot go on`)
     void this.stop().catch(() => {})
     this.#onFatal(error)
   }
@@ -267,6 +253,7 @@ export class MonitorDaemon {
     if (commits) this.#refresh()
     if (role) this.#reign.onRole()
     this.#proposals.settle()
+    if (commits) this.#members.follow()
     if (this.#node.isActive && !this.#reign.isCurrent) this.#reign.begin()
     if (commits || canGoOn) this.#goOn()
   }
@@ -319,6 +306,7 @@ export class MonitorDaemon {
 
   #tick(): void {
     if (this.#stopped) return
+    this.#members.tick()
     const { outSince } = this.#reign
     if (outSince !== undefined && this.#env.clock.monotonic() - outSince > ZAP_AFTER_MS) {
       this.#clients.closeAll()
@@ -347,7 +335,7 @@ export class MonitorDaemon {
     const message = encodeMessage('ClusterLog', { entries, lastSeq: lines.at(-1)?.seq ?? 0 })
     const leader = this.#node.leader
     if (leader !== undefined)
-      this.#peers.send(leader, 'MonForward', { tid: 0, from: `mon.${this.name}`, caps: { mon: 'allow *' }, ...message })
+      this.#members.links.send(leader, 'MonForward', { tid: 0, from: `mon.${this.name}`, caps: { mon: 'allow *' }, ...message })
   }
 
   #context(): MonContext {
@@ -359,9 +347,9 @@ export class MonitorDaemon {
       machine: env.machine ?? {},
       fsid: this.#services.monmap.map.fsid,
       isLeader: this.#reign.isOn,
-      leader: node.leader === undefined ? undefined : this.#mons[node.leader]?.name,
+      leader: node.leader === undefined ? undefined : this.#members.all[node.leader]?.name,
       quorum: this.quorum,
-      mons: this.#mons,
+      mons: this.#members.all,
       monmapEpoch: this.#services.monmap.map.epoch,
       electionEpoch: node.epoch,
       quorumSinceMs: this.#reign.quorumSinceMs,
@@ -378,23 +366,22 @@ export class MonitorDaemon {
     return {
       onMessage: (session, message) => this.#onMessage(session, message),
       onConnect: (session) => {
-        if (this.#peers.rankOf(session) !== undefined) this.#peers.onConnect(session)
+        if (this.#members.isMonitor(session)) this.#members.links.onConnect(session)
         else this.#clients.opened(session)
       },
       onReset: (session, reason) => {
         this.#suspectMds(session.peer)
         this.#clients.ended(session)
-        if (this.#peers.rankOf(session) !== undefined) this.#peers.onReset(session, reason)
+        if (this.#members.isMonitor(session)) this.#members.onReset(session, reason)
       },
-      onRefused: (session) => this.#peers.onRefused(session),
+      onRefused: (session) => this.#members.links.onRefused(session),
     }
   }
 
   #onMessage(session: Session, message: Message): void {
     if (this.#stopped) return
-    const rank = this.#peers.rankOf(session)
-    if (rank !== undefined) this.#onPeerMessage(rank, message)
-    else this.#clients.handle(session, message)
+    if (!this.#members.isMonitor(session)) this.#clients.handle(session, message)
+    else if (!this.#members.handle(session, message)) this.#onPeerMessage(this.#members.links.rankOf(session), message)
   }
 
   /** An MDS whose session ends may have been killed. */
@@ -409,14 +396,10 @@ export class MonitorDaemon {
     if (request && !this.#stopped) this.#dispatch.handle(request)
   }
 
-  #onPeerMessage(rank: number, message: Message): void {
+  #onPeerMessage(rank: number | undefined, message: Message): void {
+    // Sent before the monitor was removed.
+    if (rank === undefined) return
     switch (message.type) {
-      case 'MonPaxos': {
-        const decoded = decodePaxos(message.body)
-        if (!decoded) throw new SepiolaError('EINVAL', 'a Paxos message that makes no sense')
-        this.#paxos.step({ type: 'message', from: rank, message: decoded })
-        return
-      }
       case 'MonForward':
         this.#dispatch.onForward(message.body, message.data, (type, body, data) => this.#toPeer(rank, type, body, data))
         return
@@ -437,7 +420,7 @@ export class MonitorDaemon {
   }
 
   #toPeer(rank: number, type: MessageName, body: object, data: Uint8Array): void {
-    this.#peers.send(rank, type, body, data.length > 0 ? [data] : undefined)
+    this.#members.links.send(rank, type, body, data.length > 0 ? [data] : undefined)
   }
 
   #dispatchHost(): ConstructorParameters<typeof Dispatch>[0] {

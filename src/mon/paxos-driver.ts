@@ -24,6 +24,8 @@ export class PaxosDriver {
   #timer: TimerHandle | undefined
   #timerAt: number | undefined
   #stopped = false
+  /** Counts changes of members. */
+  #numbering = 0
 
   constructor(options: {
     env: Env
@@ -43,6 +45,7 @@ export class PaxosDriver {
 
   step(event: PaxosEvent): void {
     if (this.#stopped) return
+    if (event.type === 'members') this.#numbering++
     try {
       this.#carryOut(this.node.step(event, this.#env.clock.monotonic()))
       this.#armTimer()
@@ -81,9 +84,10 @@ export class PaxosDriver {
   }
 
   async #persist(effect: Extract<Effect, { kind: 'persist' }>): Promise<void> {
+    const numbering = this.#numbering
     await this.#store.persist(effect.write, effect.sync)
     if (this.#env.rare('paxos.durable heard late')) await new Promise<void>((resolve) => this.#env.timers.after(RARE_LATE_MS, resolve))
-    if (this.#stopped) return
+    if (this.#stopped || numbering !== this.#numbering) return
     for (const { to, message } of effect.whenDurable) this.#send(to, message)
     if (effect.token !== undefined) this.step({ type: 'persisted', token: effect.token })
   }

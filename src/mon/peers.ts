@@ -13,7 +13,7 @@ export interface Peer {
   readonly port: number
 }
 interface Link {
-  readonly peer: Peer
+  peer: Peer
   session: Session | undefined
   connected: boolean
   /** The last attempt found nothing there: the next one is some time off. */
@@ -26,19 +26,18 @@ const REOPEN_AFTER_MS = 250
 
 export class PeerLinks {
   readonly #env: Env
-  readonly #messenger: Messenger
+  readonly #messenger: () => Messenger
   readonly #log: Logger
   readonly #links = new Map<number, Link>()
   readonly #byName = new Map<string, number>()
   readonly #onConnected: (rank: number) => void
   readonly #onLost: (rank: number, dead: boolean) => void
-  #closed = false
+  #closed = true
 
   constructor(options: {
     env: Env
-    messenger: Messenger
+    messenger: () => Messenger
     log: Logger
-    peers: readonly Peer[]
     onConnected: (rank: number) => void
     onLost: (rank: number, dead: boolean) => void
   }) {
@@ -47,20 +46,39 @@ export class PeerLinks {
     this.#log = options.log
     this.#onConnected = options.onConnected
     this.#onLost = options.onLost
-    for (const peer of options.peers) {
-      this.#links.set(peer.rank, { peer, session: undefined, connected: false, refused: false, waiting: [] })
+  }
+
+  /** Links to monitors that stay where they are go on, under their new ranks. */
+  set(peers: readonly Peer[]): void {
+    const before = new Set(this.#links.values())
+    this.#links.clear()
+    this.#byName.clear()
+    for (const peer of peers) {
+      const kept = [...before].find(({ peer: { name, host, port } }) => name === peer.name && host === peer.host && port === peer.port)
+      const link = kept ?? { peer, session: undefined, connected: false, refused: false, waiting: [] }
+      before.delete(link)
+      link.peer = peer
+      this.#links.set(peer.rank, link)
       this.#byName.set(peer.name, peer.rank)
     }
+    for (const link of before) link.session?.close()
+    for (const link of this.#links.values()) this.#open(link)
+  }
+
+  /** Those whose ports refuse. */
+  get dead(): number[] {
+    return [...this.#links.values()].filter((link) => link.refused).map((link) => link.peer.rank)
   }
 
   open(): void {
+    this.#closed = false
     for (const link of this.#links.values()) this.#open(link)
   }
 
   #open(link: Link): void {
     if (this.#closed || link.session) return
     const { host, port, name } = link.peer
-    link.session = this.#messenger.connect({ addr: { host, port }, peerType: 'mon', expect: entity(name), policy: 'lossless' })
+    link.session = this.#messenger().connect({ addr: { host, port }, peerType: 'mon', expect: entity(name), policy: 'lossless' })
   }
 
   rankOf(session: Session): number | undefined {
@@ -125,7 +143,7 @@ export class PeerLinks {
   #reopen(link: Link, afterMs: number): void {
     const again = (): void => {
       const old = link.session
-      if (link.connected || this.#closed) return
+      if (link.connected || this.#closed || this.#links.get(link.peer.rank) !== link) return
       link.session = undefined
       link.refused = false
       old?.close()
@@ -141,8 +159,10 @@ export class PeerLinks {
   }
 }
 
+export type Member = MonPeer & Endpoint & { readonly seat: string }
+
 /** The monitors of a monmap, by rank. @throws SepiolaError EINVAL when an entry makes no sense. */
-export function monitorsOf(map: ReturnType<typeof pb.MonMap.decode>): (MonPeer & Endpoint)[] {
+export function monitorsOf(map: ReturnType<typeof pb.MonMap.decode>): Member[] {
   return [...map.mons]
     .sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0))
     .map((m, rank) => {
@@ -151,6 +171,6 @@ export function monitorsOf(map: ReturnType<typeof pb.MonMap.decode>): (MonPeer &
       if ((m.rank ?? 0) !== rank || !m.name || host === '' || port < 1 || port > 65_535) {
         throw new SepiolaError('EINVAL', `the monmap's entry for rank ${rank} is not valid`)
       }
-      return { name: m.name, rank, addr: `${host}:${port}/${m.addr?.nonce ?? 0}`, host, port }
+      return { name: m.name, rank, addr: `${host}:${port}/${m.addr?.nonce ?? 0}`, host, port, seat: m.seat ?? '' }
     })
 }

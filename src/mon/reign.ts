@@ -61,6 +61,11 @@ export class Reign {
     this.#lastQuorum = this.#lastQuorum.filter((rank) => rank !== peer)
   }
 
+  /** Ranks mean others now. */
+  renumber(): void {
+    this.#lastQuorum = []
+  }
+
   onRole(): void {
     const { name, node, log, clock } = this.#host
     const { role, epoch, leader, quorum, lastReason } = node

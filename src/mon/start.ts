@@ -2,7 +2,7 @@
 import type { EntityName, Logger, Options } from '../base/mod.ts'
 import { EMPTY_BYTES } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
-import type { MonPlace } from './core/cluster/monmap.ts'
+import type { MonPlace } from './core/cluster/places.ts'
 import { createGrpcServer, type GrpcServer } from './grpc/mod.ts'
 import type { Reply } from './local-requests.ts'
 import { openMonitorStore } from './mkfs.ts'
@@ -13,7 +13,7 @@ export interface StartMonitorOptions {
   /** Its id in the monmap, "a". */
   readonly name: string
   readonly dataDir: string
-  /** Where all monitors listen, if that is no longer what their map says: the map follows. All are given the same. */
+  /** Where the monitors of this machine listen, if the map does not say so: the map follows. One that joins needs its own. */
   readonly places?: readonly MonPlace[] | undefined
   readonly options: Options
   readonly log: Logger
@@ -21,7 +21,7 @@ export interface StartMonitorOptions {
   readonly grpc?: boolean
   /** gRPC over TLS, PEM. The messenger's is the Env's. */
   readonly tls?: { readonly cert: string | Uint8Array; readonly key: string | Uint8Array } | undefined
-  /** The monitor cannot go on (its disk failed, an invariant broke) and has stopped: its process must end. */
+  /** The monitor cannot go on (its disk failed, an invariant broke, it has been removed) and has stopped: its process must end. */
   readonly onFatal?: (error: Error) => void
 }
 export interface Monitor {
@@ -48,10 +48,14 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
   const { env, name, log } = options
   let daemon: MonitorDaemon | undefined
   let grpc: GrpcServer | undefined
+  let isStarted = false
+  let ended: Error | undefined
   const onFatal = (error: Error): void => {
     log.error({ error: error.message }, `mon.${name} ends`)
     void daemon?.stop().catch(() => {})
-    options.onFatal?.(error)
+    void grpc?.close().catch(() => {})
+    ended ??= error
+    if (isStarted) options.onFatal?.(error)
   }
   const opened = await openMonitorStore(options, onFatal)
   try {
@@ -59,10 +63,14 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     await daemon.start()
     const at = daemon.grpcAddr
     if (options.grpc && at) grpc = await createGrpcServer({ env, at, handlers: daemon, log, tls: options.tls })
+    // One that has been removed may hear of it at once.
+    if (ended) throw ended
   } catch (error) {
+    await grpc?.close()
     await (daemon ? daemon.stop() : opened.store.close()).catch(() => {})
     throw error
   }
+  isStarted = true
   const running = daemon
   return {
     name,

@@ -26,7 +26,7 @@ export async function checkMonitorStore(
   try {
     const problems = [...lost, ...store.problems()]
     if (problems.length === 0 || !repair) return { problems, repaired: false }
-    const monmap = store.get(MON_PREFIX, 'monmap')
+    const monmap = store.newestMonMap()
     if (!monmap || !['identity', 'keyring', 'config'].every((key) => store.get(MON_PREFIX, key))) {
       throw new SepiolaError(
         'EIO',

@@ -2,12 +2,13 @@
 // Writes are visible in memory at once and reach the disk in the order in which they were made; those of one turn, and those made while a
 // batch is under way, share a batch. A failed write is fatal: what memory holds is then no longer what the disk holds.
 //
-// Keys: prefix, a zero byte, key; all UTF-8. Prefixes of its own: `%mon` (identity, monmap and keyring of mkfs), `%paxos` (what Paxos must
+// Keys: prefix, a zero byte, key; all UTF-8. Prefixes of its own: `%mon` (identity, seat, monmap and keyring of mkfs), `%paxos` (what Paxos must
 // not forget), `%value` (committed values, key = version in 16 digits). All other prefixes belong to services and are built by values alone.
 import { pb } from '../../proto/mod.ts'
 import { assert, compareUtf8, fromUtf8, SepiolaError, utf8 } from '../base/mod.ts'
 import type { Env, Kv, KvOp, KvOpenOptions } from '../env/mod.ts'
 import { INITIAL_STATE, type PaxosStorage, type PersistedState, type PersistWrite, type StoreEntry } from '../paxos/mod.ts'
+import { LATEST_MONMAP } from './core/cluster/monmap.ts'
 import type { StoreReader, StoreWrite } from './core/common/service.ts'
 
 export const MON_PREFIX = '%mon'
@@ -18,6 +19,10 @@ const VALUE_PREFIX = '%value'
 const FORGOT = 'forgot'
 /** In a store, until a copy of what others know takes its place. */
 export const forgotten = { prefix: PAXOS_PREFIX, key: FORGOT, value: utf8('1') }
+/** Which entry of the monmap is this monitor's. Those that the cluster was made with have none. */
+export const seatEntry = (seat: string): StoreEntry => ({ prefix: MON_PREFIX, key: 'seat', value: utf8(seat) })
+/** A monitor that has been removed is no longer needed by those that are left. */
+export const dismissed: StoreEntry = { prefix: MON_PREFIX, key: 'dismissed', value: utf8('1') }
 const isOwn = (prefix: string): boolean => prefix.startsWith('%')
 
 const storeKey = (prefix: string, key: string): Uint8Array => utf8(`${prefix}\0${key}`)
@@ -102,6 +107,8 @@ export class MonStore implements StoreReader, PaxosStorage {
       for (const version of this.#missingVersions())
         ops.push({ type: 'put', key: storeKey(VALUE_PREFIX, versionKey(version)), value: encodeTransaction([]) })
     } else {
+      // Those of mkfs may all be gone.
+      ops.push({ type: 'put', key: storeKey(MON_PREFIX, 'monmap'), value: this.newestMonMap() as Uint8Array })
       for (const [prefix, values] of this.#data) {
         if (!isOwn(prefix) || prefix === VALUE_PREFIX)
           for (const key of values.keys()) ops.push({ type: 'del', key: storeKey(prefix, key) })
@@ -114,6 +121,11 @@ export class MonStore implements StoreReader, PaxosStorage {
 
   get(prefix: string, key: string): Uint8Array | undefined {
     return this.#data.get(prefix)?.get(key)
+  }
+
+  /** The committed one; before there is one, that of mkfs. */
+  newestMonMap(): Uint8Array | undefined {
+    return this.get(...LATEST_MONMAP) ?? this.get(MON_PREFIX, 'monmap')
   }
 
   keys(prefix: string): string[] {
@@ -186,8 +198,8 @@ export class MonStore implements StoreReader, PaxosStorage {
     meta('accepted_pn', write.acceptedPn)
     meta('last_pn', write.lastPn)
     if (write.pending) put(PAXOS_PREFIX, 'pending', pb.PaxosPending.encode(write.pending))
+    if (write.forgot === false) erase(PAXOS_PREFIX, FORGOT)
     if (write.replace) {
-      if (this.get(PAXOS_PREFIX, FORGOT)) erase(PAXOS_PREFIX, FORGOT)
       for (const prefix of [...this.#data.keys()]) {
         if (!isOwn(prefix) || prefix === VALUE_PREFIX) for (const key of this.keys(prefix)) erase(prefix, key)
       }
@@ -213,7 +225,7 @@ export class MonStore implements StoreReader, PaxosStorage {
     return this.#write(ops, sync)
   }
 
-  /** Writes of mkfs, before there is a Paxos. */
+  /** Writes that are this monitor's own affair, as those of mkfs. */
   seed(entries: readonly StoreEntry[]): Promise<void> {
     for (const { prefix, key, value } of entries) this.#set(prefix, key, value)
     return this.#write(

@@ -42,6 +42,7 @@ export class MonClient implements MonClientApi {
   readonly #tickets: TicketBox
   #hosts: Endpoint[]
   readonly #initialHosts: readonly Endpoint[]
+  #monMapEpoch = 0
   #globalId = 0
   #active: Session | undefined
   #activeHost: string | undefined
@@ -113,6 +114,10 @@ export class MonClient implements MonClientApi {
 
   get globalId(): number {
     return this.#globalId
+  }
+  /** Those of the newest monmap, and those that it was started with. */
+  get monHosts(): readonly Endpoint[] {
+    return this.#hosts
   }
   get monitor(): EntityName | undefined {
     return this.#active?.peer
@@ -305,6 +310,8 @@ export class MonClient implements MonClientApi {
 
   #learn(map: NonNullable<MessageBody<'MonMaps'>['map']>): void {
     this.gotVersion('monmap', map.epoch ?? 0)
+    if ((map.epoch ?? 0) < this.#monMapEpoch) return
+    this.#monMapEpoch = map.epoch ?? 0
     const mons = (map.mons ?? []).flatMap((m) => (m.addr?.host && m.addr.port ? [{ host: m.addr.host, port: m.addr.port }] : []))
     if (mons.length > 0) this.#hosts = dedupe([...mons, ...this.#initialHosts])
     this.onMonMap?.(map)

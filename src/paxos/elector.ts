@@ -49,6 +49,11 @@ export class Elector {
     this.#moveTo(Math.max(this.epoch, epoch))
   }
 
+  /** Ranks mean others now: a vote that was given in this epoch counts for nobody. */
+  renumber(): void {
+    this.#moveTo(this.epoch + (this.epoch % 2))
+  }
+
   /** Stands for election in a new epoch. */
   start(): void {
     this.#stand(this.epoch + (this.isElecting ? 2 : 1))

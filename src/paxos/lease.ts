@@ -122,6 +122,13 @@ export class LeaseMemory {
     this.#until = persistedEpoch === 0 ? now : now + this.#spanMs
   }
 
+  /** No lease outlives a change of members. */
+  clear(now: number): void {
+    this.#reign = 0
+    this.#until = now
+    this.#led = undefined
+  }
+
   answered(reign: number, now: number): void {
     this.#reign = reign
     this.#until = now + this.#spanMs

@@ -1,6 +1,7 @@
 // One monitor's protocol core: probing for the others, full copies for those too far behind, elections, Paxos. No I/O and no clock of its
 // own: `step(event, now)` returns what to do, `deadline` says when to call again with 'tick' at the latest.
 import { assert } from '../base/mod.ts'
+import { type Copy, chunkOf, makeCopy } from './copy.ts'
 import { Elector } from './elector.ts'
 import { LeaseMemory } from './lease.ts'
 import { Paxos, type PaxosDeadline } from './paxos.ts'
@@ -8,6 +9,7 @@ import { majorityOf } from './quorum.ts'
 import { QuorumOfOthers } from './quorum-of-others.ts'
 import {
   type Effect,
+  NO_RANK,
   type PaxosConfig,
   type PaxosEvent,
   type PaxosMessage,
@@ -16,23 +18,17 @@ import {
   type PersistWrite,
   type Role,
   type Send,
-  SHARE_BYTES_MAX,
   type StoreEntry,
   SYNC_BYTES_MAX,
 } from './types.ts'
 
 type Deadline = PaxosDeadline | 'election' | 'probe' | 'sync'
 
-interface Copy {
-  readonly cookie: number
-  readonly entries: readonly StoreEntry[]
-  readonly valuesFrom: number
-  readonly values: readonly Uint8Array[]
-  readonly have: { first: number; last: number }
-}
 interface Incoming {
   readonly provider: number
   readonly cookie: number
+  /** The provider knows all that this monitor has forgotten. */
+  readonly restores: boolean
   chunk: number
   bytes: number
   readonly entries: StoreEntry[]
@@ -40,7 +36,9 @@ interface Incoming {
 }
 
 export class PaxosNode {
-  readonly config: PaxosConfig
+  /** Shared with the elector and with Paxos, who see a change of members in it. */
+  readonly #config: PaxosConfig & { rank: number; count: number }
+  readonly #memory: LeaseMemory
   readonly #storage: PaxosStorage
   readonly #elector: Elector
   readonly #paxos: Paxos
@@ -60,9 +58,16 @@ export class PaxosNode {
   /** Why the last bootstrap happened, for the log. */
   lastReason = 'start'
 
-  constructor(config: PaxosConfig, storage: PaxosStorage, state: PersistedState, now: number) {
-    assert(config.rank >= 0 && config.rank < config.count, 'a rank is below the number of monitors')
-    this.config = config
+  constructor(given: PaxosConfig, storage: PaxosStorage, state: PersistedState, now: number) {
+    assert(given.rank >= NO_RANK && given.rank < given.count, 'a rank is below the number of monitors')
+    const config = {
+      ...given,
+      get maxVersions() {
+        return given.maxVersions
+      },
+    }
+    this.#config = config
+    this.#memory = new LeaseMemory(config.leaseMs, state.electionEpoch, now)
     this.#storage = storage
     this.#now = now
     if (state.forgot) this.#others = new QuorumOfOthers(config.rank)
@@ -115,11 +120,14 @@ export class PaxosNode {
         onReadable: () => void this.#effects.push({ kind: 'readable' }),
         bootstrap: (reason) => this.#bootstrap(reason),
       },
-      new LeaseMemory(config.leaseMs, state.electionEpoch, now),
+      this.#memory,
       state,
     )
   }
 
+  get config(): PaxosConfig {
+    return this.#config
+  }
   get role(): Role {
     return this.#role
   }
@@ -181,6 +189,15 @@ export class PaxosNode {
         this.#dead.delete(event.from)
         this.#onMessage(event.from, event.message)
         return
+      case 'stranger':
+        this.#onStranger(event)
+        return
+      case 'members':
+        this.#onMembers(event)
+        return
+      case 'decide-alone':
+        if (this.#mayVote()) this.#paxos.decideAlone(event.value)
+        return
       case 'tick':
         this.#onTick()
         return
@@ -229,13 +246,39 @@ export class PaxosNode {
     this.#effects.push({ kind: 'role' })
   }
 
+  #mayVote(): boolean {
+    return this.#role !== 'synchronizing' && !this.#others && this.config.rank !== NO_RANK
+  }
+
+  // ---- a change of members
+
+  #onMembers({ rank, count, dead, forgot }: Extract<PaxosEvent, { type: 'members' }>): void {
+    this.#config.rank = rank
+    this.#config.count = count
+    if (forgot || this.#others) this.#others = new QuorumOfOthers(rank)
+    this.#dead.clear()
+    for (const peer of dead) this.#dead.add(peer)
+    this.#copies.clear()
+    this.#memory.clear(this.#now)
+    this.#elector.renumber()
+    this.#bootstrap('the monitors have changed')
+  }
+
+  #onStranger({ from, message: m, isAhead }: Extract<PaxosEvent, { type: 'stranger' }>): void {
+    if (m.op === 'sync-get' || m.op === 'sync-chunk' || m.op === 'sync-gone') this.#onMessage(from, m)
+    else if (m.op === 'probe-reply') {
+      if (isAhead && m.have.last > this.#paxos.last && this.#role !== 'synchronizing') this.#startSync(from)
+    } else if (isAhead) this.#send(from, { op: 'probe', epoch: this.epoch })
+    else this.#answerProbe(from)
+  }
+
   // ---- probing
 
   #bootstrap(reason: string): void {
     this.lastReason = reason
     this.#enter('probing')
     this.#heard.clear()
-    if (this.config.count === 1 && !this.#others) this.#elector.start()
+    if (this.config.count === 1 && this.#mayVote()) this.#elector.start()
     else this.#probe()
   }
 
@@ -250,11 +293,19 @@ export class PaxosNode {
     this.#effects.push({ kind: 'send', to, message })
   }
 
+  #answerProbe(to: number): void {
+    this.#send(to, { op: 'probe-reply', epoch: this.epoch, quorum: this.#quorum, have: this.#paxos.have, active: this.#paxos.isActive })
+  }
+
   #onProbeReply(from: number, m: Extract<PaxosMessage, { op: 'probe-reply' }>): void {
     if (this.#role !== 'probing') return
+    if (this.config.rank === NO_RANK) {
+      if (this.#paxos.last === 0 && m.have.last > 0) this.#startSync(from)
+      return
+    }
     if (this.#others) {
       const leader = this.#others.heard(from, m)
-      if (leader !== undefined) this.#startSync(leader)
+      if (leader !== undefined) this.#startSync(leader, true)
       return
     }
     if (m.have.first > this.#paxos.last + 1) {
@@ -294,10 +345,11 @@ export class PaxosNode {
 
   // ---- full copy
 
-  #startSync(provider: number): void {
-    this.lastReason = this.#others ? `rank ${provider} knows what this monitor has forgotten` : `too far behind rank ${provider}`
+  #startSync(provider: number, restores = false): void {
+    const behind = provider < this.config.count ? `too far behind rank ${provider}` : 'another monitor knows of later members'
+    this.lastReason = restores ? `rank ${provider} knows what this monitor has forgotten` : behind
     this.#enter('synchronizing')
-    this.#incoming = { provider, cookie: ++this.#cookie, chunk: 0, bytes: 0, entries: [], values: [] }
+    this.#incoming = { provider, cookie: ++this.#cookie, restores, chunk: 0, bytes: 0, entries: [], values: [] }
     this.#requestChunk()
   }
 
@@ -308,11 +360,11 @@ export class PaxosNode {
   }
 
   #onSyncGet(from: number, m: Extract<PaxosMessage, { op: 'sync-get' }>): void {
-    if (this.#role === 'synchronizing' || this.#others) {
+    if (this.#role === 'synchronizing' || (this.#others && this.#paxos.last === 0)) {
       this.#send(from, { op: 'sync-gone', cookie: m.cookie })
       return
     }
-    if (m.chunk === 0) this.#copies.set(from, this.#makeCopy(m.cookie))
+    if (m.chunk === 0) this.#copies.set(from, makeCopy(this.#storage, this.#paxos.have, m.cookie))
     const copy = this.#copies.get(from)
     if (!copy || copy.cookie !== m.cookie) {
       this.#send(from, { op: 'sync-gone', cookie: m.cookie })
@@ -332,18 +384,6 @@ export class PaxosNode {
     if (end) this.#copies.delete(from)
   }
 
-  #makeCopy(cookie: number): Copy {
-    const have = this.#paxos.have
-    const values: Uint8Array[] = []
-    for (let v = have.last; v >= Math.max(1, have.first); v--) {
-      const value = this.#storage.value(v)
-      if (!value) break
-      values.push(value)
-    }
-    values.reverse()
-    return { cookie, entries: this.#storage.snapshot(), valuesFrom: have.last - values.length + 1, values, have }
-  }
-
   #onSyncChunk(from: number, m: Extract<PaxosMessage, { op: 'sync-chunk' }>): void {
     const incoming = this.#incoming
     if (!incoming || incoming.provider !== from || incoming.cookie !== m.cookie || incoming.chunk !== m.chunk) return
@@ -360,11 +400,14 @@ export class PaxosNode {
       this.#requestChunk()
       return
     }
-    if ((this.#others || m.have.last > this.#paxos.last) && m.valuesFrom + incoming.values.length - 1 === m.have.last) {
-      if (this.#others) this.#elector.skipTo(this.#others.nextEpoch)
-      this.#others = undefined
+    const others = incoming.restores ? this.#others : undefined
+    if ((others || m.have.last > this.#paxos.last) && m.valuesFrom + incoming.values.length - 1 === m.have.last) {
+      if (others) {
+        this.#elector.skipTo(others.nextEpoch)
+        this.#others = undefined
+      }
       const replace = { entries: incoming.entries, valuesFrom: m.valuesFrom, values: incoming.values }
-      const write = { electionEpoch: this.epoch, replace }
+      const write: PersistWrite = { electionEpoch: this.epoch, replace, ...(others && { forgot: false }) }
       this.#effects.push({ kind: 'persist', write, sync: true, whenDurable: [], token: undefined })
       this.#paxos.replaced({ first: m.valuesFrom, last: m.have.last })
     }
@@ -376,13 +419,7 @@ export class PaxosNode {
   #onMessage(from: number, m: PaxosMessage): void {
     switch (m.op) {
       case 'probe':
-        this.#send(from, {
-          op: 'probe-reply',
-          epoch: this.epoch,
-          quorum: this.#quorum,
-          have: this.#paxos.have,
-          active: this.#paxos.isActive,
-        })
+        this.#answerProbe(from)
         return
       case 'probe-reply':
         this.#onProbeReply(from, m)
@@ -399,7 +436,7 @@ export class PaxosNode {
       case 'propose':
       case 'ack':
       case 'victory':
-        if (this.#role !== 'synchronizing' && !this.#others) this.#elector.handle(from, m)
+        if (this.#mayVote()) this.#elector.handle(from, m)
         return
       default:
         this.#onPaxos(from, m)
@@ -444,23 +481,4 @@ export class PaxosNode {
         return
     }
   }
-}
-
-/** The n-th piece of a copy: entries first, then values; pieces hold about SHARE_BYTES_MAX. */
-function chunkOf(copy: Copy, n: number): { entries: StoreEntry[]; values: Uint8Array[]; end: boolean } {
-  let chunk = 0
-  let bytes = 0
-  const entries: StoreEntry[] = []
-  const values: Uint8Array[] = []
-  const place = (size: number): number => {
-    if (bytes > 0 && bytes + size > SHARE_BYTES_MAX) {
-      chunk++
-      bytes = 0
-    }
-    bytes += size
-    return chunk
-  }
-  for (const entry of copy.entries) if (place(entry.key.length + entry.value.length + 16) === n) entries.push(entry)
-  for (const value of copy.values) if (place(value.length + 8) === n) values.push(value)
-  return { entries, values, end: n >= chunk }
 }

@@ -3,7 +3,7 @@
 // A value is accepted durably (one fsync) by every member of the quorum before it is committed; the commit itself is written without an
 // fsync of its own, for whoever loses it in a crash finds the value again as accepted, by collect.
 // The lease rounds of lease.ts ride on these messages; an accepted value suspends a peon's lease until it is committed.
-import { assert } from '../base/mod.ts'
+import { assert, equalBytes } from '../base/mod.ts'
 import { guardUntil, LeaderLease, type LeaseMemory, leaseRenewMs, PeonLease } from './lease.ts'
 import {
   type GuardReport,
@@ -64,6 +64,8 @@ export class Paxos {
   #reign: Reign | undefined
   #following: { leader: number; lease: PeonLease; updating: boolean; ackedRound: number; guard: GuardReport } | undefined
   #token = 0
+  /** The token of the write after which `pending` is chosen by this monitor alone. */
+  #alone: number | undefined
   #wasReadable = false
 
   constructor(config: PaxosConfig, storage: PaxosStorage, host: PaxosHost, memory: LeaseMemory, state: PersistedState) {
@@ -107,6 +109,7 @@ export class Paxos {
 
   lead(votes: ReadonlyMap<number, { stamp: number }>): void {
     this.reset()
+    this.#alone = undefined
     const { now, epoch } = this.#host
     const lease = new LeaderLease(this.#config.count, this.#config.leaseMs, now)
     for (const [rank, { stamp }] of votes) if (rank !== this.#config.rank) lease.hear(rank, stamp, now)
@@ -131,12 +134,17 @@ export class Paxos {
     return this.pending?.version === this.last + 1 ? this.pending : undefined
   }
 
-  #collect(atLeastPn: number, guards: { report: GuardReport; at: number }[]): void {
-    const reign = this.#reign as Reign
+  #takePn(atLeastPn: number): number {
     const base = Math.max(this.acceptedPn, this.lastPn, atLeastPn)
     const pn = (Math.floor(base / 100) + 1) * 100 + this.#config.rank
     this.lastPn = pn
     this.acceptedPn = pn
+    return pn
+  }
+
+  #collect(atLeastPn: number, guards: { report: GuardReport; at: number }[]): void {
+    const reign = this.#reign as Reign
+    const pn = this.#takePn(atLeastPn)
     reign.collecting = { pn, heard: new Set([this.#config.rank]), peers: new Map(), best: this.#ownPending(), guards }
     reign.lease.beginRound(this.#host.now)
     const whenDurable = this.#peers().map(
@@ -254,7 +262,22 @@ export class Paxos {
     this.#host.persist({ pending: this.pending }, true, [], token)
   }
 
+  /**
+   * Of two monitors each is in every majority. So nothing can have been chosen that this one has not accepted, and what it accepts under a
+   * new number every later leader will find and propose: the value is chosen once it is on this disk.
+   */
+  decideAlone(value: Uint8Array): void {
+    const accepted = this.#ownPending()
+    if (this.#config.count !== 2 || this.#reign || this.#following || (accepted && !equalBytes(accepted.value, value))) return
+    const pn = this.#takePn(0)
+    this.pending = { pn, version: this.last + 1, value }
+    this.#alone = ++this.#token
+    this.#host.persist({ acceptedPn: pn, lastPn: pn, pending: this.pending }, true, [], this.#alone)
+  }
+
   persisted(token: number): void {
+    const alone = token === this.#alone ? this.#ownPending() : undefined
+    if (alone) this.#store(alone.version, [alone.value])
     const proposing = this.#reign?.proposing
     if (!proposing || proposing.token !== token) return
     proposing.accepted.add(this.#config.rank)
@@ -320,6 +343,7 @@ export class Paxos {
 
   follow(leader: number): void {
     this.reset()
+    this.#alone = undefined
     const guard = this.#memory.report(this.#outside(), this.#host.now)
     this.#following = { leader, lease: new PeonLease(this.#config.leaseMs), updating: true, ackedRound: 0, guard }
     this.#expectLeader()

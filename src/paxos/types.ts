@@ -1,6 +1,12 @@
 // The types of the Paxos room: events that a monitor's protocol core is given, effects that it wants done, and messages between monitors. After Ceph's
 // Elector, Paxos and Monitor (probe, sync) in their classic form. Monitors are known by rank, 0 to count-1; times are monotonic milliseconds of the
 // machine the core runs on.
+//
+// Who the monitors are is itself committed, and a value is chosen by those who are members once all values before it are. So:
+// - Whoever drives the core steps it with 'members' as soon as a write has changed them, before any other event and before any read.
+// - Only monitors that go by the same members elect and accept together. Any other is a stranger: it is told how far this monitor is, and
+//   gives or takes a full copy. Values are therefore never shared across a change.
+// - No lease outlives a change: all of the quorum have suspended theirs to accept it, and earlier reigns' have been waited for.
 
 /** One store entry in a full copy of the store. */
 export interface StoreEntry {
@@ -46,9 +52,14 @@ export interface PaxosStorage {
   snapshot(): readonly StoreEntry[]
 }
 
-export interface PaxosConfig {
+/** The rank of a monitor that is no member: not yet, or no longer. It probes, gives and takes copies, and never votes. */
+export const NO_RANK = -1
+
+export interface Membership {
   readonly rank: number
   readonly count: number
+}
+export interface PaxosConfig extends Membership {
   readonly leaseMs: number
   readonly electionTimeoutMs: number
   readonly maxVersions: number
@@ -122,6 +133,12 @@ export type PaxosMessage =
 export type PaxosEvent =
   | { readonly type: 'start' }
   | { readonly type: 'message'; readonly from: number; readonly message: PaxosMessage }
+  /** `from` is no rank, and serves to answer. `isAhead`: the sender goes by later members than this monitor. */
+  | { readonly type: 'stranger'; readonly from: number; readonly message: PaxosMessage; readonly isAhead: boolean }
+  /** Ranks mean others from now on. `dead`: as in 'lost'. `forgot`: this monitor takes a seat in which another may have voted. */
+  | ({ readonly type: 'members'; readonly dead: readonly number[]; readonly forgot: boolean } & Membership)
+  /** One of two monitors, out of quorum for longer than any lease lasts: the next value, without the other (see `Paxos.decideAlone`). */
+  | { readonly type: 'decide-alone'; readonly value: Uint8Array }
   /** The deadline has passed. */
   | { readonly type: 'tick' }
   /** A 'persist' effect with this token is durable. */
@@ -144,6 +161,8 @@ export interface PersistWrite {
   readonly firstCommitted?: number
   /** The whole of the state and all values are replaced. */
   readonly replace?: { readonly entries: readonly StoreEntry[]; readonly valuesFrom: number; readonly values: readonly Uint8Array[] }
+  /** This monitor has all again that it may have promised. */
+  readonly forgot?: false
 }
 
 export interface Send {
@@ -154,6 +173,7 @@ export interface Send {
 /**
  * Effects are carried out in order; writes reach the disk in order too. Whoever carries out a 'persist' makes it visible to PaxosStorage at
  * once, sends `whenDurable` only when it is durable (sync), and then reports `token`, if there is one. `sync: false` needs no fsync of its own.
+ * What still waits to be sent when 'members' comes is dropped: its ranks mean others.
  */
 export type Effect =
   | Send

@@ -165,7 +165,7 @@ describe('a cluster of processes', () => {
   test('up changes what there is, or says in a sentence why it cannot', async () => {
     await cluster.ok('down')
     const refused = async (...args: string[]): Promise<string> => (await cluster.run('up', '--detach', ...args)).stderr
-    expect(await refused('--mons', '5')).toMatch(/has 3 monitors for good, not 5/)
+    expect(await refused('--mons', '26')).toMatch(/25/)
     expect(await refused('--store', 'memory')).toMatch(/the store 'block' for good/)
     expect(await refused('--size', '2')).toMatch(/made with pools of size 3, not 2/)
     expect(await refused('--mds', '0')).toMatch(/needs a metadata server/)

@@ -2,7 +2,7 @@
 
 /** `*` is any one word, and `/` any path: without one, `fs rm` removes a file system. */
 const allowed: readonly string[] = [
-  'cluster ls|kill|start|pause|resume|partition|heal|inject|add-osd|add-mds|add-rgw',
+  'cluster ls|kill|start|pause|resume|partition|heal|inject|add-osd|add-mon|add-mds|add-rgw',
   'osd out|in|down|reweight|set|unset|scrub|deep-scrub|repair',
   'osd pool ls|create|rm|rename|set|set-quota|application|mksnap|rmsnap',
   'osd erasure-code-profile ls|get|set',

@@ -38,7 +38,7 @@ import { RecentMaps } from './recent-maps.ts'
 import { poolStats, statfs } from './statistics.ts'
 
 export interface CephClientsHost extends LinkHost {
-  readonly rank: number
+  rank(): number
   readonly clock: Clock
   readonly services: Services
   isReadable(): boolean
@@ -97,7 +97,7 @@ export class CephClients {
     if (wanted.topics.some(([topic]) => topic === 'mgrmap')) this.#manage(link)
   }
   #manage(link: Link): void {
-    const self = MonMap.fromPb(this.#services.monmap.map).byRank(this.#host.rank)
+    const self = MonMap.fromPb(this.#services.monmap.map).byRank(this.#host.rank())
     if (!self || link.closed) return
     this.#managed.set(link.globalId, link)
     link.onEnd = () => {

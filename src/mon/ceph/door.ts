@@ -12,14 +12,9 @@ import { CephClients } from './clients.ts'
 import { MANAGER_NONCE } from './manager.ts'
 
 type Parts = Pick<DoorParts, 'env' | 'options' | 'log'> & { readonly services: Services; readonly monSecret: Uint8Array }
-type Monitor = Pick<KeyHost, 'lookupKey'> & { readonly isReadable: boolean; readonly addr: Endpoint }
+type Monitor = Pick<KeyHost, 'lookupKey'> & { readonly isReadable: boolean; readonly addr: Endpoint; readonly rank: number }
 
-export function cephDoor(
-  { env, options, log, services, monSecret }: Parts,
-  rank: number,
-  monitor: Monitor,
-  sessions: ClientSessions,
-): CephDoor {
+export function cephDoor({ env, options, log, services, monSecret }: Parts, monitor: Monitor, sessions: ClientSessions): CephDoor {
   const sealing = () => services.auth.secrets('osd').at(-2)
   const auth = authenticateByKey({
     env,
@@ -35,6 +30,15 @@ export function cephDoor(
       return sealTicket(secret, contents, env.random)
     },
   })
+  // A monitor's rank falls when one before it is removed; one that has none serves nobody.
+  const rank = (): number => Math.max(0, monitor.rank)
+  const self = (kind: DoorParts['self']['kind'], nonce: number): DoorParts['self'] => ({
+    kind,
+    nonce,
+    get id() {
+      return rank()
+    },
+  })
   const clients = new CephClients({ log, rank, clock: env.clock, services, sessions, isReadable: () => monitor.isReadable })
   const openForManager = (blob: Uint8Array) => {
     const ticket = openTicket(() => monSecret, blob, 0)
@@ -42,7 +46,7 @@ export function cephDoor(
     return ticket && { ...ticket, isGood: () => true }
   }
   const manager: DoorParts['also'] = {
-    self: { kind: EntityKind.mgr, id: rank, nonce: MANAGER_NONCE },
+    self: self(EntityKind.mgr, MANAGER_NONCE),
     auth: authenticateByTicket({ openTicket: openForManager }, env.random),
     serve: (session) => clients.serveAsManager(session),
   }
@@ -50,10 +54,10 @@ export function cephDoor(
     env,
     options,
     log,
-    self: { kind: EntityKind.mon, id: rank, nonce: 0 },
+    self: self(EntityKind.mon, 0),
     auth,
     serve: (session) => clients.serve(session),
     also: manager,
-    signpost: (client) => signpost(monitor.addr, rank, client, cephMonMap(MonMap.fromPb(services.monmap.map))),
+    signpost: (client) => signpost(monitor.addr, rank(), client, cephMonMap(MonMap.fromPb(services.monmap.map))),
   })
 }

@@ -5,7 +5,8 @@ import { AnswerService } from './cluster/answers.ts'
 import { type ConfigService, createConfigService } from './cluster/config.ts'
 import { createConfigKeyService } from './cluster/config-key.ts'
 import { createLogService, type LogService } from './cluster/log.ts'
-import { createMonMapService, type MonMapRecord, type MonMapService, type MonPlace } from './cluster/monmap.ts'
+import { createMonMapService, type MonMapService } from './cluster/monmap.ts'
+import type { MonMapRecord, SeatedPlace } from './cluster/places.ts'
 import { fsAuthorizeCommand } from './commands/fs/authorize.ts'
 import { reportCommand } from './commands/report.ts'
 import type { Command, MonService } from './common/service.ts'
@@ -13,7 +14,7 @@ import { createMapServices, type MapServices } from './map-services.ts'
 
 export interface ServiceSeeds {
   readonly monmap: MonMapRecord
-  readonly places?: readonly MonPlace[] | undefined
+  readonly places?: readonly SeatedPlace[] | undefined
   readonly keyring: ReadonlyMap<string, Entity>
   readonly config: Readonly<Record<string, string | number | boolean>>
   readonly codec: KeyringCodec

@@ -36,6 +36,7 @@ describe('commands', () => {
       'kill osd.0 --signal TERM',
       'start osd.0',
       'add-osd',
+      'add-mon',
       'add-mds',
       'add-rgw',
       'kill rgw.a',

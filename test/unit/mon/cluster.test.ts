@@ -179,7 +179,9 @@ describe("a monitor's data directory", () => {
     await expect(again).rejects.toMatchObject({ code: 'EEXIST' })
     await expect(open(c, 'b', 'a')).rejects.toMatchObject({ code: 'EINVAL', message: expect.stringContaining('mon.a') })
     await expect(open(c, 'a', 'nowhere')).rejects.toMatchObject({ code: 'ENOENT' })
-    await expect(mkfsMonitor({ env: c.env, dataDir: c.dataDir('z'), name: 'z', monmap, keyring: c.keyring })).rejects.toMatchObject({
+    await expect(
+      mkfsMonitor({ env: c.env, dataDir: c.dataDir('z'), name: 'z', monmap: { ...monmap, mons: [] }, keyring: c.keyring }),
+    ).rejects.toMatchObject({
       code: 'EINVAL',
     })
   })

@@ -28,7 +28,7 @@ describe('who may speak to a monitor', () => {
       ['client.admin', new Uint8Array(32)],
       ['client.nobody', new Uint8Array(32)],
       ['mon.b', new Uint8Array(32)],
-      ['mon.z', cluster.keyring.get('mon.' as EntityName)?.key as Uint8Array],
+      ['mon.z', cluster.keyring.get('client.admin' as EntityName)?.key as Uint8Array],
     ] as const) {
       const client = connect(name, 'a', secret)
       await until(`${name} is refused`, () => client.resets.length > 0)

@@ -44,7 +44,7 @@ describe('a damaged monitor', () => {
     expect(store.keys('s')).toEqual([])
     // The copy that it gets from the others ends it.
     const entries = [{ prefix: 's', key: 'k9', value: utf8('9') }]
-    await world.run(store.persist({ electionEpoch: 1010, replace: { entries, valuesFrom: 9, values: [value(9)] } }, true))
+    await world.run(store.persist({ electionEpoch: 1010, forgot: false, replace: { entries, valuesFrom: 9, values: [value(9)] } }, true))
     expect(store.paxosState()).toMatchObject({ forgot: false, lastCommitted: 9, electionEpoch: 1010 })
   })
 

@@ -64,11 +64,11 @@ class Disk implements PaxosStorage {
       s.acceptedPn = w.acceptedPn
     }
     if (w.lastPn !== undefined) s.lastPn = w.lastPn
+    if (w.forgot === false) s.forgot = false
     if (w.pending) s.pending = w.pending
     if (w.replace) {
       this.applied = w.replace.entries.map((e) => new TextDecoder().decode(e.value))
       this.values = new Map(w.replace.values.map((v, i) => [w.replace!.valuesFrom + i, v]))
-      s.forgot = false
       s.firstCommitted = w.replace.valuesFrom
       s.lastCommitted = w.replace.valuesFrom + w.replace.values.length - 1
     }

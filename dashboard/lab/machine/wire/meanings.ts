@@ -106,6 +106,8 @@ export const meanings: Readonly<Record<MessageName, Meaning>> = {
   ),
   MonForwardReply: routine('map', 'The leader has dealt with a message that was passed on to it.', '领导者已处理完转发来的消息。'),
   MonMemory: routine('other', 'Statistics for a monitor that has joined the quorum.', '把统计信息交给刚加入法定人数的监视器。'),
+  MonJoin: notable('other', 'A new monitor asks to be added.', '新的监视器请求加入。'),
+  MonRefusal: notable('other', 'A monitor hears that it is not added now, or has been removed.', '监视器得知自己暂不能加入，或已被移除。'),
   OsdPing: routine('heartbeat', 'OSDs ping each other, and report a peer that stays silent.', 'OSD 互发心跳，并报告长时间沉默的同伴。'),
   PgQuery: notable('peering', 'A primary asks how far another copy has come, or for its log.', '主 OSD 询问另一副本的进度，或索取其日志。'),
   PgNotify: notable('peering', 'A copy tells the primary how far its log reaches.', '副本告诉主 OSD 自己的日志到了哪里。'),

@@ -3,43 +3,35 @@ import { pb } from '../../../../proto/mod.ts'
 import { stamp, version } from '../../../base/mod.ts'
 import { answer } from '../common/answer.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
-
-export type MonMapRecord = ReturnType<typeof pb.MonMap.decode>
+import { answerJoin, type MonMapChanges, membershipCommands } from './membership.ts'
+import { entryOf, type MonMapRecord, placed, type Seat, type SeatedPlace } from './places.ts'
 
 export interface MonMapService extends MonService {
   /** The committed map; before there is one, that of mkfs. */
   readonly map: MonMapRecord
+  /** The same, with every monitor where it was committed to be. */
+  readonly committed: MonMapRecord
+  /** Whether a committed map has had this seat, and the newest has it no more. */
+  isRemoved(seat: Seat): boolean
+  /** How many monitors an epoch had. */
+  countAt(epoch: number): number | undefined
+  /** As `refresh`, before the monitor knows who it is. */
+  load(store: StoreReader): void
 }
 
-/** Where a monitor listens now, whatever the maps say that were made before it moved. */
-export interface MonPlace {
-  readonly name: string
-  readonly host: string
-  readonly port: number
-  readonly grpcPort: number
-}
+export const LATEST_MONMAP = ['monmap', 'latest'] as const
 
-/** The map with the monitors at their places; itself when they are there already. */
-function placed(map: MonMapRecord, places: readonly MonPlace[]): MonMapRecord {
-  const at = (name: string | null | undefined): MonPlace | undefined => places.find((place) => place.name === name)
-  const isThere = map.mons.every(({ name, addr, grpcAddr }) => {
-    const place = at(name)
-    return !place || (addr?.host === place.host && addr.port === place.port && (!grpcAddr || grpcAddr.port === place.grpcPort))
-  })
-  if (isThere) return map
-  const mons = map.mons.map((mon) => {
-    const place = at(mon.name)
-    if (!place) return mon
-    const { host, port, grpcPort } = place
-    return { ...mon, addr: { ...mon.addr, host, port }, grpcAddr: mon.grpcAddr && { ...mon.grpcAddr, host, port: grpcPort } }
-  })
-  return { ...map, mons }
+export function monMapWrites(map: MonMapRecord): StoreWrite[] {
+  const value = pb.MonMap.encode(map)
+  const [prefix, latest] = LATEST_MONMAP
+  return [String(map.epoch), latest].map((key) => ({ op: 'put', prefix, key, value }))
 }
 
 /** @param places where the monitors have moved to since the map was made: the first leader makes that the map. */
-export function createMonMapService(seed: MonMapRecord, places: readonly MonPlace[] = []): MonMapService {
+export function createMonMapService(seed: MonMapRecord, places: readonly SeatedPlace[] = []): MonMapService {
   let map = placed(seed, places)
-  let hasMoved = false
+  let stored = seed
+  let history: MonMapRecord[] = []
   let pending: MonMapRecord | undefined
   let raw: Uint8Array | undefined
 
@@ -119,7 +111,31 @@ export function createMonMapService(seed: MonMapRecord, places: readonly MonPlac
       `dumped monmap epoch ${map.epoch}`,
     )
 
+  const load = (store: StoreReader): void => {
+    const bytes = store.get(...LATEST_MONMAP)
+    if (!bytes || bytes === raw) return
+    raw = bytes
+    stored = pb.MonMap.decode(bytes)
+    map = placed(stored, places)
+    history = store.keys('monmap').map((key) => pb.MonMap.decode(store.get('monmap', key) as Uint8Array))
+  }
+  const isRemoved = (seat: Seat): boolean => !entryOf(map, seat) && history.some((one) => entryOf(one, seat))
+  const changes: MonMapChanges = {
+    get map() {
+      return map
+    },
+    get isChanging() {
+      return pending !== undefined
+    },
+    isRemoved,
+    hasHad: (name) => history.some(({ mons }) => mons.some((m) => m.name === name)),
+    propose(next) {
+      pending = next
+    },
+  }
+
   const commands: Command[] = [
+    ...membershipCommands(changes),
     { prefix: 'mon stat', description: 'summarize monitor status', args: [], permission: 'r', run: stat },
     { prefix: 'mon dump', description: 'show the monmap', args: [], permission: 'r', run: dump },
     {
@@ -164,33 +180,30 @@ export function createMonMapService(seed: MonMapRecord, places: readonly MonPlac
     get map() {
       return map
     },
-    refresh(store: StoreReader) {
-      const bytes = store.get('monmap', 'latest')
-      if (!bytes || bytes === raw) return
-      raw = bytes
-      const committed = pb.MonMap.decode(bytes)
-      map = placed(committed, places)
-      hasMoved = map !== committed
+    get committed() {
+      return stored
     },
+    isRemoved,
+    messages: ['MonJoin'],
+    handle: (message, context) =>
+      message.type === 'MonJoin' ? answerJoin(changes, message.from.slice('mon.'.length), message.body, context) : [],
+    countAt: (epoch) => history.find((one) => one.epoch === epoch)?.mons.length,
+    load,
+    refresh: load,
     createInitial() {
       pending = placed(seed, places)
     },
     onElected({ nowMs }: MonContext) {
-      if (hasMoved) pending = { ...map, epoch: (map.epoch ?? 0) + 1, modifiedMs: nowMs }
+      if (raw && map !== stored) pending = { ...map, epoch: (map.epoch ?? 0) + 1, modifiedMs: nowMs }
     },
     onDeposed() {
       pending = undefined
     },
     hasPending: () => pending !== undefined,
     takePending(): StoreWrite[] {
-      if (!pending) return []
-      const value = pb.MonMap.encode(pending)
-      const key = String(pending.epoch)
+      const writes = pending ? monMapWrites(pending) : []
       pending = undefined
-      return [
-        { op: 'put', prefix: 'monmap', key, value },
-        { op: 'put', prefix: 'monmap', key: 'latest', value },
-      ]
+      return writes
     },
     versions: () => (raw ? { newest: map.epoch, oldest: 1 } : { newest: 0, oldest: 0 }),
     publish(_topic, start) {

@@ -1,6 +1,6 @@
 // Advice for commands that `ceph` has and Sepiola has not, by the words that they begin with.
 const manager = (what: string): string => `there is no manager daemon: ${what}`
-const monitors = "a cluster keeps the monitors that it was made with ('sepiola up --mons N'); 'sepiola cluster kill mon.X' stops one"
+const elections = 'there is one way to elect a leader: the lowest rank of those that see one another'
 const subvolumes = "directories do the same: 'sepiola fs mkdir', 'fs quota set' and 'fs snap create'"
 const noMirrors = 'nothing is mirrored to other clusters'
 const noModule = (what: string): string => manager(`'${what}' with --format json tells programs the same`)
@@ -42,15 +42,12 @@ export const instead: Readonly<Record<string, string>> = {
   heap: "the daemons' memory is V8's: 'ps' shows how much they have",
   injectargs: "use 'sepiola tell DAEMON injectargs ...', or 'sepiola config set' for all",
 
-  'mon add': monitors,
-  'mon rm': monitors,
-  'mon remove': monitors,
-  'mon ok-to-add-offline': monitors,
-  'mon ok-to-rm': monitors,
-  'mon set-addrs': monitors,
-  'mon set-rank': 'ranks follow the order of the names',
+  'mon add disallowed_leader': elections,
+  'mon rm disallowed_leader': elections,
+  'mon set-addrs': "the monmap follows a monitor that is started at another address: 'sepiola up --port-base P'",
+  'mon set-rank': 'ranks follow the order in which the monitors were added',
   'mon set-weight': 'clients take whichever monitor answers first',
-  'mon set': 'there is one way to elect a leader: the lowest rank of those that see one another',
+  'mon set': elections,
   'mon scrub': "every record is checked when it is read: 'sepiola health detail' tells of damage",
   'mon enable-msgr2': "it is the only one of Ceph's protocols here, and on unless 'sepiola up' was given --no-ceph-protocol",
   'mon feature': released,

@@ -46,7 +46,7 @@ test('what is as it was asked for stays as it is', async () => {
     secretKey: 'S',
   }
   for (const asked of [{}, same, { portBase: 0, s3Port: 0 }, { options: { osd_pool_default_size: '2' } }]) {
-    expect(await changes(asked)).toEqual({ layout, newOsds: [], gone: [], options: {}, notes: [] })
+    expect({ ...(await changes(asked)), leastMons: undefined }).toEqual({ layout, newOsds: [], gone: [], options: {}, notes: [] })
   }
 })
 
@@ -95,7 +95,7 @@ test('a topology gets the OSDs that are missing', async () => {
 
 describe('refused', () => {
   const cases: readonly [asked: ClusterOptions, why: RegExp][] = [
-    [{ mons: 3 }, /1 monitor for good, not 3/],
+    [{ mons: 26 }, /number of monitors/],
     [{ store: 'memory' }, /'block' for good/],
     [{ size: 1 }, /pools of size 2, not 1/],
     [{ mds: 0 }, /needs a metadata server/],
