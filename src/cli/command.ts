@@ -28,14 +28,9 @@ const handlers: Record<string, () => Promise<Handler>> = {
     const [{ runRgw }, { radosgwAdminTool }] = await Promise.all([import('./rgw/run.ts'), import('./rgw/words.ts')])
     return (argv, _globals, io, connect) => runRgw(argv, io, connect, radosgwAdminTool)
   },
-  completion: async () => {
-    const { completionScript } = await import('./completion.ts')
-    return async (_argv, _globals, io) => {
-      io.out(completionScript())
-      return 0
-    }
-  },
+  completion: async () => (await import('./completion/run.ts')).runCompletion,
   lab: async () => (await import('./lab.ts')).runLab,
+  test: async () => (await import('./test.ts')).runTest,
   thrash: async () => (await import('./thrash.ts')).runThrash,
   locate: async () => (await import('./locate/run.ts')).runLocate,
   objectstore: async () => {

@@ -14,6 +14,7 @@ Start and break a cluster
   dashboard          the address and password of the page that shows it live
   cluster            ls, add-osd, add-mon, add-mds, add-rgw, rotate-key, kill, start, pause, resume, partition, heal, inject: its daemons, and faults on purpose
   thrash             break the cluster for N minutes under a load whose every answer is checked
+  test -- COMMAND    run a test suite of any language beside a cluster of its own
 
 Look and administer (as ceph)
   status, health, -w, quorum_status, df, versions, node ls, progress, report
@@ -36,7 +37,7 @@ Offline
   crushtool          compile, decompile and test CRUSH maps
   objectstore        fsck, list and export an OSD's store
 
-  completion         a script with which the shell completes commands: source <(sepiola completion)
+  completion         a script with which the shell completes commands and options: source <(sepiola completion)
 
 The cluster is found in --dir, else $SEPIOLA_DIR, else ./sepiola-data; or by --mon, or --conf FILE with 'mon host' and 'keyring'.
 Before a command also as ceph: --id NAME, --connect-timeout SECONDS, -i FILE, -o FILE, -s, -w, -W CHANNEL, --watch-debug, --verbose.
@@ -54,8 +55,7 @@ const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
 }
 const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   up: async () => upHelp,
-  completion: async () =>
-    'sepiola completion: a script for bash and zsh that completes commands; in ~/.bashrc: source <(sepiola completion)',
+  completion: async () => (await import('./completion/run.ts')).completionHelp,
   down: async () => 'sepiola down [--dir D]: stops all daemons of D cleanly',
   dashboard: async () => (await import('./dashboard.ts')).dashboardHelp,
   tell: async () =>
@@ -64,6 +64,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
       .map((tool) => toolHelp(tool, []))
       .join('\n'),
   lab: async () => (await import('./lab.ts')).labUsage,
+  test: async () => (await import('./test.ts')).testHelp,
   thrash: async () => (await import('./thrash.ts')).thrashUsage,
   locate: async () => (await import('./locate/target.ts')).locateUsage,
   objectstore: async () => (await import('./objectstore.ts')).objectstoreUsage,

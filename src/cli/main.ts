@@ -37,7 +37,7 @@ const makeIo = (format: CliIo['format']): CliIo => ({
 function cannotAnswer(error: NodeJS.ErrnoException): void {
   if (interrupted.signal.aborted) return
   // Whoever reads has seen enough: `sepiola osd dump | head -1`.
-  if (error.code === 'EPIPE') process.exit(0)
+  if (error.code === 'EPIPE') process.exit()
   writeSync(2, `sepiola: cannot write the answer: ${error.message}\n`)
   process.exit(FAILED)
 }

@@ -195,7 +195,7 @@ function turned<F extends string>(values: NoInfer<{ [K in F | `no-${F}`]?: strin
 }
 
 /** @throws UsageError. */
-function s3Options(values: S3Flags): Partial<ClusterOptions> {
+export function s3Options(values: S3Flags): Partial<ClusterOptions> {
   const { 's3-tls-cert': cert, 's3-tls-key': key, 's3-tls-ca': ca, 's3-anonymous': open = '' } = values
   const isTls = turned(values, 's3-tls')
   const hasFiles = cert !== undefined || key !== undefined || ca !== undefined

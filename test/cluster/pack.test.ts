@@ -1,15 +1,22 @@
 // The package that `npm pack` makes, installed into an empty folder: the command, the library and its types work.
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+// PACK_NODE names the Node that runs it (scripts/test-nodes.ts).
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
-import { root, run } from '../support/program.ts'
+import { exited, root, run, spawn } from '../support/program.ts'
+
+const PACKED_BYTES_MAX = 2_000_000
+const node = process.env['PACK_NODE'] ?? process.execPath
+const PATH = dirname(node) + delimiter + process.env['PATH']
 
 let dir: string
+let tarball: string
 let app: string
 const must = async (command: string, args: string[], cwd: string): Promise<string> => {
-  const { code, stdout, stderr } = await run(command, args, { cwd, timeoutMs: 240_000, env: { SEPIOLA_DIR: '' } })
+  const { code, stdout, stderr } = await run(command, args, { cwd, timeoutMs: 240_000, env: { SEPIOLA_DIR: '', PATH } })
   if (code !== 0) throw new Error(`${command} ${args.join(' ')} failed with ${code}: ${stderr || stdout}`)
   return stdout
 }
@@ -18,19 +25,39 @@ beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'sepiola-pack-'))
   app = join(dir, 'app')
   mkdirSync(app)
-  await must('npm', ['pack', '--pack-destination', dir], root)
-  const tarball = readdirSync(dir).find((name) => name.endsWith('.tgz')) as string
+  const packed = await run('npm', ['pack', '--pack-destination', dir], { cwd: root, timeoutMs: 240_000 })
+  expect(packed.code, packed.stderr).toBe(0)
+  tarball = join(dir, readdirSync(dir).find((name) => name.endsWith('.tgz')) as string)
   writeFileSync(join(app, 'package.json'), '{"name":"app","private":true,"type":"module"}')
-  await must('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', join(dir, tarball)], app)
+  await must('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts', tarball], app)
 }, 300_000)
 afterAll(() => rmSync(dir, { recursive: true, force: true }))
 
-test('npx sepiola up reaches HEALTH_OK and down ends it', async () => {
+test('it is small, and no install script compiles', () => {
+  expect(statSync(tarball).size).toBeLessThan(PACKED_BYTES_MAX)
+  const { packages } = JSON.parse(readFileSync(join(app, 'package-lock.json'), 'utf8')) as {
+    packages: Record<string, { hasInstallScript?: boolean }>
+  }
+  // The first finds its prebuilt binary, the second compares version numbers.
+  const harmless = ['node_modules/classic-level', 'node_modules/protobufjs']
+  expect(Object.keys(packages).filter((name) => packages[name]?.hasInstallScript && !harmless.includes(name))).toEqual([])
+})
+
+test('npx sepiola up reaches HEALTH_OK, serves its page and SFTP, and down ends it', async () => {
   const common = ['--dir', join(dir, 'data')]
   const out = await must('npx', ['sepiola', 'up', ...common, '--mons', '1', '--detach', '--port-base', '0', '--s3-port', '0'], app)
-  expect(out).toMatch(/^HEALTH_OK/)
-  expect(await must('npx', ['sepiola', 'status', ...common], app)).toMatch(/HEALTH_OK/)
-  await must('npx', ['sepiola', 'down', ...common], app)
+  const program = join(app, 'node_modules', '.bin', 'sepiola')
+  const sftp = spawn(node, [program, 'fs', 'serve', '--sftp', '--port', '0', ...common], { stdio: ['ignore', 'pipe', 'inherit'] })
+  try {
+    expect(out).toMatch(/^HEALTH_OK/)
+    expect(String(await Promise.race([once(sftp.stdout, 'data'), exited(sftp)]))).toMatch(/sftp/i)
+    const page = /dashboard +(http:\/\/[^/\s]+)/.exec(out)?.[1]
+    for (const file of ['main.js', 'program/lab.js']) expect((await fetch(`${page}/${file}`, { method: 'HEAD' })).status).toBe(200)
+  } finally {
+    sftp.kill()
+    await exited(sftp)
+    await must(node, [program, 'down', ...common], app)
+  }
 }, 120_000)
 
 test('a program embeds a cluster', async () => {
@@ -46,7 +73,7 @@ test('a program embeds a cluster', async () => {
      await rados.close()
      await cluster.stop()`,
   )
-  expect(await must(process.execPath, ['embed.mjs'], app)).toBe('hello true\n')
+  expect(await must(node, ['embed.mjs'], app)).toBe('hello true\n')
 }, 60_000)
 
 test('CommonJS programs load it with require()', async () => {
@@ -54,7 +81,7 @@ test('CommonJS programs load it with require()', async () => {
     join(app, 'load.cjs'),
     "console.log(typeof require('sepiola').Cluster.start, typeof require('sepiola/librados').Rados.connect)",
   )
-  expect(await must(process.execPath, ['load.cjs'], app)).toBe('function function\n')
+  expect(await must(node, ['load.cjs'], app)).toBe('function function\n')
 }, 60_000)
 
 test.each([
@@ -76,7 +103,7 @@ test.each([
      }
      await mine()`,
     )
-    const { code, stderr } = await run(process.execPath, ['uncaught.mjs'], { cwd: app })
+    const { code, stderr } = await run(node, ['uncaught.mjs'], { cwd: app })
     expect(code).toBe(1)
     expect(stderr).toMatch(said)
     expect(stderr).toMatch(/at async mine .*uncaught\.mjs:7/)
@@ -99,7 +126,20 @@ test('every export resolves, with its types', async () => {
       .sort(),
   )
   const specifiers = rooms.map(([name]) => `sepiola${name.slice(1)}`)
-  await must(process.execPath, ['--input-type=module', '-e', specifiers.map((s) => `await import('${s}')`).join(';')], app)
+  await must(
+    node,
+    [
+      '--input-type=module',
+      '-e',
+      `const require = (await import('node:module')).createRequire(import.meta.url)
+    for (const name of ${JSON.stringify(specifiers)}) {
+      const [required, imported] = [require(name), await import(name)]
+      if (Object.keys(imported).some((key) => imported[key] !== required[key])) throw new Error(name + ' is loaded twice')
+    }`,
+    ],
+    app,
+  )
+  writeFileSync(join(app, 'types.cts'), "import { Image } from 'sepiola/rbd'\nexport const wrong: number = Image\n")
   writeFileSync(
     join(app, 'types.ts'),
     `import { Cluster } from 'sepiola'\nimport type { Rados, IoCtx } from 'sepiola/librados'\nconst start: typeof Cluster.start = Cluster.start\nexport async function use(r: Rados): Promise<IoCtx> { void start; return r.openPool('x') }\nexport const wrong: number = Cluster.start\n`,
@@ -112,7 +152,7 @@ test('every export resolves, with its types', async () => {
       '--noEmit',
       '--strict',
       '--module',
-      'nodenext',
+      'node16',
       '--target',
       'es2024',
       '--lib',
@@ -120,8 +160,12 @@ test('every export resolves, with its types', async () => {
       '--skipLibCheck',
       'false',
       'types.ts',
+      'types.cts',
     ],
     { cwd: app },
   )
-  expect(stdout.split('\n').filter((line) => /error TS/.test(line))).toEqual([expect.stringMatching(/^types\.ts\(5,14\): error TS2322/)])
+  expect(stdout.split('\n').filter((line) => /error TS/.test(line))).toEqual([
+    expect.stringMatching(/^types\.cts\(2,14\): error TS2322/),
+    expect.stringMatching(/^types\.ts\(5,14\): error TS2322/),
+  ])
 }, 60_000)

@@ -70,6 +70,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
   'src/cli': {
     common: [],
     ceph: ['common', 'rgw'],
+    completion: ['.', 'common', 'ceph', 'fs', 'rados', 'rbd', 'rgw'],
     fs: ['common', 'ceph'],
     locate: ['common'],
     rados: ['common'],
@@ -487,11 +488,13 @@ describe('imports', () => {
     expect(lines(problems)).toBe('')
   })
 
-  test('env/node is for entry points and cluster/; librados loads it only when it is given no Env; env/sim is for simulations', () => {
+  test('env/node is for entry points and cluster/; librados loads it only when it is given no Env, cephfs for node:vfs; env/sim is for simulations', () => {
     const problems = local.flatMap((i) => {
       const to = target(i)
       if (to.startsWith('src/env/node/') && roomOf(i.from) !== 'env') {
-        const allowed = ['cluster', 'cli'].includes(roomOf(i.from)) || (i.dynamic && roomOf(i.from) === 'librados')
+        const isLate = i.typeOnly || i.dynamic
+        const loadsItself = roomOf(i.from) === 'librados' ? i.dynamic : isLate && i.from.startsWith('src/cephfs/node/vfs')
+        const allowed = ['cluster', 'cli'].includes(roomOf(i.from)) || loadsItself
         return allowed ? [] : [`${i.from} may not import env/node`]
       }
       return to.startsWith('src/env/sim/') && !/^(src\/env\/sim|cluster\/simulation|dashboard\/lab)\//.test(i.from)

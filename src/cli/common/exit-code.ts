@@ -12,6 +12,7 @@ const plain: ReadonlySet<string> = new Set([
   'cluster',
   'thrash',
   'lab',
+  'test',
   'rados',
   'locate',
   'objectstore',

@@ -94,7 +94,8 @@ export function takeGlobals(argv: readonly string[], environment: NodeJS.Process
   let help = false
   for (let i = 0; i < argv.length; i++) {
     const word = argv[i] as string
-    if (word === '--') {
+    // Behind `test` stands another program's command line.
+    if (word === '--' || rest[0] === 'test') {
       rest.push(...argv.slice(i))
       break
     }
@@ -129,6 +130,8 @@ function wordsOf(found: Found, rest: readonly string[]): string[] {
   return [...(found['status'] ? ['status'] : rest), ...files]
 }
 
+export const defaultDir = (environment: NodeJS.ProcessEnv): string => environment['SEPIOLA_DIR'] || './sepiola-data'
+
 function globalsOf(found: Found, help: boolean, environment: NodeJS.ProcessEnv): Globals {
   const format = found['format'] ?? 'plain'
   if (format !== 'plain' && format !== 'json' && format !== 'json-pretty')
@@ -136,7 +139,7 @@ function globalsOf(found: Found, help: boolean, environment: NodeJS.ProcessEnv):
   const seconds = wholeNumber('--connect-timeout', found['connectTimeout'], 0, 0, 86_400)
   const watched = found['channel'] !== undefined || found['level'] !== undefined
   return {
-    dir: found['dir'] ?? (environment['SEPIOLA_DIR'] || './sepiola-data'),
+    dir: found['dir'] ?? defaultDir(environment),
     mon: found['mon'],
     keyring: found['keyring'],
     tlsCa: found['tlsCa'],

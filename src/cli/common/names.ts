@@ -2,5 +2,17 @@
 export const toolNames = ['cluster', 'fs', 'rados', 'rbd', 'radosgw-admin'] as const
 export type ToolName = (typeof toolNames)[number]
 
-export const ownCommands = ['up', 'completion', 'down', 'dashboard', 'tell', 'thrash', 'lab', 'locate', 'objectstore', 'crushtool'] as const
+export const ownCommands = [
+  'up',
+  'completion',
+  'down',
+  'dashboard',
+  'tell',
+  'test',
+  'thrash',
+  'lab',
+  'locate',
+  'objectstore',
+  'crushtool',
+] as const
 export type OwnCommand = (typeof ownCommands)[number]

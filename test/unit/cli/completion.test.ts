@@ -1,20 +1,60 @@
-// The shell completes commands from the script alone.
-import { execFileSync } from 'node:child_process'
-import { expect, test } from 'vitest'
-import { completionScript } from '../../../src/cli/completion.ts'
+// Shells complete commands and options from the script alone.
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { ownCommands } from '../../../src/cli/common/names.ts'
+import { completionScript } from '../../../src/cli/completion/run.ts'
 
-/** What bash would offer for the last of these words. */
-function offered(...words: string[]): string[] {
-  const list = ['sepiola', ...words].map((word) => `'${word}'`).join(' ')
-  const script = `${completionScript()}\nCOMP_WORDS=(${list}); COMP_CWORD=${words.length}; _sepiola; printf '%s\\n' "\${COMPREPLY[@]}"`
-  return execFileSync('bash', ['-c', script], { encoding: 'utf8' }).trim().split('\n')
+const home = mkdtempSync(join(tmpdir(), 'sepiola-completion-'))
+afterAll(() => rmSync(home, { recursive: true }))
+
+/** What is typed behind `sepiola `, and what is offered. */
+const cases: Readonly<Record<string, string>> = {
+  'osd pool cr': 'create',
+  ra: 'rados radosgw-admin',
+  'rbd snap r': 'rename rm rollback',
+  '--dir /x rados -p data listo': 'listomapkeys listomapvals',
+  'help osd crush rule create-': 'create-erasure create-replicated create-simple',
+  'osd pool create x': '',
+  '--dir ra': '',
+  'test --osds 1 --b': '--bucket',
+  'test --d': '--dashboard',
+  'test -- ls --b': '',
+  'up --s3-tls-c': '--s3-tls-ca --s3-tls-cert',
+  'cluster kill osd.1 --s': '--signal',
+  'status --fo': '--format',
+  'completion f': 'fish',
 }
 
-test('each word is completed from those before it, whatever options stand between', () => {
-  expect(offered('osd', 'pool', 'cr')).toEqual(['create'])
-  expect(offered('ra')).toEqual(['rados', 'radosgw-admin'])
-  expect(offered('rbd', 'snap', 'r')).toEqual(['rename', 'rm', 'rollback'])
-  expect(offered('--dir', '/x', 'rados', '-p', 'data', 'listo')).toEqual(['listomapkeys', 'listomapvals'])
-  expect(offered('help', 'osd', 'crush', 'rule', 'create-')).toEqual(['create-erasure', 'create-replicated', 'create-simple'])
-  expect(offered('osd', 'pool', 'create', 'x')).toEqual([''])
+const words = (line: string): string => `COMP_WORDS=(sepiola ${line}); COMP_CWORD=${line.split(' ').length}`
+/** Prints on one line what the shell offers. */
+const shells: Readonly<Record<string, { program: string[]; file: string; ask(line: string): string }>> = {
+  bash: { program: ['bash'], file: 'a.bash', ask: (line) => `${words(line)}; _sepiola; echo "\${COMPREPLY[*]}"` },
+  // As zsh's own compgen calls it.
+  zsh: { program: ['zsh', '-f'], file: 'a.zsh', ask: (line) => `(setopt ksharrays; ${words(line)}; _sepiola; echo "\${COMPREPLY[*]}")` },
+  fish: { program: ['fish', '-N'], file: 'a.fish', ask: (line) => `echo (complete -C 'sepiola ${line}')` },
+  powershell: {
+    program: ['pwsh', '-NoProfile', '-File'],
+    file: 'a.ps1',
+    ask: (line) => `(TabExpansion2 'sepiola ${line}' ${line.length + 8}).CompletionMatches.CompletionText -join ' '`,
+  },
+}
+
+test.for(Object.entries(shells))('%s completes each word from those before it', { timeout: 60_000 }, async ([name, shell], context) => {
+  const [program = '', ...args] = shell.program
+  writeFileSync(join(home, shell.file), [await completionScript(name), ...Object.keys(cases).map(shell.ask)].join('\n'))
+  const env = { PATH: process.env['PATH'], HOME: home, POWERSHELL_TELEMETRY_OPTOUT: '1', POWERSHELL_UPDATECHECK: 'Off' }
+  const { error, stdout, stderr } = spawnSync(program, [...args, shell.file], { cwd: home, env, encoding: 'utf8' })
+  if (error) process.stderr.write(`completion in ${name} is skipped: it needs ${program}\n`)
+  context.skip(error !== undefined, `it needs ${program}`)
+  const offered = stdout.split('\n')
+  expect(Object.fromEntries(Object.keys(cases).map((line, n) => [line, offered[n]])), stderr).toEqual(cases)
+})
+
+test('every command of its own is known, and an unknown shell is wrong usage', async () => {
+  const script = await completionScript()
+  expect(ownCommands.filter((name) => !script.includes(`\n${name} :`))).toEqual([])
+  await expect(completionScript('csh')).rejects.toThrow("there is no completion for 'csh'")
 })

@@ -1,0 +1,56 @@
+// The GitHub Action's step (action.yml): starts a cluster, and hands its variables and the command to the later steps of the job.
+import { spawnSync } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { appendFileSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type * as cluster from '../cluster/mod.ts'
+import { shellWord } from '../src/base/shell-word.ts'
+
+const program = join(import.meta.dirname, '..', 'dist', 'sepiola.js')
+const { applyVariables, readLayout, variablesOf }: typeof cluster = await import(new URL('../dist/cluster.js', import.meta.url).href)
+
+function fail(text: string, code: number): never {
+  console.log(`::error::${text.trim().replace(/[%\r\n]/g, encodeURIComponent)}`)
+  process.exit(code)
+}
+const fileOf = (name: string): string => process.env[name] || fail(`${name} is not set: this is a step of a GitHub Action`, 2)
+const files = { env: fileOf('GITHUB_ENV'), output: fileOf('GITHUB_OUTPUT'), path: fileOf('GITHUB_PATH') }
+
+function tell(file: string, values: Readonly<Record<string, string>>): void {
+  const end = randomUUID()
+  for (const [name, value] of Object.entries(values)) appendFileSync(file, `${name}<<${end}\n${value}\n${end}\n`)
+}
+
+const args = process.env['INPUT_ARGS']?.match(/\S+/g) ?? []
+const buckets = process.env['INPUT_BUCKETS']?.match(/[^\s,]+/g) ?? []
+const home = mkdtempSync(join(process.env['RUNNER_TEMP'] || tmpdir(), 'sepiola-'))
+// The last of two equal options counts.
+const defaults = ['--dir', join(home, 'cluster'), '--mons', '1', '--store', 'memory', '--port-base', '0', '--s3-port', '0']
+if (!args.some((arg) => arg.startsWith('--dashboard'))) defaults.push('--no-dashboard')
+if (buckets.length > 0) defaults.push(`--bucket=${buckets.join(',')}`)
+const up = spawnSync(process.execPath, [program, 'up', ...defaults, ...args, '--detach', '--format', 'json'], { encoding: 'utf8' })
+if (up.status !== 0) fail(up.stderr || 'sepiola up has failed', up.status ?? 1)
+
+const { dir, health } = JSON.parse(up.stdout) as { dir: string; health: string }
+const layout = readLayout(dir)
+const variables = variablesOf(dir, layout)
+const secrets = [variables['AWS_SECRET_ACCESS_KEY'] ?? [], (layout.s3.users ?? []).map((user) => user.secretAccessKey)].flat()
+for (const secret of secrets) console.log(`::add-mask::${secret.replaceAll('%', '%25')}`)
+process.stderr.write(up.stderr)
+
+const after = { ...process.env }
+applyVariables(after, variables)
+// A step cannot unset a variable. An empty token counts as none, but an empty profile as one that is missing.
+const emptied = Object.keys(process.env).filter((name) => !(name in after) && !name.endsWith('_PROFILE'))
+const changed = Object.entries(after).filter(([name, value]) => name in variables || value !== process.env[name])
+tell(files.env, Object.fromEntries([...emptied.map((name) => [name, '']), ...changed]))
+const endpoint = variables['AWS_ENDPOINT_URL'] ?? ''
+tell(files.output, { endpoint, dir })
+
+const bin = join(home, 'bin')
+mkdirSync(bin)
+writeFileSync(join(bin, 'sepiola'), `#!/bin/sh\nexec ${shellWord(process.execPath)} ${shellWord(program)} "$@"\n`, { mode: 0o755 })
+writeFileSync(join(bin, 'sepiola.cmd'), `@"${process.execPath}" "${program}" %*\r\n`)
+appendFileSync(files.path, `${bin}\n`)
+console.log(`${health} in ${dir}${endpoint && `; S3 is at ${endpoint}`}`)

@@ -1,0 +1,37 @@
+// The commands and their options, read from the usage that `sepiola help` prints: a new one is completed as soon as it has its help.
+import { cephTool } from '../ceph/tool.ts'
+import { clusterTool } from '../cluster-usage.ts'
+import { ownCommands } from '../common/names.ts'
+import type { Tool } from '../common/tool.ts'
+import { fsTool } from '../fs/usage.ts'
+import { helpFor } from '../help.ts'
+import { radosTool } from '../rados/usage.ts'
+import { rbdTool } from '../rbd/words.ts'
+import { radosgwAdminTool, rgwTool } from '../rgw/words.ts'
+
+/** Second words that no tool lists. */
+const more = [
+  ...['fsck', 'list', 'export'].map((word) => `objectstore ${word}`),
+  ...['bash', 'zsh', 'fish', 'powershell'].map((word) => `completion ${word}`),
+  'help',
+]
+
+/** A line for each command, sorted: `osd pool create :--size --rule`. */
+export async function commandTable(): Promise<string> {
+  const of = (tool: Tool): [string, string][] =>
+    Object.entries(tool.usages).map(([name, usage]) => [tool.name === '' ? name : `${tool.name} ${name}`, usage])
+  // The lines that begin with the command or with an option; sentences speak of other commands' options too.
+  const own = ownCommands.map(async (name): Promise<[string, string]> => {
+    const lines = (await helpFor([name])).match(/^ *(usage: )?(sepiola |--).*/gm) ?? []
+    return [name, lines.map((line) => line.trim().replace(/ {2}.*/, '')).join(' ')]
+  })
+  const usages = new Map([
+    ...more.map((name): [string, string] => [name, '']),
+    ...(await Promise.all(own)),
+    ...[cephTool, clusterTool, radosTool, rbdTool, fsTool, rgwTool, radosgwAdminTool].flatMap(of),
+  ])
+  return [...usages]
+    .map(([name, usage]) => `${name} :${[...new Set(usage.match(/(?<![\w-])--[a-z][\w-]*/g))].join(' ')}`)
+    .sort()
+    .join('\n')
+}

@@ -1,0 +1,114 @@
+// `sepiola test`: runs a command of any language beside a cluster of its own, which ends with it.
+import { parseArgs } from 'node:util'
+import { applyVariables, Cluster, type ClusterOptions } from '../../cluster/mod.ts'
+import { SepiolaError } from '../base/mod.ts'
+import { runCommand, sweepAfterEnd } from '../env/node/mod.ts'
+import { defaultDir, type Globals, parseFlags, wholeNumber } from './common/globals.ts'
+import { type CliIo, UsageError } from './common/io.ts'
+import { dashboardLines } from './dashboard.ts'
+import { s3Options } from './up.ts'
+
+const testUsage =
+  'sepiola test [--bucket NAME,...] [--s3-user UID[,ACCESS,SECRET]]... [--access-key A --secret-key S] [--s3-port P] [--s3-host ADDRESS] [--s3-domain NAME,...] [--s3-region REGION] [--s3-tls] [--s3-anonymous [BUCKET,...]] [--mons 1] [--osds 3] [--mds 0] [--rgw 1] [--size 3] [--store memory|block] [--option NAME=VALUE]... [--processes] [--dashboard] -- COMMAND [ARGUMENT...]'
+
+export const testHelp = `${testUsage}
+Starts an empty cluster in memory and on free ports, runs COMMAND, and takes the cluster away. COMMAND finds it by AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID,
+AWS_SECRET_ACCESS_KEY and AWS_REGION, by SEPIOLA_DIR and by CEPH_CONF. No shell reads COMMAND: for pipes and variables, run sh -c '...'.
+  --processes    each daemon is a process, for COMMAND to break with 'sepiola cluster kill', 'inject' and the like
+  --dashboard    serves the cluster's page, and names it on stderr
+The other options are those of 'sepiola up'.
+Exit code: that of COMMAND; 128 and the number of a signal that ended it; 127 if there is no such program, 126 if it cannot be run; 1 if no cluster started.`
+
+const text = { type: 'string' } as const
+const texts = { type: 'string', multiple: true } as const
+const flags = {
+  ...{ mons: text, osds: text, mds: text, rgw: text, size: text, store: text, option: texts },
+  ...{ 'access-key': text, 'secret-key': text, bucket: texts, 's3-user': texts, 's3-anonymous': text },
+  ...{ 's3-port': text, 's3-host': text, 's3-domain': texts, 's3-region': text },
+  's3-tls': { type: 'boolean' },
+  processes: { type: 'boolean' },
+  dashboard: { type: 'boolean' },
+  help: { type: 'boolean', short: 'h' },
+} as const
+
+/** As a shell ends. */
+const NOT_FOUND = 127
+const CANNOT_RUN = 126
+
+/** Its value may be left out. */
+const withAnonymousValue = (argv: readonly string[]): string[] =>
+  argv.map((arg, n) => (arg === '--s3-anonymous' && (argv[n + 1] ?? '-').startsWith('-') ? `${arg}=*` : arg))
+
+function clusterOptions(values: ReturnType<typeof parseFlags<typeof flags>>['values']): ClusterOptions {
+  const { store = 'memory' } = values
+  if (store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
+  const number = (name: 'mons' | 'osds' | 'mds' | 'rgw' | 'size' | 's3-port', min: number, max: number): number | undefined =>
+    values[name] === undefined ? undefined : wholeNumber(`--${name}`, values[name], 0, min, max)
+  const options = (values.option ?? []).map((pair) => {
+    const at = pair.indexOf('=')
+    if (at < 1) throw new UsageError(`--option takes NAME=VALUE, not '${pair}'`)
+    return [pair.slice(0, at), pair.slice(at + 1)]
+  })
+  return {
+    mons: number('mons', 1, 25) ?? 1,
+    osds: number('osds', 1, 100),
+    mds: number('mds', 0, 16),
+    rgw: number('rgw', 0, 16),
+    size: number('size', 1, 10),
+    s3Port: number('s3-port', 0, 65_535),
+    options: Object.fromEntries(options),
+    store,
+    accessKey: values['access-key'],
+    secretKey: values['secret-key'],
+    ...s3Options(values),
+    mode: values.processes ? 'processes' : 'inline',
+    dashboard: values.dashboard ?? false,
+  }
+}
+
+/** The command begins behind `--`, or at the first word that is no option: yarn and PowerShell take a `--` away. */
+function split(argv: readonly string[]): { own: readonly string[]; command: readonly string[] } {
+  const { tokens } = parseArgs({ args: withAnonymousValue(argv), options: flags, strict: false, tokens: true })
+  const first = tokens.find(({ kind }) => kind !== 'option')
+  const at = first?.index ?? argv.length
+  return { own: withAnonymousValue(argv.slice(0, at)), command: argv.slice(first?.kind === 'option-terminator' ? at + 1 : at) }
+}
+
+export async function runTest(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
+  const { own, command } = split(argv)
+  const namesCluster =
+    globals.dir !== defaultDir(process.env) || globals.mon !== undefined || own.some((word) => /^--(dir|mon)(=|$)/.test(word))
+  if (namesCluster) throw new UsageError("test makes a cluster of its own, and takes no --dir or --mon: 'sepiola up' makes one that stays")
+  // The whole usage would hide the sentence.
+  const usage = "sepiola test [OPTIONS] -- COMMAND; 'sepiola help test' lists the options"
+  const { values } = parseFlags(own, flags, { min: 0, max: 0, usage })
+  if (values.help) {
+    io.out(`${testHelp}\n`)
+    return 0
+  }
+  if (command.length === 0) throw new UsageError(`the command is missing; usage: ${usage}`)
+  const cluster = await Cluster.start({ ...clusterOptions(values), signal: io.signal, onWarning: io.err })
+  // Daemons in processes of their own see to that themselves.
+  const callOff = values.processes ? undefined : sweepAfterEnd(cluster.dir)
+  try {
+    if (cluster.hasDashboard) for (const line of dashboardLines(cluster.dashboard)) io.err(line)
+    return await runBeside(cluster, command, io)
+  } finally {
+    await cluster.stop()
+    await callOff?.()
+  }
+}
+
+async function runBeside(cluster: Cluster, command: readonly string[], io: CliIo): Promise<number> {
+  const env = { ...process.env }
+  applyVariables(env, cluster.env)
+  io.signal.throwIfAborted()
+  try {
+    return await runCommand(command, { env })
+  } catch (error) {
+    if (!(error instanceof SepiolaError)) throw error
+    const isLine = error.code === 'ENOENT' && /[\s=]/.test(command[0] ?? '')
+    io.err(`sepiola: ${error.message}${isLine ? "; no shell reads the command: for that, run sh -c '...'" : ''}`)
+    return error.code === 'ENOENT' ? NOT_FOUND : CANNOT_RUN
+  }
+}
