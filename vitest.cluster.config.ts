@@ -1,13 +1,15 @@
 import { defineConfig } from 'vitest/config'
 import { longestFirst } from './test/support/longest-first.ts'
+import { pastShims } from './test/support/past-shims.ts'
 
 const LONG = [
   'samples',
-  'thrash',
-  'ceph-test',
   'up',
-  'linearizable',
+  'ceph-test',
+  'pack',
+  'thrash',
   'powercut',
+  'linearizable',
   'embedded',
   'sync-under-kills',
   'nbd-guest',
@@ -24,6 +26,7 @@ export default defineConfig({
   test: {
     include: ['test/cluster/**/*.test.ts', 'test/clients/**/*.test.ts', 'test/samples/**/*.test.ts', 'test/browser/**/*.test.ts'],
     setupFiles: ['test/support/setup.ts'],
+    env: { PATH: pastShims(process.env['PATH'] ?? '') },
     testTimeout: 240_000,
     hookTimeout: 120_000,
     maxWorkers: 3,

@@ -10,7 +10,9 @@ import { Image, RBD } from '../../src/rbd/mod.ts'
 import { joinParent } from '../../src/rbd/records/children.ts'
 import { setSnap } from '../../src/rbd/records/header.ts'
 import { CephPrograms, lacks } from '../support/ceph-programs.ts'
+import { commandsInside } from '../support/commands-inside.ts'
 import { changeInTurns, expectBytes } from '../support/image-turns.ts'
+import { SOUND_OSDS } from '../support/length.ts'
 import { Librbd, lacksLibrbd } from '../support/librbd.ts'
 import { ServeProcess } from '../support/nbd-serve.ts'
 import { spawn, UpCluster } from '../support/program.ts'
@@ -60,7 +62,7 @@ describe.skipIf((await lacks('rbd', 'qemu-io')) || (await lacksLibrbd()))('share
   const silenced = new Map<string, Awaited<ReturnType<typeof silenceOwners>>>()
 
   beforeAll(async () => {
-    cluster = await UpCluster.start(['--mons', '1', '--rgw', '0', '--mds', '0', '--store', 'memory'])
+    cluster = await UpCluster.start(['--mons', '1', ...SOUND_OSDS, '--rgw', '0', '--mds', '0', '--store', 'memory'], commandsInside)
     ceph = new CephPrograms(cluster.dir)
     rados = await Rados.connect({ dir: cluster.dir })
     for (const pool of ['rbd', 'data']) await rados.createPool(pool, { pgNum: 4 })

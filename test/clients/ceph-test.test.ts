@@ -4,6 +4,7 @@ import { CLUSTER_ARGS, judge } from '../ceph-test/judge.ts'
 import { MODEL_CLUSTER_ARGS, modelBesideThrash } from '../ceph-test/model.ts'
 import { tables } from '../ceph-test/tables/mod.ts'
 import { lacks, unpacked } from '../support/ceph-programs.ts'
+import { isLong } from '../support/length.ts'
 import { UpCluster } from '../support/program.ts'
 
 const isMissing = await lacks('ceph', unpacked('ceph_test_rados'))
@@ -16,15 +17,18 @@ describe.skipIf(isMissing)("Ceph's tests end as their tables say", () => {
   afterAll(() => cluster?.stop())
 
   test.each(tables.filter(({ inSuite }) => inSuite))('$name', async (table) => {
-    const { passed, surprises } = await judge(cluster.dir, table, { only: table.inSuite, patienceMs: 100_000 })
+    const only = [table.inSuite ?? [], (isLong && table.inLongRun) || []].flat()
+    const { passed, surprises } = await judge(cluster.dir, table, { only, patienceMs: 100_000 })
     expect(surprises).toEqual([])
     expect(passed).toBeGreaterThan(0)
   })
 })
 
-test.skipIf(isMissing)('ceph_test_rados finds no fault beside sepiola thrash', { timeout: 400_000 }, async ({ onTestFinished }) => {
-  const cluster = await UpCluster.start(MODEL_CLUSTER_ARGS)
-  onTestFinished(() => cluster.stop())
-  const { faults, operations } = await modelBesideThrash(cluster.dir, 12)
-  expect(Math.min(faults, ...Object.values(operations))).toBeGreaterThan(0)
+describe.skipIf(isMissing || !isLong)('ceph_test_rados (npm run test:long)', () => {
+  test('finds no fault beside sepiola thrash', { timeout: 400_000 }, async ({ onTestFinished }) => {
+    const cluster = await UpCluster.start(MODEL_CLUSTER_ARGS)
+    onTestFinished(() => cluster.stop())
+    const { faults, operations } = await modelBesideThrash(cluster.dir, 12)
+    expect(Math.min(faults, ...Object.values(operations))).toBeGreaterThan(0)
+  })
 })

@@ -1,6 +1,6 @@
 // A Linux guest works on ext4 in an image over NBD, and in another through qemu's own driver for Ceph. In the middle of its writing an OSD and
 // the leading monitor are killed, then the guest, the NBD server and another OSD at once. What the guest had synced is there at the next
-// boot, and the file systems are sound.
+// boot, and the file systems are sound. Only in the long run: the guest's processor is emulated.
 
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { qemuHasRbd } from '../support/ceph-programs.ts'
 import { buildInitrd, findGuestParts, Guest } from '../support/guest.ts'
+import { isLong } from '../support/length.ts'
 import { createImages, MIB, ServeProcess } from '../support/nbd-serve.ts'
 import { hasProgram, run, UpCluster } from '../support/program.ts'
 import { underFaults } from '../support/under-faults.ts'
@@ -16,7 +17,7 @@ import { underFaults } from '../support/under-faults.ts'
 const parts = await findGuestParts()
 let missing = typeof parts === 'string' ? parts : undefined
 for (const name of ['mkfs.ext4', 'e2fsck', 'nbdcopy']) if (!(await hasProgram(name))) missing ??= name
-if (missing !== undefined) process.stderr.write(`the guest is skipped: ${missing} is missing\n`)
+if (isLong && missing !== undefined) process.stderr.write(`the guest is skipped: ${missing} is missing\n`)
 
 const withRbd = await qemuHasRbd()
 
@@ -37,7 +38,7 @@ else
   umount $disks && echo "DONE ok"
 fi`
 
-describe.skipIf(missing !== undefined)('a Linux guest', () => {
+describe.skipIf(!isLong || missing !== undefined)('a Linux guest (npm run test:long)', () => {
   let cluster: UpCluster
   let dir: string
   beforeAll(async () => {

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { isLong } from '../support/length.ts'
 import { hasProgram, run, UpCluster } from '../support/program.ts'
 
 let cluster: UpCluster
@@ -52,7 +53,8 @@ describe.skipIf(!haveS3cmd)('s3cmd', () => {
   })
 })
 
-describe.skipIf(!haveAws)('aws', () => {
+// Each call takes a second. The samples of docs/s3-access.md and docs/s3-identity.md have it set a policy and act in a role, too.
+describe.skipIf(!haveAws || !isLong)('aws (npm run test:long)', () => {
   const aws = (args: string[], env?: NodeJS.ProcessEnv): Promise<string> =>
     tool('aws', ['--endpoint-url', cluster.s3.endpoint, ...args], env)
   const json = (value: object): string => JSON.stringify({ Version: '2012-10-17', Statement: value })

@@ -21,6 +21,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { isLong, SOUND_OSDS } from '../support/length.ts'
 import { killActiveMds } from '../support/mds.ts'
 import { exited, hasProgram, program, run, UpCluster } from '../support/program.ts'
 
@@ -32,7 +33,7 @@ const big = randomBytes(12 << 20)
 
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'sepiola-sftp-'))
-  cluster = await UpCluster.start(['--mons', '1', '--mds', '2', '--rgw', '0'])
+  cluster = await UpCluster.start(['--mons', '1', ...SOUND_OSDS, '--mds', '2', '--rgw', '0'])
   server = spawn(process.execPath, [program, 'fs', 'serve', '--sftp', '--port', '0', '--format', 'json', '--dir', cluster.dir], {
     stdio: ['ignore', 'pipe', 'pipe'],
   })
@@ -208,7 +209,8 @@ describe.skipIf(!haveSshfs)('sshfs (needs /dev/fuse)', () => {
 })
 
 const haveRclone = await hasProgram('rclone')
-describe.skipIf(!haveRclone)('rclone', () => {
+// A sample of docs/files.md has it sync, too.
+describe.skipIf(!haveRclone || !isLong)('rclone (npm run test:long)', () => {
   test('sync, check, sync again, delete', async () => {
     const password = (await tool('rclone', ['obscure', at.password])).trim()
     const env = {

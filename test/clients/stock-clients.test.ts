@@ -18,6 +18,7 @@ import { Upload } from '@aws-sdk/lib-storage'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { Client as MinioClient } from 'minio'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { isLong } from '../support/length.ts'
 import { hasProgram, run, UpCluster } from '../support/program.ts'
 import { startTlsProxy } from '../support/tls-proxy.ts'
 
@@ -131,8 +132,8 @@ describe.skipIf(!haveAws)('aws', () => {
   })
 })
 
-describe.skipIf(!haveAws)('aws behind a TLS proxy', () => {
-  // Over HTTPS the SDKs for Python and C++ send everything as a stream without Content-Length.
+describe.skipIf(!haveAws || !isLong)('aws behind a TLS proxy (npm run test:long)', () => {
+  // Over HTTPS the SDKs for Python and C++ send everything as a stream without Content-Length. s3-programs.test.ts has boto3 do so, too.
   test('uploads', async () => {
     const proxy = await startTlsProxy(cluster.s3.endpoint, dir)
     try {

@@ -4,6 +4,7 @@ import { closeSync, openSync, readSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type IoCtx, Rados } from '../../src/librados/mod.ts'
+import { commandsInside } from '../support/commands-inside.ts'
 import { UpCluster } from '../support/program.ts'
 
 const POOL = 'shards'
@@ -14,7 +15,10 @@ let cluster: UpCluster
 let rados: Rados
 let io: IoCtx
 beforeAll(async () => {
-  cluster = await UpCluster.start(['--mons', '1', '--osds', '3', '--mds', '0', '--rgw', '0', '--option', 'target_max_misplaced_ratio=1'])
+  cluster = await UpCluster.start(
+    ['--mons', '1', '--osds', '3', '--mds', '0', '--rgw', '0', '--option', 'target_max_misplaced_ratio=1'],
+    commandsInside,
+  )
   await cluster.ok('osd', 'erasure-code-profile', 'set', 'small', 'k=2', 'm=1', 'crush-failure-domain=osd')
   await cluster.ok('osd', 'pool', 'create', POOL, '4', '4', 'erasure', 'small')
   rados = await Rados.connect({ dir: cluster.dir })

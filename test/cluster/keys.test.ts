@@ -3,11 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Rados } from '../../src/librados/mod.ts'
+import { commandsInside } from '../support/commands-inside.ts'
 import { UpCluster } from '../support/program.ts'
 
 let cluster: UpCluster
 beforeAll(async () => {
-  cluster = await UpCluster.start(['--mons', '1', '--mds', '1', '--rgw', '1', '--store', 'memory'])
+  cluster = await UpCluster.start(['--mons', '1', '--mds', '1', '--rgw', '1', '--store', 'memory'], commandsInside)
 })
 afterAll(() => cluster?.stop())
 const keyOf = async (entity: string): Promise<string> => (await cluster.ok('auth', 'get-key', entity)).trim()

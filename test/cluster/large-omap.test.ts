@@ -1,6 +1,7 @@
 // One object with very many omap keys, on real processes and disks: while it is filled, copied, kept by a snapshot, put back, cut and removed, operations
-// on other objects go on.
+// on other objects go on. Only in the long run: fewer keys would hold nobody up, and test/unit/osd/ops/large-omap.test.ts has those.
 import { expect, test } from 'vitest'
+import { isLong } from '../support/length.ts'
 import { Cluster } from '../support/shipped.ts'
 
 const KEYS = 200_000
@@ -9,7 +10,7 @@ const WAIT_MS_MAX = 15_000
 
 const keyOf = (i: number): string => `key ${String(i).padStart(9, '0')}`
 
-test('work on one large omap holds up nobody else', { timeout: 240_000 }, async () => {
+test.runIf(isLong)('work on one large omap holds up nobody else (npm run test:long)', { timeout: 240_000 }, async () => {
   await using cluster = await Cluster.start({ mons: 1, osds: 3, rgw: 0, mds: 0, mode: 'processes', store: 'block' })
   const rados = await cluster.connect()
   await rados.createPool('data', { pgNum: 4 })

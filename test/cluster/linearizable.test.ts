@@ -1,15 +1,10 @@
 // A history of concurrent reads and writes on a few objects, made on real processes while they are killed, paused and separated,
-// must be linearizable.
-import { afterAll, beforeAll, expect, test } from 'vitest'
+// must be linearizable. Only in the long run: thrash.test.ts holds its histories to the same checker.
+import { expect, test } from 'vitest'
 import { type IoCtx, Rados, RadosError } from '../../src/librados/mod.ts'
 import { checkObjectHistory, describeHistory, type ObjectInput, type ObjectOutput, type Operation } from '../sim/checks/linearizability.ts'
+import { isLong } from '../support/length.ts'
 import { UpCluster } from '../support/program.ts'
-
-let cluster: UpCluster
-beforeAll(async () => {
-  cluster = await UpCluster.start(['--rgw', '0', '--mds', '0'])
-})
-afterAll(() => cluster?.stop())
 
 const soon = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 const OBJECTS = 6
@@ -39,7 +34,9 @@ async function once(io: IoCtx, oid: string, input: ObjectInput): Promise<ObjectO
   }
 }
 
-test('reads and writes under kills, pauses and partitions', async () => {
+test.runIf(isLong)('reads and writes under kills, pauses and partitions (npm run test:long)', async ({ onTestFinished }) => {
+  const cluster = await UpCluster.start(['--rgw', '0', '--mds', '0'])
+  onTestFinished(() => cluster.stop())
   const setup = await Rados.connect({ dir: cluster.dir })
   await setup.createPool('history', { pgNum: 8 })
   await setup.close()
@@ -121,4 +118,4 @@ test('reads and writes under kills, pauses and partitions', async () => {
     const verdict = checkObjectHistory(history, 20_000_000)
     if (!verdict.ok) throw new Error(`${oid} is not linearizable; stuck at ${JSON.stringify(verdict.stuckAt)}\n${describeHistory(history)}`)
   }
-}, 180_000)
+})

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { commandsInside } from '../support/commands-inside.ts'
 import { sepiola, UpCluster } from '../support/program.ts'
 
 interface Copy {
@@ -38,7 +39,7 @@ let cluster: UpCluster
 const MIB = 1 << 20
 const content = Buffer.from(Array.from({ length: 5 * MIB + 123 }, (_, i) => (i * 7 + (i >> 12)) & 255))
 beforeAll(async () => {
-  cluster = await UpCluster.start(['--mons', '1', '--osds', '3', '--mds', '1'])
+  cluster = await UpCluster.start(['--mons', '1', '--osds', '3', '--mds', '1'], commandsInside)
   await cluster.ok('osd', 'pool', 'create', 'rbd', '8')
   writeFileSync(join(cluster.dir, 'content'), content)
 })

@@ -9,11 +9,12 @@ import {
   S3Client,
 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { commandsInside } from '../support/commands-inside.ts'
 import { UpCluster } from '../support/program.ts'
 
 let cluster: UpCluster
 beforeAll(async () => {
-  cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '0', '--size', '1', '--store', 'memory'])
+  cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '0', '--size', '1', '--store', 'memory'], commandsInside)
 })
 afterAll(() => cluster.stop())
 

@@ -1,12 +1,14 @@
-// 75 s of `sepiola thrash` on a cluster that speaks TLS: one round through all kinds of fault takes about a minute.
+// `sepiola thrash` on a cluster that speaks TLS. One round through all kinds of fault takes about a minute, which the long run has; the short one
+// meets some, and others each time.
 // SEPIOLA_THRASH_SECONDS says otherwise; SEPIOLA_THRASH_SEED replays the choices of a run.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Rados } from '../../src/librados/mod.ts'
+import { isLong } from '../support/length.ts'
 import { sepiola, UpCluster } from '../support/program.ts'
 
-const seconds = Number(process.env['SEPIOLA_THRASH_SECONDS'] ?? 75)
+const seconds = Number(process.env['SEPIOLA_THRASH_SECONDS'] ?? (isLong ? 75 : 20))
 const seed = process.env['SEPIOLA_THRASH_SEED'] ?? String(1 + Math.floor(Math.random() * 1e9))
 
 let cluster: UpCluster

@@ -7,12 +7,13 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { freePorts } from '../../cluster/setup/ports.ts'
 import { processIdentity } from '../../src/env/node/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
+import { commandsInside } from '../support/commands-inside.ts'
 import { exited, hasProgram, program, root, run, sepiola, spawn, UpCluster } from '../support/program.ts'
 
 describe('a cluster of processes', () => {
   let cluster: UpCluster
   beforeAll(async () => {
-    cluster = await UpCluster.start()
+    cluster = await UpCluster.start([], commandsInside)
   })
   afterAll(() => cluster?.stop())
 

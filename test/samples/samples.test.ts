@@ -8,8 +8,11 @@ import { compile, type PageRun, runPage } from './page.ts'
 /** Other test files run beside them. */
 const PAGES_AT_ONCE = 2
 /** Pages that talk to the gateway alone get three daemons in place of eight, whose start would take longer than the page. */
-const OF_THE_GATEWAY = /\/(s3-(access|encryption|endpoint|events|identity|websites)|swift)\.md$/
-const SMALL_CLUSTER = '--mons 1 --osds 1 --mds 0'
+const OF_THE_GATEWAY = /\/(s3-(access|clients|encryption|endpoint|events|identity|websites)|swift)\.md$/
+/** Those of the other interfaces get one monitor, and no gateway. */
+const OF_ANOTHER_INTERFACE = /\/(rados|block|files)\.md$/
+const upFlags = (page: string): string =>
+  OF_THE_GATEWAY.test(page) ? '--mons 1 --osds 1 --mds 0' : OF_ANOTHER_INTERFACE.test(page) ? '--mons 1 --rgw 0' : ''
 
 const isInstalled = (program: string): boolean => {
   try {
@@ -37,7 +40,7 @@ beforeAll(async () => {
   await forEachLimit(
     all.filter(({ run }) => run.length > 0),
     PAGES_AT_ONCE,
-    async ({ page, run }) => void runs.set(page, await runPage(run, OF_THE_GATEWAY.test(page) ? SMALL_CLUSTER : '')),
+    async ({ page, run }) => void runs.set(page, await runPage(run, upFlags(page))),
   )
 }, 900_000)
 

@@ -1,4 +1,4 @@
-// Seeds that once failed, with what they found. They run again in every test; none is ever taken out, though what a seed does changes
+// Seeds that once failed, with what they found. They run again in `npm run test:long`, the short ones in `npm test`; none is ever taken out, though what a seed does changes
 // with the code that it runs.
 import type { Job } from './workloads.ts'
 

@@ -4,6 +4,7 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative, resolve } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 
 export const root = join(import.meta.dirname, '..', '..')
 export const program = resolve(root, process.env['SEPIOLA_PROGRAM'] ?? 'dist/sepiola.js')
@@ -44,12 +45,17 @@ export function run(
 export const sepiola = (args: readonly string[], options: Parameters<typeof run>[2] = {}): Promise<Ran> =>
   run(process.execPath, [program, ...args], options)
 
-/** Runs and expects success. @returns standard output. */
-export async function sepiolaOk(args: readonly string[], options: Parameters<typeof run>[2] = {}): Promise<string> {
-  const { code, stdout, stderr } = await sepiola(args, options)
+/** What runs the commands of a cluster: `sepiola`, or `commandsInside`. */
+export type Commands = (args: readonly string[]) => Promise<Ran>
+
+function outputOf(args: readonly string[], { code, stdout, stderr }: Ran): string {
   if (code !== 0) throw new Error(`sepiola ${args.join(' ')} failed with ${code}: ${stderr || stdout}`)
   return stdout
 }
+
+/** Runs and expects success. @returns standard output. */
+export const sepiolaOk = async (args: readonly string[], options: Parameters<typeof run>[2] = {}): Promise<string> =>
+  outputOf(args, await sepiola(args, options))
 
 export interface S3Keys {
   readonly endpoint: string
@@ -65,17 +71,19 @@ export class UpCluster {
   fsid: string
   monHosts: string[]
   readonly #users: ChildProcess[] = []
-  private constructor(dir: string, ready: { fsid: string; mon_hosts: string[]; s3: S3Keys }) {
+  readonly #commands: Commands
+  private constructor(dir: string, ready: { fsid: string; mon_hosts: string[]; s3: S3Keys }, commands: Commands) {
+    this.#commands = commands
     this.dir = dir
     this.s3 = ready.s3
     this.fsid = ready.fsid
     this.monHosts = ready.mon_hosts
   }
 
-  static async start(args: readonly string[] = []): Promise<UpCluster> {
+  static async start(args: readonly string[] = [], commands: Commands = sepiola): Promise<UpCluster> {
     const dir = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
     try {
-      return new UpCluster(dir, await UpCluster.up(dir, args))
+      return new UpCluster(dir, await UpCluster.up(dir, args), commands)
     } catch (error) {
       await sepiola(['down', '--dir', dir])
       rmSync(dir, { recursive: true, force: true })
@@ -108,10 +116,10 @@ export class UpCluster {
   }
 
   run(...args: string[]): Promise<Ran> {
-    return sepiola([...args, '--dir', this.dir])
+    return this.#commands([...args, '--dir', this.dir])
   }
-  ok(...args: string[]): Promise<string> {
-    return sepiolaOk([...args, '--dir', this.dir])
+  async ok(...args: string[]): Promise<string> {
+    return outputOf(args, await this.run(...args))
   }
   async json<T>(...args: string[]): Promise<T> {
     return JSON.parse(await this.ok(...args, '--format', 'json')) as T
@@ -126,18 +134,24 @@ export class UpCluster {
     return `mon.${quorum_leader_name}`
   }
 
-  /** Waits until `sepiola health` says HEALTH_OK and all PGs are active+clean. */
+  /** Waits until the monitors say HEALTH_OK and all PGs are active+clean. Over one connection: a process for each look would take the CPU from those that recover. */
   async waitForHealthOk(timeoutMs = 60_000): Promise<void> {
+    const { Rados } = await import('../../src/librados/mod.ts')
+    const signal = AbortSignal.timeout(timeoutMs)
+    await using rados = await Rados.connect({ dir: this.dir, timeoutMs })
     let last = ''
-    for (const deadline = Date.now() + timeoutMs; Date.now() < deadline; ) {
-      const { code, stdout, stderr } = await this.run('status', '--format', 'json')
-      last = stdout || stderr
-      if (code === 0) {
-        const status = JSON.parse(stdout) as { health: { status: string }; pgmap: { pgs_by_state: { state_name: string }[] } }
-        if (status.health.status === 'HEALTH_OK' && status.pgmap.pgs_by_state.every((s) => s.state_name === 'active+clean')) return
+    while (!signal.aborted) {
+      await pause(250)
+      try {
+        const { rc, out, outs } = await rados.monCommand({ prefix: 'status', format: 'json' }, undefined, { signal })
+        if (rc !== 0) throw new Error(outs)
+        last = Buffer.from(out).toString()
+      } catch (error) {
+        last = `${last}\n${error}`
+        continue
       }
-      // Each look is a process, which takes the CPU from those that recover.
-      await new Promise((resolve) => setTimeout(resolve, 600))
+      const status = JSON.parse(last) as { health: { status: string }; pgmap: { pgs_by_state: { state_name: string }[] } }
+      if (status.health.status === 'HEALTH_OK' && status.pgmap.pgs_by_state.every((s) => s.state_name === 'active+clean')) return
     }
     throw new Error(`no HEALTH_OK within ${timeoutMs} ms: ${last}`)
   }

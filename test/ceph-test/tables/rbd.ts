@@ -11,10 +11,11 @@ export const rbdTables: readonly Table[] = [
     failing: { [WHOLE_BLOCKS]: ['TestInternal.Sparsify'] },
     inSuite: [
       'TestLibRBD.{TestClone,TestDataPoolIO,Flatten,LockingPP,BreakLock,SnapCreateViaLockOwner,RebuildObjectMap,Namespaces}',
-      'DiffIterateTest/*.DiffIterateDiscard',
-      'Test{Group,Trash,ObjectMap}.*',
-      'Test{DeepCopy,Migration}.Snaps',
-      'TestMirroring.{Bootstrap,Snapshot,EnableImageMirror_In_MirrorModeImage}',
+      'DiffIterateTest/0.DiffIterateDiscard',
+      'Test{Trash,ObjectMap}.*',
+      'TestGroup.!(*PP)',
+      'TestMirroring.{Bootstrap,EnableImageMirror_In_MirrorModeImage}',
     ],
+    inLongRun: ['DiffIterateTest/*.DiffIterateDiscard', 'TestGroup.*', 'Test{DeepCopy,Migration}.Snaps', 'TestMirroring.Snapshot'],
   },
 ]

@@ -9,4 +9,6 @@ export interface Table {
   readonly failing?: Readonly<Record<string, readonly string[]>>
   /** Those that `npm test` has the time for. */
   readonly inSuite?: readonly string[]
+  /** Those that `npm run test:long` runs besides. */
+  readonly inLongRun?: readonly string[]
 }

@@ -1,7 +1,8 @@
 // The gateway dies at every RADOS write of each operation on versions, before and after the write has taken effect. Another gateway then finds the
 // versions of before or those of after, each with its content; listings, index and histories agree; and garbage collection leaves exactly the heads
 // and stripes that are referred to, and no history without versions.
-import { createHash, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
+import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { RadosError } from '../../../src/librados/mod.ts'
 import { historyName } from '../../../src/rgw/bucket/layout.ts'
@@ -20,7 +21,7 @@ const everything = { prefix: '', delimiter: '', after: '', max: 1000 }
 const small = randomBytes(1000)
 const large = randomBytes(3 * STRIPE + 17)
 const larger = randomBytes(5 * STRIPE)
-const hashOf = (data: Uint8Array | undefined): string => (data ? createHash('md5').update(data).digest('hex').slice(0, 8) : 'none')
+const hashOf = (data: Uint8Array | undefined): string => (data ? crc32(data).toString(16) : 'none')
 
 async function versionsOf({ store, bucket }: Pick<Scene, 'store' | 'bucket'>): Promise<ListedVersion[]> {
   const found: ListedVersion[] = []

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
 import { errno, OMAP_KEYS_PER_OPERATION_MAX, pgIdString } from '../../../../src/base/mod.ts'
 import { exportObjects, importObjects } from '../../../../src/librados/pool/dump.ts'
+import { isLong } from '../../../support/length.ts'
 import { cleanCluster, POOL, type TestCluster } from '../harness.ts'
 
 const KEYS = 6000
@@ -64,41 +65,54 @@ test('steps behind a copy see its omap', async () => {
   expect(await cluster.differences()).toEqual([])
 })
 
-test('one operation names a bounded number of keys; a plain call with more makes several', async () => {
+test('one operation names a bounded number of keys', async () => {
   const cluster = await cleanCluster({ seed: 5, pgNum: 4 })
   const client = cluster.client()
   const io = client.ioctx()
   const many = pairs(OMAP_KEYS_PER_OPERATION_MAX + 1)
-  const story = async (): Promise<void> => {
-    const refusal = io.operate('o', (op) => op.omapSet(many))
-    await expect(refusal).rejects.toMatchObject({
-      code: 'E2BIG',
-      message: expect.stringContaining(`${OMAP_KEYS_PER_OPERATION_MAX} omap keys`),
-    })
-    await io.omapSet('o', many)
-    expect(
-      (
-        await io.omapGetByKeys(
-          'o',
-          many.map(([key]) => key),
-        )
-      ).size,
-    ).toBe(many.length)
-    const exported = await Array.fromAsync(exportObjects(io))
-    expect(await importObjects(io, ReadableStream.from(exported))).toBe(1)
-    expect(await keysOf(io, 'o')).toBe(many.length)
-    await io.omapRmKeys(
-      'o',
-      many.slice(1).map(([key]) => key),
-    )
-    expect(await keysOf(io, 'o')).toBe(1)
-  }
-  await cluster.world.run(story(), 120_000)
+  const refusal = cluster.world.run(
+    io.operate('o', (op) => op.omapSet(many)),
+    60_000,
+  )
+  await expect(refusal).rejects.toMatchObject({
+    code: 'E2BIG',
+    message: expect.stringContaining(`${OMAP_KEYS_PER_OPERATION_MAX} omap keys`),
+  })
   // The OSD itself does not take it either.
   const half = many.slice(0, many.length / 2 + 1).map(([key]) => ({ key, value: new Uint8Array(1) }))
   const steps = [0, 1].map(() => ({ code: OpCode.omapSet, pairs: half }))
   expect((await cluster.world.run(client.op('o', steps), 60_000)).result).toBe(-errno.E2BIG)
-}, 60_000)
+})
+
+test.runIf(isLong)(
+  'a plain call with more keys makes several operations (npm run test:long)',
+  async () => {
+    const cluster = await cleanCluster({ seed: 5, pgNum: 4 })
+    const io = cluster.client().ioctx()
+    const many = pairs(OMAP_KEYS_PER_OPERATION_MAX + 1)
+    const story = async (): Promise<void> => {
+      await io.omapSet('o', many)
+      expect(
+        (
+          await io.omapGetByKeys(
+            'o',
+            many.map(([key]) => key),
+          )
+        ).size,
+      ).toBe(many.length)
+      const exported = await Array.fromAsync(exportObjects(io))
+      expect(await importObjects(io, ReadableStream.from(exported))).toBe(1)
+      expect(await keysOf(io, 'o')).toBe(many.length)
+      await io.omapRmKeys(
+        'o',
+        many.slice(1).map(([key]) => key),
+      )
+      expect(await keysOf(io, 'o')).toBe(1)
+    }
+    await cluster.world.run(story(), 120_000)
+  },
+  60_000,
+)
 
 test('a deep scrub counts the objects whose omap is too large', async () => {
   const cluster = await cleanCluster({ seed: 5, options: { osd_deep_scrub_large_omap_object_key_threshold: 3 } })
