@@ -86,6 +86,7 @@ class Start {
     if (this.#missing.size === 0) ran()
     let status = await this.#settle(allClean)
     ran()
+    await this.#addMonitors()
     for (const place of newOsds) {
       const { name } = await makeOsd(this.#rising.dir, place, this.#rising.command)
       await this.#start(name)
@@ -122,14 +123,22 @@ class Start {
     if (lost.length > 0 && (count - lost.length) * 2 <= count) throw cannotServe(this.#rising, lost, 'the monitors have no quorum')
   }
 
-  /** Monitors may have been removed since the last start, and more may be asked for. */
+  /** Monitors may have been removed since the last start. */
   async #followMonitors(): Promise<void> {
     const rising = this.#rising
     const mayAnswer = this.#missing.size < rising.layout.monHosts.length
     this.#quorumBy = performance.now() + (mayAnswer ? QUORUM_MS : 0)
     await settleMonitors(rising.dir, rising.command, QUORUM_MS)
+  }
+
+  /** Once the cluster has run: a start that fails earlier is taken back, and would leave a member that the directory does not know. */
+  async #addMonitors(): Promise<void> {
+    const rising = this.#rising
     while (rising.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
       const name = await makeMonitor(rising.dir, rising.command)
+      // Of one that had the name.
+      this.#missing.delete(name)
+      this.#ready.delete(name)
       await rising.start(name)
       this.#ready.add(name)
       await awaitMonitor(rising.command, parseDaemonId(name).id)

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
 import { parseDaemonId, paths } from '../directory/layout.ts'
+import { REMOVED } from '../setup/monitors.ts'
 
 export interface Missing {
   readonly name: string
@@ -40,6 +41,7 @@ export function describeMissing({ dir, isInline }: Ways, { name, reason, isDamag
   const start = serves === 'none' ? command('up') : isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
   const where = dataNamed(dir, name, reason) ? '' : ` (its folder is ${data})`
   const lines = [`${name} ${/^(ended|was) /.test(reason) ? '' : 'could not start: '}${reason}${where}`]
+  if (kind === 'mon' && reason.includes(REMOVED)) return lines.join('')
   const isThere = existsSync(data)
   if (!isDamaged || (kind !== 'mon' && kind !== 'osd')) lines.push(`once that is put right, ${start} starts it`)
   else if (!isThere) lines.push(`bring the folder back, then ${start} starts it`)

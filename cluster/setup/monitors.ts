@@ -16,6 +16,8 @@ import { isFree, portsAfter, portsOf } from './ports.ts'
 type Place = ClusterLayout['mons'][number]
 
 const LOOK_EVERY_MS = 50
+/** Among a removed monitor's last words (src/mon/members.ts). */
+export const REMOVED = 'has been removed from the cluster'
 
 /** The current one, whole: `mon dump` does not show all that a new monitor needs. */
 export async function fetchMonMap(command: AdminCommand): Promise<MonMapSeed> {
@@ -112,8 +114,7 @@ function follow(dir: string, monmap: MonMapSeed): ClusterLayout {
 /** By its address too, unless it does not run: another machine's monitor may have the name now, but one that has moved has yet to say so. */
 const isIn = ({ mons }: MonMapSeed, dir: string, place: Place): boolean =>
   mons.some(({ name, addr }) => name === place.id && (hostPort(addr) === hostPort(place) || !saidItIsRemoved(dir, place)))
-const saidItIsRemoved = (dir: string, { id }: Place): boolean =>
-  /has been removed from the cluster/.test(daemonState(dir, `mon.${id}`).ended ?? '')
+const saidItIsRemoved = (dir: string, { id }: Place): boolean => daemonState(dir, `mon.${id}`).ended?.includes(REMOVED) === true
 /** It is about to be added, or to hear that it has been removed. */
 const isUndecided = (dir: string, { id }: Place): boolean =>
   existsSync(paths.mkfs(dir, `mon.${id}`)) || isAlive(daemonState(dir, `mon.${id}`))

@@ -12,6 +12,7 @@ export const workloadNames = [
   'poolsnaps',
   'lostrecords',
   'lostpgs',
+  'membership',
   'ceph-objects',
   'ceph-erasure',
   'ceph-poolsnaps',

@@ -18,11 +18,15 @@ interface Link {
   connected: boolean
   /** The last attempt found nothing there: the next one is some time off. */
   refused: boolean
+  /** When sessions last ended, the newest last. */
+  resets: number[]
   waiting: { type: MessageName; body: object; data: Chunks | undefined }[]
 }
 
 const WAITING_MAX = 64
 const REOPEN_AFTER_MS = 250
+/** With so many in a second, a namesake on this host and this monitor end each other's sessions. */
+const RESETS_MAX = 8
 
 export class PeerLinks {
   readonly #env: Env
@@ -55,7 +59,7 @@ export class PeerLinks {
     this.#byName.clear()
     for (const peer of peers) {
       const kept = [...before].find(({ peer: { name, host, port } }) => name === peer.name && host === peer.host && port === peer.port)
-      const link = kept ?? { peer, session: undefined, connected: false, refused: false, waiting: [] }
+      const link = kept ?? { peer, session: undefined, connected: false, refused: false, resets: [], waiting: [] }
       before.delete(link)
       link.peer = peer
       this.#links.set(peer.rank, link)
@@ -128,7 +132,10 @@ export class PeerLinks {
     link.waiting = []
     this.#log.info({ peer: link.peer.name, reason }, 'session with a monitor ended')
     if (wasConnected) this.#onLost(link.peer.rank, false)
-    this.#reopen(link, reason === 'peer-restarted' || reason === 'closed' ? 0 : REOPEN_AFTER_MS)
+    const now = this.#env.clock.monotonic()
+    link.resets = [...link.resets.filter((at) => now - at < 1000), now]
+    const atOnce = (reason === 'peer-restarted' || reason === 'closed') && link.resets.length < RESETS_MAX
+    this.#reopen(link, atOnce ? 0 : REOPEN_AFTER_MS)
   }
 
   onRefused(session: Session): void {

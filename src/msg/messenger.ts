@@ -335,7 +335,7 @@ class MessengerImpl implements Messenger, SessionHost {
       return
     }
     if (accepted.policy === 'lossless') {
-      this.#supersede(name, nonce)
+      this.#supersede(name, nonce, link.connection.remote.host)
       this.#watchStalls()
     }
     const session = new SessionImpl(this, {
@@ -382,11 +382,16 @@ class MessengerImpl implements Messenger, SessionHost {
     })
   }
 
-  /** A daemon lives once: sessions of its earlier life are over, and so are those of this life that it has left. */
-  #supersede(name: EntityName, nonce: number): void {
-    if (parseEntity(name)?.type === 'client') return
+  /**
+   * A daemon lives once: sessions of its earlier life are over, and so are those of this life that it has left. Monitors on two hosts may have
+   * one name until the one that is not in the monmap has heard so.
+   */
+  #supersede(name: EntityName, nonce: number, host: string): void {
+    const type = parseEntity(name)?.type
+    if (type === 'client') return
     for (const session of [...this.#accepted.values()]) {
       if (session.peer !== name || session.policy !== 'lossless') continue
+      if (type === 'mon' && session.peerAddr?.host !== host) continue
       if (session.peerNonce !== nonce) session.end('peer-restarted', new PeerRestarted(name))
       else if (!session.connected) session.end('lost', undefined)
     }

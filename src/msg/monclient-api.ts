@@ -42,6 +42,8 @@ export interface MonClientApi extends AuthClient, AuthServer {
   readonly name: EntityName
   /** Given by the monitors; 0 until connected. */
   readonly globalId: number
+  /** Those of the newest monmap, and those that it was started with. */
+  readonly monHosts: readonly Endpoint[]
   /** The monitor in use. */
   readonly monitor: EntityName | undefined
   onOsdMaps: ((maps: MessageBody<'OsdMaps'>) => void) | undefined

@@ -115,7 +115,6 @@ export class MonClient implements MonClientApi {
   get globalId(): number {
     return this.#globalId
   }
-  /** Those of the newest monmap, and those that it was started with. */
   get monHosts(): readonly Endpoint[] {
     return this.#hosts
   }

@@ -102,4 +102,17 @@ describe.skipIf(await lacks('ceph', 'rados', 'osdmaptool', 'monmaptool', 'crusht
     await ceph('log all are back')
     await expect.poll(() => watched, PATIENCE).toMatch(/is new leader.*osd\.1 .*boot.*client\.admin \[INF\] all are back/s)
   })
+
+  test('remove monitors, and follow to one that they were not started with', async () => {
+    const watcher = spawn('ceph', ['-w'], { env: { ...process.env, ...programs.env, PYTHONUNBUFFERED: '1' } })
+    onTestFinished(() => void watcher.kill('SIGKILL'))
+    let watched = ''
+    watcher.stdout.on('data', (chunk) => (watched += chunk))
+    await expect.poll(() => watched, PATIENCE).toContain('health: ')
+    await cluster.ok('cluster', 'add-mon')
+    await expect.poll(() => watched, PATIENCE).toContain('a,b,c,d in quorum')
+    await ceph('mon remove a')
+    for (const name of ['b', 'c']) await cluster.ok('mon', 'rm', name)
+    await expect.poll(() => ceph('log followed').then(() => watched), PATIENCE).toContain('followed')
+  })
 })

@@ -6,6 +6,7 @@ import { runGarbageSeed } from './runs/ceph-garbage.ts'
 import { runFileSystemSeed } from './runs/cephfs.ts'
 import { runLostPgsSeed } from './runs/lost-pgs.ts'
 import { runLostRecordsSeed } from './runs/lost-records.ts'
+import { runMembershipSeed } from './runs/membership/run.ts'
 import { runSeed } from './runs/objects.ts'
 import { runPoolSnapsSeed } from './runs/pool-snaps.ts'
 import { runImageSeed } from './runs/rbd.ts'
@@ -111,6 +112,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     poolsnaps: () => poolSnaps(seed, common),
     lostrecords: () => counted(runLostRecordsSeed, seed, common),
     lostpgs: () => counted(runLostPgsSeed, seed, common),
+    membership: () => counted(runMembershipSeed, seed, common),
     'ceph-objects': () => objects(seed, { ...ofObjects, ceph: true }),
     'ceph-erasure': () => objects(seed, { ...ofObjects, erasure: true, ceph: true }),
     'ceph-poolsnaps': () => poolSnaps(seed, { ...common, ceph: true }),

@@ -36,6 +36,7 @@ export interface Osd {
   /** For tests and inspection. */
   readonly daemon: OsdDaemon
   readonly store: ObjectStore
+  readonly monClient: Pick<MonClient, 'monHosts'>
   dump(): ReturnType<OsdDaemon['dump']>
   /** Its key has been replaced (Ceph's rotate-key): from now on the monitors are shown this one. */
   useSecret(secret: Uint8Array): void
@@ -103,6 +104,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
       id,
       addr,
       daemon,
+      monClient: mon,
       store,
       get state() {
         return daemon.state

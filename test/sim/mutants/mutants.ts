@@ -7,6 +7,7 @@
 // - The log with the highest version is preferred to the newest. Among copies that took part in the last activation these are the same.
 // - A leading monitor, or another, does not look whether its lease has ended. By then it has left the quorum over the silence that ended the lease.
 import { cephMutants } from './ceph.ts'
+import { membershipMutants } from './membership.ts'
 import { type Edit, type Mutant, where } from './plant.ts'
 
 const mutant = where({})
@@ -487,4 +488,5 @@ export const mutants: readonly Mutant[] = [
     'refused = true\n          continue',
   ),
   ...cephMutants,
+  ...membershipMutants,
 ]

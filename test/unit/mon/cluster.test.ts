@@ -78,6 +78,16 @@ describe('a cluster of monitors', () => {
     }
   })
 
+  it('hears from a monitor that has moved by itself where it is', async () => {
+    const c = await up(3)
+    await c.stop('c')
+    const port = await freePort()
+    c.places = [{ name: 'c', host: '127.0.0.1', port, grpcPort: 0 }]
+    const moved = await c.start('c')
+    await until('it is in the quorum', () => moved.quorum.length === 3)
+    expect((await c.run({ prefix: 'mon dump' })).text).toContain(`127.0.0.1:${port}/0 mon.c`)
+  })
+
   it('does not answer from a minority, neither reads nor writes', async () => {
     const c = await up(3)
     await Promise.all([c.stop('b'), c.stop('c')])
