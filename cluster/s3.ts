@@ -12,6 +12,8 @@ export interface S3ClientSettings {
   readonly forcePathStyle: true
   /** With HTTPS, unless a public authority vouches for it: whom to trust. */
   readonly requestHandler?: { readonly httpsAgent: { readonly ca: string } }
+  /** With `requestHandler`: a large upload that asks first would go by another agent, which lacks the CA. */
+  readonly expectContinueHeader?: false
 }
 
 /** AWS's SDK takes this as well. */
@@ -39,7 +41,7 @@ export function s3Access(dir: string, { rgws: [gateway], s3 }: ClusterLayout): S
     region,
     credentials: { accessKeyId, secretAccessKey },
     forcePathStyle: true,
-    ...(isOwnAuthority ? { requestHandler: { httpsAgent: { ca: readFileSync(caFile, 'utf8') } } } : {}),
+    ...(isOwnAuthority ? { requestHandler: { httpsAgent: { ca: readFileSync(caFile, 'utf8') } }, expectContinueHeader: false } : {}),
   }
   return { ...client, client, accessKeyId, secretAccessKey, ...(isOwnAuthority ? { caFile } : {}) }
 }

@@ -1,6 +1,7 @@
 // Missing daemons, which could not start with their cluster: the reason, the place of their data, and advice.
 import { existsSync } from 'node:fs'
 import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
+import { commandWord } from '../../src/env/node/mod.ts'
 import { parseDaemonId, paths } from '../directory/layout.ts'
 import { REMOVED } from '../setup/monitors.ts'
 
@@ -37,7 +38,7 @@ export interface Ways {
 export function describeMissing({ dir, isInline }: Ways, { name, reason, isDamaged }: Missing, serves: 'all' | 'some' | 'none'): string {
   const { kind, id } = parseDaemonId(name)
   const data = paths.data(dir, name)
-  const command = (words: string): string => `'sepiola ${words} --dir ${dir}'`
+  const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
   const start = serves === 'none' ? command('up') : isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
   const where = dataNamed(dir, name, reason) ? '' : ` (its folder is ${data})`
   const lines = [`${name} ${/^(ended|was) /.test(reason) ? '' : 'could not start: '}${reason}${where}`]
@@ -72,7 +73,7 @@ export const namesOf = (missing: readonly Missing[]): string => listed.format(mi
 /** Why a start is given up that enough daemons are missing from. */
 export function cannotServe(ways: Ways, missing: readonly Missing[], what: string): SepiolaError {
   const each = missing.map((one) => describeMissing(ways, one, 'none'))
-  const last = `'sepiola cluster start ID --dir ${ways.dir}' starts the others one by one, where something is to be saved`
+  const last = `'sepiola cluster start ID --dir ${commandWord(ways.dir)}' starts the others one by one, where something is to be saved`
   // Without a quorum nothing could be.
   const rest = missing.some(({ name }) => name.startsWith('osd.')) ? [last] : []
   return new SepiolaError('EIO', [`${what} without ${namesOf(missing)}: the cluster has been stopped`, ...each, ...rest].join('\n'))

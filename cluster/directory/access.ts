@@ -2,8 +2,9 @@
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { commandWord } from '../../src/env/node/mod.ts'
 import { readKey } from './identity.ts'
-import { hasCluster, paths, readLayout } from './layout.ts'
+import { followLayout, hasCluster, paths, readLayout } from './layout.ts'
 import { assertRunning, downMonitors, isStarting } from './states.ts'
 import { clientTls } from './tls.ts'
 
@@ -36,7 +37,27 @@ export function withDownMonitors(folder: string, error: SepiolaError): SepiolaEr
   const dir = resolve(folder)
   const down = error.code === 'ETIMEDOUT' && hasCluster(dir) ? downMonitors(dir, readLayout(dir)) : []
   if (down.length === 0) return error
-  return new SepiolaError('ETIMEDOUT', `${error.message}; ${down.join('; ')}: 'sepiola cluster start ID --dir ${dir}' starts one`, {
-    cause: error,
-  })
+  return new SepiolaError(
+    'ETIMEDOUT',
+    `${error.message}; ${down.join('; ')}: 'sepiola cluster start ID --dir ${commandWord(dir)}' starts one`,
+    {
+      cause: error,
+    },
+  )
+}
+
+/** For a client that is connected to the cluster of a directory: asks whether that still runs, has been stopped, or is not there any more. */
+export function followFate(folder: string): () => Promise<'there' | 'removed' | { readonly stopped: string }> {
+  const dir = resolve(folder)
+  const first = readLayout(dir)
+  const layout = followLayout(dir, first)
+  return async () => {
+    if (layout().fsid !== first.fsid) return 'removed'
+    try {
+      await assertRunning(dir, layout())
+      return 'there'
+    } catch (error) {
+      return hasCluster(dir) ? { stopped: (error as Error).message } : 'removed'
+    }
+  }
 }

@@ -12,6 +12,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { SepiolaError, textOf } from '../../src/base/mod.ts'
+import { commandWord } from '../../src/env/node/mod.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
 
 /** A user of the S3 gateways, beside the first. */
@@ -138,9 +139,13 @@ export function readLayout(dir: string): ClusterLayout {
     text = textOf(readFileSync(paths.layout(dir)))
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') {
-      throw new SepiolaError('ENOENT', `no cluster in ${dir}: start one with 'sepiola up --dir ${dir}', or name another with --dir`, {
-        cause,
-      })
+      throw new SepiolaError(
+        'ENOENT',
+        `no cluster in ${dir}: start one with 'sepiola up --dir ${commandWord(dir)}', or name another with --dir`,
+        {
+          cause,
+        },
+      )
     }
     throw new SepiolaError('EIO', `cannot read ${paths.layout(dir)}: ${(cause as Error).message}`, { cause })
   }

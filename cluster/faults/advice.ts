@@ -1,5 +1,6 @@
 // Names the faults on purpose that are in force, and what ends each. They outlive their daemons, so a start may fail by one that has been forgotten.
-import { shellWord } from '../../src/base/shell-word.ts'
+
+import { commandWord } from '../../src/env/node/mod.ts'
 import { type Faults, faultTexts } from './injected.ts'
 import type { Partition } from './partitions.ts'
 
@@ -13,7 +14,7 @@ interface FaultKeeper {
 export function faultAdvice(dir: string, runner: FaultKeeper, only?: string): string[] {
   const isWanted = (name: string): boolean => name === (only ?? name)
   const cure = (words: string, call: string): string =>
-    `${runner.isInline ? `cluster.${call}` : `'sepiola cluster ${words} --dir ${shellWord(dir)}'`} ends that`
+    `${runner.isInline ? `cluster.${call}` : `'sepiola cluster ${words} --dir ${commandWord(dir)}'`} ends that`
   const lines = Object.entries(runner.faults()).flatMap(([name, faults]) =>
     isWanted(name) ? [`${name} still has ${faultTexts(faults).join(', ')}: ${cure(`inject ${name} clear`, `inject('${name}', {})`)}`] : [],
   )

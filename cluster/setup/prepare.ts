@@ -3,6 +3,7 @@
 
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
+import { assertRunsDaemons, commandWord } from '../../src/env/node/mod.ts'
 import { endAbandoned } from '../daemons/process-runner.ts'
 import { stopDaemon } from '../daemons/processes.ts'
 import { cephNotes } from '../directory/ceph-files.ts'
@@ -24,6 +25,7 @@ export interface Prepared extends Omit<Changes, 'layout'> {
 /** In a directory that has been claimed. @throws SepiolaError EINVAL (options), ENOENT (files that they name), EBUSY (a port, or the cluster runs). */
 export async function prepare(env: Env, dir: string, asked: ClusterOptions): Promise<Prepared> {
   checkChoices(asked)
+  if (asked.mode === 'processes') assertRunsDaemons()
   const options = daemonOptions(asked)
   await checkS3(asked)
   const { tls } = asked
@@ -79,7 +81,7 @@ async function assertStopped(dir: string, layout: ClusterLayout): Promise<void> 
   if (running.length > 0) {
     throw new SepiolaError(
       'EBUSY',
-      `the cluster in ${dir} is already running (${running.map((d) => d.name).join(', ')}): stop it with 'sepiola down --dir ${dir}' first`,
+      `the cluster in ${dir} is already running (${running.map((d) => d.name).join(', ')}): stop it with 'sepiola down --dir ${commandWord(dir)}' first`,
     )
   }
   // It outlives daemons that were all killed.

@@ -1,5 +1,6 @@
 // Finds the command that was asked for and runs it. Each one is loaded when it is needed: start-up time is part of every answer.
 import { SepiolaError } from '../base/errors.ts'
+import type { Rados } from '../librados/mod.ts'
 import { connector } from './common/connect.ts'
 import { FAILED, failedCode, WRONG_USAGE } from './common/exit-code.ts'
 import { type Globals, globalFlags, takeGlobals } from './common/globals.ts'
@@ -51,6 +52,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
     },
 }
 
+const startDaemons: ReadonlySet<string> = new Set(['up', 'join', 'test', 'thrash'])
 /** Programs of their own in Ceph. */
 const tools: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin', 'user', 'bucket', 'object', 'cluster', 'fs'])
 
@@ -87,26 +89,46 @@ export async function main(
       return WRONG_USAGE
     }
     if (verb?.startsWith('-')) throw await unknownOption(verb)
+    if (startDaemons.has(verb ?? '')) (await import('../env/node/runtime.ts')).assertRunsDaemons()
     const globals = given.conf === undefined ? given : (await import('./common/conf.ts')).withConf(given)
     // In a pipe nobody reads along.
     const onWait = io.interactive ? (what: string) => io.err(`waiting for ${what}`) : undefined
     const { connect, close } = connector(globals, io.signal, onWait)
+    let onFound: (rados: Rados) => void
+    const isFound = new Promise<Rados>((resolve) => {
+      onFound = resolve
+    })
     const found: Connect = async () => {
       connected = false
       const rados = await connect()
       connected = true
+      onFound(rados)
       return rados
     }
     io.cutOff?.addEventListener('abort', close)
+    const over = new AbortController()
     try {
-      return await run(rest, globals, io, found)
+      const answer = run(rest, globals, io, found)
+      if (!io.cutOff) await Promise.race([answer, isFound.then((rados) => watch(rados, rest, globals, io, over.signal))])
+      return await answer
     } finally {
+      over.abort()
       io.cutOff?.removeEventListener('abort', close)
       await close()
     }
   } catch (error) {
     return explain(error, io, (code) => failedCode(words, code, connected))
   }
+}
+
+/** Rejects when a command that is connected is not to be waited for any longer. */
+async function watch(rados: Rados, words: readonly string[], { dir, mon }: Globals, io: CliIo, over: AbortSignal): Promise<void> {
+  const [{ giveUp, OF_COMMAND, OF_SERVER }, directory] = await Promise.all([
+    import('./common/give-up.ts'),
+    mon === undefined ? import('../../cluster/directory/access.ts') : undefined,
+  ])
+  const fate = directory?.followFate(dir) ?? (async () => 'there' as const)
+  return giveUp({ rados, dir, fate }, io, words.includes('serve') ? OF_SERVER : OF_COMMAND, over)
 }
 
 async function run(words: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {

@@ -3,6 +3,8 @@
 import { writeSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import module from 'node:module'
+import { addAbortSignal } from 'node:stream'
+import { setTimeout } from 'node:timers'
 import { textOrBytes } from '../base/byte-names.ts'
 import { onInterrupt, typedArguments } from '../env/node/program.ts'
 import { FAILED } from './common/exit-code.ts'
@@ -13,9 +15,16 @@ module.enableCompileCache?.()
 const interrupted = new AbortController()
 const { stdin, stdout, stderr } = process
 
+/** An interrupt ends the wait for it, and what has come is not taken for all. */
+const input = (): AsyncIterable<Uint8Array> =>
+  addAbortSignal(
+    interrupted.signal,
+    stdin.on('error', () => {}),
+  )
+
 async function readAll(): Promise<Uint8Array> {
   const chunks: Uint8Array[] = []
-  for await (const chunk of stdin) chunks.push(chunk as Uint8Array)
+  for await (const chunk of input()) chunks.push(chunk)
   return Buffer.concat(chunks)
 }
 const writeOut = (data: string | Uint8Array): Promise<void> =>
@@ -29,7 +38,7 @@ const makeIo = (format: CliIo['format']): CliIo => ({
   out: (text) => void stdout.write(typeof text === 'string' ? textOrBytes(text) : text),
   err: (text) => void stderr.write(textOrBytes(`${text}\n`)),
   progress: (text) => void stderr.write(`\r\u001b[K${text.slice(0, (stderr.columns || 80) - 1)}`),
-  readStream: () => stdin as AsyncIterable<Uint8Array>,
+  readStream: input,
   readFile: (path) => (path === '-' ? readAll() : readFile(textOrBytes(path))),
   writeFile: (path, data) => (path === '-' ? writeOut(data) : writeFile(textOrBytes(path), data)),
 })

@@ -20,7 +20,7 @@ import {
   stopAll,
   type TlsChoice,
 } from '../../cluster/mod.ts'
-import { shellWord } from '../base/shell-word.ts'
+import { commandWord, setVariables } from '../env/node/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { dashboardFlags, dashboardFlagsHelp, dashboardLines, dashboardOptions } from './dashboard.ts'
@@ -260,7 +260,7 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
     io.out(`${JSON.stringify(ready, undefined, indent)}\n`)
     return
   }
-  const where = globals.dir === './sepiola-data' ? '' : ` --dir ${shellWord(cluster.dir)}`
+  const where = globals.dir === './sepiola-data' ? '' : ` --dir ${commandWord(cluster.dir)}`
   const lines = [
     `${startedHealth} in ${(startedInMs / 1000).toFixed(1)} s: ${count('mon', 'monitor')}, ${count('osd', 'OSD')}, ${count('mds', 'metadata server')}, ${count('rgw', 'S3 gateway')} in ${cluster.dir}`,
     '',
@@ -274,6 +274,7 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
     const { endpoint, accessKeyId, secretAccessKey, region, caFile } = cluster.s3
     const { users = [], buckets = [], anonymous } = layout.s3
     const [bucket = 'hello'] = buckets
+    const variables = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_DEFAULT_REGION: region }
     lines.push(
       `  S3          ${endpoint}${anonymous ? ` (requests without a signature may do everything${anonymous === true ? '' : ` with the objects of ${anonymous}`})` : ''}`,
       ...(caFile ? [`  S3 CA       ${caFile}`] : []),
@@ -283,7 +284,7 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
       ...(buckets.length > 0 ? [`  buckets     ${buckets.join(' ')}`] : []),
       '',
       'Try:',
-      `  export AWS_ACCESS_KEY_ID='${accessKeyId}' AWS_SECRET_ACCESS_KEY='${secretAccessKey}' AWS_DEFAULT_REGION=${region}${caFile ? ` AWS_CA_BUNDLE='${caFile}'` : ''}`,
+      ...setVariables({ ...variables, ...(caFile ? { AWS_CA_BUNDLE: caFile } : {}) }).map((line) => `  ${line}`),
       ...(buckets.length > 0 ? [] : [`  aws --endpoint-url ${endpoint} s3 mb s3://${bucket}`]),
       `  aws --endpoint-url ${endpoint} s3 cp package.json s3://${bucket}/`,
       `  aws --endpoint-url ${endpoint} s3 ls s3://${bucket}`,
@@ -300,7 +301,7 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
     `  npx sepiola${where} osd pool create rbd 8 && npx sepiola${where} rbd create disk --size 1G && npx sepiola${where} rbd serve rbd/disk`,
     `  npx sepiola${where} status`,
     ...(ceph
-      ? [cephTakesPath(ceph.conf) ? `  ceph -c ${shellWord(ceph.conf)} -s` : `  (cd ${shellWord(cluster.dir)} && ceph -c ceph.conf -s)`]
+      ? [cephTakesPath(ceph.conf) ? `  ceph -c ${commandWord(ceph.conf)} -s` : `  (cd ${commandWord(cluster.dir)} && ceph -c ceph.conf -s)`]
       : []),
     `  npx sepiola${where} osd tree`,
     `  npx sepiola${where} cluster kill osd.1`,

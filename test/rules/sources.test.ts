@@ -181,14 +181,18 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
     reason: 'a command needs what a cluster says of itself, not what starts and breaks it',
   },
   {
-    from: /^src\/librados\/connect\.ts$/,
+    from: /^src\/(librados\/connect|cli\/command)\.ts$/,
     to: /^cluster\/directory\/access\.ts$/,
     reason: 'a client needs to know where a cluster is and whether it runs, not what starts and breaks it',
   },
-  { from: /^src\/cli\/main\.ts$/, to: /^src\/env\/node\/program\.ts$/, reason: 'help and usage errors answer before the rest is loaded' },
   {
-    from: /^src\/env\/node\/program\.ts$/,
-    to: /^src\/base\/byte-names\.ts$/,
+    from: /^src\/cli\/(main|command)\.ts$/,
+    to: /^src\/env\/node\/(program|runtime)\.ts$/,
+    reason: 'help and usage errors answer before the rest is loaded',
+  },
+  {
+    from: /^src\/env\/node\/(program|runtime)\.ts$/,
+    to: /^src\/base\/(byte-names|errors)\.ts$/,
     reason: 'help and usage errors answer before the rest is loaded',
   },
   {

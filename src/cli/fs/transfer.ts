@@ -3,6 +3,7 @@ import * as local from 'node:fs/promises'
 import { basename as localBasename, join as localJoin, resolve as localResolve } from 'node:path'
 import { forEachLimit, nameOfBytes, SepiolaError, utimeOf } from '../../base/mod.ts'
 import type { OpenFile } from '../../cephfs/sftp/files.ts'
+import { localName } from '../../env/node/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { destinationOf, type Run } from './commands.ts'
 import { basename, type Entry, join, type ShellFiles } from './files.ts'
@@ -199,6 +200,8 @@ export async function put({ files, io, paths, flags }: Run, remotePath: (text: s
   }
 }
 
+const intoLocal = (folder: string, name: string): string => localJoin(folder, localName(name))
+
 /** `get PATH... [LOCAL]`: into LOCAL if that is a directory, else as LOCAL, else into the working directory; `-` is standard output. */
 export async function get({ files, io, paths, flags }: Run, remotePath: (text: string) => string): Promise<void> {
   const destination = paths.length === 1 ? '.' : (paths.at(-1) as string)
@@ -210,8 +213,8 @@ export async function get({ files, io, paths, flags }: Run, remotePath: (text: s
       const intoIt = await isDirectory(localSide, destination)
       if (!intoIt && sources.length > 1)
         throw new SepiolaError('ENOTDIR', `${destination} is not a directory: several things cannot go there`)
-      const target = intoIt && source !== '/' ? localJoin(destination, basename(source)) : destination
-      await transfer(job, source, target, flags['recursive'] === true, [join, localJoin])
+      const target = intoIt && source !== '/' ? intoLocal(destination, basename(source)) : destination
+      await transfer(job, source, target, flags['recursive'] === true, [join, intoLocal])
     }
   } finally {
     job.progress.done()
@@ -268,13 +271,13 @@ export const cat = ({ files, io, paths }: Run): Promise<void> => catPaths(files,
 
 /** @throws SepiolaError EILSEQ for a name that the file system would keep as another one. */
 async function localEntries(path: string): Promise<Entry[]> {
-  const entries = await local.readdir(path, { withFileTypes: true, encoding: 'buffer' })
-  return entries.map((entry) => {
-    const name = nameOfBytes(entry.name)
-    if (name === undefined)
-      throw new SepiolaError('EILSEQ', `${localJoin(path, String(entry.name))}: the name is not UTF-8; rename it first`)
-    return { name, isDirectory: () => entry.isDirectory(), isSymbolicLink: () => entry.isSymbolicLink(), isFile: () => entry.isFile() }
-  })
+  const entries = await local.readdir(path, { withFileTypes: true })
+  // U+FFFD may stand for bytes that are not UTF-8. Bun does not give bytes and types in one call.
+  if (entries.some(({ name }) => name.includes('\ufffd'))) {
+    const odd = (await local.readdir(path, 'buffer')).find((name) => nameOfBytes(name) === undefined)
+    if (odd) throw new SepiolaError('EILSEQ', `${localJoin(path, String(odd))}: the name is not UTF-8; rename it first`)
+  }
+  return entries
 }
 
 const localSide: Side = {

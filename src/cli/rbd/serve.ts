@@ -1,6 +1,7 @@
 // `sepiola rbd serve`: exports images over NBD until Ctrl-C.
-import { resolve } from 'node:path'
+
 import { type Logger, SepiolaError, textOf } from '../../base/mod.ts'
+import { socketPath } from '../../env/node/mod.ts'
 import { ImageExports, imageSpecName, type NbdAddress, type NbdTls, parseImageSpec, parsePskFile, startNbd } from '../../rbd/mod.ts'
 import { parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
@@ -82,7 +83,7 @@ function addressesOf({ socket, host, port }: Flags): NbdAddress[] {
   const tcp = socket === undefined || host !== undefined || port !== undefined
   return [
     ...(tcp ? [{ host: host ?? '127.0.0.1', port: wholeNumber('--port', port, NBD_PORT, 0, 65_535) }] : []),
-    ...(socket === undefined ? [] : [{ path: resolve(socket) }]),
+    ...(socket === undefined ? [] : [{ path: socketPath(socket) }]),
   ]
 }
 

@@ -1,7 +1,9 @@
-// Syncs, renames and removals, each as its system needs it.
+// Syncs, renames, removals and names of files, each as its system needs it.
 import { closeSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs'
 import { open, rename } from 'node:fs/promises'
+import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { SepiolaError } from '../../base/mod.ts'
 import { block, codeOf, type System, thisSystem } from './system.ts'
 
 /** Windows flushes only what is open for writing. */
@@ -75,4 +77,25 @@ export function removeTreeAtEnd(path: string): void {
   } catch (error) {
     if (thisSystem !== 'windows') throw error
   }
+}
+
+/** Of `sun_path`, less the NUL that ends it. */
+const SOCKET_BYTES_MAX: Readonly<Record<System, number>> = { linux: 107, macos: 103, posix: 103, windows: 256 }
+
+/** The place of a local socket that a user has named. @throws SepiolaError EINVAL where the system would cut the name off, or has no such sockets. */
+export function socketPath(name: string, system = thisSystem): string {
+  if (system === 'windows' && !/^\\\\[.?]\\pipe\\./.test(name))
+    throw new SepiolaError('EINVAL', `Node on Windows cannot listen on a file such as ${name}: name a pipe, \\\\.\\pipe\\NAME, or a port`)
+  const path = system === 'windows' ? name : resolve(name)
+  if (Buffer.byteLength(path) <= SOCKET_BYTES_MAX[system]) return path
+  throw new SepiolaError('EINVAL', `${path} is too long for a socket: this system takes ${SOCKET_BYTES_MAX[system]} bytes`)
+}
+
+/**
+ * A name from elsewhere as that of a file in a folder here. Windows would take `..\x` for another folder's, `a:b` for a hidden part of `a`, and drop a last
+ * dot or blank. @throws SepiolaError EINVAL.
+ */
+export function localName(name: string, system = thisSystem): string {
+  if (system !== 'windows' || !/[\\:*?"<>|\p{Cc}]|[. ]$|^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/iu.test(name)) return name
+  throw new SepiolaError('EINVAL', `Windows has no file name such as ${JSON.stringify(name)}: copy that one by itself, to another name`)
 }

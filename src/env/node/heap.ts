@@ -2,6 +2,7 @@
 // same, and Node's own modules come compiled for the usual ones. Without them each process takes 60 ms longer to start.
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { thisRuntime } from './runtime.ts'
 
 /** The versions of V8 that are known to have the flags. V8 tells of one that it does not know on standard error, and has no way to ask. */
 const KNOWN_V8 = { from: 13.6, to: 14.6 }
@@ -12,7 +13,7 @@ const KNOWN_V8 = { from: 13.6, to: 14.6 }
  */
 export function countBuffers(growingPercent?: number): void {
   const v8 = Number.parseFloat(process.versions.v8)
-  if (!(v8 >= KNOWN_V8.from && v8 <= KNOWN_V8.to)) return
+  if (thisRuntime.name !== 'Node' || !(v8 >= KNOWN_V8.from && v8 <= KNOWN_V8.to)) return
   setFlagsFromString('--external-memory-accounted-in-global-limit')
   if (growingPercent !== undefined) setFlagsFromString(`--heap-growing-percent=${growingPercent}`)
 }
@@ -39,9 +40,8 @@ function usedCpuMs(): number {
  * Gives back what starting took, at the first rest, unless work comes first. It goes by CPU: the event loop's own utilization is low under a full load of
  * small messages, too.
  */
-export function shrinkAfterStart(cpuMs = usedCpuMs, shrink = shrinkHeap): void {
-  // An engine without this is not Node, and may lack V8's flags as well.
-  if (typeof performance.eventLoopUtilization !== 'function') return
+export function shrinkAfterStart(cpuMs = usedCpuMs, shrink = shrinkHeap, runtime = thisRuntime.name): void {
+  if (runtime !== 'Node') return
   const atStart = cpuMs()
   let before = atStart
   const timer = setInterval(() => {

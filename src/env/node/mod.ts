@@ -1,6 +1,16 @@
 // The real environment: this machine's clock, timers, randomness, sockets, files and LevelDB. All that differs between systems and runtimes is in this folder.
 export { anchor, createNodeEnv } from './env.ts'
-export { removeTreeAtEnd, removeTreeSync, renameOverSync, syncFile, syncFolder, syncFolderSync, syncOpenFile } from './files.ts'
+export {
+  localName,
+  removeTreeAtEnd,
+  removeTreeSync,
+  renameOverSync,
+  socketPath,
+  syncFile,
+  syncFolder,
+  syncFolderSync,
+  syncOpenFile,
+} from './files.ts'
 export { countBuffers, shrinkAfterStart } from './heap.ts'
 export { createPinoLogger } from './logger.ts'
 export { signalIn, startInBackground, statusOf } from './process/background.ts'
@@ -8,7 +18,7 @@ export { type CommandOptions, runCommand } from './process/command.ts'
 export { isRunning, type ProcessIdentity, type ProcessName, processIdentity, thisProcess } from './process/identity.ts'
 export { type Receiver, receiveSignals, sendSignal, signalTaken, stateOf } from './process/signals.ts'
 export { sweepAfterEnd } from './process/sweeper.ts'
-export { ownRuntimeWords } from './runtime.ts'
+export { assertRunsDaemons, ownRuntimeWords } from './runtime.ts'
 export { commandLine, commandWord, setVariables } from './shell.ts'
 export type { TlsSettings } from './tls.ts'
 export { type Call, mountVfsPoint, type VfsCalls, type VfsPoint } from './vfs.ts'

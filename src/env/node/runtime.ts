@@ -1,11 +1,53 @@
 // The runtime of this process: Node, Bun or Deno.
+import { SepiolaError } from '../../base/errors.ts'
 
-const { bun, deno } = process.versions
+export interface Runtime {
+  readonly name: 'Node' | 'Bun' | 'Deno'
+  readonly version: string
+  /** Deno has been given less than --allow-all. */
+  isConfined(): boolean
+}
+
+/** Deno has no way to ask for --allow-all itself, but gives /proc to nobody else. */
+function isDenoConfined(): boolean {
+  const { Deno } = globalThis as unknown as {
+    Deno: { permissions: { querySync(of: { name: string }): { state: string } }; readTextFileSync(path: string): string }
+  }
+  if (['read', 'write', 'net', 'env', 'sys', 'run', 'ffi'].some((name) => Deno.permissions.querySync({ name }).state !== 'granted'))
+    return true
+  try {
+    Deno.readTextFileSync('/proc/self/stat')
+    return false
+  } catch (error) {
+    return (error as Error).name === 'NotCapable'
+  }
+}
+
+const { bun, deno, node } = process.versions
+export const thisRuntime: Runtime =
+  deno === undefined
+    ? { name: bun === undefined ? 'Node' : 'Bun', version: bun ?? node, isConfined: () => false }
+    : { name: 'Deno', version: deno, isConfined: isDenoConfined }
+
+/** The oldest version of each that runs daemons, and what those before it lack. */
+const OLDEST: Readonly<Record<Runtime['name'], readonly [major: number, minor: number, lacks: string]>> = {
+  Node: [22, 18, 'parts of the language and of the library that Sepiola uses'],
+  Bun: [1, 4, "parts of Node's HTTP/2 and TLS servers"],
+  Deno: [2, 8, "Node's timers"],
+}
+
+/** @throws SepiolaError EINVAL, with what is lacking and what would help. */
+export function assertRunsDaemons({ name, version, isConfined }: Runtime = thisRuntime): void {
+  const [major, minor, lacks] = OLDEST[name]
+  const [hasMajor = 0, hasMinor = 0] = version.split('.').map(Number)
+  if (hasMajor < major || (hasMajor === major && hasMinor < minor))
+    throw new SepiolaError('EINVAL', `${name} ${version} lacks ${lacks}: use ${name} ${major}.${minor} or later`)
+  if (isConfined()) throw new SepiolaError('EINVAL', "daemons need all of Deno's permissions: use 'deno run -A'")
+}
 
 /** What stands between the runtime's program and a script. */
 export function runtimeWords(nodeOptions: readonly string[]): readonly string[] {
-  if (deno !== undefined) return ['run', '--allow-all']
-  return bun === undefined ? nodeOptions : []
+  return { Node: nodeOptions, Bun: [], Deno: ['run', '--allow-all'] }[thisRuntime.name]
 }
 
 /** Those that this process was started with. */

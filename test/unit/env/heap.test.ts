@@ -2,10 +2,10 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { shrinkAfterStart } from '../../../src/env/node/mod.ts'
 
-afterEach(() => vi.useRealTimers().unstubAllGlobals())
+afterEach(() => vi.useRealTimers())
 
 /** The looks at which it shrinks, for a process that uses so much CPU before each. */
-function shrinksAt(cpuMs: readonly number[]): number[] {
+function shrinksAt(cpuMs: readonly number[], runtime: 'Node' | 'Bun' = 'Node'): number[] {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   const looks: number[] = []
   let used = 5000
@@ -13,6 +13,7 @@ function shrinksAt(cpuMs: readonly number[]): number[] {
   shrinkAfterStart(
     () => used,
     () => void looks.push(look),
+    runtime,
   )
   for (const ms of cpuMs) {
     used += ms
@@ -29,6 +30,5 @@ test('it shrinks neither under load nor in a pause of it', () => {
   expect(shrinksAt([450, 450, 900, 900, 900, 0, 0])).toEqual([])
 })
 test('it leaves the heap of another engine alone', () => {
-  vi.stubGlobal('performance', {})
-  expect(shrinksAt([20, 20])).toEqual([])
+  expect(shrinksAt([20, 20], 'Bun')).toEqual([])
 })

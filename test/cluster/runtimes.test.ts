@@ -1,0 +1,35 @@
+// The shipped program on Bun and Deno, briefly. `npm run platforms -- bun deno` takes the whole tour.
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { runtimes } from '../platforms/runtimes.ts'
+import { program, run, sepiola } from '../support/program.ts'
+
+for (const name of ['bun', 'deno'] as const) {
+  const [runtime, ...words] = runtimes[name]
+  test(`${name} runs \`up\` with daemons of its own kind, which serve S3 and are killed`, async ({ skip }) => {
+    skip(!existsSync(runtime), `${name} is not installed: .ci/install-clients`)
+    const dir = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
+    onTestFinished(() => sepiola(['down', '--dir', dir]).then(() => rmSync(dir, { recursive: true, force: true })))
+    const ok = async (line: string): Promise<string> => {
+      const { code, stdout, stderr } = await run(runtime, [...words, program, '--dir', dir, ...line.split(' ')])
+      expect(code, stderr).toBe(0)
+      return stdout
+    }
+    const small = '--mons 1 --osds 1 --mds 0 --no-dashboard --port-base 0 --s3-port 0'
+    const { s3 } = JSON.parse(await ok(`up --detach ${small} --s3-anonymous open --format json`))
+    expect((await fetch(`${s3.endpoint}/open/a`, { method: 'PUT', body: name })).status).toBe(200)
+    expect(await (await fetch(`${s3.endpoint}/open/a`)).text()).toBe(name)
+    const { pid } = JSON.parse(readFileSync(join(dir, 'run', 'rgw.a.json'), 'utf8'))
+    expect((await run('ps', ['-o', 'args=', '-p', String(pid)])).stdout.split(' ')[0]).toContain(name)
+    await ok('cluster kill rgw.a')
+    await expect(fetch(`${s3.endpoint}/open/a`)).rejects.toThrow()
+  })
+}
+
+test('Deno says which permissions it lacks', async ({ skip }) => {
+  skip(!existsSync(runtimes.deno[0]), 'deno is not installed: .ci/install-clients')
+  const { code, stderr } = await run(runtimes.deno[0], ['run', '--no-prompt', program, 'up', '--dir', join(tmpdir(), 'sepiola-never')])
+  expect([code, stderr]).toEqual([1, "sepiola: daemons need all of Deno's permissions: use 'deno run -A'\n"])
+})
