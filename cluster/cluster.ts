@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { entity, SepiolaError, silentLogger } from '../src/base/mod.ts'
+import { SepiolaError, silentLogger } from '../src/base/mod.ts'
 import { createNodeEnv } from '../src/env/node/mod.ts'
 import { Awaited, Rados, RadosError } from '../src/librados/mod.ts'
 import { bringUp, type Risen } from './bring-up/bring-up.ts'
@@ -18,7 +18,7 @@ import { checkDashboard, chooseSettings, type DashboardAccess } from './dashboar
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from './directory/ceph-files.ts'
 import { type Claim, claimDirectory } from './directory/claim.ts'
-import { readKey } from './directory/identity.ts'
+import { clientCredentials } from './directory/identity.ts'
 import {
   abandonCreation,
   type ClusterLayout,
@@ -26,7 +26,6 @@ import {
   followLayout,
   hasCluster,
   parseDaemonId,
-  paths,
   readLayout,
   writeLayout,
 } from './directory/layout.ts'
@@ -38,14 +37,14 @@ import { faultAdvice } from './faults/advice.ts'
 import type { Faults } from './faults/injected.ts'
 import type { Partition } from './faults/partitions.ts'
 import { checkS3Faults } from './faults/s3-faults.ts'
+import { addOsd, addServer } from './machines/grow.ts'
 import { type S3Access, s3Access } from './s3.ts'
 import { awaitMonitor } from './setup/monitors.ts'
 import { type ClusterOptions, registerClasses } from './setup/options.ts'
-import { addOsd, type OsdPlace } from './setup/osds.ts'
+import type { OsdPlace } from './setup/osds.ts'
 import { isPortTaken } from './setup/ports.ts'
 import { type Prepared, prepare } from './setup/prepare.ts'
 import { rebuildMonitor } from './setup/rebuild-monitor.ts'
-import { addServer } from './setup/servers.ts'
 import type { SeedsOptions, SimulatedRun, Simulation, SimulationOptions } from './simulation/types.ts'
 
 /** Temporary directories of clusters inside this process: nobody else takes them away when it ends without `stop`. */
@@ -156,7 +155,7 @@ export class Cluster implements AsyncDisposable {
       await shareImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
       cluster.startedInMs = performance.now() - startedAt
-      cluster.startedHealth = risen.status.health.status
+      cluster.startedHealth = risen.status?.health.status ?? 'NO_QUORUM'
       cluster.#warn(risen, options.onWarning ?? emitWarning)
       return cluster
     } catch (error) {
@@ -194,18 +193,19 @@ export class Cluster implements AsyncDisposable {
       start: (name) => this.#start(name),
       states: () => this.daemons(),
       status: () => this.status(),
-      command: (args) => this.#command(args),
+      command: (args, data) => this.#command(args, data),
     }
   }
-  #warn({ status, missing }: Risen, tell: (text: string) => void): void {
+  #warn({ status, missing, waiting }: Risen, tell: (text: string) => void): void {
     const ways = { dir: this.dir, isInline: this.mode === 'inline' }
     for (const one of missing) {
-      const text = describeMissing(ways, one, allActive(status) ? 'all' : 'some')
+      const text = describeMissing(ways, one, status && allActive(status) ? 'all' : 'some')
       tell(text)
-      this.log(text.split('\n', 1)[0] as string).catch(() => {}) // the warning has been given
+      if (status) this.log(text.split('\n', 1)[0] as string).catch(() => {}) // the warning has been given
     }
     const without = missing.length > 0 ? ` without ${namesOf(missing)}` : ''
-    if (without || status.health.status !== 'HEALTH_OK') tell(`the cluster is up${without}: ${describe(status)}`)
+    if (!status) tell(`${waiting}: this machine's daemons run, and serve as soon as there is one`)
+    else if (without || status.health.status !== 'HEALTH_OK') tell(`the cluster is up${without}: ${describe(status)}`)
   }
   async #start(name: string): Promise<void> {
     const started = this.#runner.start(name, this.#givenUp.signal)
@@ -214,12 +214,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** A command as client.admin; resolves with its output. @throws RadosError. */
-  async #command(args: Readonly<Record<string, unknown>>): Promise<Uint8Array> {
+  async #command(args: Readonly<Record<string, unknown>>, data?: Uint8Array): Promise<Uint8Array> {
     this.#admin ??= this.#connect(this.#givenUp.signal).catch((error) => {
       this.#admin = undefined // the next command tries again
       throw error
     })
-    const { rc, outs, out } = await (await this.#admin).monCommand(args)
+    const { rc, outs, out } = await (await this.#admin).monCommand(args, data)
     if (rc < 0) throw RadosError.of(rc, `${String(args['prefix'])}: ${outs}`)
     return out
   }
@@ -265,8 +265,7 @@ export class Cluster implements AsyncDisposable {
   #connect(signal?: AbortSignal): Promise<Rados> {
     return Rados.connect({
       monHosts: [...this.layout.monHosts],
-      name: entity('client.admin'),
-      key: readKey(paths.keyring(this.dir), 'client.admin'),
+      ...clientCredentials(this.dir, this.layout),
       tls: clientTls(this.dir, this.layout),
       signal,
     })

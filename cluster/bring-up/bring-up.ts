@@ -1,18 +1,19 @@
 // Starts the daemons of a prepared cluster and waits until it is well, or as well as it will get.
 
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { type AdminCommand, askMonitors, ensureKey, entityOf } from '../directory/keys.ts'
-import { type ClusterLayout, daemonsOf, parseDaemonId, paths } from '../directory/layout.ts'
+import { type AdminCommand, askMonitors, ensureKey } from '../directory/keys.ts'
+import { type ClusterLayout, daemonsOf, isAmongOthers, parseDaemonId, paths } from '../directory/layout.ts'
 import type { DaemonState } from '../directory/states.ts'
+import { announce } from '../machines/announce.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../setup/monitors.ts'
-import { type ClusterOptions, invalid } from '../setup/options.ts'
-import { forgetPurged, makeOsd } from '../setup/osds.ts'
+import type { ClusterOptions } from '../setup/options.ts'
+import { makeOsd } from '../setup/osds.ts'
 import type { Prepared } from '../setup/prepare.ts'
 import { renewFileSystems } from '../setup/renew-file-systems.ts'
-import { FILE_SYSTEM, makeFirstFileSystem } from '../setup/servers.ts'
+import { makeFileSystem, tellChanges } from './changes.ts'
 import { cannotServe, describeMissing, type Missing, missingFor, type Ways } from './missing-daemons.ts'
 import { isServing, type Outlook, outlookOf, type PgView } from './outlook.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
@@ -27,12 +28,14 @@ export interface Rising extends Ways {
   status(): Promise<ClusterStatus>
   readonly command: AdminCommand
 }
-type Given = Pick<ClusterOptions, 'onProgress' | 'signal' | 'timeoutMs'>
+export type Given = Pick<ClusterOptions, 'onProgress' | 'signal' | 'timeoutMs'>
 
 /** How a cluster is that serves. */
 export interface Risen {
-  readonly status: ClusterStatus
+  /** undefined: the monitors on other machines are waited for, and `waiting` says which. */
+  readonly status: ClusterStatus | undefined
   readonly missing: readonly Missing[]
+  readonly waiting?: string
 }
 
 const LOOK_EVERY_MS = 100
@@ -47,7 +50,9 @@ const QUORUM_MS = 5000
  * @param ran when the cluster is one that has run.
  * @throws SepiolaError EIO (daemons are missing without which it is no use), ETIMEDOUT, ECANCELED, EINVAL.
  */
-export async function bringUp(rising: Rising, prepared: Prepared, options: Given, ran: () => void): Promise<Risen> {
+export async function bringUp(rising: Rising, prepared: Prepared, options: ClusterOptions, ran: () => void): Promise<Risen> {
+  if (isAmongOthers(rising.dir, prepared.layout))
+    return new (await import('./among-others.ts')).StartAmongOthers(rising, prepared, options).run(ran)
   const start = new Start(rising, prepared, options)
   return start.run(ran)
 }
@@ -164,22 +169,19 @@ class Start {
 
   async #startAll(): Promise<void> {
     const rising = this.#rising
-    const { before, gone, options } = this.#prepared
+    const { before } = this.#prepared
     const all = daemonsOf(rising.layout)
     const mons = all.filter(({ kind }) => kind === 'mon').map(({ name }) => this.#start(name))
     if (before) {
       await Promise.all(mons)
       await this.#followMonitors()
-      await forgetPurged(rising.dir, rising.layout, rising.command)
-      await forget(rising, gone)
-      for (const [name, value] of Object.entries(options)) {
-        await rising.command({ prefix: 'config set', who: 'global', name, value: String(value) })
-      }
+      await tellChanges(rising, this.#prepared, rising.command)
       if (before.store === 'memory') await renewFileSystems(rising.command)
     }
     const there = new Set(daemonsOf(rising.layout).map(({ name }) => name))
     const others = all.filter(({ name, kind }) => kind !== 'mon' && there.has(name))
-    await Promise.all([...mons, ...others.map(({ name }) => this.#start(name)), makeFileSystem(rising)])
+    const told = [makeFileSystem(rising.layout, rising.command), announce(rising.dir, rising.layout, rising.command)]
+    await Promise.all([...mons, ...others.map(({ name }) => this.#start(name)), ...told])
   }
 
   /** Resolves when the cluster is as well as it will get, and of use. */
@@ -215,30 +217,4 @@ const named = (name: string, error: unknown): unknown =>
 async function pgViews({ command }: Rising): Promise<readonly PgView[]> {
   const { pg_map } = await askMonitors<{ pg_map: { pg_stats: PgView[] } }>(command, { prefix: 'pg dump', dumpcontents: ['pgs_brief'] })
   return pg_map.pg_stats
-}
-
-interface FsDump {
-  readonly filesystems: readonly { readonly mdsmap: { readonly fs_name: string; readonly max_mds: number } }[]
-}
-const fsDump = ({ command }: Rising): Promise<FsDump> => askMonitors(command, { prefix: 'fs dump' })
-
-/** At every start: a creation that was interrupted is made good. */
-async function makeFileSystem(rising: Rising): Promise<void> {
-  if (rising.layout.mdss.length > 0) await makeFirstFileSystem(rising.command)
-}
-
-/** @throws SepiolaError EINVAL when the file systems need more metadata servers than are left. */
-async function forget(rising: Rising, gone: readonly string[]): Promise<void> {
-  if (gone.some((name) => name.startsWith('mds.'))) {
-    const ranks = (await fsDump(rising)).filesystems.reduce((sum, { mdsmap }) => sum + mdsmap.max_mds, 0)
-    if (ranks > rising.layout.mdss.length) {
-      throw invalid(
-        `the file systems have ${ranks} active metadata servers: lower it with 'fs set ${FILE_SYSTEM} max_mds N', or use --mds ${ranks}`,
-      )
-    }
-  }
-  for (const name of gone) {
-    await rising.command({ prefix: 'auth rm', entity: entityOf(name) })
-    rmSync(paths.data(rising.dir, name), { recursive: true, force: true })
-  }
 }

@@ -47,7 +47,7 @@ export function describeMissing({ dir, isInline }: Ways, { name, reason, isDamag
   if (!isDamaged || (kind !== 'mon' && kind !== 'osd')) lines.push(`once that is put right, ${start} starts it`)
   else if (!isThere) lines.push(`bring the folder back, then ${start} starts it`)
   else if (reason.includes('objectstore fsck')) lines.push(`then ${start} starts it`)
-  else lines.push(`to repair it: 'sepiola objectstore fsck --repair ${data}', then ${start}`)
+  else lines.push(`to repair it: 'sepiola objectstore fsck --repair ${commandWord(data)}', then ${start}`)
   if (isDamaged && kind === 'osd' && serves === 'all') {
     const add = isInline ? 'cluster.addOsd()' : command('cluster add-osd')
     lines.push(`to replace it, where that does not help: ${command(`osd purge ${id} --yes-i-really-mean-it`)}, then ${add}`)

@@ -1,7 +1,7 @@
-import { SepiolaError } from '../../src/base/mod.ts'
+import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { S3EventListener } from '../../src/rgw/mod.ts'
-import { type ClusterLayout, daemonsByPort, daemonsOf, parseDaemonId } from '../directory/layout.ts'
+import { type ClusterLayout, daemonsByAddress, daemonsOf, parseDaemonId } from '../directory/layout.ts'
 import { removePidFile, writePidFile } from '../directory/states.ts'
 import { type FaultControl, type Faults, faultTexts, injectable } from '../faults/injected.ts'
 import { killable } from '../faults/killable.ts'
@@ -50,7 +50,7 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
       const life = killable(env)
       const injected = injectable(life.env, name)
       injected.set(faults.get(name) ?? {})
-      const control = partitionable(injected.env, name, (to) => daemonsByPort(layout()).get(to.port))
+      const control = partitionable(injected.env, name, (to) => daemonsByAddress(layout()).get(hostPort(to)))
       control.set(partition)
       const onFatal = (error: Error): void => {
         failed.set(name, `ended: ${error.message}`)

@@ -1,7 +1,7 @@
 // The body of a daemon's process: `sepiola daemon NAME --dir D`, started by `up`, `cluster start` and Cluster.start.
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
 import { countBuffers, createNodeEnv, createPinoLogger, receiveSignals, removeTreeAtEnd, shrinkAfterStart } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
@@ -10,7 +10,7 @@ import {
   type ClusterLayout,
   type DaemonId,
   type DaemonKind,
-  daemonsByPort,
+  daemonsByAddress,
   daemonsOf,
   followLayout,
   parseDaemonId,
@@ -87,12 +87,12 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     const layout = readLayout(dir)
     const logFrom = logBytes(dir, name)
     const base = createNodeEnv({ logger: log, tls: daemonTls(dir, layout) })
-    let names = daemonsByPort(layout)
+    let names = daemonsByAddress(layout)
     let started: RunningDaemon | undefined
     const injected = injectable(base, name)
-    const control = partitionable(injected.env, name, (to) => names.get(to.port))
+    const control = partitionable(injected.env, name, (to) => names.get(hostPort(to)))
     const followFaults = (): void => {
-      names = daemonsByPort(readLayout(dir)) // OSDs may have come since
+      names = daemonsByAddress(readLayout(dir)) // OSDs may have come since
       const faults = readFaults(paths.faults(dir))[name] ?? {}
       injected.set(faults)
       if (started?.setS3Faults) followS3Faults(dir, name, faults, started.setS3Faults)

@@ -8,6 +8,7 @@ import { writeFileDurably } from '../directory/files.ts'
 import { type AdminCommand, entityOf } from '../directory/keys.ts'
 import { parseDaemonId, paths, readLayout } from '../directory/layout.ts'
 import { daemonState } from '../directory/states.ts'
+import { noteAuthority } from '../directory/tls.ts'
 import { signalDaemon } from './processes.ts'
 
 const USED_MS_MAX = 15_000
@@ -17,6 +18,7 @@ export async function rotateAdminKey(dir: string, command: AdminCommand, connect
   const pending = await command({ prefix: 'auth get-or-create-pending', entity: 'client.admin' })
   writeFileDurably(paths.keyring(dir), new TextDecoder().decode(pending))
   writeCephFiles(dir, readLayout(dir))
+  noteAuthority(dir, readLayout(dir))
   await using _first = await connect()
 }
 

@@ -5,8 +5,9 @@ import { Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src
 import type { Env } from '../../src/env/mod.ts'
 import type { Rgw, S3EventListener } from '../../src/rgw/mod.ts'
 import { crushLocation, readKey } from '../directory/identity.ts'
-import { type ClusterLayout, type DaemonId, paths } from '../directory/layout.ts'
+import { type ClusterLayout, type DaemonId, hasJoined, isAmongOthers, paths } from '../directory/layout.ts'
 import { daemonTls, s3Tls } from '../directory/tls.ts'
+import { followAsClient, followAsMonitor } from './follow-others.ts'
 import { mkfsIfNew } from './mkfs.ts'
 
 export interface RunningDaemon {
@@ -38,7 +39,20 @@ async function loadClasses(modules: string): Promise<void> {
  * @param onS3Event of a gateway: hears of every change.
  * @param givenUp the start is given up, and its Env is about to be killed.
  */
-export async function startDaemon(
+export async function startDaemon(...given: Parameters<typeof startOne>): Promise<RunningDaemon> {
+  const [base, dir, layout, ...rest] = given
+  // Machines may have one hostname.
+  const env = layout.machine ? { ...base, machine: { ...base.machine, hostname: layout.machine.name } } : base
+  const daemon = await startOne(env, dir, layout, ...rest)
+  return hasJoined(layout) && layout.mons.length === 0 ? endingFirst(followAsClient(env, dir, layout), daemon) : daemon
+}
+
+const endingFirst = (part: Pick<RunningDaemon, 'stop'>, daemon: RunningDaemon): RunningDaemon => ({
+  ...daemon,
+  stop: () => part.stop().then(() => daemon.stop()),
+})
+
+async function startOne(
   env: Env,
   dir: string,
   layout: ClusterLayout,
@@ -56,7 +70,10 @@ export async function startDaemon(
     case 'mon': {
       const { startMonitor } = await import('../../src/mon/mod.ts')
       const places = layout.mons.map(({ id, host, port, grpcPort }) => ({ name: id, host, port, grpcPort }))
-      return startMonitor({ env, name: daemon.id, dataDir, places, options, log, grpc: true, tls: daemonTls(dir, layout), onFatal })
+      const tls = daemonTls(dir, layout)
+      const certify = tls && (await import('../directory/certificates.ts')).certify
+      const monitor = await startMonitor({ env, name: daemon.id, dataDir, places, options, log, grpc: true, tls, certify, onFatal })
+      return endingFirst(followAsMonitor(env, dir, layout, monitor), monitor)
     }
     case 'osd': {
       const self = layout.osds.find((o) => String(o.id) === daemon.id)
@@ -99,7 +116,12 @@ export async function startDaemon(
         import('../../src/trace/mod.ts'),
       ])
       const tracer = new Tracer({ env, options, log }, daemon.name)
-      const rados = await Rados.connect({ monHosts: [...layout.monHosts], name, key, options: layout.options }, { env, tracer })
+      // The machines that have the monitors may come at any time.
+      const patience = isAmongOthers(dir, layout) ? { timeoutMs: 0 } : {}
+      const rados = await Rados.connect(
+        { monHosts: [...layout.monHosts], name, key, options: layout.options, ...patience },
+        { env, tracer },
+      )
       rados.monClient.onConfig = ({ values }) =>
         options.configure(values, (option, why) => log.warn({ option, error: why }, 'an option from the monitors is not understood'))
       rados.monClient.subscribe('config', 0)

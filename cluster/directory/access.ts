@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
-import { readKey } from './identity.ts'
+import { clientCredentials, readKey } from './identity.ts'
 import { followLayout, hasCluster, paths, readLayout } from './layout.ts'
 import { assertRunning, downMonitors, isStarting } from './states.ts'
 import { clientTls } from './tls.ts'
@@ -11,6 +11,7 @@ import { clientTls } from './tls.ts'
 /** Whom to connect to, with what. */
 export interface Access {
   readonly monHosts: readonly string[]
+  readonly name: string
   readonly key: Uint8Array | string
   readonly tls: { readonly ca: string } | undefined
 }
@@ -27,7 +28,9 @@ export async function accessTo(folder: string, name: string, { monHosts, key, si
   const dir = resolve(folder)
   while (!hasCluster(dir) && isStarting(dir)) await sleep(LOOK_EVERY_MS, undefined, { signal })
   const layout = readLayout(dir)
-  const access = { monHosts: monHosts ?? layout.monHosts, key: key ?? readKey(paths.keyring(dir), name), tls: clientTls(dir, layout) }
+  const isUnnamed = key === undefined && name === 'client.admin'
+  const who = isUnnamed ? clientCredentials(dir, layout) : { name, key: key ?? readKey(paths.keyring(dir), name) }
+  const access = { monHosts: monHosts ?? layout.monHosts, ...who, tls: clientTls(dir, layout) }
   if (!monHosts) await assertRunning(dir, layout)
   return access
 }

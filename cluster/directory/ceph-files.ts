@@ -1,10 +1,10 @@
 // ceph.conf and ceph.client.admin.keyring, with which Ceph's own programs find the cluster. They follow from the layout and from
 // client.admin's key, and are made anew at every start.
 import { existsSync, readFileSync } from 'node:fs'
-import { hostPort, Options, parseAddress, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { hostPort, Options, parseAddress, parseMonHosts, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring } from '../../src/msg/mod.ts'
 import { replaceFile, writeFileDurably } from './files.ts'
-import { readKey } from './identity.ts'
+import { hasAdminKey, readKey } from './identity.ts'
 import { type ClusterLayout, paths } from './layout.ts'
 
 export interface CephAccess {
@@ -37,8 +37,10 @@ export function cephNotes(layout: ClusterLayout): string[] {
 }
 
 /** Without `v2:` clients would try messenger v1 first at port 6789. */
-const monHostOf = ({ mons }: ClusterLayout): string =>
-  mons.map(({ host, port }) => `[v2:${hostPort({ host: host === 'localhost' ? '127.0.0.1' : host, port })}]`).join(',')
+const monHostOf = ({ monHosts }: ClusterLayout): string =>
+  parseMonHosts(monHosts)
+    .map(({ host, port }) => `[v2:${hostPort({ host: host === 'localhost' ? '127.0.0.1' : host, port })}]`)
+    .join(',')
 const adminKey = (dir: string): Uint8Array => cephKeyOf(readKey(paths.keyring(dir), 'client.admin'))
 
 /** @throws SepiolaError ENOENT where the protocol is turned off. */
@@ -66,7 +68,7 @@ function confText(dir: string, layout: ClusterLayout, key: Uint8Array): string {
 }
 
 export function writeCephFiles(dir: string, layout: ClusterLayout): void {
-  if (!speaksCeph(layout)) return
+  if (!speaksCeph(layout) || !hasAdminKey(dir, layout)) return
   const key = adminKey(dir)
   replaceFile(paths.cephKeyring(dir), formatKeyring(new Map([['client.admin', { key, caps: {} }]])))
   const path = paths.cephConf(dir)

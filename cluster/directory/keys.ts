@@ -1,22 +1,15 @@
 // The keys of a cluster's daemons: their capabilities and keyring files.
 import type { Env } from '../../src/env/mod.ts'
+import { DAEMON_CAPS } from '../../src/mon/types.ts'
 import { cephKeyOf, generateKey, type KeyringEntry } from '../../src/msg/mod.ts'
 import { makeFolderDurably, writeFileDurably } from './files.ts'
 import { readKey } from './identity.ts'
-import { type ClusterLayout, type DaemonKind, daemonsOf, parseDaemonId, paths } from './layout.ts'
+import { type ClusterLayout, daemonsOf, parseDaemonId, paths } from './layout.ts'
 
-export type AdminCommand = (args: Readonly<Record<string, unknown>>) => Promise<Uint8Array>
+export type AdminCommand = (args: Readonly<Record<string, unknown>>, data?: Uint8Array) => Promise<Uint8Array>
 /** What the monitors answer in JSON. */
 export const askMonitors = async <T>(command: AdminCommand, args: Readonly<Record<string, unknown>>): Promise<T> =>
   JSON.parse(new TextDecoder().decode(await command({ ...args, format: 'json' }))) as T
-
-/** Ceph's defaults for each. */
-const capsOf: Readonly<Record<DaemonKind, Readonly<Record<string, string>>>> = {
-  mon: { mon: 'allow *' },
-  osd: { mon: 'allow profile osd', osd: 'allow *' },
-  mds: { mon: 'allow profile mds', osd: 'allow *', mds: 'allow *' },
-  rgw: { mon: 'allow rw', osd: 'allow rwx' },
-}
 
 /** Whose key a daemon has; the monitors share one. */
 export function entityOf(daemon: string): string {
@@ -28,16 +21,16 @@ export function entityOf(daemon: string): string {
 export function makeKeys(env: Env, layout: ClusterLayout): Map<string, KeyringEntry> {
   const keys = new Map<string, KeyringEntry>()
   const add = (name: string, caps: Readonly<Record<string, string>>): void => void keys.set(name, { key: generateKey(env.random), caps })
-  add('mon.', capsOf.mon)
+  add('mon.', DAEMON_CAPS.mon)
   const caps = { mon: 'allow *', osd: 'allow *', mds: 'allow *', mgr: 'allow *' }
   keys.set('client.admin', { key: cephKeyOf(generateKey(env.random)), caps })
-  for (const { name, kind } of daemonsOf(layout)) if (kind !== 'mon') add(entityOf(name), capsOf[kind])
+  for (const { name, kind } of daemonsOf(layout)) if (kind !== 'mon') add(entityOf(name), DAEMON_CAPS[kind])
   return keys
 }
 
 /** A daemon's keyring from the monitors, who make its key if there is none yet. */
 export async function requestKey(daemon: string, command: AdminCommand): Promise<string> {
-  const caps = Object.entries(capsOf[parseDaemonId(daemon).kind]).flat()
+  const caps = Object.entries(DAEMON_CAPS[parseDaemonId(daemon).kind]).flat()
   return new TextDecoder().decode(await command({ prefix: 'auth get-or-create', entity: entityOf(daemon), caps }))
 }
 

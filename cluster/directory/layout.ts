@@ -1,6 +1,8 @@
 // The layout of a cluster's directory D:
 //   cluster.json        identity, ports and S3 keys (0600); written last, so a directory with it is whole
 //   keyring             client.admin's key (0600)
+//   machine.keyring     of a machine that has joined: its own key, with joining.json in its place until then (machines/enrol.ts)
+//   others.json         while there are other machines: the monitors' addresses (others.ts)
 //   ceph.conf           for Ceph's own programs, with ceph.client.admin.keyring (ceph-files.ts)
 //   dashboard.json      the dashboard's address and password (0600)
 //   mon.a/ osd.0/ ...   each daemon's data and its own keyring
@@ -11,9 +13,10 @@
 //   starting            whoever starts or changes the cluster at this moment (claim.ts)
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { SepiolaError, textOf } from '../../src/base/mod.ts'
+import { hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
+import { hasOthers, heardMonHosts } from './others.ts'
 
 /** A user of the S3 gateways, beside the first. */
 export interface S3UserRecord {
@@ -38,6 +41,30 @@ export interface S3Settings {
   readonly users?: readonly S3UserRecord[]
 }
 
+/** A directory as one machine among several. */
+export interface Machine {
+  /** Its host in the CRUSH map. */
+  readonly name: string
+  /** Where its daemons listen, and others call them. */
+  readonly host: string
+  /** Absent: the cluster was made here. */
+  readonly joined?: Joined
+}
+interface Joined {
+  readonly uuid: string
+  /** How many OSDs it has ever been given. */
+  readonly osdsMade: number
+  /** Those of its own, above the cluster's. */
+  readonly options: ClusterLayout['options']
+  /** A user's; otherwise the monitors sign one. */
+  readonly bringsCertificate: boolean
+}
+export type JoinedLayout = ClusterLayout & { readonly machine: Required<Machine> }
+export const hasJoined = (layout: ClusterLayout): layout is JoinedLayout => layout.machine?.joined !== undefined
+export const isAmongOthers = (dir: string, layout: ClusterLayout): boolean => hasJoined(layout) || hasOthers(dir)
+export const hostOf = ({ machine, mons, osds }: ClusterLayout): string => machine?.host ?? mons[0]?.host ?? osds[0]?.host ?? '127.0.0.1'
+
+/** Its lists of daemons are those of this directory; `monHosts` are the whole cluster's. */
 export interface ClusterLayout {
   readonly formatVersion: 1
   readonly fsid: string
@@ -61,6 +88,9 @@ export interface ClusterLayout {
   readonly sharesImages?: boolean
   readonly store: 'block' | 'memory'
   readonly size: number
+  /** Nobody has asked for so few copies: pools get more as machines join. */
+  readonly sizeGrows?: boolean
+  readonly machine?: Machine
   readonly s3: S3Settings
   /** Options every daemon starts with (src/base/options.ts). */
   readonly options: Readonly<Record<string, string | number | boolean>>
@@ -91,17 +121,19 @@ export function daemonsOf(layout: ClusterLayout): DaemonId[] {
   ]
 }
 
-/** The daemons that others call, by the port they listen on. */
-export const daemonsByPort = (layout: ClusterLayout): ReadonlyMap<number, string> =>
+/** The daemons of the directory that others call, by "HOST:PORT": those of other machines may have the same ports. */
+export const daemonsByAddress = (layout: ClusterLayout): ReadonlyMap<string, string> =>
   new Map([
-    ...layout.mons.map((m) => [m.port, `mon.${m.id}`] as const),
-    ...layout.osds.map((o) => [o.port, `osd.${o.id}`] as const),
-    ...layout.mdss.map((m) => [m.port, `mds.${m.id}`] as const),
+    ...layout.mons.map((m) => [hostPort(m), `mon.${m.id}`] as const),
+    ...layout.osds.map((o) => [hostPort(o), `osd.${o.id}`] as const),
+    ...layout.mdss.map((m) => [hostPort(m), `mds.${m.id}`] as const),
   ])
 
 export const paths = {
   layout: (dir: string) => join(dir, 'cluster.json'),
   keyring: (dir: string) => join(dir, 'keyring'),
+  machineKeyring: (dir: string) => join(dir, 'machine.keyring'),
+  joining: (dir: string) => join(dir, 'joining.json'),
   dashboard: (dir: string) => join(dir, 'dashboard.json'),
   cephConf: (dir: string) => join(dir, 'ceph.conf'),
   cephKeyring: (dir: string, entity = 'client.admin') => join(dir, `ceph.${entity}.keyring`),
@@ -119,7 +151,7 @@ export const paths = {
   faultUses: (dir: string, daemon: string) => join(dir, 'run', `${daemon}.fault-uses`),
   log: (dir: string, daemon: string) => join(dir, 'log', `${daemon}.log`),
   tls: (dir: string) => join(dir, 'tls'),
-  tlsFile: (dir: string, name: 'ca' | 'cert' | 'key') => join(dir, 'tls', `${name}.pem`),
+  tlsFile: (dir: string, name: 'ca' | 'ca-key' | 'cert' | 'key') => join(dir, 'tls', `${name}.pem`),
   s3TlsFile: (dir: string, name: 'ca' | 'cert' | 'key') => join(dir, 'tls', `s3-${name}.pem`),
   provisioning: (dir: string) => join(dir, 'provisioning'),
   lock: (dir: string) => join(dir, 'starting'),
@@ -157,7 +189,7 @@ export function readLayout(dir: string): ClusterLayout {
       if (!Array.isArray(layout[list])) throw new Error(`'${list}' is missing`)
     }
     if (typeof layout.fsid !== 'string' || typeof layout.s3?.accessKeyId !== 'string') throw new Error('identity is missing')
-    return layout
+    return { ...layout, monHosts: [...new Set([...layout.monHosts, ...heardMonHosts(dir)])] }
   } catch (cause) {
     throw new SepiolaError('EIO', `${paths.layout(dir)} is damaged: ${(cause as Error).message}`, { cause })
   }
@@ -199,9 +231,9 @@ export function abandonCreation(dir: string): void {
 }
 
 /** Takes away what an abandoned or interrupted creation has left; the note that there was one goes last. */
-export function clearCreation(dir: string): void {
-  const kept = paths.provisioning(dir)
+export function clearCreation(dir: string, spared?: string): void {
+  const kept = [paths.provisioning(dir), spared]
   for (const name of readdirSync(dir)) {
-    if (!isLock(name) && join(dir, name) !== kept) rmSync(join(dir, name), { recursive: true, force: true })
+    if (!isLock(name) && !kept.includes(join(dir, name))) rmSync(join(dir, name), { recursive: true, force: true })
   }
 }

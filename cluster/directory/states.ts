@@ -2,7 +2,7 @@
 // keeps a recycled pid from being taken for the daemon.
 import { readFileSync, rmSync, statSync } from 'node:fs'
 import { connect } from 'node:net'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { parseMonHosts, SepiolaError } from '../../src/base/mod.ts'
 import { commandWord, isRunning, type ProcessName, type Receiver, stateOf, thisProcess } from '../../src/env/node/mod.ts'
 import { howItEnded } from './exit-cause.ts'
 import { replaceFile } from './files.ts'
@@ -89,8 +89,10 @@ export function isStarting(dir: string): boolean {
 export async function assertRunning(dir: string, layout: ClusterLayout): Promise<void> {
   const down = downMonitors(dir, layout)
   if (down.length < layout.mons.length || isStarting(dir)) return
-  if ((await Promise.all(layout.mons.map(({ host, port }) => mayAnswer(host, port)))).some(Boolean)) return
+  if ((await Promise.all(parseMonHosts(layout.monHosts).map(({ host, port }) => mayAnswer(host, port)))).some(Boolean)) return
   const ended = down.find((text) => !text.endsWith(' is stopped'))
+  if (layout.monHosts.length > layout.mons.length && daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
+    throw new SepiolaError('ESHUTDOWN', `no monitor is running, at ${layout.monHosts.join(', ')}: start the machines that have them`)
   // `up` refuses a cluster of which any daemon runs.
   if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
     throw new SepiolaError(

@@ -1,6 +1,6 @@
 // Compares the options of an existing cluster with what is there: a change that cannot be made is refused before anything is written.
 import { hostPort, SepiolaError } from '../../src/base/mod.ts'
-import type { ClusterLayout } from '../directory/layout.ts'
+import { type ClusterLayout, hostOf } from '../directory/layout.ts'
 import { type ClusterOptions, checkRange, type DaemonOptions, invalid } from './options.ts'
 import type { OsdPlace } from './osds.ts'
 import { portSeries, portsAfter, portsOf } from './ports.ts'
@@ -92,7 +92,7 @@ export async function resize(layout: ClusterLayout, mds: number | undefined, rgw
   const taken = portsOf(layout)
   const resized = async (servers: ClusterLayout['rgws'], count = servers.length): Promise<ClusterLayout['rgws']> => {
     if (count <= servers.length) return servers.slice(0, count)
-    const host = servers[0]?.host ?? layout.mons[0]?.host ?? '127.0.0.1'
+    const host = servers[0]?.host ?? hostOf(layout)
     const ids = [...letters].filter((id) => !servers.some((one) => one.id === id)).slice(0, count - servers.length)
     const ports = await portsAfter(host, servers.at(-1)?.port ?? 65_535, ids.length, taken)
     return [...servers, ...ids.map((id, i) => ({ id, host, port: ports[i] as number }))]
@@ -101,9 +101,9 @@ export async function resize(layout: ClusterLayout, mds: number | undefined, rgw
 }
 
 /** With other ports, or on another host. 0 are any ports: those that there are. */
-function moved(layout: ClusterLayout, { portBase = 0, s3Port = 0, host, s3Host }: ClusterOptions): ClusterLayout {
-  const before = layout.mons[0]?.host
-  if (host !== undefined && host !== before && layout.tls) {
+export function moved<L extends ClusterLayout>(layout: L, { portBase = 0, s3Port = 0, host, s3Host, machine }: ClusterOptions): L {
+  const before = hostOf(layout)
+  if (host !== undefined && host !== before && layout.tls && !machine) {
     throw new SepiolaError(
       'EINVAL',
       `the certificate of this cluster is for ${before}, not for ${host}: leave the host out, or make a new cluster`,
@@ -117,10 +117,12 @@ function moved(layout: ClusterLayout, { portBase = 0, s3Port = 0, host, s3Host }
       port: base === 0 ? one.port : base + i,
     }))
   const mons = placed(layout.mons, at.mon).map((mon, i) => ({ ...mon, grpcPort: at.grpc === 0 ? mon.grpcPort : at.grpc + i }))
+  const hostPortsNow = new Map(layout.mons.map((mon, i) => [hostPort(mon), hostPort(mons[i] ?? mon)]))
   return {
     ...layout,
     mons,
-    monHosts: mons.map(hostPort),
+    monHosts: layout.monHosts.map((at) => hostPortsNow.get(at) ?? at),
+    ...(layout.machine && { machine: { ...layout.machine, host: host ?? before } }),
     osds: placed(layout.osds, at.osd),
     mdss: placed(layout.mdss, at.mds),
     rgws: placed(layout.rgws, s3Port === layout.rgws[0]?.port ? 0 : s3Port).map((rgw) => ({ ...rgw, host: s3Host ?? rgw.host })),

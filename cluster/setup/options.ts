@@ -26,6 +26,11 @@ export interface ClusterOptions {
    */
   dir?: string
   host?: string // default 127.0.0.1
+  /**
+   * Other machines are to join this one, as after `sepiola up --host`; a text is its name in place of the hostname. With a `host` beyond loopback the
+   * defaults are then TLS, HTTPS and one monitor (docs/machines.md).
+   */
+  machine?: boolean | string
   portBase?: number // default 0: any free ports
   s3Port?: number // default 0: any free port
   accessKey?: string
@@ -58,8 +63,8 @@ export interface ClusterOptions {
   options?: Record<string, string | number | boolean>
   /** Whether Ceph's own clients may connect (`cluster.ceph`); kept with the cluster. Default true. */
   cephProtocol?: boolean
-  /** TLS between all daemons and clients: with certificates of the cluster's own (true), or with PEM files by their paths. */
-  tls?: TlsChoice
+  /** TLS between all daemons and clients: with certificates of the cluster's own (true), or with PEM files by their paths; false: plain TCP. */
+  tls?: TlsChoice | false
   /**
    * Object classes of one's own, for all OSDs: themselves, where these are inside this process, or modules that export them by name as their
    * default (option osd_class_modules, kept with the cluster).

@@ -8,7 +8,7 @@ import { claimDirectory } from '../directory/claim.ts'
 import { makeFolderDurably, writeFileDurably } from '../directory/files.ts'
 import { crushLocation } from '../directory/identity.ts'
 import { type AdminCommand, requestKey } from '../directory/keys.ts'
-import { type ClusterLayout, paths, readLayout, writeLayout } from '../directory/layout.ts'
+import { type ClusterLayout, hostOf, paths, readLayout, writeLayout } from '../directory/layout.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import { freePorts, portsOf } from './ports.ts'
 import { locationFrom } from './topology.ts'
@@ -25,7 +25,7 @@ const OSDS_MAX = 1000
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
 function locationOf(layout: ClusterLayout, { host, ...above }: OsdPlace): Readonly<Record<string, string>> {
-  const own = crushLocation()
+  const own = layout.machine ? { root: 'default', host: layout.machine.name } : crushLocation()
   const name = host ?? (Object.keys(above).length === 0 ? (own['host'] as string) : undefined)
   if (name === undefined) throw new SepiolaError('EINVAL', 'an OSD in a rack needs a host there: name it with --host')
   const known = layout.osds.map((osd) => osd.location ?? own).find((location) => location['host'] === name)
@@ -51,9 +51,6 @@ export async function whileClaimed<T>(dir: string, change: () => Promise<T>): Pr
   }
 }
 
-/** As `makeOsd`, in a cluster that runs. */
-export const addOsd: typeof makeOsd = (dir, place, command) => whileClaimed(dir, () => makeOsd(dir, place, command))
-
 /** Makes a place for a new OSD; it is part of the cluster's directory once this resolves, and starts like any other. */
 export async function makeOsd(dir: string, place: OsdPlace, command: AdminCommand): Promise<{ name: string; layout: ClusterLayout }> {
   const before = await forgetPurged(dir, readLayout(dir), command)
@@ -70,7 +67,7 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   makeFolderDurably(data)
   writeFileDurably(paths.daemonKeyring(dir, name), keyring)
   requestMkfs(dir, name)
-  const host = before.mons[0]?.host ?? '127.0.0.1'
+  const host = hostOf(before)
   const [port] = (await freePorts(host, 1, portsOf(before))) as [number]
   const layout = readLayout(dir)
   const next = { ...layout, osds: [...layout.osds, { id, uuid, host, port, location }].sort((a, b) => a.id - b.id) }

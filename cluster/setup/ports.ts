@@ -4,12 +4,19 @@ import { createServer, type Server } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../directory/layout.ts'
+import { ownAddressesText } from './addresses.ts'
 
 function tryListen(host: string, port: number): Promise<Server | undefined> {
   return new Promise((resolve, reject) => {
     const server = createServer()
     server.once('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EADDRINUSE') resolve(undefined)
+      else if (error.code === 'EADDRNOTAVAIL')
+        reject(
+          new SepiolaError('EINVAL', `cannot listen on ${host}: that is no address of this machine (${ownAddressesText()})`, {
+            cause: error,
+          }),
+        )
       else
         reject(
           new SepiolaError(error.code === 'EACCES' ? 'EACCES' : 'EINVAL', `cannot listen on ${host}:${port}: ${error.message}`, {

@@ -7,10 +7,24 @@ import { assertRunsDaemons, commandWord } from '../../src/env/node/mod.ts'
 import { endAbandoned } from '../daemons/process-runner.ts'
 import { stopDaemon } from '../daemons/processes.ts'
 import { cephNotes } from '../directory/ceph-files.ts'
-import { type ClusterLayout, DASHBOARD, daemonsOf, hasCluster, readLayout, writeLayout } from '../directory/layout.ts'
+import {
+  type ClusterLayout,
+  DASHBOARD,
+  daemonsOf,
+  hasCluster,
+  hasJoined,
+  hostOf,
+  isAmongOthers,
+  type JoinedLayout,
+  readLayout,
+  writeLayout,
+} from '../directory/layout.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
-import { type Changes, compare } from './changes.ts'
-import { type ClusterOptions, checkChoices, daemonOptions } from './options.ts'
+import { noteAuthority } from '../directory/tls.ts'
+import { checkHostText } from './addresses.ts'
+import { type Changes, compare, moved } from './changes.ts'
+import { asMachine, checkAmongOthers, checkJoined, checkMachineName, withMachineDefaults } from './machine.ts'
+import { type ClusterOptions, checkChoices, daemonOptions, invalid } from './options.ts'
 import { assertPorts } from './ports.ts'
 import { provision } from './provision.ts'
 import { checkS3, s3Notes, s3SettingsOf, useS3Tls } from './s3-settings.ts'
@@ -22,46 +36,86 @@ export interface Prepared extends Omit<Changes, 'layout'> {
   readonly before: ClusterLayout | undefined
 }
 
+/** The checks of options that need no file and no network. @throws SepiolaError EINVAL. */
+export async function checkWords(asked: ClusterOptions): Promise<void> {
+  if (asked.machine && asked.host !== undefined) checkHostText(asked.host)
+  if (typeof asked.machine === 'string') checkMachineName(asked.machine)
+  for (const [name, value] of Object.entries(asked.options ?? {}))
+    if (name !== 'osd_class_modules') daemonOptions({ options: { [name]: value } })
+  await checkS3({ ...asked, s3Tls: undefined })
+}
+
 /** In a directory that has been claimed. @throws SepiolaError EINVAL (options), ENOENT (files that they name), EBUSY (a port, or the cluster runs). */
-export async function prepare(env: Env, dir: string, asked: ClusterOptions): Promise<Prepared> {
-  checkChoices(asked)
-  if (asked.mode === 'processes') assertRunsDaemons()
-  const options = daemonOptions(asked)
-  await checkS3(asked)
-  const { tls } = asked
-  const module = tls ? await import('./use-tls.ts') : undefined
-  if (tls && tls !== true) module?.readTlsFiles(tls)
-  const withTls = (layout: ClusterLayout): Promise<ClusterLayout> =>
-    useS3Tls(dir, tls && module ? module.useTls(dir, layout, tls) : layout, asked.s3Tls)
-  if (!hasCluster(dir)) {
+export async function prepare(env: Env, dir: string, given: ClusterOptions): Promise<Prepared> {
+  checkChoices(given)
+  if (given.mode === 'processes') assertRunsDaemons()
+  const options = daemonOptions(given)
+  await checkS3(given)
+  const before = hasCluster(dir) ? readLayout(dir) : undefined
+  const asked = await withMachineDefaults(given, before)
+  const withTls = await checkTls(dir, asked, before)
+  if (!before) {
     asked.onProgress?.('creating the cluster')
     const layout = await withTls(await make(env, dir, asked, options))
-    return { layout, before: undefined, newOsds: [], gone: [], options: {}, notes: [...s3Notes(layout), ...cephNotes(layout)] }
+    return { layout, before, newOsds: [], gone: [], options: {}, notes: [...s3Notes(layout), ...cephNotes(layout)] }
   }
   asked.onProgress?.('reading the cluster directory')
-  const before = readLayout(dir)
   await assertStopped(dir, before)
-  const changes = await compare(before, asked, options)
-  await assertPorts(changes.layout)
-  if (JSON.stringify(changes.layout) !== JSON.stringify(before)) writeLayout(dir, changes.layout)
-  return {
-    ...changes,
-    notes: [...changes.notes, ...s3Notes(changes.layout), ...cephNotes(changes.layout)],
-    layout: await withTls(changes.layout),
-    before,
+  const changes = hasJoined(before) ? compareJoined(before, asked, options) : await compare(before, asked, options)
+  const next = asMachine(changes.layout, asked, false)
+  if (isAmongOthers(dir, before)) checkAmongOthers(before, next, asked)
+  await assertPorts(next)
+  if (JSON.stringify(next) !== JSON.stringify(before)) writeLayout(dir, next)
+  return { ...changes, notes: [...changes.notes, ...s3Notes(next), ...cephNotes(next)], layout: await withTls(next), before }
+}
+
+/** @returns what gives a layout its certificates, once all else has been checked too. @throws SepiolaError ENOENT, EINVAL (files). */
+async function checkTls(dir: string, asked: ClusterOptions, before: ClusterLayout | undefined) {
+  const { machine, host } = asked
+  // The certificate of a machine follows its host.
+  const tls = asked.tls ?? (machine && before?.tls ? true : undefined)
+  const module = tls ? await import('./use-tls.ts') : undefined
+  if (typeof tls === 'object') module?.readTlsFiles(tls)
+  if (tls && machine && host !== undefined) module?.assertCertificateFor(dir, host, before, tls)
+  return async (layout: ClusterLayout): Promise<ClusterLayout> => {
+    // The monitors sign for one that has joined.
+    if (hasJoined(layout) && typeof tls !== 'object') return layout
+    let next = tls && module ? module.useTls(dir, layout, tls, before && hostOf(before)) : layout
+    if (tls === false && layout.tls) {
+      next = { ...layout, tls: false }
+      writeLayout(dir, next)
+    }
+    noteAuthority(dir, next)
+    return useS3Tls(dir, next, asked.s3Tls)
   }
+}
+
+/** How many daemons it has is settled with the monitors (machines/membership.ts). @throws SepiolaError EINVAL. */
+function compareJoined(before: JoinedLayout, asked: ClusterOptions, given: Changes['options']): Changes {
+  checkJoined(asked)
+  if (asked.mons !== undefined && asked.mons !== before.mons.length)
+    throw invalid(
+      `this machine has ${before.mons.length} of the cluster's monitors: 'sepiola join --mons N' adds some, 'mon remove' takes one away`,
+    )
+  const { machine, ...rest } = moved(before, { ...asked, machine: true })
+  const joined = { ...machine.joined, options: { ...machine.joined.options, ...given } }
+  const layout = { ...before, ...rest, options: { ...before.options, ...given }, machine: { ...machine, joined } }
+  return { layout, newOsds: [], gone: [], options: {}, notes: [] }
 }
 
 async function make(env: Env, dir: string, asked: ClusterOptions, options: Changes['options']): Promise<ClusterLayout> {
   const { mode = 'inline' } = asked
   const placement = asked.topology && placeByTopology(asked.topology)
   const osds = placement?.osds.length ?? asked.osds ?? 3
+  const size = asked.size ?? Math.min(3, placement?.domains ?? osds)
+  const sizeGrows = size < 3 && asked.size === undefined && options['osd_pool_default_size'] === undefined
   return provision(env, dir, {
     mons: placement?.mons ?? asked.mons ?? (mode === 'inline' ? 1 : 3),
     osds,
     mds: placement?.mds ?? asked.mds ?? 0,
     rgw: placement?.rgw ?? asked.rgw ?? 1,
-    size: asked.size ?? Math.min(3, placement?.domains ?? osds),
+    size,
+    finish: (layout) => asMachine(sizeGrows ? { ...layout, sizeGrows } : layout, asked, true),
     ...(placement ? { placement } : {}),
     store: asked.store ?? (mode === 'inline' ? 'memory' : 'block'),
     temporary: asked.dir === undefined,

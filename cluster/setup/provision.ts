@@ -34,6 +34,8 @@ export interface ProvisionOptions {
   readonly options: DaemonOptions
   /** Says how many OSDs there are, and where. */
   readonly placement?: Placement
+  /** Last changes of the layout, before anything is written. */
+  readonly finish?: (layout: ClusterLayout) => ClusterLayout
 }
 
 const letters = 'abcdefghijklmnopqrstuvwxyz'
@@ -75,7 +77,7 @@ export async function provision(env: Env, dir: string, options: ProvisionOptions
   check(options)
   const ports = await choosePorts(options)
   const { host } = options
-  const layout: ClusterLayout = {
+  const plain: ClusterLayout = {
     formatVersion: 1,
     fsid: randomUUID(),
     createdAt: new Date().toISOString(),
@@ -100,6 +102,7 @@ export async function provision(env: Env, dir: string, options: ProvisionOptions
       ...options.options,
     },
   }
+  const layout = options.finish?.(plain) ?? plain
   await assertPorts(layout)
   clearCreation(dir)
   const written: string[] = []

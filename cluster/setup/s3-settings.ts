@@ -1,11 +1,12 @@
 // The settings of a cluster's S3 endpoint: checked, put together with the earlier ones, and its certificate made or taken over.
 import { randomBytes, X509Certificate } from 'node:crypto'
-import { rmSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
 import { makeFolderDurably, writeFileDurably } from '../directory/files.ts'
 import { type ClusterLayout, paths, type S3Settings, type S3UserRecord, writeLayout } from '../directory/layout.ts'
-import { s3Tls } from '../directory/tls.ts'
+import { ownAuthority, s3Tls } from '../directory/tls.ts'
+import { isAnyAddress, isHostName, isLoopback } from './addresses.ts'
 import { type ClusterOptions, invalid, type S3TlsChoice } from './options.ts'
 
 /** Without keys it gets some. */
@@ -19,9 +20,6 @@ const randomText = (alphabet: string, length: number): string =>
   Array.from(randomBytes(length), (byte) => alphabet[byte % alphabet.length] as string).join('')
 const newAccessKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZ234567', 20)
 const newSecretKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-', 40)
-
-const isHostName = (name: string): boolean =>
-  name.length <= 253 && isIP(name) === 0 && /^([a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?\.)*[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name)
 
 /** @throws SepiolaError EINVAL: the gateways would not take it. */
 export async function checkS3(asked: ClusterOptions): Promise<void> {
@@ -83,7 +81,6 @@ export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Sett
   }
 }
 
-const isLoopback = (host: string): boolean => host === 'localhost' || host === '::1' || host.startsWith('127.')
 /** What whoever starts the cluster should know of its endpoint. */
 export function s3Notes({ s3, rgws }: ClusterLayout): string[] {
   const open = s3.anonymous ? rgws.find(({ host }) => !isLoopback(host)) : undefined
@@ -93,22 +90,19 @@ export function s3Notes({ s3, rgws }: ClusterLayout): string[] {
   ]
 }
 
-const isAnyAddress = (host: string): boolean => host === '0.0.0.0' || host === '::'
+/** Those under which every gateway of a cluster is called. */
+export const sharedNames = ({ domains = [] }: S3Settings): string[] => [
+  ...['localhost', '127.0.0.1', '::1'],
+  ...domains,
+  ...domains.map((name) => `*.${name}`),
+  ...['localhost', ...domains].map((name) => `*.s3-website.${name}`),
+]
 function namesOf({ rgws, s3 }: ClusterLayout): string[] {
   const hosts = rgws.map(({ host }) => host)
   const own = hosts.some(isAnyAddress)
     ? Object.values(networkInterfaces()).flatMap((addresses) => (addresses ?? []).map(({ address }) => address.replace(/%.*/, '')))
     : []
-  const domains = s3.domains ?? []
-  const all = [...hosts.filter((host) => !isAnyAddress(host)), 'localhost', '127.0.0.1', '::1', hostname(), ...own]
-  return [
-    ...new Set([
-      ...all,
-      ...domains,
-      ...domains.map((name) => `*.${name}`),
-      ...['localhost', ...domains].map((name) => `*.s3-website.${name}`),
-    ]),
-  ]
+  return [...new Set([...hosts.filter((host) => !isAnyAddress(host)), hostname(), ...own, ...sharedNames(s3)])]
 }
 function covers(pem: string, names: readonly string[]): boolean {
   const certificate = new X509Certificate(pem)
@@ -137,9 +131,13 @@ export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3Tls
   const files = typeof choice === 'object' ? choice : undefined
   if (!files && tls === 'given') return layout
   const names = namesOf(layout)
-  if (!files && tls === 'own' && covers(s3Tls(dir, layout)?.cert ?? '', names)) return layout
-  const { makeCertificates } = await import('./certificates.ts')
-  const made = files ? await readFiles(files) : makeCertificates(`${layout.fsid} S3`, names)
+  // Clients trust the gateways of all machines by one file.
+  const authority = layout.machine && layout.tls ? ownAuthority(dir) : undefined
+  const isGood = (): boolean =>
+    covers(s3Tls(dir, layout)?.cert ?? '', names) && (!authority || authority.ca === readFileSync(paths.s3TlsFile(dir, 'ca'), 'utf8'))
+  if (!files && tls === 'own' && isGood()) return layout
+  const { issue, makeAuthority } = await import('../directory/certificates.ts')
+  const made = files ? await readFiles(files) : issue(authority ?? makeAuthority(`${layout.fsid} S3`), names)
   makeFolderDurably(paths.tls(dir), 0o700)
   for (const name of ['cert', 'key'] as const) writeFileDurably(paths.s3TlsFile(dir, name), made[name])
   // Clients know by themselves whom else to trust.

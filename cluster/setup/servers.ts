@@ -3,7 +3,6 @@ import { type AdminCommand, askMonitors, ensureKey } from '../directory/keys.ts'
 import { readLayout, writeLayout } from '../directory/layout.ts'
 import { resize } from './changes.ts'
 import { makeMonitor } from './monitors.ts'
-import { whileClaimed } from './osds.ts'
 
 /** What `Cluster.start` and `sepiola up` call the file system they make. */
 export const FILE_SYSTEM = 'cephfs'
@@ -15,19 +14,17 @@ export async function makeFirstFileSystem(command: AdminCommand): Promise<void> 
 }
 
 /**
- * It is part of the cluster's directory once this resolves, and starts like any other.
+ * For whoever has claimed the directory. It is part of the cluster's directory once this resolves, and starts like any other.
  * @param id of a monitor. @returns its name. @throws SepiolaError EINVAL, EEXIST, EBUSY.
  */
-export function addServer(dir: string, kind: 'mon' | 'mds' | 'rgw', command: AdminCommand, id?: string): Promise<string> {
-  return whileClaimed(dir, async () => {
-    if (kind === 'mon') return makeMonitor(dir, command, id)
-    const before = readLayout(dir)
-    const count = before[`${kind}s`].length + 1
-    const layout = await (kind === 'mds' ? resize(before, count, undefined) : resize(before, undefined, count))
-    const name = `${kind}.${layout[`${kind}s`].at(-1)?.id}`
-    await ensureKey(dir, name, command)
-    if (kind === 'mds') await makeFirstFileSystem(command)
-    writeLayout(dir, layout)
-    return name
-  })
+export async function makeServer(dir: string, kind: 'mon' | 'mds' | 'rgw', command: AdminCommand, id?: string): Promise<string> {
+  if (kind === 'mon') return makeMonitor(dir, command, id)
+  const before = readLayout(dir)
+  const count = before[`${kind}s`].length + 1
+  const layout = await (kind === 'mds' ? resize(before, count, undefined) : resize(before, undefined, count))
+  const name = `${kind}.${layout[`${kind}s`].at(-1)?.id}`
+  await ensureKey(dir, name, command)
+  if (kind === 'mds') await makeFirstFileSystem(command)
+  writeLayout(dir, layout)
+  return name
 }

@@ -1,10 +1,10 @@
 // Makes a cluster speak TLS: with certificates of its own, or with those that a user gives.
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { SepiolaError, textOf } from '../../src/base/mod.ts'
-import { makeFolderDurably, writeFileDurably } from '../directory/files.ts'
-import { type ClusterLayout, paths, writeLayout } from '../directory/layout.ts'
-import { checkCertificates, makeCertificates, type TlsFiles } from './certificates.ts'
+import { checkCertificates, isFor, isMadeFor, issue, makeAuthority, type TlsFiles } from '../directory/certificates.ts'
+import { type ClusterLayout, hostOf, paths, writeLayout } from '../directory/layout.ts'
+import { daemonTls, ownAuthority, writeTlsFiles } from '../directory/tls.ts'
 
 /** true: an authority and a certificate of the cluster's own; otherwise files of the user's, by path. */
 export type TlsChoice = true | { readonly cert: string; readonly key: string; readonly ca: string }
@@ -23,17 +23,35 @@ export function readTlsFiles(choice: Exclude<TlsChoice, true>): TlsFiles {
   return files
 }
 
+/** Whether a user's certificate, given now or before, lets others call this host. @throws SepiolaError EINVAL. */
+export function assertCertificateFor(dir: string, host: string, before: ClusterLayout | undefined, choice: TlsChoice | undefined): void {
+  const files = typeof choice === 'object' ? readTlsFiles(choice) : before && daemonTls(dir, before)
+  if (!files || isFor(files.cert, host) || (before && typeof choice !== 'object' && isMadeFor(before.fsid, files.ca))) return
+  throw new SepiolaError('EINVAL', `the certificate is not for ${host}: give one that is with --tls-cert, --tls-key and --tls-ca`)
+}
+
 /**
- * Makes a stopped cluster one that speaks TLS alone. Files given replace those there are; without, what it has stays.
+ * Makes a stopped cluster one that speaks TLS alone. Files given replace those there are; without, what it has stays, but that a certificate of its own
+ * follows its host.
+ * @param formerHost is kept in the certificate: a start that fails goes back to it.
  * @throws SepiolaError ENOENT, EINVAL (files).
  */
-export function useTls(dir: string, layout: ClusterLayout, choice: TlsChoice): ClusterLayout {
-  if (choice === true && layout.tls) return layout
-  const hosts = [...layout.mons, ...layout.osds, ...layout.mdss, ...layout.rgws].map(({ host }) => host)
-  const files =
-    choice === true ? makeCertificates(layout.fsid, [...hosts, 'localhost', '127.0.0.1', '::1', hostname()]) : readTlsFiles(choice)
-  makeFolderDurably(paths.tls(dir), 0o700)
-  for (const name of ['ca', 'cert', 'key'] as const) writeFileDurably(paths.tlsFile(dir, name), files[name])
+export function useTls(dir: string, layout: ClusterLayout, choice: TlsChoice, formerHost = hostOf(layout)): ClusterLayout {
+  const kept = ownAuthority(dir)
+  if (choice !== true) {
+    const files = readTlsFiles(choice)
+    rmSync(paths.tlsFile(dir, 'ca-key'), { force: true })
+    writeTlsFiles(dir, files)
+  } else {
+    const there = daemonTls(dir, layout)
+    // Earlier versions kept no key of their authority: where machines are to join, another takes its place.
+    if (there && (!layout.machine || !isMadeFor(layout.fsid, there.ca) || (kept && isFor(there.cert, hostOf(layout))))) return layout
+    const authority = kept ?? makeAuthority(layout.fsid)
+    const hosts = [...layout.mons, ...layout.osds, ...layout.mdss, ...layout.rgws].map(({ host }) => host)
+    writeTlsFiles(dir, issue(authority, [...hosts, formerHost, 'localhost', '127.0.0.1', '::1', hostname()]))
+    // Last: with it the other files count as whole.
+    if (!existsSync(paths.tlsFile(dir, 'ca-key'))) writeTlsFiles(dir, { 'ca-key': authority.key })
+  }
   const next = { ...layout, tls: true }
   writeLayout(dir, next)
   return next

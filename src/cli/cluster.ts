@@ -82,8 +82,9 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
         const rows = states.map(({ name, pid, state, ended }) => ({ id: name, pid: pid ?? null, state, ...(ended ? { ended } : {}) }))
         io.out(`${JSON.stringify(rows, undefined, globals.format === 'json-pretty' ? 2 : 0)}\n`)
       } else {
+        const width = Math.max(8, ...states.map(({ name }) => name.length))
         const row = (id: string, pid: string, state: string, ended = ''): string =>
-          `${id.padEnd(8)} ${pid.padEnd(8)} ${state.padEnd(9)}${ended}`.trimEnd()
+          `${id.padEnd(width)} ${pid.padEnd(8)} ${state.padEnd(9)}${ended}`.trimEnd()
         io.out(`${[row('ID', 'PID', 'STATE'), ...states.map((d) => row(d.name, String(d.pid ?? '-'), d.state, d.ended))].join('\n')}\n`)
       }
       return 0

@@ -2,7 +2,7 @@
 import { SepiolaError } from '../base/errors.ts'
 import type { Rados } from '../librados/mod.ts'
 import { connector } from './common/connect.ts'
-import { FAILED, failedCode, WRONG_USAGE } from './common/exit-code.ts'
+import { errnoOf, FAILED, failedCode, WRONG_USAGE } from './common/exit-code.ts'
 import { type Globals, globalFlags, takeGlobals } from './common/globals.ts'
 import { type CliIo, type Connect, UsageError } from './common/io.ts'
 
@@ -14,6 +14,8 @@ const isOfPg = (words: readonly string[]): boolean => words.length > 1 && /^\d+\
 const handlers: Record<string, () => Promise<Handler>> = {
   up: async () => (await import('./up.ts')).runUp,
   down: async () => (await import('./up.ts')).runDown,
+  join: async () => (await import('./join.ts')).runJoin,
+  leave: async () => (await import('./join.ts')).runLeave,
   dashboard: async () => (await import('./dashboard.ts')).runDashboard,
   cluster: async () => (await import('./cluster.ts')).runCluster,
   rados: async () => {
@@ -93,7 +95,7 @@ export async function main(
     const globals = given.conf === undefined ? given : (await import('./common/conf.ts')).withConf(given)
     // In a pipe nobody reads along.
     const onWait = io.interactive ? (what: string) => io.err(`waiting for ${what}`) : undefined
-    const { connect, close } = connector(globals, io.signal, onWait)
+    const { connect, close, isAsMachine } = connector(globals, io.signal, onWait)
     let onFound: (rados: Rados) => void
     const isFound = new Promise<Rados>((resolve) => {
       onFound = resolve
@@ -107,12 +109,16 @@ export async function main(
     }
     io.cutOff?.addEventListener('abort', close)
     const over = new AbortController()
+    let code = FAILED
     try {
       const answer = run(rest, globals, io, found)
       if (!io.cutOff) await Promise.race([answer, isFound.then((rados) => watch(rados, rest, globals, io, over.signal))])
-      return await answer
+      code = await answer
+      return code
     } finally {
       over.abort()
+      if (isAsMachine() && [FAILED, errnoOf('EACCES')].includes(code))
+        io.err('note: this machine has joined with a token, and its key may only look at the cluster; --keyring FILE gives another')
       io.cutOff?.removeEventListener('abort', close)
       await close()
     }

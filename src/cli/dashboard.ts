@@ -1,6 +1,6 @@
 // `sepiola dashboard`: the address and password of a cluster's page; and the flags that change them, which `up` takes too.
 import { resolve } from 'node:path'
-import { type DashboardAccess, type DashboardOptions, findDashboard } from '../../cluster/mod.ts'
+import { checkDashboard, type DashboardAccess, type DashboardOptions, findDashboard } from '../../cluster/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 
@@ -30,12 +30,18 @@ type Values = { [Flag in `dashboard-${'port' | 'host' | 'password'}`]?: string }
 export function dashboardOptions(values: Values): DashboardOptions | undefined {
   if (!Object.keys(dashboardFlags).some((flag) => flag in values)) return undefined
   const port = values['dashboard-port']
-  return {
+  const options = {
     port: port === undefined ? undefined : wholeNumber('--dashboard-port', port, 0, 0, 65_535),
     host: values['dashboard-host'],
     password: values['dashboard-password'],
     origins: values['dashboard-origin']?.filter((origin) => origin !== ''),
   }
+  try {
+    checkDashboard(options)
+  } catch (error) {
+    throw new UsageError((error as Error).message)
+  }
+  return options
 }
 
 export const dashboardLines = ({ url, password }: DashboardAccess): string[] => [`dashboard   ${url}`, `password    ${password}`]

@@ -11,6 +11,8 @@ export const helpText = `usage: sepiola [--dir DIR | --mon HOST:PORT,... --keyri
 Start and break a cluster
   up                 start a cluster, or restart the one in DIR, and wait for HEALTH_OK
   down               stop it
+  join, leave        make this machine part of a cluster that runs elsewhere; take it out for good
+  machine            ls, token create|ls|rm, drain, rm: the machines of a cluster, and tokens that let more in
   dashboard          the address and password of the page that shows it live
   cluster            ls, add-osd, add-mon, add-mds, add-rgw, rotate-key, kill, start, pause, resume, partition, heal, inject: its daemons, and faults on purpose
   thrash             break the cluster for N minutes under a load whose every answer is checked
@@ -57,6 +59,8 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   up: async () => upHelp,
   completion: async () => (await import('./completion/run.ts')).completionHelp,
   down: async () => 'sepiola down [--dir D]: stops all daemons of D cleanly',
+  join: async () => (await import('./join.ts')).joinHelp,
+  leave: async () => (await import('./join.ts')).leaveHelp,
   dashboard: async () => (await import('./dashboard.ts')).dashboardHelp,
   tell: async () =>
     Object.values((await import('./ceph/tell/usage.ts')).tellTools)

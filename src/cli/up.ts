@@ -5,12 +5,16 @@ import {
   Cluster,
   type ClusterOptions,
   cephTakesPath,
+  checkWords,
   type DaemonKind,
   daemonState,
   daemonsOf,
   faultAdvice,
+  hasAdminKey,
   hasCluster,
+  hasJoined,
   isAlive,
+  isAmongOthers,
   isBeforeMds,
   processRunner,
   readLayout,
@@ -18,21 +22,24 @@ import {
   type S3Access,
   speaksCeph,
   stopAll,
-  type TlsChoice,
 } from '../../cluster/mod.ts'
+import { hostPort } from '../base/mod.ts'
 import { commandWord, setVariables } from '../env/node/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { dashboardFlags, dashboardFlagsHelp, dashboardLines, dashboardOptions } from './dashboard.ts'
+import { type JoinToken, lookAtMachines } from './machines.ts'
 
 const upUsage =
-  'sepiola up [--dir D] [--mons 3] [--osds 3 | --topology FILE] [--mds 1] [--rgw 1] [--size 3] [--port-base 6789] [--s3-port 9000] [--access-key A --secret-key S] [S3-ENDPOINT] [DASHBOARD | --no-dashboard] [--store block|memory] [--tls | --tls-cert F --tls-key F --tls-ca F] [--no-ceph-protocol] [--option NAME=VALUE]... [--restart] [--detach]'
+  'sepiola up [--dir D] [--host ADDRESS [--machine NAME] [--token-file F]] [--mons 3] [--osds 3 | --topology FILE] [--mds 1] [--rgw 1] [--size 3] [--port-base 6789] [--s3-port 9000] [--access-key A --secret-key S] [S3-ENDPOINT] [DASHBOARD | --no-dashboard] [--store block|memory] [--tls | --no-tls | --tls-cert F --tls-key F --tls-ca F] [--no-ceph-protocol] [--option NAME=VALUE]... [--restart] [--detach]'
 
 export const upHelp = `${upUsage}
 The defaults are those of a new cluster. One that there is starts as it was, with what the flags change: more OSDs, other numbers of metadata servers and
 gateways, ports, S3 keys, options, TLS. What cannot change (monitors, the store, the size of pools) is refused.
+--host ADDRESS is where the daemons listen and other machines find them (127.0.0.1); it prints the line with which one joins, or writes its token to
+--token-file. Beyond loopback the defaults are TLS, HTTPS for S3, and one monitor, for the next machines bring theirs. --machine names it in the CRUSH map.
 S3-ENDPOINT, kept over restarts as the rest is:
-  --s3-host ADDRESS          where the gateways listen (127.0.0.1; ::1, or 0.0.0.0 for the network)
+  --s3-host ADDRESS          where the gateways listen (--host; ::1, or 0.0.0.0 for the network)
   --s3-domain NAME,...       names of that host: each bucket is also at BUCKET.NAME, as it is at BUCKET.localhost
   --s3-region REGION         what the gateways call their region (us-east-1); clients may name any
   --s3-tls, --no-s3-tls      HTTPS with a certificate of the cluster's own, whose CA is printed; HTTP again
@@ -46,18 +53,35 @@ ${dashboardFlagsHelp}
 Ceph's own programs connect with DIR/ceph.conf. --no-ceph-protocol shuts them out, until --ceph-protocol lets them in again.
 Without --detach the daemons end with this command, whatever ends it; --restart starts those again that die.
 A daemon of a cluster that there is may fail to start: the others serve without it, and stderr says why and what to do. The exit code is 0 then, and --format
-json tells 'health' and the daemons that are 'down'; it is 1, and nothing is left running, where no data could be served.`
+json tells 'health' and the daemons that are 'down'; it is 1, and nothing is left running, where no data could be served.
+A machine among others does not wait for those that are down: without a quorum its daemons run and wait, 'health' is NO_QUORUM, and the exit code is 0.`
 
-const flags = {
+/** Those that `join` has too. */
+export const machineFlags = {
   mons: { type: 'string' },
   osds: { type: 'string' },
   mds: { type: 'string' },
   rgw: { type: 'string' },
-  size: { type: 'string' },
-  topology: { type: 'string' },
+  host: { type: 'string' },
+  machine: { type: 'string' },
   'port-base': { type: 'string' },
   's3-port': { type: 'string' },
   's3-host': { type: 'string' },
+  tls: { type: 'boolean' },
+  'no-tls': { type: 'boolean' },
+  'tls-cert': { type: 'string' },
+  'tls-key': { type: 'string' },
+  option: { type: 'string', multiple: true },
+  restart: { type: 'boolean' },
+  detach: { type: 'boolean' },
+} as const
+type MachineFlags = ReturnType<typeof parseFlags<typeof machineFlags>>['values']
+
+const flags = {
+  ...machineFlags,
+  size: { type: 'string' },
+  topology: { type: 'string' },
+  'token-file': { type: 'string' },
   's3-domain': { type: 'string', multiple: true },
   's3-region': { type: 'string' },
   's3-tls': { type: 'boolean' },
@@ -72,16 +96,10 @@ const flags = {
   'access-key': { type: 'string' },
   'secret-key': { type: 'string' },
   store: { type: 'string' },
-  tls: { type: 'boolean' },
-  'tls-cert': { type: 'string' },
-  'tls-key': { type: 'string' },
   'ceph-protocol': { type: 'boolean' },
   'no-ceph-protocol': { type: 'boolean' },
   ...dashboardFlags,
   'no-dashboard': { type: 'boolean' },
-  option: { type: 'string', multiple: true },
-  restart: { type: 'boolean' },
-  detach: { type: 'boolean' },
 } as const
 
 export async function runUp(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
@@ -92,58 +110,87 @@ export async function runUp(argv: readonly string[], globals: Globals, io: CliIo
   if (store !== undefined && store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
   if (values.topology !== undefined && values.osds !== undefined)
     throw new UsageError('--topology says how many OSDs there are: leave out --osds')
-  if (values.detach && values.restart) throw new UsageError('--restart needs somebody to watch: leave out --detach')
   const dashboard = dashboardOptions(values)
   if (dashboard && values['no-dashboard']) throw new UsageError('--no-dashboard takes no settings of a dashboard')
+  const dir = resolve(globals.dir)
+  const isJoined = hasCluster(dir) && hasJoined(readLayout(dir))
+  const given: ClusterOptions = {
+    ...machineOptions(values, isJoined ? 0 : 1),
+    size: values.size === undefined ? undefined : wholeNumber('--size', values.size, 0, 1, 10),
+    topology: values.topology === undefined ? undefined : readTopology(values.topology),
+    store,
+    accessKey: values['access-key'],
+    secretKey: values['secret-key'],
+    ...s3Options(values),
+    dashboard: dashboard ?? !(values['no-dashboard'] || isJoined),
+    cephProtocol: turned(values, 'ceph-protocol'),
+    tls: tlsChoice(values, globals.tlsCa),
+  }
+  await checkUsage(given)
+  const start: Start = (more) => Cluster.start({ ...withDefaults(dir, given), mode: 'processes', ...more })
+  return serve(start, { ...values, invites: values.host !== undefined && !isJoined, tokenFile: values['token-file'] }, globals, io)
+}
+
+/** @param least how few monitors and OSDs there may be. @throws UsageError. */
+export function machineOptions(values: MachineFlags, least: 0 | 1): ClusterOptions {
+  if (values.detach && values.restart) throw new UsageError('--restart needs somebody to watch: leave out --detach')
   const options: Record<string, string> = {}
   for (const pair of values.option ?? []) {
     const at = pair.indexOf('=')
     if (at < 1) throw new UsageError(`--option takes NAME=VALUE, not '${pair}'`)
     options[pair.slice(0, at)] = pair.slice(at + 1)
   }
-  const number = (
-    name: 'mons' | 'osds' | 'mds' | 'rgw' | 'size' | 'port-base' | 's3-port',
-    min: number,
-    max: number,
-  ): number | undefined => (values[name] === undefined ? undefined : wholeNumber(`--${name}`, values[name], 0, min, max))
-  const given: ClusterOptions = {
-    mons: number('mons', 1, 25),
-    osds: number('osds', 1, 100),
+  const number = (name: 'mons' | 'osds' | 'mds' | 'rgw' | 'port-base' | 's3-port', min: number, max: number): number | undefined =>
+    values[name] === undefined ? undefined : wholeNumber(`--${name}`, values[name], 0, min, max)
+  return {
+    mons: number('mons', least, least === 0 ? 16 : 25),
+    osds: number('osds', least, 100),
     mds: number('mds', 0, 16),
     rgw: number('rgw', 0, 16),
-    size: number('size', 1, 10),
-    topology: values.topology === undefined ? undefined : readTopology(values.topology),
-    store,
+    host: values.host,
+    machine: values.machine ?? (values.host === undefined ? undefined : true),
     portBase: number('port-base', 0, 65_000),
     s3Port: number('s3-port', 0, 65_535),
-    accessKey: values['access-key'],
-    secretKey: values['secret-key'],
-    ...s3Options(values),
-    dashboard: dashboard ?? !values['no-dashboard'],
+    s3Host: values['s3-host'],
     options,
-    cephProtocol: turned(values, 'ceph-protocol'),
-    tls: tlsChoice(values, globals.tlsCa),
   }
+}
+
+/** @throws UsageError in place of what the check throws. */
+export async function asUsage(check: () => unknown): Promise<void> {
+  try {
+    await check()
+  } catch (error) {
+    throw new UsageError((error as Error).message)
+  }
+}
+/** Values that are wrong whatever the machine and its files are. @throws UsageError. */
+export const checkUsage = (given: ClusterOptions): Promise<void> => asUsage(() => checkWords(given))
+
+type Start = (more: Pick<ClusterOptions, 'onProgress' | 'onWarning' | 'signal'> & { readonly dir: string }) => Promise<Cluster>
+interface Serving extends Pick<MachineFlags, 'detach' | 'restart'> {
+  /** With the line by which another machine joins. */
+  readonly invites?: boolean
+  readonly tokenFile?: string | undefined
+}
+
+/** Starts the daemons, says how they are reached, and stays with them unless it is to detach. */
+export async function serve(start: Start, values: Serving, globals: Globals, io: CliIo): Promise<number> {
   const dir = resolve(globals.dir)
   tellFaults(dir, io)
   const progress = progressLine(io)
   const warnings: string[] = []
-  const cluster = await Cluster.start({
-    ...withDefaults(dir, given),
-    mode: 'processes',
-    dir,
-    onProgress: progress.show,
-    onWarning: (text) => warnings.push(text),
-    signal: io.signal,
-  }).finally(progress.clear)
-  printReady(cluster, globals, io)
-  for (const note of cluster.notes) io.err(`note: ${note}`)
+  const onWarning = (text: string): void => void warnings.push(text)
+  const cluster = await start({ dir, onProgress: progress.show, onWarning, signal: io.signal }).finally(progress.clear)
+  const { invitation, notes } = await lookAtMachines(cluster, values.invites === true, values.tokenFile)
+  printReady(cluster, invitation, globals, io)
+  for (const note of [...cluster.notes, ...notes]) io.err(`note: ${note}`)
   for (const warning of warnings) io.err(warning)
   if (values.detach) {
     await cluster.disconnect()
     return 0
   }
-  io.err('running; Ctrl-C stops the cluster')
+  io.err(`running; Ctrl-C stops ${isAmongOthers(dir, cluster.layout) ? "this machine's daemons" : 'the cluster'}`)
   await runUntilSignal(cluster, io, values.restart === true)
   return 0
 }
@@ -160,18 +207,17 @@ function withDefaults(dir: string, given: ClusterOptions): ClusterOptions {
   return { ...given, mds: given.mds ?? 1, portBase: given.portBase ?? 6789, s3Port: given.s3Port ?? 9000 }
 }
 
-function tlsChoice(
-  { tls, 'tls-cert': cert, 'tls-key': key }: { tls?: boolean | undefined; 'tls-cert'?: string | undefined; 'tls-key'?: string | undefined },
-  ca: string | undefined,
-): TlsChoice | undefined {
-  if (cert === undefined && key === undefined && ca === undefined) return tls ? true : undefined
+function tlsChoice(values: MachineFlags, ca: string | undefined): ClusterOptions['tls'] {
+  const { 'tls-cert': cert, 'tls-key': key } = values
+  const isTls = turned(values, 'tls')
+  if (cert === undefined && key === undefined && ca === undefined) return isTls
+  if (isTls === false) throw new UsageError('--no-tls takes no certificate')
   if (cert === undefined || key === undefined || ca === undefined)
     throw new UsageError('--tls-cert, --tls-key and --tls-ca are given together')
   return { cert, key, ca }
 }
 
 interface S3Flags {
-  's3-host'?: string
   's3-domain'?: string[]
   's3-region'?: string
   's3-tls'?: boolean
@@ -189,7 +235,7 @@ const listOf = (values: readonly string[] | undefined): string[] | undefined =>
   values?.flatMap((value) => value.split(',')).filter((value) => value !== '')
 
 /** Of a flag and its --no- form; undefined: neither is given. @throws UsageError. */
-function turned<F extends string>(values: NoInfer<{ [K in F | `no-${F}`]?: string | boolean }>, flag: F): boolean | undefined {
+export function turned<F extends string>(values: NoInfer<{ [K in F | `no-${F}`]?: string | boolean }>, flag: F): boolean | undefined {
   if (values[flag] && values[`no-${flag}`]) throw new UsageError(`--${flag} or --no-${flag}, not both`)
   return values[flag] === undefined && !values[`no-${flag}`] ? undefined : Boolean(values[flag])
 }
@@ -202,7 +248,6 @@ export function s3Options(values: S3Flags): Partial<ClusterOptions> {
   if (hasFiles && (cert === undefined || key === undefined)) throw new UsageError('--s3-tls-cert and --s3-tls-key are given together')
   if (hasFiles && isTls === false) throw new UsageError('--no-s3-tls takes no certificate')
   return {
-    s3Host: values['s3-host'],
     s3Region: values['s3-region'],
     s3Domains: listOf(values['s3-domain']),
     s3Tls: cert !== undefined && key !== undefined ? { cert, key, ca } : isTls,
@@ -216,7 +261,7 @@ export function s3Options(values: S3Flags): Partial<ClusterOptions> {
   }
 }
 
-function progressLine(io: CliIo): { show(text: string): void; clear(): void } {
+export function progressLine(io: CliIo): { show(text: string): void; clear(): void } {
   let last = ''
   return {
     show(text): void {
@@ -230,7 +275,10 @@ function progressLine(io: CliIo): { show(text: string): void; clear(): void } {
   }
 }
 
-function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
+/** With these on three machines, any one of them may fail. */
+const JOINS_WITH = '--mons 1 --osds 3 --mds 1 --rgw 1'
+
+function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals: Globals, io: CliIo): void {
   const { layout, startedInMs, startedHealth } = cluster
   const down = cluster.daemons().filter((daemon) => !isAlive(daemon))
   const count = (kind: DaemonKind, what: string): string => {
@@ -240,7 +288,8 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
   }
   const serves = (kind: DaemonKind): boolean =>
     daemonsOf(layout).some((daemon) => daemon.kind === kind && !down.some(({ name }) => name === daemon.name))
-  const ceph = speaksCeph(layout) ? cluster.ceph : undefined
+  const isAdmin = hasAdminKey(cluster.dir, layout)
+  const ceph = speaksCeph(layout) && isAdmin ? cluster.ceph : undefined
   const dashboard = cluster.hasDashboard ? cluster.dashboard : undefined
   if (globals.format !== 'plain') {
     const { endpoint, region, accessKeyId, secretAccessKey, caFile } = layout.rgws.length > 0 ? cluster.s3 : ({} as Partial<S3Access>)
@@ -249,6 +298,8 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
     const ready = {
       fsid: layout.fsid,
       dir: cluster.dir,
+      machine: layout.machine && { name: layout.machine.name, host: layout.machine.host },
+      join: invitation,
       mon_hosts: layout.monHosts,
       s3,
       ceph: ceph && { conf: ceph.conf, keyring: ceph.keyring },
@@ -265,9 +316,12 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
     `${startedHealth} in ${(startedInMs / 1000).toFixed(1)} s: ${count('mon', 'monitor')}, ${count('osd', 'OSD')}, ${count('mds', 'metadata server')}, ${count('rgw', 'S3 gateway')} in ${cluster.dir}`,
     '',
     ...(dashboard ? dashboardLines(dashboard).map((line) => `  ${line}`) : []),
+    ...(layout.machine ? [`  machine     ${layout.machine.name} at ${layout.machine.host}`] : []),
     `  monitors    ${layout.monHosts.join(' ')}`,
-    `  gRPC        ${layout.mons.map((m) => `${m.host}:${m.grpcPort}`).join(' ')}`,
-    `  keyring     ${cluster.dir}/keyring`,
+    ...(layout.mons.length > 0
+      ? [`  gRPC        ${layout.mons.map(({ host, grpcPort: port }) => hostPort({ host, port })).join(' ')}`]
+      : []),
+    ...(isAdmin ? [`  keyring     ${cluster.dir}/keyring`] : []),
     ...(layout.tls ? [`  TLS         ${cluster.dir}/tls/ca.pem`] : []),
   ]
   if (serves('rgw')) {
@@ -290,6 +344,10 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
       `  aws --endpoint-url ${endpoint} s3 ls s3://${bucket}`,
     )
   } else lines.push('', 'Try:')
+  if (hasJoined(layout)) {
+    io.out([...lines, ...['status', 'machine ls', 'down'].map((words) => `  npx sepiola${where} ${words}`), ''].join('\n'))
+    return
+  }
   if (serves('mds')) {
     lines.push(
       `  echo hello | npx sepiola${where} fs put - /hello.txt`,
@@ -308,6 +366,9 @@ function printReady(cluster: Cluster, globals: Globals, io: CliIo): void {
     `  npx sepiola${where} cluster start osd.1`,
     `  npx sepiola${where} down`,
     '',
+    ...(invitation
+      ? [`On each further machine, until ${invitation.expires}:`, `  npx sepiola join --token ${invitation.token} ${JOINS_WITH}`, '']
+      : []),
   )
   io.out(lines.join('\n'))
 }

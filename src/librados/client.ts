@@ -166,16 +166,17 @@ export class Rados implements RadosClient, AsyncDisposable {
    * wrong arguments.
    */
   static async connect(connect: ConnectOptions, inject: { env?: Env; tracer?: Tracer; anchor?: Anchor } = {}): Promise<Rados> {
-    const name = connect.name ?? 'client.admin'
-    const around = await surroundings(connect, name, inject)
+    const asked = connect.name ?? 'client.admin'
+    const around = await surroundings(connect, asked, inject)
     const { found, explain, over } = around
+    const { name = asked } = found
     try {
       const hosts = connect.monHosts ?? found.monHosts
       const key = connect.key ?? found.key
       if (!hosts || hosts.length === 0 || key === undefined) throw new TypeError('Rados.connect takes monHosts and key, or dir')
       const secret = typeof key === 'string' ? parseKey(key) : key
       const rados = new Rados(around, parseMonHosts(hosts), name, secret, new Options(connect.options), connect, inject.tracer)
-      return await rados.#open(connect, explain)
+      return await rados.#open({ ...connect, name }, explain)
     } finally {
       over()
     }

@@ -29,7 +29,7 @@ export interface ConnectOptions {
 export interface Surroundings {
   readonly env: Env
   /** What the directory says, if one was named. */
-  readonly found: Partial<Pick<ConnectOptions, 'monHosts' | 'key'>>
+  readonly found: Partial<Pick<ConnectOptions, 'monHosts' | 'name' | 'key'>>
   /** An error in words that name the directory's part in it. */
   explain(error: SepiolaError): SepiolaError
   /** For calls that are waited for. */

@@ -5,6 +5,7 @@ import type { Env } from '../env/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseKeyring } from '../msg/mod.ts'
 import { newSeat } from './core/cluster/membership.ts'
 import { type MonPlace, placesThatCount } from './core/cluster/places.ts'
+import type { Certify } from './core/machines/types.ts'
 import { createServices, type Services } from './core/services.ts'
 import { forgotten, MON_PREFIX, MonStore, seatEntry, storePath } from './store.ts'
 
@@ -102,7 +103,15 @@ export interface OpenedStore {
 
 /** @throws SepiolaError ENOENT (no mkfs), EINVAL (another monitor's), EIO (damaged), EBUSY (in use). */
 export async function openMonitorStore(
-  options: { env: Env; dataDir: string; name: string; log: Logger; options: Options; places?: readonly MonPlace[] | undefined },
+  options: {
+    env: Env
+    dataDir: string
+    name: string
+    log: Logger
+    options: Options
+    places?: readonly MonPlace[] | undefined
+    certify?: Certify | undefined
+  },
   onFatal: (error: Error) => void,
 ): Promise<OpenedStore> {
   const { env, dataDir, name } = options
@@ -139,6 +148,7 @@ export async function openMonitorStore(
     const services = createServices({
       monmap,
       places: placesThatCount(newest, options.places ?? [], { name, seat }),
+      certify: options.certify,
       keyring,
       config,
       codec: { parse: parseKeyring, format: formatKeyring, formatKey, cephKeyOf },

@@ -3,6 +3,7 @@ import type { EntityName, Logger, Options } from '../base/mod.ts'
 import { EMPTY_BYTES } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
 import type { MonPlace } from './core/cluster/places.ts'
+import type { Certify } from './core/machines/types.ts'
 import { createGrpcServer, type GrpcServer } from './grpc/mod.ts'
 import type { Reply } from './local-requests.ts'
 import { openMonitorStore } from './mkfs.ts'
@@ -21,6 +22,8 @@ export interface StartMonitorOptions {
   readonly grpc?: boolean
   /** gRPC over TLS, PEM. The messenger's is the Env's. */
   readonly tls?: { readonly cert: string | Uint8Array; readonly key: string | Uint8Array } | undefined
+  /** Signs the certificates of machines that join. */
+  readonly certify?: Certify | undefined
   /** The monitor cannot go on (its disk failed, an invariant broke, it has been removed) and has stopped: its process must end. */
   readonly onFatal?: (error: Error) => void
 }

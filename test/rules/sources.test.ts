@@ -50,7 +50,8 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     faults: [],
     daemons: ['directory', 'faults'],
     setup: ['directory', 'daemons'],
-    'bring-up': ['directory', 'setup'],
+    machines: ['directory', 'daemons', 'setup'],
+    'bring-up': ['directory', 'setup', 'machines'],
     thrash: ['s3.ts', 'directory', 'faults', 'daemons'],
     dashboard: ['directory', 'daemons', 'setup'],
     simulation: ['s3.ts', 'bring-up', 'faults', 'setup'],
@@ -92,6 +93,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     fsmap: ['common', 'osdmap'],
     health: ['common', 'pgmap', 'osdmap', 'fsmap'],
     commands: ['common', 'auth', 'cluster', 'pgmap', 'osdmap', 'fsmap', 'health'],
+    machines: ['common', 'auth', 'cluster', 'osdmap', 'commands/args.ts'],
   },
   'src/mon/core/commands': {
     osd: ['args.ts', 'status.ts'],
@@ -177,7 +179,7 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
   },
   {
     from: /^src\/cli\/common\/connect\.ts$/,
-    to: /^cluster\/directory\/(layout|identity)\.ts$/,
+    to: /^cluster\/directory\/(layout|identity|tls)\.ts$/,
     reason: 'a command needs what a cluster says of itself, not what starts and breaks it',
   },
   {

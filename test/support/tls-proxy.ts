@@ -4,7 +4,7 @@ import { type AddressInfo, connect } from 'node:net'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { createServer } from 'node:tls'
-import { makeCertificates } from '../../cluster/setup/certificates.ts'
+import { makeCertificates } from './certificates.ts'
 
 export interface TlsProxy {
   readonly endpoint: string

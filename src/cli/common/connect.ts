@@ -17,15 +17,17 @@ export function connector(
   globals: Globals,
   signal?: AbortSignal,
   onWait?: (what: string) => void,
-): { connect: Connect; close(): Promise<void> } {
+): { connect: Connect; close(): Promise<void>; readonly isAsMachine: () => boolean } {
   let connection: Promise<Rados> | undefined
+  let isAsMachine = false
   const open = async (): Promise<Rados> => {
     // Only now: daemons are commands, too, and need nothing of this.
-    const [{ entity, textOf }, { Rados }, { hasCluster }, { readKey }] = await Promise.all([
+    const [{ entity, textOf }, { Rados }, { hasCluster }, { readKey }, { authorityInKeyring }] = await Promise.all([
       import('../../base/mod.ts'),
       import('../../librados/mod.ts'),
       import('../../../cluster/directory/layout.ts'),
       import('../../../cluster/directory/identity.ts'),
+      import('../../../cluster/directory/tls.ts'),
     ])
     const { mon, keyring, name, tlsCa, connectTimeoutMs } = globals
     const patience = connectTimeoutMs === undefined ? {} : { timeoutMs: connectTimeoutMs }
@@ -36,22 +38,26 @@ export function connector(
     }
     if (mon === undefined) {
       const key = keyring === undefined ? undefined : readKey(keyring, name)
-      return Rados.connect({ dir: globals.dir, name, key, signal, onWait, ...patience })
+      const rados = await Rados.connect({ dir: globals.dir, name, key, signal, onWait, ...patience })
+      isAsMachine = rados.monClient.name !== name
+      return rados
     }
     const path = keyring ?? (hasCluster(globals.dir) ? `${globals.dir}/keyring` : undefined)
     const key = globals.key ?? (path === undefined ? undefined : readKey(path, name))
     if (key === undefined) throw new UsageError('--mon needs --keyring FILE')
+    const ca = tlsCa === undefined ? (globals.key === undefined && path ? authorityInKeyring(path) : undefined) : textOf(readCa(tlsCa))
     return Rados.connect({
       monHosts: mon.split(','),
       name,
       key,
-      tls: tlsCa === undefined ? undefined : { ca: textOf(readCa(tlsCa)) },
+      tls: ca === undefined ? undefined : { ca },
       signal,
       onWait,
       ...patience,
     })
   }
   return {
+    isAsMachine: () => isAsMachine,
     connect: () => (connection ??= open()),
     async close(): Promise<void> {
       await connection?.then((rados) => rados.close()).catch(() => {})

@@ -9,6 +9,8 @@ export const WRONG_USAGE = 2
 const plain: ReadonlySet<string> = new Set([
   'up',
   'down',
+  'join',
+  'leave',
   'cluster',
   'thrash',
   'lab',

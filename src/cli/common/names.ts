@@ -6,6 +6,8 @@ export const ownCommands = [
   'up',
   'completion',
   'down',
+  'join',
+  'leave',
   'dashboard',
   'tell',
   'test',

@@ -62,7 +62,8 @@ export function tlsNetwork(settings: TlsSettings): Network {
     async listen(at, onConnection): Promise<Listener> {
       if (!own) throw new SepiolaError('EINVAL', 'to listen with TLS takes a certificate and its key')
       const shaking = new Map<string, Socket>()
-      const server = createServer({ ...own, minVersion: 'TLSv1.2', handshakeTimeout: HANDSHAKE_TIMEOUT_MS }, (socket) => {
+      // With `ca` it shows the authority's certificate behind its own: whoever knows that by its hash alone finds it there.
+      const server = createServer({ ...own, ca, minVersion: 'TLSv1.2', handshakeTimeout: HANDSHAKE_TIMEOUT_MS }, (socket) => {
         shaking.delete(peerOf(socket))
         onConnection(new SocketConnection(socket))
       })

@@ -10,6 +10,8 @@ import type { MonMapRecord, SeatedPlace } from './cluster/places.ts'
 import { fsAuthorizeCommand } from './commands/fs/authorize.ts'
 import { reportCommand } from './commands/report.ts'
 import type { Command, MonService } from './common/service.ts'
+import { createMachineService, type MachineService } from './machines/service.ts'
+import type { Certify } from './machines/types.ts'
 import { createMapServices, type MapServices } from './map-services.ts'
 
 export interface ServiceSeeds {
@@ -18,6 +20,7 @@ export interface ServiceSeeds {
   readonly keyring: ReadonlyMap<string, Entity>
   readonly config: Readonly<Record<string, string | number | boolean>>
   readonly codec: KeyringCodec
+  readonly certify?: Certify | undefined
 }
 export interface Services extends MapServices {
   readonly all: readonly MonService[]
@@ -27,6 +30,7 @@ export interface Services extends MapServices {
   readonly config: ConfigService
   readonly answers: AnswerService
   readonly log: LogService
+  readonly machines: MachineService
 }
 
 export function createServices(seeds: ServiceSeeds): Services {
@@ -41,6 +45,17 @@ export function createServices(seeds: ServiceSeeds): Services {
   maps.osdmap.forgetKey = (entity, context) => {
     removeKey?.run({ args: { prefix: 'auth rm', entity }, data: new Uint8Array(0), who: 'mon.' }, context)
   }
+  const { codec, certify } = seeds
+  const commands = (): Command[] => all.flatMap((service) => service.commands ?? [])
+  const machines = createMachineService({
+    auth,
+    monmap,
+    osdmap: maps.osdmap,
+    codec,
+    monitorsKey: seeds.keyring.get('mon.'),
+    certify,
+    commands,
+  })
   // The log comes last: what the others say while they change goes with the change.
   maps.monmeta.commands = [...maps.monmeta.commands, reportCommand(() => all), fsAuthorizeCommand(auth, maps.fsmap)]
   const all: MonService[] = [
@@ -54,8 +69,9 @@ export function createServices(seeds: ServiceSeeds): Services {
     maps.health,
     maps.servicemap,
     maps.monmeta,
+    machines,
     answers,
     log,
   ]
-  return { all, commands: all.flatMap((service) => service.commands ?? []), ...maps, monmap, auth, config, answers, log }
+  return { all, commands: commands(), ...maps, monmap, auth, config, answers, log, machines }
 }

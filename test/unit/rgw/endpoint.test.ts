@@ -2,8 +2,8 @@
 import { request } from 'node:http'
 import { CreateBucketCommand, GetObjectCommand, ListBucketsCommand, PutBucketCorsCommand, PutObjectCommand } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { makeCertificates } from '../../../cluster/setup/certificates.ts'
 import { bucketOfHost } from '../../../src/rgw/request.ts'
+import { makeCertificates } from '../../support/certificates.ts'
 import { credentials, type Fixture, refusal, startFixture } from './harness.ts'
 
 const Bucket = 'photos'

@@ -150,8 +150,8 @@ export function parseMonCaps(text: string | undefined): MonCaps | undefined {
 }
 
 const serviceOf = (prefix: string): string => {
-  // It makes keys.
-  if (prefix === 'fs authorize') return 'auth'
+  // They make keys.
+  if (prefix === 'fs authorize' || (prefix.startsWith('machine ') && prefix !== 'machine ls')) return 'auth'
   const first = prefix.split(' ', 1)[0] as string
   return serviceNames[first] ?? (SERVICES.has(first) ? first : 'mon')
 }

@@ -43,6 +43,13 @@ export function countArg(request: CommandRequest, name: string): number | undefi
   return /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
 }
 
+const SECONDS_OF: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 }
+/** Of 90, 10m or 2h; undefined for what is no such time. */
+export function durationMs(text: string): number | undefined {
+  const found = /^(\d{1,6})([smhdw]?)$/.exec(text)
+  return found ? Number(found[1]) * (SECONDS_OF[found[2] || 's'] as number) * 1000 : undefined
+}
+
 /** Columns as wide as their widest cell; the last one is not padded. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const all = [header, ...rows]

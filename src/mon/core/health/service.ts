@@ -1,6 +1,6 @@
 // The cluster's health: checks made anew from the maps, mutes kept in the store, and a line in the cluster log for each change.
 import { fromUtf8, stamp, utf8 } from '../../../base/mod.ts'
-import { answer, committed, failure, textArg } from '../common/answer.ts'
+import { answer, committed, durationMs, failure, textArg } from '../common/answer.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import type { FsMapService } from '../fsmap/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
@@ -20,8 +20,6 @@ export interface Health {
   readonly checks: readonly (Check & { readonly muted: boolean })[]
   readonly mutes: readonly Mute[]
 }
-
-const TTL_UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 }
 
 export class HealthService implements MonService {
   readonly name = 'health'
@@ -117,12 +115,12 @@ export class HealthService implements MonService {
   #mute(request: CommandRequest, context: MonContext): CommandResult {
     const code = textArg(request, 'code') ?? ''
     const ttl = textArg(request, 'ttl')
-    const found = ttl === undefined || ttl === 'true' ? undefined : /^(\d{1,6})([smhdw]?)$/.exec(ttl)
-    if (ttl !== undefined && ttl !== 'true' && !found) return failure('EINVAL', `not a time such as 10m or 2h: '${ttl}'`)
+    const forMs = durationMs(ttl ?? '')
+    if (ttl !== undefined && ttl !== 'true' && forMs === undefined) return failure('EINVAL', `not a time such as 10m or 2h: '${ttl}'`)
     const sticky = textArg(request, 'sticky') !== undefined
     const check = this.health(context).checks.find((known) => known.code === code)
     if (!check && !sticky) return failure('ENOENT', `health alert ${code} is not currently raised`)
-    const untilMs = found ? context.nowMs + Number(found[1]) * (TTL_UNITS[found[2] || 's'] as number) * 1000 : 0
+    const untilMs = forMs === undefined ? 0 : context.nowMs + forMs
     const others = (this.#pending ?? this.#mutes).filter((mute) => mute.code !== code)
     this.#pending = [...others, { code, untilMs, sticky, summary: check?.summary ?? '', count: check?.count ?? 0 }]
     return committed('')

@@ -7,12 +7,12 @@ import { describe, expect, test } from 'vitest'
 import { bySignal } from '../../../../cluster/directory/exit-cause.ts'
 import { type ClusterLayout, paths } from '../../../../cluster/directory/layout.ts'
 import { s3Access } from '../../../../cluster/s3.ts'
-import { makeCertificates } from '../../../../cluster/setup/certificates.ts'
 import { compare } from '../../../../cluster/setup/changes.ts'
 import { type ClusterOptions, checkChoices, daemonOptions } from '../../../../cluster/setup/options.ts'
 import { assertPorts } from '../../../../cluster/setup/ports.ts'
 import { checkS3, useS3Tls } from '../../../../cluster/setup/s3-settings.ts'
 import { signalIn } from '../../../../src/env/node/mod.ts'
+import { makeCertificates } from '../../../support/certificates.ts'
 
 const host = '127.0.0.1'
 const place = (name: string): Record<string, string> => ({ root: 'default', host: name })

@@ -1,6 +1,15 @@
 // A cluster's own certificate authority and the certificate of its daemons: X.509 version 3 with ECDSA over P-256 (RFC 5280, RFC 5480), written
 // as DER by hand. Node reads certificates but makes none; the libraries that do bring some twenty packages for these two.
-import { createHash, createPrivateKey, generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto'
+import {
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  randomBytes,
+  sign,
+  X509Certificate,
+} from 'node:crypto'
 import { isIP } from 'node:net'
 import { createSecureContext } from 'node:tls'
 import { SepiolaError } from '../../src/base/mod.ts'
@@ -100,22 +109,71 @@ function certificate({ name, publicKey, issuer, issuerKey, hosts }: Subject): st
     publicKey.export({ type: 'spki', format: 'der' }),
     explicit(3, sequence(...extensions)),
   )
-  const whole = sequence(toSign, ECDSA_SHA256, bits(sign('sha256', toSign, issuerKey.privateKey)))
-  const lines = whole.toString('base64').replace(/(.{64})(?=.)/g, '$1\n')
-  return `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`
+  return pemOf(sequence(toSign, ECDSA_SHA256, bits(sign('sha256', toSign, issuerKey.privateKey))))
 }
 
-const newKey = () => generateKeyPairSync('ec', { namedCurve: 'P-256' })
+export function pemOf(certificate: Buffer): string {
+  const lines = certificate.toString('base64').replace(/(.{64})(?=.)/g, '$1\n')
+  return `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`
+}
+/** The SHA-256 of the first certificate, in hex. */
+export const pinOf = (pem: string): string => createHash('sha256').update(new X509Certificate(pem).raw).digest('hex')
 
-/** An authority, which nobody keeps the key of, and a certificate for daemons on these hosts. @param name the authority's. */
-export function makeCertificates(name: string, hosts: readonly string[]): TlsFiles {
-  const [authority, own] = [newKey(), newKey()]
+/** PEM, both. */
+export interface Authority {
+  readonly ca: string
+  readonly key: string
+}
+const pairOf = (pem: string): Subject['issuerKey'] => ({ privateKey: createPrivateKey(pem), publicKey: createPublicKey(pem) })
+const issuerOf = (ca: string): string => new X509Certificate(ca).subject.replace(/^CN=/, '')
+
+export const newPrivateKey = (): string =>
+  generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
+
+export function makeAuthority(name: string): Authority {
+  const key = newPrivateKey()
   const issuer = `Sepiola ${name}`
-  return {
-    ca: certificate({ name: issuer, publicKey: authority.publicKey, issuer, issuerKey: authority }),
-    cert: certificate({ name: 'Sepiola daemon', publicKey: own.publicKey, issuer, issuerKey: authority, hosts: [...new Set(hosts)] }),
-    key: own.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string,
+  return { ca: certificate({ name: issuer, publicKey: createPublicKey(key), issuer, issuerKey: pairOf(key) }), key }
+}
+/** Whether `makeAuthority(name)` has made it. */
+export const isMadeFor = (name: string, ca: string): boolean => issuerOf(ca) === `Sepiola ${name}`
+
+/** A certificate for daemons on these hosts. @param key of P-256, public or private. @throws SepiolaError EINVAL. */
+export function certify(authority: Authority, key: string, hosts: readonly string[]): string {
+  let publicKey: KeyObject | undefined
+  try {
+    publicKey = createPublicKey(key)
+  } catch {
+    // Refused below.
   }
+  if (publicKey?.asymmetricKeyDetails?.namedCurve !== 'prime256v1')
+    throw new SepiolaError('EINVAL', 'a key of P-256 is wanted for a certificate')
+  const issuer = { issuer: issuerOf(authority.ca), issuerKey: pairOf(authority.key) }
+  return certificate({ name: 'Sepiola daemon', publicKey, ...issuer, hosts: [...new Set(hosts)] })
+}
+/** With a new key. */
+export function issue(authority: Authority, hosts: readonly string[]): TlsFiles {
+  const key = newPrivateKey()
+  return { ca: authority.ca, cert: certify(authority, key, hosts), key }
+}
+
+export function isFor(cert: string, host: string): boolean {
+  const read = new X509Certificate(cert)
+  return (isIP(host) ? read.checkIP(host) : read.checkHost(host)) !== undefined
+}
+
+/** The last certificate of `ca` on the way up from `cert`, either of which may hold several; undefined: none of them has signed. */
+export function anchorOf({ ca, cert }: Pick<TlsFiles, 'ca' | 'cert'>): string | undefined {
+  const all = (pems: string): X509Certificate[] =>
+    (pems.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((pem) => new X509Certificate(pem))
+  const [trusted, [leaf, ...between]] = [all(ca), all(cert)]
+  const way: X509Certificate[] = []
+  for (let at = leaf; at && !way.includes(at); ) {
+    const signed = at
+    way.push(signed)
+    at = [...trusted, ...between].find((one) => signed.checkIssued(one) && signed.verify(one.publicKey))
+  }
+  return way.findLast((one) => trusted.some(({ raw }) => raw.equals(one.raw)))?.toString()
 }
 
 /** @throws SepiolaError EINVAL, saying what is wrong with files that a user has given. */

@@ -1,0 +1,175 @@
+// Starts the daemons of a machine that is not the only one of its cluster. The others may all be down, and come in any order: what cannot be had yet is
+// no failure. Daemons wait for it by themselves, for as long as it takes.
+import { existsSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { SepiolaError } from '../../src/base/mod.ts'
+import type { MachineRow } from '../../src/mon/types.ts'
+import { askMonitors, ensureKey } from '../directory/keys.ts'
+import { daemonsOf, hasJoined, parseDaemonId, paths } from '../directory/layout.ts'
+import { announce } from '../machines/announce.ts'
+import { updateMembership, type Wanted } from '../machines/membership.ts'
+import { reach } from '../machines/reach.ts'
+import { openSession, ownCaller, type Session } from '../machines/session.ts'
+import { awaitMonitor, makeMonitor, settleMonitors } from '../setup/monitors.ts'
+import { makeOsd } from '../setup/osds.ts'
+import type { Prepared } from '../setup/prepare.ts'
+import type { Given, Risen, Rising } from './bring-up.ts'
+import { makeFileSystem, tellChanges } from './changes.ts'
+import { cannotServe, type Missing, missingFor } from './missing-daemons.ts'
+import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
+
+const LOOK_EVERY_MS = 100
+/** How long a quorum is waited for when most monitors cannot be reached. */
+const UNLIKELY_QUORUM_MS = 1500
+/** Once this machine's daemons have their places: for so long nothing may change, or for so long at most things may. */
+const SETTLED_MS = 2000
+const CHANGING_MS = 20_000
+/** How long a monitor may take to hear that it has been removed meanwhile. */
+const REMOVED_MS = 5000
+
+export class StartAmongOthers {
+  readonly #rising: Rising
+  readonly #prepared: Prepared
+  readonly #given: Given & Wanted
+  readonly #deadline: number
+  readonly #missing = new Map<string, Missing>()
+  readonly #tried = new Set<string>()
+
+  constructor(rising: Rising, prepared: Prepared, given: Given & Wanted) {
+    this.#rising = rising
+    this.#prepared = prepared
+    this.#given = given
+    this.#deadline = performance.now() + (given.timeoutMs ?? 60_000)
+  }
+
+  async run(ran: () => void): Promise<Risen> {
+    try {
+      return await this.#work(ran)
+    } catch (error) {
+      throw this.#given.signal?.aborted ? new SepiolaError('ECANCELED', 'interrupted while the daemons started') : error
+    }
+  }
+
+  async #work(ran: () => void): Promise<Risen> {
+    const rising = this.#rising
+    const named = (...kinds: string[]): string[] =>
+      daemonsOf(rising.layout).flatMap(({ name, kind }) => (kinds.includes(kind) ? [name] : []))
+    this.#given.onProgress?.('starting daemons')
+    await Promise.all(named('mon').map((name) => this.#start(name)))
+    if (rising.layout.mons.length === rising.layout.monHosts.length && this.#missing.size * 2 >= rising.layout.mons.length)
+      throw cannotServe(rising, [...this.#missing.values()], 'the monitors have no quorum')
+    const found = await this.#findQuorum()
+    await using session = typeof found === 'string' ? undefined : found
+    if (session) await this.#agree(session)
+    ran()
+    this.#given.signal?.throwIfAborted()
+    // A gateway is ready only once the monitors have answered.
+    for (const name of named('rgw')) void this.#start(name)
+    await Promise.all(named('osd', 'mds').map((name) => this.#start(name)))
+    if (!session) return { status: undefined, missing: [...this.#missing.values()], waiting: found as string }
+    for (const place of this.#prepared.newOsds) await this.#start((await makeOsd(rising.dir, place, session.command)).name)
+    return { status: await this.#settle(session), missing: [...this.#missing.values()] }
+  }
+
+  async #start(name: string): Promise<void> {
+    try {
+      await this.#rising.start(name)
+    } catch (error) {
+      this.#missing.set(name, missingFor(this.#rising.dir, name, error as Error))
+    }
+    this.#tried.add(name)
+  }
+
+  /** Whether the monitors have to hear of something before the daemons start. */
+  get #hasChanges(): boolean {
+    const { layout, before, newOsds, leastMons = 0 } = this.#prepared
+    const { osds = 0, mds = layout.mdss.length, rgw = layout.rgws.length } = this.#given
+    const wantsOthers = hasJoined(layout) && (osds > layout.osds.length || mds !== layout.mdss.length || rgw !== layout.rgws.length)
+    return wantsOthers || leastMons > layout.mons.length || newOsds.length > 0 || JSON.stringify(layout) !== JSON.stringify(before)
+  }
+
+  /** @returns a session, or a sentence on why there is none yet. */
+  async #findQuorum(): Promise<Session | string> {
+    const { dir, layout } = this.#rising
+    const { signal, onProgress } = this.#given
+    onProgress?.('looking for the monitors')
+    const { monHosts, failures } = await reach(layout.monHosts, signal)
+    const isLikely = monHosts.length > failures.length
+    const waitMs = isLikely || this.#hasChanges ? Math.min(CHANGING_MS, this.#deadline - performance.now()) : UNLIKELY_QUORUM_MS
+    try {
+      if (monHosts.length > 0) return await openSession(monHosts, ownCaller(dir, layout), Math.max(1, waitMs), signal)
+    } catch (error) {
+      if ((error as SepiolaError).code !== 'ETIMEDOUT') throw error
+    }
+    const why = `the monitors have no quorum${failures.length > 0 ? ` (${failures.join('; ')})` : ''}`
+    if (!this.#hasChanges) return why
+    throw new SepiolaError(
+      'ETIMEDOUT',
+      `${why}, and have to agree to what the flags change: start this machine as it was, or the others first`,
+    )
+  }
+
+  async #agree(session: Session): Promise<void> {
+    const rising = this.#rising
+    const { dir } = rising
+    const { command } = session
+    await settleMonitors(dir, command, REMOVED_MS)
+    for (const name of this.#missing.keys()) if (!daemonsOf(rising.layout).some((one) => one.name === name)) this.#missing.delete(name)
+    const { layout } = rising
+    if (hasJoined(layout)) await updateMembership(dir, layout, this.#given, session)
+    else {
+      while (rising.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
+        const name = await makeMonitor(dir, command)
+        await this.#start(name)
+        await awaitMonitor(command, parseDaemonId(name).id)
+      }
+      await tellChanges(rising, this.#prepared, command)
+      await Promise.all([makeFileSystem(rising.layout, command), announce(dir, rising.layout, command)])
+      for (const { name, kind } of daemonsOf(rising.layout)) {
+        if (kind !== 'mon' && (kind !== 'osd' || existsSync(paths.data(dir, name)))) await ensureKey(dir, name, command)
+      }
+    }
+  }
+
+  /** Resolves when this machine's daemons have their places, and the cluster is well or as well as it gets soon: data may move for hours. */
+  async #settle(session: Session): Promise<ClusterStatus> {
+    const { signal, onProgress } = this.#given
+    let placedAt: number | undefined
+    let held = { text: '', since: 0 }
+    for (; ; await sleep(LOOK_EVERY_MS, undefined, { signal })) {
+      const late = placedAt === undefined ? await this.#unplaced(session) : []
+      if (placedAt === undefined && late.length === 0) {
+        placedAt = performance.now()
+        const { dir, layout } = this.#rising
+        // With its OSDs in the map, copies are spread over it at once.
+        if (hasJoined(layout) && layout.osds.length > 0) await updateMembership(dir, layout, {}, session)
+        continue
+      }
+      const status = await askMonitors<ClusterStatus>(session.command, { prefix: 'status' })
+      const now = performance.now()
+      const text = describe(status)
+      if (text !== held.text) held = { text, since: now }
+      onProgress?.(text)
+      if (placedAt === undefined) {
+        if (now > this.#deadline) throw new SepiolaError('ETIMEDOUT', `${late.join(', ')} did not take part in time: ${text}`)
+        continue
+      }
+      if (status.health.status === 'HEALTH_OK' && allClean(status)) return status
+      // With OSDs down elsewhere, waiting mends nothing.
+      const mayStay = status.osdmap.num_up_osds < status.osdmap.num_osds || allActive(status)
+      if ((mayStay && now - held.since > SETTLED_MS) || now - placedAt > CHANGING_MS) return status
+    }
+  }
+
+  /** Daemons of this machine that run, and are not ready, up or in the quorum yet. */
+  async #unplaced({ command }: Session): Promise<string[]> {
+    const rows = await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' })
+    const down = rows.flatMap((row) => row.down)
+    for (const { name, pid, ended } of this.#rising.states()) {
+      if (pid === undefined && this.#tried.has(name) && !this.#missing.has(name))
+        this.#missing.set(name, missingFor(this.#rising.dir, name, new Error(ended ?? 'was stopped while the cluster started')))
+    }
+    const names = daemonsOf(this.#rising.layout).map(({ name }) => name)
+    return names.filter((name) => !this.#missing.has(name) && (!this.#tried.has(name) || down.includes(name)))
+  }
+}

@@ -1,0 +1,134 @@
+// `joinCluster`: makes this machine part of a cluster that runs elsewhere, or starts it again. A join that fails has either left nothing, here and at the
+// monitors, or, once data may have come to its OSDs, a whole machine that is stopped.
+import { resolve } from 'node:path'
+import { hostPort, SepiolaError } from '../src/base/mod.ts'
+import { assertRunsDaemons, commandWord, createNodeEnv } from '../src/env/node/mod.ts'
+import type { Admission } from '../src/mon/types.ts'
+import { MON_KEY, parseKeyring } from '../src/msg/mod.ts'
+import { Cluster } from './cluster.ts'
+import { claimDirectory } from './directory/claim.ts'
+import { ownCredentials } from './directory/identity.ts'
+import { abandonCreation, hasCluster, hasJoined, type JoinedLayout, readLayout, writeLayout } from './directory/layout.ts'
+import { clearDirectory, enrol, withdraw } from './machines/enrol.ts'
+import { enter, type Invitation, readToken } from './machines/invitation.ts'
+import { applicationFor, portChooser } from './machines/membership.ts'
+import { openSession, ownCaller } from './machines/session.ts'
+import { checkJoined, checkMachineName } from './setup/machine.ts'
+import { assertMonitorMayJoin, awaitMonitor, fetchMonMap, prepareMonitor } from './setup/monitors.ts'
+import { type ClusterOptions, checkRange, invalid } from './setup/options.ts'
+import { whileClaimed } from './setup/osds.ts'
+import { assertPorts } from './setup/ports.ts'
+import { checkS3 } from './setup/s3-settings.ts'
+
+export interface JoinOptions extends Omit<ClusterOptions, 'mode' | 'dir'> {
+  readonly dir: string
+  /** Asked for only where it is needed: by a machine that is new, or is to have more monitors. */
+  invitation(): Invitation
+  /** One that is at hand: it must be of the cluster that the directory has joined. */
+  readonly token?: string | undefined
+}
+
+const QUORUM_MS = 15_000
+
+/** @throws SepiolaError EEXIST. */
+async function joinedIn(dir: string, token: string | undefined): Promise<JoinedLayout> {
+  const layout = readLayout(dir)
+  const other = 'name another directory with --dir'
+  if (!hasJoined(layout)) throw new SepiolaError('EEXIST', `${dir} holds a cluster of its own, which 'sepiola up' starts: ${other}`)
+  const cluster = token === undefined ? '' : (await readToken(token).catch(() => undefined))?.cluster
+  if (!layout.fsid.startsWith(cluster ?? ''))
+    throw new SepiolaError('EEXIST', `${dir} has joined another cluster than the token's: ${other}`)
+  return layout
+}
+
+async function enrolIn(dir: string, options: JoinOptions): Promise<Admission> {
+  const invitation = options.invitation()
+  const claim = await claimDirectory(createNodeEnv().disk, dir)
+  try {
+    if (hasCluster(dir)) throw new SepiolaError('EBUSY', `another program has just made a cluster in ${dir}`)
+    options.onProgress?.('asking the monitors')
+    const entry = await enter(invitation, options.signal)
+    await using _session = entry.session
+    return await enrol(dir, entry, options)
+  } finally {
+    await claim.release()
+  }
+}
+
+/** Of a machine whose daemons have been stopped. @returns the error, with what has become of the machine. */
+async function takeBack(dir: string, error: unknown): Promise<unknown> {
+  const layout = readLayout(dir) as JoinedLayout
+  const { name } = layout.machine
+  const isForgotten = await withdraw(layout.monHosts, ownCaller(dir, layout), name)
+  if (isForgotten) {
+    abandonCreation(dir)
+    clearDirectory(dir)
+  }
+  const at = `--dir ${commandWord(dir)}`
+  const outcome = isForgotten
+    ? 'this machine has not joined'
+    : `this machine has joined as ${name}, and is stopped: 'sepiola join ${at}' starts it, 'sepiola leave ${at}' takes it out`
+  return error instanceof SepiolaError ? new SepiolaError(error.code, `${error.message}\n${outcome}`, { cause: error }) : error
+}
+
+/** One at a time, and not to be interrupted: a monitor that is in the map and does not run may cost the quorum. */
+async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: Admission | undefined): Promise<void> {
+  const { dir } = cluster
+  const { mons = 0, signal } = options
+  const current = (): JoinedLayout => readLayout(dir) as JoinedLayout
+  if (current().mons.length >= mons) return
+  const apply = async (): Promise<Admission> => {
+    await using session = (await enter(options.invitation(), signal)).session
+    return await session.send({ prefix: 'machine join' }, applicationFor(dir, current(), ownCredentials(dir, current()).key, mons))
+  }
+  const admission = admitted ?? (await apply())
+  const key = parseKeyring(admission.keyring).get(MON_KEY)?.key as Uint8Array
+  await using session = await openSession(current().monHosts, ownCaller(dir, current()), QUORUM_MS)
+  while (current().mons.length < mons && !signal?.aborted) {
+    const id = admission.mons.find((one) => !current().mons.some((mon) => mon.id === one)) as string
+    options.onProgress?.(`mon.${id} joins the quorum`)
+    await assertMonitorMayJoin(session.command)
+    await whileClaimed(dir, async () => {
+      const layout = current()
+      const { host } = layout.machine
+      const choose = portChooser(layout, options)
+      const place = { id, host, port: await choose('mon', host), grpcPort: await choose('grpc', host) }
+      await assertPorts({ ...layout, mons: [place], osds: [], mdss: [], rgws: [] })
+      prepareMonitor(dir, place, await fetchMonMap(session.command), key)
+      writeLayout(dir, { ...layout, mons: [...layout.mons, place], monHosts: [...layout.monHosts, hostPort(place)] })
+    })
+    await cluster.start(`mon.${id}`)
+    await awaitMonitor(session.command, id)
+  }
+}
+
+/**
+ * Resolves when this machine's daemons have their places in the cluster, or wait for it. Monitors that cannot be added are told to `onWarning`.
+ * @throws SepiolaError EINVAL, ECONNREFUSED (no monitor is reached), EACCES (the token or key), EEXIST (the directory, the name), and as `Cluster.start`.
+ */
+export async function joinCluster(options: JoinOptions): Promise<Cluster> {
+  const dir = resolve(options.dir)
+  const { mons, machine, invitation: _, token, ...rest } = options
+  assertRunsDaemons()
+  checkJoined(options)
+  checkRange('the number of monitors', mons, 0, 16)
+  await checkS3(options)
+  if (typeof machine === 'string') checkMachineName(machine)
+  const isNew = !hasCluster(dir)
+  if (isNew && !(mons || options.osds || options.mds || options.rgw)) throw invalid('a machine joins with one daemon at least')
+  if (!isNew) await joinedIn(dir, token)
+  const admission = isNew ? await enrolIn(dir, options) : undefined
+  let cluster: Cluster | undefined
+  try {
+    cluster = await Cluster.start({ ...rest, ...(isNew ? { tls: undefined } : {}), machine: machine ?? true, dir, mode: 'processes' })
+    const failed = isNew ? cluster.daemons().find(({ pid }) => pid === undefined) : undefined
+    if (failed) throw new SepiolaError('EIO', `${failed.name} ${failed.ended ?? 'could not start'}`)
+  } catch (error) {
+    await cluster?.stop()
+    throw isNew ? await takeBack(dir, error) : error
+  }
+  await addMonitors(cluster, options, admission).catch((error: Error) =>
+    options.onWarning?.(`this machine runs with fewer monitors than were asked for: ${error.message}`),
+  )
+  return cluster
+}

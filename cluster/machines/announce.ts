@@ -1,0 +1,33 @@
+// The first machine tells the monitors what it runs, and what machines that join need to know.
+
+import { utf8 } from '../../src/base/mod.ts'
+import type { Announcement, CharterTls } from '../../src/mon/types.ts'
+import { crushLocation } from '../directory/identity.ts'
+import type { AdminCommand } from '../directory/keys.ts'
+import { type ClusterLayout, hostOf } from '../directory/layout.ts'
+import { daemonTls, ownAuthority } from '../directory/tls.ts'
+import { sharedNames } from '../setup/s3-settings.ts'
+
+async function tlsOf(dir: string, layout: ClusterLayout): Promise<CharterTls | undefined> {
+  const files = daemonTls(dir, layout)
+  if (!files) return undefined
+  const { anchorOf, pinOf } = await import('../directory/certificates.ts')
+  return { ca: files.ca, pin: pinOf(anchorOf(files) ?? files.ca), names: sharedNames(layout.s3) }
+}
+
+/** Nothing is written where the monitors know it already. */
+export async function announce(dir: string, layout: ClusterLayout, command: AdminCommand): Promise<void> {
+  const { store, size, sizeGrows, options, s3 } = layout
+  const ids = (daemons: readonly { readonly id: string }[]): string[] => daemons.map(({ id }) => id)
+  const announcement: Announcement = {
+    name: layout.machine?.name ?? (crushLocation()['host'] as string),
+    host: hostOf(layout),
+    mons: ids(layout.mons),
+    osds: layout.osds.map(({ id, uuid }) => ({ id, uuid })),
+    mdss: ids(layout.mdss),
+    rgws: ids(layout.rgws),
+    charter: { store, size, sizeGrows, options, s3, tls: await tlsOf(dir, layout) },
+    authorityKey: layout.tls ? ownAuthority(dir)?.key : undefined,
+  }
+  await command({ prefix: 'machine announce' }, utf8(JSON.stringify(announcement)))
+}

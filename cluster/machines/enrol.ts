@@ -1,0 +1,121 @@
+// Makes the directory of a machine that joins. No daemon runs yet, so whatever fails is taken back whole.
+//
+//   joining.json (uuid, key) -> machine join -> keys and certificates -> machine update -> cluster.json
+//
+// A join that was killed has left joining.json, and the next one is the same machine to the monitors. They forget one that never gets to `update`.
+import { randomBytes, randomUUID } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { SepiolaError } from '../../src/base/mod.ts'
+import { type Admission, machineEntity } from '../../src/mon/types.ts'
+import { formatKey, formatKeyring, parseKey } from '../../src/msg/mod.ts'
+import { anchorOf, newPrivateKey } from '../directory/certificates.ts'
+import { writeFileDurably } from '../directory/files.ts'
+import { clearCreation, finishCreation, type JoinedLayout, paths } from '../directory/layout.ts'
+import { noteAuthority, writeTlsFiles } from '../directory/tls.ts'
+import { checkHost, isLoopback } from '../setup/addresses.ts'
+import { usualMachineName } from '../setup/machine.ts'
+import { type ClusterOptions, daemonOptions, invalid } from '../setup/options.ts'
+import { assertCertificateFor, readTlsFiles } from '../setup/use-tls.ts'
+import type { Entry } from './invitation.ts'
+import { applicationFor, keepAdmission, NO_S3, planFor } from './membership.ts'
+import { type Caller, openSession } from './session.ts'
+
+interface Identity {
+  readonly uuid: string
+  readonly key: string
+}
+const CONFIRM_MS = 15_000
+
+function identityIn(dir: string): Identity {
+  try {
+    const { uuid, key } = JSON.parse(readFileSync(paths.joining(dir), 'utf8')) as Identity
+    return { uuid, key: formatKey(parseKey(key)) }
+  } catch {
+    return { uuid: randomUUID(), key: formatKey(randomBytes(32)) }
+  }
+}
+
+/** @throws SepiolaError EINVAL, ENOENT. */
+async function check(dir: string, host: string, { from, caller }: Entry, { tls }: ClusterOptions): Promise<void> {
+  await checkHost(host)
+  if (isLoopback(host) && !isLoopback(from))
+    throw invalid(`the cluster's other machines cannot call ${host}: leave --host out, and it is ${from}`)
+  if (tls !== undefined && Boolean(tls) !== Boolean(caller.tls))
+    throw invalid(`the cluster speaks ${caller.tls ? 'TLS' : 'no TLS'}, and so must this machine`)
+  if (typeof tls !== 'object') return
+  assertCertificateFor(dir, host, undefined, tls)
+  if (!anchorOf({ ...readTlsFiles(tls), ca: caller.tls?.ca ?? '' }))
+    throw invalid(`the certificate ${tls.cert} is not signed by the cluster's CA`)
+}
+
+/** Leaves the directory as if nothing had been tried. */
+export function clearDirectory(dir: string): void {
+  clearCreation(dir)
+  rmSync(paths.provisioning(dir), { force: true })
+}
+
+/** In a directory that has been claimed, and has no cluster. @returns what the monitors have answered first. */
+export async function enrol(dir: string, entry: Entry, asked: ClusterOptions): Promise<Admission> {
+  const { host = entry.from, machine, tls } = asked
+  await check(dir, host, entry, asked)
+  const { uuid, key } = identityIn(dir)
+  const options = daemonOptions(asked)
+  const joined = { uuid, osdsMade: 0, options, bringsCertificate: typeof tls === 'object' }
+  const empty: JoinedLayout = {
+    formatVersion: 1,
+    fsid: '',
+    createdAt: new Date().toISOString(),
+    ...{ monHosts: [], mons: [], osds: [], mdss: [], rgws: [] },
+    tls: entry.caller.tls !== undefined,
+    sharesImages: true,
+    ...{ store: 'block', size: 0, s3: NO_S3, options },
+    machine: { name: typeof machine === 'string' ? machine : usualMachineName(), host, joined },
+  }
+  const plan = await planFor(empty, asked)
+  const wasBegun = existsSync(paths.joining(dir))
+  let own: Caller | undefined
+  let name = ''
+  try {
+    writeFileDurably(paths.provisioning(dir), '')
+    clearCreation(dir, paths.joining(dir))
+    writeFileDurably(paths.joining(dir), JSON.stringify({ formatVersion: 1, uuid, key }))
+    for (const folder of [paths.run(dir), join(dir, 'log')]) mkdirSync(folder)
+    if (plan.tls) writeTlsFiles(dir, typeof tls === 'object' ? readTlsFiles(tls) : { key: newPrivateKey() })
+    const application = { ...applicationFor(dir, plan, parseKey(key), asked.mons), insists: typeof machine === 'string' }
+    const admission = await entry.session.send<Admission>({ prefix: 'machine join' }, application)
+    name = admission.name
+    own = { name: machineEntity(name), key: parseKey(key), tls: entry.caller.tls }
+    const layout = await keepAdmission(dir, plan, admission)
+    writeKeyring(paths.machineKeyring(dir), own)
+    if (entry.caller.name === 'client.admin') writeKeyring(paths.keyring(dir), entry.caller)
+    noteAuthority(dir, layout)
+    await using session = await openSession(entry.monHosts, own, CONFIRM_MS, asked.signal)
+    await session.send({ prefix: 'machine update', name }, application)
+    // Its certificate for S3, where it makes its own, comes with the start.
+    finishCreation(dir, layout.s3.tls === 'own' ? { ...layout, s3: { ...layout.s3, tls: undefined } } : layout, true)
+    rmSync(paths.joining(dir))
+    return admission
+  } catch (error) {
+    const isKnown = own ? !(await withdraw(entry.monHosts, own, name)) : wasBegun
+    if (!isKnown) clearDirectory(dir)
+    if (error instanceof SepiolaError && error.code === 'EACCES' && error.message.startsWith('access denied'))
+      throw new SepiolaError('EACCES', `${entry.caller.name} may not let machines in: use a token, or the keyring of client.admin`)
+    throw error
+  }
+}
+
+const writeKeyring = (path: string, { name, key }: Caller): void =>
+  writeFileDurably(path, formatKeyring(new Map([[name, { key, caps: {} }]])))
+
+const WITHDRAW_MS = 5000
+/** @returns whether the monitors have forgotten the machine. They refuse where it may hold data. */
+export async function withdraw(monHosts: readonly string[], caller: Caller, name: string): Promise<boolean> {
+  try {
+    await using session = await openSession(monHosts, caller, WITHDRAW_MS, AbortSignal.timeout(2 * WITHDRAW_MS))
+    await session.command({ prefix: 'machine rm', name })
+    return true
+  } catch {
+    return false
+  }
+}

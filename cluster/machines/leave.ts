@@ -1,0 +1,78 @@
+// A machine leaves its cluster for good: data moves away while its daemons run, then they stop, the monitors forget it, and its files go.
+import { readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
+import { processRunner } from '../daemons/process-runner.ts'
+import { stopAll } from '../daemons/runner.ts'
+import { crushLocation } from '../directory/identity.ts'
+import { askMonitors } from '../directory/keys.ts'
+import { type ClusterLayout, hasJoined, isAmongOthers, isLock, paths, readLayout } from '../directory/layout.ts'
+import { whileClaimed } from '../setup/osds.ts'
+import { reach } from './reach.ts'
+import { openSession, ownCaller, type Session } from './session.ts'
+
+interface Leaving {
+  readonly signal?: AbortSignal | undefined
+  readonly onProgress?: ((text: string) => void) | undefined
+}
+const QUORUM_MS = 15_000
+const ASK_EVERY_MS = 250
+const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code
+
+async function untilDrained({ command }: Session, { osds }: ClusterLayout, { signal, onProgress }: Leaving): Promise<void> {
+  for (; osds.length > 0; await sleep(ASK_EVERY_MS, undefined, { signal })) {
+    const { pgmap } = await askMonitors<{ pgmap: { pgs_by_state: { state_name: string; count: number }[] } }>(command, { prefix: 'status' })
+    const unclean = pgmap.pgs_by_state.filter(({ state_name }) => !state_name.split('+').includes('clean'))
+    onProgress?.(`data leaves this machine: ${unclean.map(({ count, state_name }) => `${count} PGs ${state_name}`).join(', ')}`)
+    if (unclean.length > 0) continue
+    try {
+      await command({ prefix: 'osd safe-to-destroy', ids: osds.map(({ id }) => id) })
+      return
+    } catch (error) {
+      if (codeOf(error) !== 'EBUSY' && codeOf(error) !== 'EAGAIN') throw error
+    }
+  }
+}
+
+/** Monitors go one at a time, and OSDs that have just stopped may still be up in the map. */
+async function untilForgotten({ command }: Session, name: string, signal: AbortSignal | undefined): Promise<void> {
+  for (const until = performance.now() + 4 * QUORUM_MS; ; await sleep(ASK_EVERY_MS, undefined, { signal })) {
+    try {
+      if (fromUtf8(await command({ prefix: 'machine rm', name })) === '') return
+    } catch (error) {
+      // The answer was lost with the monitor that gave it.
+      if (codeOf(error) === 'EACCES' || codeOf(error) === 'ENOENT') return
+      if ((codeOf(error) !== 'EBUSY' && codeOf(error) !== 'EAGAIN') || performance.now() > until) throw error
+    }
+  }
+}
+
+/**
+ * Interrupted, it goes on when it is called again. The keyring of client.admin stays: it may be the only one.
+ * @returns the machine's name. @throws SepiolaError EBUSY (the cluster cannot do without it), ETIMEDOUT, EINVAL.
+ */
+export function leave(dir: string, leaving: Leaving = {}): Promise<string> {
+  const layout = readLayout(dir)
+  if (!isAmongOthers(dir, layout))
+    throw new SepiolaError('EINVAL', `no other machine is part of the cluster in ${dir}: 'sepiola down' stops it`)
+  return whileClaimed(dir, async () => {
+    const name = layout.machine?.name ?? (crushLocation()['host'] as string)
+    const { monHosts, failures } = await reach(layout.monHosts, leaving.signal)
+    if (monHosts.length === 0) throw new SepiolaError('ETIMEDOUT', `no monitor can be reached (${failures.join('; ')})`)
+    const caller = ownCaller(dir, layout)
+    const runner = processRunner(dir, () => layout)
+    // Its own monitors are about to go: those that stay tell how that has ended.
+    const staying = monHosts.filter((at) => !layout.mons.map(hostPort).includes(at))
+    await using session = await openSession(staying.length > 0 ? staying : monHosts, caller, QUORUM_MS, leaving.signal)
+    await session.command({ prefix: 'machine drain', name })
+    await untilDrained(session, layout, leaving)
+    await stopAll({ ...layout, mons: [] }, runner)
+    await untilForgotten(session, name, leaving.signal)
+    await stopAll(layout, runner)
+    const isKept = (file: string): boolean => isLock(file) || (join(dir, file) === paths.keyring(dir) && !hasJoined(layout))
+    rmSync(paths.layout(dir))
+    for (const file of readdirSync(dir)) if (!isKept(file)) rmSync(join(dir, file), { recursive: true, force: true })
+    return name
+  })
+}

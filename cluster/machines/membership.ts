@@ -1,0 +1,151 @@
+// The daemons of a machine that has joined: it asks the monitors for those that it is to have, and keeps what they answer.
+import { createHash, createPublicKey } from 'node:crypto'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { SepiolaError } from '../../src/base/mod.ts'
+import type { Admission, Application } from '../../src/mon/types.ts'
+import { formatKey, formatKeyring, parseKeyring } from '../../src/msg/mod.ts'
+import { requestMkfs } from '../daemons/mkfs.ts'
+import { makeFolderDurably, writeFileDurably } from '../directory/files.ts'
+import { ownCredentials } from '../directory/identity.ts'
+import { entityOf } from '../directory/keys.ts'
+import { type ClusterLayout, daemonsOf, type JoinedLayout, paths, type S3Settings, writeLayout } from '../directory/layout.ts'
+import { noteOthers } from '../directory/others.ts'
+import { daemonState, isAlive } from '../directory/states.ts'
+import { daemonTls, writeTlsFiles } from '../directory/tls.ts'
+import type { ClusterOptions } from '../setup/options.ts'
+import { assertPorts, freePorts, isFree, portSeries, portsOf } from '../setup/ports.ts'
+import { useS3Tls } from '../setup/s3-settings.ts'
+import type { Session } from './session.ts'
+
+export type Wanted = Pick<ClusterOptions, 'osds' | 'mds' | 'rgw' | 'portBase' | 's3Port' | 's3Host'>
+
+/** The layout that a machine is to have. New daemons have their ports, and no ids yet. */
+export type Plan = JoinedLayout
+const NO_ID = -1
+
+/** Without a gateway a machine is not told the S3 keys. */
+export const NO_S3: S3Settings = { region: 'us-east-1', accessKeyId: '', secretAccessKey: '' }
+const USUAL = { portBase: 6789, s3Port: 9000 }
+
+/** The same whenever it is asked for again. */
+function uuidOfOsd(machine: string, n: number): string {
+  const hex = createHash('sha256').update(`${machine} ${n}`).digest('hex')
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`
+}
+
+/** Hands out ports: those that were asked for, else the usual ones where they are free, else any. */
+export function portChooser(layout: ClusterLayout, { portBase, s3Port }: Wanted) {
+  const taken = portsOf(layout)
+  return async (kind: 'mon' | 'grpc' | 'osd' | 'mds' | 'rgw', host: string): Promise<number> => {
+    const asked = kind === 'rgw' ? s3Port : portBase
+    let port = kind === 'rgw' ? (asked ?? USUAL.s3Port) : portSeries(asked ?? USUAL.portBase)[kind]
+    while (port > 0 && taken.includes(port)) port++
+    if (port === 0 || (asked === undefined && !(await isFree(host, port)))) port = (await freePorts(host, 1, taken))[0] as number
+    taken.push(port)
+    return port
+  }
+}
+
+/** OSDs stay; metadata servers and gateways come and go. @throws SepiolaError EBUSY, EINVAL (ports). */
+export async function planFor(layout: JoinedLayout, wanted: Wanted): Promise<Plan> {
+  const { host, name, joined } = layout.machine
+  const choose = portChooser(layout, wanted)
+  const added: Pick<{ -readonly [K in keyof Plan]: Plan[K] }, 'osds' | 'mdss' | 'rgws'> = { osds: [], mdss: [], rgws: [] }
+  for (let n = 0; n < (wanted.osds ?? 0) - layout.osds.length; n++) {
+    const uuid = uuidOfOsd(joined.uuid, joined.osdsMade + n)
+    added.osds = [...added.osds, { id: NO_ID, uuid, host, port: await choose('osd', host), location: { root: 'default', host: name } }]
+  }
+  for (const kind of ['mds', 'rgw'] as const) {
+    const at = kind === 'rgw' ? (wanted.s3Host ?? layout.rgws[0]?.host ?? host) : host
+    for (let n = layout[`${kind}s`].length; n < (wanted[kind] ?? 0); n++)
+      added[`${kind}s`] = [...added[`${kind}s`], { id: 'new', host: at, port: await choose(kind, at) }]
+  }
+  await assertPorts({ ...layout, mons: [], ...added })
+  return {
+    ...layout,
+    osds: [...layout.osds, ...added.osds],
+    mdss: [...layout.mdss, ...added.mdss].slice(0, wanted.mds),
+    rgws: [...layout.rgws, ...added.rgws].slice(0, wanted.rgw),
+  }
+}
+
+/** @param key the machine's. */
+export function applicationFor(dir: string, { machine, osds, mdss, rgws, tls }: Plan, key: Uint8Array, mons = 0): Application {
+  const { name, host, joined } = machine
+  // The private key stays here.
+  const secret = tls && !joined.bringsCertificate ? readFileSync(paths.tlsFile(dir, 'key')) : undefined
+  const publicKey = secret && (createPublicKey(secret).export({ type: 'spki', format: 'pem' }) as string)
+  return {
+    uuid: joined.uuid,
+    key: formatKey(key),
+    name,
+    host,
+    mons,
+    osds: osds.map(({ uuid }) => uuid),
+    mds: mdss.length,
+    rgw: rgws.length,
+    publicKey,
+  }
+}
+
+/** Writes keys, certificates and requests for new stores. @returns the layout that goes with them, which is not written yet. */
+export async function keepAdmission(dir: string, plan: Plan, admission: Admission): Promise<JoinedLayout> {
+  const { fsid, name, charter, certificate } = admission
+  const { machine } = plan
+  const made = plan.osds.filter(({ id }) => id === NO_ID)
+  const osds = plan.osds.flatMap((osd) => {
+    const id = admission.osds.find(({ uuid }) => uuid === osd.uuid)?.id
+    return id === undefined ? [] : [{ ...osd, id, location: { root: 'default', host: name } }]
+  })
+  const named = (servers: Plan['rgws'], ids: readonly string[]): Plan['rgws'] => servers.map((one, i) => ({ ...one, id: ids[i] as string }))
+  const { tls: isHttps, ...s3 } = (charter.s3 ?? NO_S3) as S3Settings
+  const layout: JoinedLayout = {
+    ...plan,
+    fsid,
+    monHosts: admission.monHosts,
+    osds: osds.sort((a, b) => a.id - b.id),
+    mdss: named(plan.mdss, admission.mdss),
+    rgws: named(plan.rgws, admission.rgws),
+    store: charter.store,
+    size: charter.size,
+    s3: isHttps ? { ...s3, tls: plan.tls ? 'given' : 'own' } : s3,
+    options: { ...charter.options, ...machine.joined.options },
+    machine: { ...machine, name, joined: { ...machine.joined, osdsMade: machine.joined.osdsMade + made.length } },
+  }
+  const keys = parseKeyring(admission.keyring)
+  for (const daemon of daemonsOf(layout).filter(({ kind }) => kind !== 'mon')) {
+    const isNew = osds.some(({ id, uuid }) => `osd.${id}` === daemon.name && made.some((one) => one.uuid === uuid))
+    keepKey(dir, daemon.name, formatKeyring(new Map([...keys].filter(([entity]) => entity === entityOf(daemon.name)))), isNew)
+  }
+  if (charter.tls) writeTlsFiles(dir, { ca: charter.tls.ca, ...(certificate ? { cert: certificate } : {}) })
+  const files = isHttps && daemonTls(dir, layout)
+  if (files) for (const file of ['ca', 'cert', 'key'] as const) writeFileDurably(paths.s3TlsFile(dir, file), files[file])
+  noteOthers(dir, admission.monHosts)
+  return layout
+}
+
+function keepKey(dir: string, daemon: string, keyring: string, isNewOsd: boolean): void {
+  const data = paths.data(dir, daemon)
+  if (isNewOsd) {
+    if (isAlive(daemonState(dir, daemon)))
+      throw new SepiolaError('EBUSY', `${daemon} has been purged and still runs: end it with 'sepiola cluster kill ${daemon}'`)
+    rmSync(data, { recursive: true, force: true })
+  } else if (daemon.startsWith('osd.') && !existsSync(data)) return // its store has been lost, and is not made anew
+  makeFolderDurably(data)
+  writeFileDurably(paths.daemonKeyring(dir, daemon), keyring)
+  if (isNewOsd) requestMkfs(dir, daemon)
+}
+
+/** In a directory that has been claimed: brings it and the monitors to what is wanted. @throws SepiolaError EACCES, EBUSY, EINVAL. */
+export async function updateMembership(dir: string, before: JoinedLayout, wanted: Wanted, session: Session): Promise<ClusterLayout> {
+  const plan = await planFor(before, wanted)
+  const application = applicationFor(dir, plan, ownCredentials(dir, before).key)
+  const admission = await session.send<Admission>({ prefix: 'machine update', name: before.machine.name }, application)
+  const layout = await keepAdmission(dir, plan, admission)
+  // Of a cluster without an authority, each machine makes its own for S3.
+  if (layout.s3.tls === 'own') await useS3Tls(dir, { ...layout, s3: before.s3.tls ? layout.s3 : { ...layout.s3, tls: undefined } }, true)
+  writeLayout(dir, layout)
+  const gone = daemonsOf(before).filter(({ name, kind }) => kind !== 'osd' && !daemonsOf(layout).some((one) => one.name === name))
+  for (const { name } of gone) rmSync(paths.data(dir, name), { recursive: true, force: true })
+  return layout
+}

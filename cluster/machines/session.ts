@@ -1,0 +1,59 @@
+// A session with the monitors for commands alone: it needs no right to any map, which a token does not have.
+import { entity, errorCodeOf, fromUtf8, Options, parseMonHosts, SepiolaError, silentLogger, utf8 } from '../../src/base/mod.ts'
+import { createNodeEnv } from '../../src/env/node/mod.ts'
+import { MonClient } from '../../src/msg/mod.ts'
+import { ownCredentials } from '../directory/identity.ts'
+import type { AdminCommand } from '../directory/keys.ts'
+import { type ClusterLayout, hasJoined } from '../directory/layout.ts'
+import { clientTls } from '../directory/tls.ts'
+
+export interface Caller {
+  readonly name: string
+  readonly key: Uint8Array
+  readonly tls: { readonly ca: string } | undefined
+  /** In place of the monitors' words for a key that they do not know. */
+  readonly refused?: string | undefined
+}
+export interface Session extends AsyncDisposable {
+  readonly command: AdminCommand
+  /** With JSON as the command's data, and as its answer. */
+  send<T>(args: Readonly<Record<string, unknown>>, data: object): Promise<T>
+}
+
+/** @throws SepiolaError ETIMEDOUT (no quorum), EACCES. */
+export async function openSession(monHosts: readonly string[], caller: Caller, timeoutMs: number, signal?: AbortSignal): Promise<Session> {
+  const client = new MonClient({
+    env: createNodeEnv(caller.tls ? { tls: caller.tls } : {}),
+    monHosts: parseMonHosts(monHosts),
+    name: entity(caller.name),
+    secret: caller.key,
+    options: new Options(),
+    log: silentLogger,
+    services: [],
+  })
+  const limits = signal ? { signal } : {}
+  const ask = async (args: Readonly<Record<string, unknown>>, data?: Uint8Array): Promise<Uint8Array> => {
+    const { rc, outs, out } = await client.command(args, data, limits)
+    if (rc < 0) throw new SepiolaError(errorCodeOf(rc), outs)
+    return out
+  }
+  try {
+    await client.start({ timeoutMs, ...limits })
+  } catch (cause) {
+    await client.stop()
+    const isKey = cause instanceof SepiolaError && cause.code === 'EACCES' && !/TLS|certificate/.test(cause.message)
+    throw isKey && caller.refused ? new SepiolaError('EACCES', caller.refused, { cause }) : cause
+  }
+  client.subscribe('monmap', 0)
+  return {
+    command: ask,
+    send: async (args, data) => JSON.parse(fromUtf8(await ask(args, utf8(JSON.stringify(data))))),
+    [Symbol.asyncDispose]: () => client.stop(),
+  }
+}
+
+/** The machine of a directory itself. */
+export function ownCaller(dir: string, layout: ClusterLayout): Caller {
+  const refused = `the cluster no longer knows the machine ${layout.machine?.name}: it has been removed. To join again, delete ${dir} first`
+  return { ...ownCredentials(dir, layout), tls: clientTls(dir, layout), refused: hasJoined(layout) ? refused : undefined }
+}

@@ -1,0 +1,55 @@
+// Tells, once a machine's daemons run, how another one joins, and which machines the cluster cannot do without.
+import { type Cluster, hasAdminKey, isAmongOthers, replaceFile } from '../../cluster/mod.ts'
+import { fromUtf8 } from '../base/mod.ts'
+import { RadosError } from '../librados/mod.ts'
+import type { MachineRow } from '../mon/types.ts'
+
+export interface JoinToken {
+  readonly token: string
+  readonly expires: string
+}
+export interface Machines {
+  readonly invitation?: JoinToken | undefined
+  readonly notes: readonly string[]
+}
+
+const listed = new Intl.ListFormat('en', { type: 'conjunction' })
+
+function adviceOn(rows: readonly MachineRow[]): string[] {
+  if (rows.length < 2 || rows.some(({ down }) => down.length > 0)) return []
+  const names = (is: (without: MachineRow['without_it']) => boolean): string =>
+    listed.format(rows.filter(({ without_it }) => is(without_it)).map(({ name }) => name))
+  const forQuorum = names(({ quorum }) => !quorum)
+  const hosts = rows.filter(({ daemons }) => daemons.some((name) => name.startsWith('osd.'))).length
+  const forData = hosts < 3 ? names(({ pgs_stopped }) => pgs_stopped > 0) : ''
+  return [
+    ...(forQuorum ? [`the monitors need ${forQuorum} for their quorum; with one monitor on each of three machines any one may fail`] : []),
+    ...(forData
+      ? [`data is served only while ${forData} ${forData.includes(' ') ? 'run' : 'runs'}; with OSDs on three machines any one may fail`]
+      : []),
+  ]
+}
+
+/** What cannot be had is a note: the daemons run all the same. @param tokenFile takes the token, which is then not shown. */
+export async function lookAtMachines(cluster: Cluster, wantsToken: boolean, tokenFile: string | undefined): Promise<Machines> {
+  const { dir, layout } = cluster
+  const isAmong = isAmongOthers(dir, layout)
+  const invites = (wantsToken || tokenFile !== undefined) && hasAdminKey(dir, layout)
+  if (cluster.startedHealth === 'NO_QUORUM' || !(invites || isAmong)) return { notes: [] }
+  try {
+    await using rados = await cluster.connect()
+    const ask = async <T>(prefix: string): Promise<T> => {
+      const { rc, outs, out } = await rados.monCommand({ prefix, format: 'json' })
+      if (rc < 0) throw RadosError.of(rc, outs)
+      return JSON.parse(fromUtf8(out)) as T
+    }
+    const notes = isAmong ? adviceOn(await ask<MachineRow[]>('machine ls')) : []
+    if (!invites) return { notes }
+    const { token, expires } = await ask<JoinToken>('machine token create')
+    if (tokenFile === undefined) return { invitation: { token, expires }, notes }
+    replaceFile(tokenFile, `${token}\n`)
+    return { notes: [...notes, `a token for 'sepiola join' is in ${tokenFile}, good until ${expires}`] }
+  } catch (error) {
+    return { notes: [`${invites ? 'no token could be made' : 'the machines could not be listed'}: ${(error as Error).message}`] }
+  }
+}

@@ -1,0 +1,32 @@
+// The parts of a monitor that the machine service works with. What it changes in several of them is committed as one value, or not at all.
+import { EMPTY_BYTES, errorCodeOf, fromUtf8, hostPort, SepiolaError } from '../../../base/mod.ts'
+import type { AuthService, Entity, KeyringCodec } from '../auth/service.ts'
+import type { MonMapService } from '../cluster/monmap.ts'
+import type { Command, CommandRequest, MonContext } from '../common/service.ts'
+import type { OsdMapService } from '../osdmap/service.ts'
+import type { Records } from './records.ts'
+import type { Certify } from './types.ts'
+
+export interface Parts {
+  readonly records: Records
+  readonly auth: AuthService
+  readonly monmap: MonMapService
+  readonly osdmap: OsdMapService
+  readonly codec: KeyringCodec
+  /** The key that all monitors share. */
+  readonly monitorsKey: Entity | undefined
+  readonly certify: Certify | undefined
+  commands(): readonly Command[]
+}
+
+/** Runs a command of another service. @returns its output. @throws SepiolaError. */
+export function run(parts: Parts, context: MonContext, args: CommandRequest['args'], data: Uint8Array = EMPTY_BYTES): string {
+  const command = parts.commands().find(({ prefix }) => prefix === args.prefix)
+  if (!command) throw new SepiolaError('EINVAL', `command not known: '${args.prefix}'`)
+  const { rc, outs, out } = command.run({ args, data, who: 'mon.' }, context)
+  if (rc < 0) throw new SepiolaError(errorCodeOf(rc), outs)
+  return typeof out === 'string' ? out : fromUtf8(out)
+}
+
+export const monHostsOf = ({ monmap }: Parts): string[] =>
+  monmap.map.mons.map(({ addr }) => hostPort({ host: addr?.host ?? '', port: addr?.port ?? 0 }))
