@@ -1,0 +1,131 @@
+// `sepiola join` and `leave` on loopback, beside a first machine that is inside this process: what goes wrong, second runs, and ends.
+import { once } from 'node:events'
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import type { Rados } from '../../src/librados/mod.ts'
+import type { MachineRow } from '../../src/mon/types.ts'
+import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
+import { Cluster } from '../support/shipped.ts'
+import { run as typed } from '../unit/cli/typed.ts'
+
+const ANY_PORTS = ['--port-base', '0', '--s3-port', '0']
+let folder: string
+let first: Cluster
+let rados: Rados
+let token: string
+const at = (name: string): string => join(folder, name)
+
+async function ask<T>(prefix: string, args: object = {}): Promise<T> {
+  const { rc, outs, out } = await rados.monCommand({ prefix, ...args, format: 'json' })
+  if (rc < 0) throw new Error(outs)
+  return JSON.parse(new TextDecoder().decode(out) || 'null')
+}
+const newToken = async (args: object = {}): Promise<string> => (await ask<{ token: string }>('machine token create', args)).token
+const machines = async (): Promise<string[]> => (await ask<MachineRow[]>('machine ls')).map(({ name, daemons }) => `${name}: ${daemons}`)
+const ALONE = ['one: mon.a,osd.0']
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'sepiola-join-'))
+  first = await Cluster.start({ dir: at('first'), machine: 'one', tls: true, osds: 1, rgw: 0 })
+  rados = await first.connect()
+  token = await newToken()
+})
+afterAll(async () => {
+  for (const name of readdirSync(folder))
+    if (name !== 'first' && existsSync(at(`${name}/cluster.json`))) await sepiola(['down', '--dir', at(name)])
+  await rados?.close()
+  await first?.stop()
+  rmSync(folder, { recursive: true, force: true })
+})
+
+test.each([
+  ['join', /by --token TOKEN, or by --mon HOST:PORT and --keyring FILE/],
+  ['join --token abc', /does not begin with 'sepiola1-'/],
+  ['join --token sepiola1-abcdefgh', /mistyped or cut short/],
+  ['join --token a --keyring b', /not several/],
+  ['join --mon a:b:c --keyring b', /not a monitor address/],
+  ['join --mon a --keyring b --osds 0', /one daemon at least/],
+  ['join --mon a --keyring b --machine a.b', /no name for a machine/],
+  ['join --host 0.0.0.0', /cannot call 0\.0\.0\.0/],
+  ['up --host ::', /cannot call ::/],
+  ['up --host 10.0.0.1:6789', /without port/],
+  ['up --host 10.0.0.300', /is no host/],
+  ['up --tls --no-tls', /not both/],
+  ['up --s3-host a:b', /cannot be at 'a:b'/],
+  ['up --dashboard-password short', /8 characters/],
+  ['dashboard --dashboard-origin ftp://a', /https:\/\/NAME/],
+])('`%s` is wrong usage', async (line, sentence) => {
+  expect(await typed(line)).toEqual({ code: 2, said: expect.stringMatching(sentence) })
+})
+
+test('a join that is refused says why, and leaves nothing here or at the monitors', async () => {
+  const [revoked, expired, forOsds] = [await newToken(), await newToken({ ttl: '1s' }), await newToken({ kinds: 'osd' })]
+  await ask('machine token rm', { id: revoked })
+  await using other = await Cluster.start({ tls: true, osds: 1, rgw: 0 })
+  const taken = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
+  await once(taken, 'listening')
+  const { port } = taken.address() as { port: number }
+  await vi.waitFor(async () => expect(await ask('machine token ls')).toHaveLength(2), { timeout: 20_000, interval: 200 })
+  const refusal = async (words: string): Promise<string> => {
+    const { code, said } = await typed(`join --dir ${at('refused')} --port-base 0 --detach ${words}`)
+    expect([code, existsSync(at('refused'))], said).toEqual([1, false])
+    return said
+  }
+  expect(await refusal(`--token ${revoked}`)).toMatch(/has been revoked/)
+  expect(await refusal(`--token ${expired}`)).toMatch(/expired at/)
+  expect(await refusal(`--token ${forOsds} --mons 1`)).toMatch(/not made for monitors/)
+  expect(await refusal(`--token ${token} --machine one`)).toMatch(/has a machine .* named one/)
+  expect(await refusal(`--token ${token} --no-tls`)).toMatch(/speaks TLS, and so must this machine/)
+  expect(await refusal(`--token ${token} --rgw 1 --s3-port ${port}`)).toMatch(/is in use/)
+  expect(await refusal(`--token ${token} --mon ${other.monHosts[0]}`)).toMatch(/certificate of another authority/)
+  expect(await refusal(`--mon ${first.monHosts[0]} --keyring ${other.dir}/keyring --tls-ca ${first.dir}/tls/ca.pem`)).toMatch(
+    /do not take the key/,
+  )
+  expect(await refusal(`--mon ${first.monHosts[0]} --keyring ${at('none')}`)).toMatch(/cannot read keyring/)
+  await new Promise((resolve) => taken.close(resolve))
+  expect(await refusal(`--token ${token} --mon 127.0.0.1:${port}`)).toMatch(/nothing listens there/)
+  expect((await typed(`join --dir ${first.dir} --token ${token}`)).said).toMatch(/holds a cluster of its own/)
+  expect(await machines()).toEqual(ALONE)
+})
+
+test('a machine whose daemon cannot start is taken back', async () => {
+  writeFileSync(at('broken.mjs'), 'throw new Error("not today")')
+  const broken = ['--osds', '1', '--option', `osd_class_modules=${at('broken.mjs')}`]
+  const { code, stderr } = await sepiola(['join', '--dir', at('broken'), '--token', token, ...broken, ...ANY_PORTS, '--detach'])
+  expect([code, stderr]).toEqual([1, expect.stringMatching(/not today[\s\S]*this machine has not joined/)])
+  expect([readdirSync(at('broken')), await machines(), await ask('osd ls')]).toEqual([[], ALONE, [0]])
+})
+
+test('one that joins in the foreground stops at Ctrl-C, starts again without its token, grows, and leaves with nothing lost', async () => {
+  await rados.createPool('data', { pgNum: 8 })
+  const io = await rados.openPool('data')
+  const names = Array.from({ length: 20 }, (_, i) => `object${i}`)
+  for (const name of names) await io.writeFull(name, Buffer.from(name))
+  const dir = ['--dir', at('second')]
+  const words = ['join', ...dir, '--machine', 'two', '--osds', '1', ...ANY_PORTS]
+  const child = spawn(process.execPath, [program, ...words], { env: { ...process.env, SEPIOLA_TOKEN: token } })
+  let said = ''
+  child.stderr.on('data', (chunk) => {
+    said += chunk
+    if (said.includes('Ctrl-C') && !child.killed) child.kill('SIGINT')
+  })
+  expect(await exited(child), said).toBe(0)
+  expect(await sepiolaOk(['cluster', 'ls', ...dir])).toMatch(/osd\.1 +- +stopped/)
+  // Nobody had asked for a single copy.
+  expect(await ask('osd pool get', { pool: 'data', var: 'size' })).toMatchObject({ size: 2 })
+
+  await sepiolaOk([...words, '--token-file', at('gone'), '--detach'])
+  expect(await sepiolaOk(['cluster', 'add-osd', ...dir])).toBe('osd.2\n')
+  expect(await machines()).toEqual([...ALONE, 'two: osd.1,osd.2'])
+  const denied = await sepiola(['rados', '-p', 'data', 'stat', 'object0', ...dir])
+  expect([denied.code, denied.stderr]).toEqual([1, expect.stringMatching(/joined with a token/)])
+
+  expect((await typed(`leave ${dir.join(' ')}`)).said).toMatch(/pool 'data' needs 2 OSDs, and without two there are 1/)
+  await first.addOsd()
+  await sepiolaOk(['leave', ...dir])
+  expect([readdirSync(at('second')), await machines(), await ask('osd ls')]).toEqual([[], ['one: mon.a,osd.0,osd.3'], [0, 3]])
+  for (const name of names) expect(Buffer.from(await io.read(name)).toString()).toBe(name)
+})
