@@ -37,7 +37,7 @@ const longRun = (files: readonly string[]): readonly Step[] => [
   {
     script: 'test:cluster',
     args: files,
-    what: "shortened tests of real processes, whole: thrashing, power cuts, Ceph's tests, a Linux guest",
+    what: "shortened tests of real processes, whole: thrashing, Ceph's tests, a Linux guest",
     minutes: 6,
   },
 ]

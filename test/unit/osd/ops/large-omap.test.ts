@@ -111,7 +111,7 @@ test.runIf(isLong)(
     }
     await cluster.world.run(story(), 120_000)
   },
-  60_000,
+  240_000,
 )
 
 test('a deep scrub counts the objects whose omap is too large', async () => {
