@@ -12,16 +12,21 @@ const LINES_AT_EXIT_MAX = 5
 interface VitestTest {
   readonly type?: string
   readonly name?: string
-  readonly context?: { onTestFailed?(handler: () => void): void }
+  /** Then the record may be that of another test. */
+  readonly concurrent?: boolean
+  readonly context?: { readonly signal?: AbortSignal; onTestFailed?(handler: () => void): void }
 }
 const vitestTest = (): VitestTest | undefined => {
   const current = (globalThis as { __vitest_worker__?: { current?: VitestTest } }).__vitest_worker__?.current
-  return current?.type === 'test' ? current : undefined
+  return current?.type === 'test' && !current.concurrent ? current : undefined
 }
+
+/** Aborts when Vitest gives the test up. */
+export const runnersSignal = (): AbortSignal | undefined => vitestTest()?.context?.signal
 
 const shortPath = (path: string): string => (isAbsolute(path) && !relative('.', path).startsWith('..') ? relative('.', path) : path)
 
-/** The file of the test: the last in the stack that is nobody's package, where its name says so, else the first. */
+/** The file in the stack that is named as tests are, if there is one. */
 function testFileOf(stack: string): string[] {
   const files = stack
     .split('\n')
@@ -34,17 +39,22 @@ function testFileOf(stack: string): string[] {
 
 /** Gives the command for a seed. @param stack of the call of `Cluster.simulate`. */
 export function replayOf(stack: string): (seed: number) => string {
-  const { VITEST, JEST_WORKER_ID, NODE_TEST_CONTEXT, NODE_OPTIONS } = process.env
-  const [, script, ...args] = process.argv
-  const name = vitestTest()?.name
-  const words = VITEST
-    ? ['npx', 'vitest', 'run', ...testFileOf(stack), ...(name ? ['-t', `${name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`] : [])]
-    : JEST_WORKER_ID
-      ? ['npx', 'jest', ...testFileOf(stack)]
-      : NODE_TEST_CONTEXT
-        ? ['node', ...loaders(), '--test', shortPath(script ?? '')]
-        : [basename(process.argv0), ...ownRuntimeWords(), ...(script === undefined ? [] : [shortPath(script)]), ...args]
+  const { NODE_OPTIONS } = process.env
+  const words = commandOf(stack)
   return (seed) => commandLine({ SEPIOLA_SEED: String(seed), ...(NODE_OPTIONS?.trim() ? { NODE_OPTIONS } : {}) }, words)
+}
+
+/** Variables of a runner reach the programs that its tests start, so the nearest is asked for first. */
+function commandOf(stack: string): string[] {
+  const [, script, ...args] = process.argv
+  if ('__vitest_worker__' in globalThis) {
+    const name = vitestTest()?.name?.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+    return ['npx', 'vitest', 'run', ...testFileOf(stack), ...(name ? ['-t', `${name}$`] : [])]
+  }
+  const file = script === undefined ? [] : [shortPath(script)]
+  if (process.env['NODE_TEST_CONTEXT']) return ['node', ...loaders(), '--test', ...file]
+  if (process.env['JEST_WORKER_ID']) return ['npx', 'jest', ...testFileOf(stack)]
+  return [basename(process.argv0), ...ownRuntimeWords(), ...file, ...args]
 }
 
 /** Node's test runner gives its processes dozens of options; the file needs those that load something. */
@@ -67,7 +77,13 @@ export const recordOf = ({ seed, traceHash, elapsedMs, faults, replay }: Simulat
   faults: [...faults],
 })
 
-export function failureOf(run: SimulatedRun, what: string, more: { cause?: unknown; note?: string | undefined } = {}): SimulationFailure {
+export interface Circumstances {
+  readonly cause?: unknown
+  readonly note?: string | undefined
+}
+
+/** @param stack of the call of `Cluster.simulate`: where the failure was made says nothing. */
+export function failureOf(run: SimulatedRun, stack: string, what: string, more: Circumstances = {}): SimulationFailure {
   const head = `seed ${run.seed} failed after ${(run.elapsedMs / 1000).toFixed(3)} s of virtual time: ${what.trimEnd()}`
   const message = [head, ...(more.note ? [more.note] : []), accountOf(run)].join('\n')
   const error = new Error(message, 'cause' in more ? { cause: more.cause } : {})
@@ -76,8 +92,7 @@ export function failureOf(run: SimulatedRun, what: string, more: { cause?: unkno
     name,
     { value, configurable: true },
   ])
-  // Where it was made says nothing; the cause has the test's own lines.
-  error.stack = `SimulationFailure: ${message}`
+  error.stack = [`SimulationFailure: ${message}`, ...stack.split('\n').slice(2)].join('\n')
   return Object.defineProperties(error, Object.fromEntries(fields)) as SimulationFailure
 }
 

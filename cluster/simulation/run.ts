@@ -6,7 +6,7 @@ import { type Anchor, type Rados, RadosError } from '../../src/librados/mod.ts'
 import { allClean, type ClusterStatus } from '../bring-up/status.ts'
 import { byHand } from './by-hand.ts'
 import { Driver, lengthOf } from './driver.ts'
-import { failureOf } from './failure.ts'
+import { type Circumstances, failureOf } from './failure.ts'
 import { Weather } from './faults/weather.ts'
 import { GATEWAY, GatewayProcess } from './gateway.ts'
 import { fetchOver, sdkSettings } from './s3-clients.ts'
@@ -22,12 +22,19 @@ const STATUS_POLL_MS = 100
 /** A block store reads its whole log at each start. */
 const LOG_BYTES = 1 << 20
 
+/** The call of `Cluster.simulate`. */
+export interface Caller {
+  readonly stack: string
+  readonly hasBody: boolean
+  replay(seed: number): string
+}
+
 export class Run {
   readonly sim: Simulation
   /** Resolves when the run cannot go on: it hangs, its signal has aborted, or the cluster is at fault. */
   readonly broken: Promise<SimulationFailure>
   readonly #settings: Settings
-  readonly #hasBody: boolean
+  readonly #caller: Caller
   readonly #cluster: SimCluster
   readonly #driver: Driver
   readonly #gateway: GatewayProcess
@@ -42,10 +49,10 @@ export class Run {
   #clients = 0
   #isOver = false
 
-  constructor(seed: number, settings: Settings, replay: string, hasBody: boolean) {
+  constructor(seed: number, settings: Settings, caller: Caller) {
     const { mons, osds, mds, store, options } = settings
     this.#settings = settings
-    this.#hasBody = hasBody
+    this.#caller = caller
     this.#cluster = new SimCluster({ seed, mons, osds, mdss: mds, store, commitMs: 1, options, logBytes: LOG_BYTES })
     this.#driver = new Driver(this.#cluster.world, {
       isBroken: () => this.#cluster.violations.length > 0,
@@ -54,7 +61,7 @@ export class Run {
     this.#gateway = new GatewayProcess(this.#cluster, settings)
     this.#weather = new Weather(this.#cluster, this.#gateway, settings)
     ;({ promise: this.broken, resolve: this.#tellBroken } = Promise.withResolvers<SimulationFailure>())
-    this.sim = this.#handle(replay)
+    this.sim = this.#handle(caller.replay(seed))
   }
 
   /** @throws SimulationFailure. */
@@ -84,15 +91,18 @@ export class Run {
     if (this.#failure) throw this.#failure
     driver.deadlineMs = cluster.world.nowMs + timeoutMs
     this.#weather.begin()
-    if (this.#hasBody) driver.watchForStall(stallMs, () => this.#break(stalled(stallMs)))
+    if (this.#caller.hasBody) driver.watchForStall(stallMs, () => this.#break(stalled(stallMs)))
   }
 
   end(): void {
     this.#settings.signal?.removeEventListener('abort', this.#onAbort)
     this.#driver.end(new SepiolaError('ESHUTDOWN', 'this simulation has ended'))
     this.#isOver = true
-    // The anchor refuses the call, so nothing under way is told; a later `close` finds it done.
-    for (const rados of this.#connections.values()) rados.close().catch(() => {})
+    for (const rados of this.#connections.values()) {
+      // The anchor refuses the call, so nothing under way is told; a later `close` finds it done.
+      rados.close().catch(() => {})
+      rados.awaited.forget()
+    }
   }
 
   readonly #onAbort = (): void => this.#break('its signal has aborted', { cause: this.#settings.signal?.reason })
@@ -111,11 +121,11 @@ export class Run {
     const objects = this.#connections.get(client)?.unanswered() ?? []
     return `a call of ${client}${objects[0] ? ` on '${objects[0].name}'` : ''}`
   }
-  #break(what: string, more?: Parameters<typeof failureOf>[2]): void {
+  #break(what: string, more?: Circumstances): void {
     if (this.#driver.ended) return
-    this.#failure = failureOf(this.sim, what, more)
+    this.#failure = failureOf(this.sim, this.#caller.stack, what, more)
     this.#tellBroken(this.#failure)
-    if (this.#hasBody) this.end()
+    if (this.#caller.hasBody) this.end()
     else void this.#failCalls(this.#failure)
   }
   /** Nobody else can tell a test without a body that is waiting. librados has errors of its own, so the reason is printed too. */

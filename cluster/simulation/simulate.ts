@@ -1,8 +1,8 @@
 // Cluster.simulate: one simulation for the caller to hold, or a body through seed after seed until one fails.
 import { invalid } from '../setup/options.ts'
-import { failureOf, recordOf, replayOf, tellIfTestFails, textOf } from './failure.ts'
-import { Run } from './run.ts'
-import { replayedSeed, settingsOf } from './settings.ts'
+import { failureOf, recordOf, replayOf, runnersSignal, tellIfTestFails, textOf } from './failure.ts'
+import { type Caller, Run } from './run.ts'
+import { replayedSeed, type Settings, settingsOf } from './settings.ts'
 import type { SeedsOptions, SimulatedRun, Simulation } from './types.ts'
 
 type Body = (sim: Simulation) => unknown
@@ -15,29 +15,38 @@ const DIFFERS =
 export async function simulate(stack: string, options: SeedsOptions = {}, body?: Body): Promise<Simulation | SimulatedRun[]> {
   if (body !== undefined && typeof body !== 'function') throw invalid('the body of a simulation is a function: async (sim) => {}')
   const settings = settingsOf(options, body !== undefined)
-  const replay = replayOf(stack)
-  const runOf = (seed: number): Run => new Run(seed, settings, replay(seed), body !== undefined)
-  if (!body) {
-    const run = runOf(settings.seeds[0] as number)
-    tellIfTestFails(() => run.sim)
-    await run.boot()
-    return run.sim
-  }
+  const caller = { stack, hasBody: body !== undefined, replay: replayOf(stack) }
+  if (body) return throughSeeds(settings, caller, body)
+  const run = new Run(settings.seeds[0] as number, settings, caller)
+  tellIfTestFails(() => run.sim)
+  await run.boot()
+  return run.sim
+}
+
+async function throughSeeds(given: Settings, caller: Caller, body: Body): Promise<SimulatedRun[]> {
   const runs: SimulatedRun[] = []
-  for (const seed of settings.seeds) {
-    const first = await attempt(runOf(seed), body)
-    if ('cause' in first) {
-      // Whoever replays may be in a debugger, or reading what the body prints.
-      const second = replayedSeed() === undefined ? await attempt(runOf(seed), body).catch(() => undefined) : first
-      const isSame = second?.record.traceHash === first.record.traceHash && 'cause' in second
-      throw failureOf(first.record, textOf(first.cause), {
-        cause: first.cause,
-        note: isSame || settings.signal?.aborted ? undefined : DIFFERS,
-      })
+  const givenUp = runnersSignal()
+  const settings = { ...given, signal: given.signal ?? givenUp }
+  const once = (seed: number): ReturnType<typeof attempt> => attempt(new Run(seed, settings, caller), body)
+  try {
+    for (const seed of settings.seeds) {
+      const first = await once(seed)
+      if ('cause' in first) {
+        // Whoever replays may be in a debugger, or reading what the body prints.
+        const second = replayedSeed() === undefined ? await once(seed).catch(() => undefined) : first
+        const isSame = second?.record.traceHash === first.record.traceHash && 'cause' in second
+        const note = isSame || settings.signal?.aborted ? undefined : DIFFERS
+        throw failureOf(first.record, caller.stack, textOf(first.cause), { cause: first.cause, note })
+      }
+      runs.push(first.record)
     }
-    runs.push(first.record)
+    return runs
+  } catch (error) {
+    // Vitest tells of its timeout alone.
+    const passed = `${runs.length} of ${settings.seeds.length} seeds had passed when the test was given up: it may need a longer timeout.`
+    if (givenUp?.aborted) process.stderr.write(`${passed}\n${(error as Error).message}\n`)
+    throw error
   }
-  return runs
 }
 
 /** `cause`: what the body threw. @throws SimulationFailure if the run could not go on. */

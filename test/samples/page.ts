@@ -97,6 +97,7 @@ export async function compile(programs: Readonly<Record<string, string>>): Promi
     for (const [name, text] of Object.entries(programs)) writeFileSync(join(home, name), text)
     const options = [
       '--noEmit',
+      '--allowImportingTsExtensions',
       '--strict',
       '--module',
       'nodenext',

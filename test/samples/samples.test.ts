@@ -72,7 +72,7 @@ test('the programs have no errors of types', async () => {
   const programs = all.flatMap(({ page, samples }) =>
     samples
       .filter(({ sample }) => sample.language === 'ts')
-      .map(({ sample }) => [`${page.replaceAll('/', '-')}-${sample.line}.mts`, sample.text]),
+      .map(({ sample }) => [sample.notes.file ?? `${page.replaceAll('/', '-')}-${sample.line}.mts`, sample.text]),
   )
   if (programs.length > 0) expect(await compile(Object.fromEntries(programs) as Record<string, string>)).toBe('')
 }, 120_000)

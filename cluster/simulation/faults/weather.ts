@@ -11,8 +11,8 @@ import { failingDisk, slowDisk } from './disks.ts'
 import { oneWay, partition, resets, slowLinks, slowNetwork } from './network.ts'
 
 /** Each seed has a rate of its own: some bugs need one fault and then peace, others several in a row. */
-const CHANCES_AT_REQUEST = [0.05, 0.15, 0.3]
-const CHANCES_AT_CALL = [0.03, 0.1, 0.25]
+const CHANCES_AT_REQUEST = [0.1, 0.25, 0.4]
+const CHANCES_AT_CALL = [0.05, 0.15, 0.4]
 const CHANCE_OF_KIND = 0.6
 const TICK_MS = 1000
 /** A fault begins up to so long after a call: before it has arrived, or in the middle of it. */
@@ -64,6 +64,8 @@ export class Weather {
   sinceMs = 0
   readonly #context: FaultContext
   readonly #gateway: GatewayProcess
+  /** A stream of its own: which requests are hit does not hang on the cluster's timing. */
+  readonly #forRequests: SimRandom
   readonly #atRequest: { readonly kinds: readonly S3FaultKind[]; readonly chance: number }
   readonly #atCall: { readonly kinds: readonly ClusterFaultKind[]; readonly chance: number }
   readonly #moreCrashes: readonly Named[]
@@ -76,6 +78,7 @@ export class Weather {
     const random = new SimRandom(world.seed, 'weather')
     this.#context = { cluster, random, sleep: (ms) => world.sleep(ms / HURRY), busy: this.busy, beside: (work) => this.beside(work) }
     this.#gateway = gateway
+    this.#forRequests = new SimRandom(world.seed, 'requests')
     this.isMild = intensity <= 1
     // A few kinds at a time go deeper than all of them together.
     const some = <Kind>(allowed: readonly Kind[], chances: readonly number[]): { kinds: readonly Kind[]; chance: number } => {
@@ -114,7 +117,7 @@ export class Weather {
   }
 
   drawForRequest(): S3FaultKind | undefined {
-    const { random } = this.#context
+    const random = this.#forRequests
     return !this.#isCalm && random.chance(this.#atRequest.chance) ? random.pick(this.#atRequest.kinds) : undefined
   }
   onCall(): void {

@@ -45,6 +45,10 @@ export class Awaited {
       this.end()
     }
   }
+  /** Its anchor is gone, and has no need to be released. */
+  forget(): void {
+    holding.delete(this)
+  }
   letGo(): void {
     if (holding.delete(this)) this.#anchor?.release()
     this.#anchor = undefined
