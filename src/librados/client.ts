@@ -279,7 +279,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
   /** Resolves once this connection has the map of an epoch or a later one. */
   async waitForOsdMap(epoch: number): Promise<number> {
-    return (await this.awaited.during(this.#objecter.mapAtLeast(epoch))).epoch
+    return (await this.#objecter.mapAtLeast(epoch)).epoch
   }
 
   /** The map as the monitors have it now. */

@@ -131,6 +131,28 @@ describe('the way to the gateway', () => {
   })
 })
 
+test('time passes for each kind of call, also where it waits for no answer of its own', async () => {
+  const runs = await Cluster.simulate({ ...bare, mds: 1 }, async (sim) => {
+    const [rados, one, other] = [await sim.connect(), await sim.mount(), await sim.mount()]
+    await rados.createPool('data', { pgNum: 1 })
+    await (await rados.openPool('data')).snapCreate('before')
+    await one.mkdir('/a')
+    await one.writeFile('/a/b', 'text')
+    await one.cp('/a', '/c', { recursive: true })
+    const locked = await one.open('/c/b', 'r+')
+    await locked.flock('exclusive')
+    await locked.close()
+    expect((await Array.fromAsync(await other.opendir('/c'))).map(({ name }) => name)).toEqual(['b'])
+    const change = other.watch('/a').next()
+    await sim.sleep(100)
+    await one.rm('/a/b')
+    expect((await sim.until(change)).value).toEqual({ eventType: 'rename', filename: 'b' })
+    await one.unmount()
+    await rados.close()
+  })
+  expect(runs).toMatchObject([{ seed: 1, faults: [] }])
+})
+
 test('a write waits while its OSDs are away by hand, and time stands still between calls', async () => {
   await using sim = await Cluster.simulate({ ...bare, osds: 3 })
   const rados = await sim.connect()

@@ -168,7 +168,12 @@ export class FsClient {
       }
     })
     const isLost = this.behind.isBusy && timeoutMs > 0
-    await this.session.close(timeoutMs)
+    this.port.awaited?.begin()
+    try {
+      await this.session.close(timeoutMs)
+    } finally {
+      this.port.awaited?.end()
+    }
     if (isLost) throw new Errno('EIO')
   }
   /** Waits for it, but not for ever; the program waits, too. */

@@ -425,7 +425,7 @@ export class FsCalls {
     yield* glob(this, pattern, options)
   }
   async rm(path: PathLike, options?: RmOptions): Promise<void> {
-    await rm(this, this.#client.port.env.timers, pathText(path), rmOptions(options))
+    await rm(this, this.#client.port, pathText(path), rmOptions(options))
   }
   async cp(source: PathLike, destination: PathLike, options?: CpOptions): Promise<void> {
     const given = cpOptions(options)

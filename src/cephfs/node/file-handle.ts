@@ -429,11 +429,13 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
     this.#fd = -1
     this.#closing = this.#close().finally(() => {
       this.#closing = undefined
+      this.#client.port.awaited?.end()
     })
     this.emit('close')
     return this.#closing
   }
   async #close(): Promise<void> {
+    this.#client.port.awaited?.begin()
     if (this.#busy > 0) {
       await new Promise<void>((resolve) => {
         this.#idle = resolve

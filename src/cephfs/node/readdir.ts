@@ -70,13 +70,17 @@ export async function* directoryPages(client: FsClient, call: NamedCall, start: 
   for (let at = queue.shift(); at !== undefined; at = queue.shift()) {
     const path = at
     const { inode } = await call({ syscall: 'opendir', path }, () => client.paths.walk(path))
-    try {
-      for await (const page of client.names.list(inode, bufferSize)) {
-        yield page.map((entry): DirEntry => ({ ...entry, parentPath: path }))
-        if (recursive) queue.push(...page.filter((e) => isDirectoryMode(e.inode.mode)).map(({ name }) => joinPath(path, name)))
-      }
-    } catch (error) {
-      throw publicError(error, { syscall: 'scandir', path })
+    const pages = client.names.list(inode, bufferSize)
+    const { awaited } = client.port
+    for (;;) {
+      awaited?.begin()
+      const { done, value: page } = await pages
+        .next()
+        .catch((error: unknown) => Promise.reject(publicError(error, { syscall: 'scandir', path })))
+        .finally(() => awaited?.end())
+      if (done) break
+      yield page.map((entry): DirEntry => ({ ...entry, parentPath: path }))
+      if (recursive) queue.push(...page.filter((e) => isDirectoryMode(e.inode.mode)).map(({ name }) => joinPath(path, name)))
     }
   }
 }

@@ -1,6 +1,6 @@
 // fs.rm: single files, and whole trees, with node:fs' refusals. Entries of a directory go several at a time.
 import { forEachLimit } from '../../base/mod.ts'
-import type { Timers } from '../../env/mod.ts'
+import type { ClusterPort } from '../client/cluster-port.ts'
 import type { RmOptions } from './args.ts'
 import type { FsCalls } from './calls.ts'
 import { systemError } from './errors.ts'
@@ -10,7 +10,7 @@ const PARALLEL_MAX = 32
 const RETRIED: readonly unknown[] = ['EBUSY', 'EMFILE', 'ENFILE', 'ENOTEMPTY', 'EPERM']
 const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code
 
-export async function rm(fs: FsCalls, timers: Timers, path: string, options: Required<RmOptions>): Promise<void> {
+export async function rm(fs: FsCalls, { env, awaited }: ClusterPort, path: string, options: Required<RmOptions>): Promise<void> {
   try {
     if ((await fs.lstat(path)).isDirectory() && !options.recursive) {
       throw systemError('ERR_FS_EISDIR', 'Path is a directory', {
@@ -32,7 +32,9 @@ export async function rm(fs: FsCalls, timers: Timers, path: string, options: Req
     } catch (error) {
       if (!RETRIED.includes(codeOf(error)) || retries >= options.maxRetries) throw error
       retries++
-      await new Promise<void>((resolve) => timers.after(retries * options.retryDelay, resolve))
+      awaited?.begin()
+      await new Promise<void>((resolve) => env.timers.after(retries * options.retryDelay, resolve))
+      awaited?.end()
     }
   }
 }

@@ -171,7 +171,9 @@ export class Objecter {
     if (this.#map && this.#map.epoch >= epoch) return Promise.resolve(this.#map)
     if (this.#closed) return Promise.reject(this.#closed)
     if (signal?.aborted) return Promise.reject(signal.reason)
-    return new Promise((resolve, reject) => {
+    const { awaited } = this.#context
+    awaited?.begin()
+    const arrival = new Promise<OSDMap>((resolve, reject) => {
       const waiter = { epoch, resolve, reject }
       this.#mapWaiters.add(waiter)
       signal?.addEventListener('abort', () => {
@@ -179,6 +181,9 @@ export class Objecter {
       })
       this.#context.wantMap(this.#map?.epoch ?? 0)
     })
+    const over = (): void => awaited?.end()
+    arrival.then(over, over)
+    return arrival
   }
 
   /** @throws RadosError from the OSD's answer never: it is in `result`. ENOENT (pool gone), ETIMEDOUT, ESHUTDOWN; or the signal's reason. */
