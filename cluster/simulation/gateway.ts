@@ -24,6 +24,7 @@ export class GatewayProcess {
   readonly #settings: Settings
   #life: Life | undefined
   #rgw: Rgw | undefined
+  #hasStarted = false
   /** They outlive its process. */
   #faults: { -readonly [Key in keyof S3Fault]: S3Fault[Key] }[] = []
 
@@ -80,7 +81,6 @@ export class GatewayProcess {
     this.inject(this.#faults)
     return this.#rgw
   }
-  #hasStarted = false
 
   inject(faults: readonly S3Fault[]): void {
     this.#faults = faults.filter(({ times }) => times !== 0).map((fault) => ({ ...fault }))

@@ -119,7 +119,7 @@ export class Run {
   }
   #waitOf(client: string): string {
     const objects = this.#connections.get(client)?.unanswered() ?? []
-    return `a call of ${client}${objects[0] ? ` on '${objects[0].name}'` : ''}`
+    return objects[0] ? `a call of ${client} on '${objects[0].name}'` : `a call, a watch or an open image of ${client}`
   }
   #break(what: string, more?: Circumstances): void {
     if (this.#driver.ended) return

@@ -32,7 +32,7 @@ export function settingsOf(asked: SeedsOptions, hasBody: boolean) {
   }
   if (rgw === 0 && buckets.length > 0) throw invalid('buckets need a gateway, and rgw is 0')
   return {
-    ...{ mons, osds, mds, rgw, size, store, buckets: buckets as readonly string[], onS3Event, intensity, timeoutMs, stallMs, signal },
+    ...{ mons, osds, mds, rgw, store, buckets: buckets as readonly string[], onS3Event, intensity, timeoutMs, stallMs, signal },
     options: { osd_pool_default_size: size, ...daemonOptions({ options }) },
     kinds: kindsOf(faults),
     seeds: seedsOf(seed, seeds, hasBody),

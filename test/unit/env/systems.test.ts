@@ -15,7 +15,7 @@ import { isRunning, processIdentity } from '../../../src/env/node/process/identi
 import { PsTable } from '../../../src/env/node/process/ps.ts'
 import { sendSignal, signalTaken, stateOf } from '../../../src/env/node/process/signals.ts'
 import { assertRunsDaemons } from '../../../src/env/node/runtime.ts'
-import { commandWord, setVariables } from '../../../src/env/node/shell.ts'
+import { commandLine, commandWord, setVariables } from '../../../src/env/node/shell.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'sepiola-systems-'))
 afterAll(() => rmSync(dir, { recursive: true, force: true }))
@@ -149,6 +149,9 @@ describe('Windows', () => {
     expect(setVariables({ A: "it's" }, 'windows', { PROMPT: '$P$G' })).toEqual([`set "A=it's"`])
     expect(setVariables({ A: "it's" }, 'windows', {})).toEqual(["$env:A = 'it''s'"])
     expect(setVariables({ A: "it's", B: 'x' }, 'macos')).toEqual(["export A='it'\\''s' B=x"])
+    expect(commandLine({ A: '1' }, ['node', 'a b'], 'macos')).toBe("A=1 node 'a b'")
+    expect(commandLine({ A: '1' }, ['node', 'a b'], 'windows', { PROMPT: '$P$G' })).toBe('set "A=1" && node "a b"')
+    expect(commandLine({ A: '1' }, ['node', 'a b'], 'windows', {})).toBe(`$env:A = '1'; node "a b"`)
   })
 })
 
