@@ -151,7 +151,7 @@ export function vfsCalls(fs: FileSystem, point: VfsPoint): VfsCalls {
     },
     refusal(path) {
       const error = fsError('ENOTSUP', { syscall: 'open', path })
-      const why = 'synchronous calls, fs.open, fs.opendir, fs.watch and import cannot wait for a cluster: use fs.promises'
+      const why = 'Node makes this call synchronously, which cannot wait for a cluster: use fs.promises'
       return Object.assign(new Error(`ENOTSUP: '${path}' is on a Sepiola file system, and ${why}`), { ...error })
     },
   }

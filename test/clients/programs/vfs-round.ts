@@ -63,6 +63,15 @@ await fsp.cp(at('in'), join(disk, 'out'), { recursive: true })
 assert.equal(fs.readFileSync(join(disk, 'out/b/one'), 'utf8'), 'one, two')
 await assert.rejects(fsp.rename(join(disk, 'out'), at('moved')), { code: 'EXDEV' })
 
+await promisify<string, string, object>(fs.cp)(at('in'), at('again'), { recursive: true })
+assert.equal(await other.readFile('/again/b/one', 'utf8'), 'one, two')
+
+// Real files go on working.
+await pipeline(['a', 'b', 'cd'], fs.createWriteStream(join(disk, 'pieces')))
+const fd = fs.openSync(join(disk, 'pieces'), 'r')
+const { bytesRead, buffers } = await promisify(fs.readv)(fd, [Buffer.from('.'), Buffer.from('...')], 1)
+assert.deepEqual([bytesRead, ...buffers.map(String)], [3, 'b', 'cd.'])
+
 const repository = { fs, dir: at('in') }
 await git.init(repository)
 await git.add({ ...repository, filepath: '.' })
