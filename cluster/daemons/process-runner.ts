@@ -23,6 +23,18 @@ async function s3FaultsKnown(dir: string, name: string): Promise<void> {
 
 export function processRunner(dir: string, layout: () => ClusterLayout): Runner {
   const tell = (name: string, signal: NodeJS.Signals): Promise<void> => signalTaken(signalDaemon(dir, name, signal), signal)
+  const states: Runner['states'] = () => daemonsOf(layout()).map(({ name }) => daemonState(dir, name))
+  /** Daemons that share a process are inside a program, which a signal for one of them would hit. */
+  const assertApart = (): void => {
+    const shared = states()
+      .flatMap(({ pid }) => pid ?? [])
+      .find((pid, n, all) => all.indexOf(pid) < n)
+    if (shared === undefined) return
+    throw new SepiolaError(
+      'EOPNOTSUPP',
+      `the daemons are inside process ${shared}, which alone can break them: start them apart, with 'sepiola test --processes' or { mode: 'processes' }`,
+    )
+  }
   return {
     isInline: false,
     async start(name, signal): Promise<void> {
@@ -32,6 +44,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
     },
     stop: (name) => stopDaemon(dir, name),
     async kill(name, signal = 'SIGKILL'): Promise<void> {
+      assertApart()
       const to = signalDaemon(dir, name, signal)
       if ((signal === 'SIGKILL' || signal === 'SIGTERM') && !(await waitForEnd(to, 30_000))) {
         throw new SepiolaError('ETIMEDOUT', `${name} still runs after ${signal}`)
@@ -40,18 +53,21 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       if (signal === 'SIGKILL') replaceFile(paths.ended(dir, name), String(statusOf(signal)))
     },
     async pause(name): Promise<void> {
+      assertApart()
       await tell(name, 'SIGSTOP')
     },
     async resume(name): Promise<void> {
       signalDaemon(dir, name, 'SIGCONT')
     },
     async partition(partition): Promise<void> {
+      assertApart()
       writeFileDurably(paths.partition(dir), JSON.stringify(partition))
       const alive = daemonsOf(layout()).filter(({ name }) => isAlive(daemonState(dir, name)))
       await Promise.all(alive.map(({ name }) => tell(name, 'SIGUSR2')))
     },
     partitioned: () => readPartition(paths.partition(dir)),
     async inject(name, faults): Promise<void> {
+      assertApart()
       const all: Record<string, Faults> = { ...readFaults(paths.faults(dir)), [name]: faults }
       const entries = (daemon: string, own: Faults): unknown[] => [
         ...machineFaults(own),
@@ -73,7 +89,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       const all = Object.entries(readFaults(paths.faults(dir))).map(left)
       return Object.fromEntries(all.filter(([, faults]) => faultTexts(faults).length > 0))
     },
-    states: () => daemonsOf(layout()).map(({ name }) => daemonState(dir, name)),
+    states,
   }
 }
 

@@ -6,7 +6,7 @@ import { runCommand, sweepAfterEnd } from '../env/node/mod.ts'
 import { defaultDir, type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { dashboardLines } from './dashboard.ts'
-import { s3Options } from './up.ts'
+import { checkUsage, machineOptions, s3Options, withAnonymousValue } from './up.ts'
 
 const testUsage =
   'sepiola test [--bucket NAME,...] [--s3-user UID[,ACCESS,SECRET]]... [--access-key A --secret-key S] [--s3-port P] [--s3-host ADDRESS] [--s3-domain NAME,...] [--s3-region REGION] [--s3-tls] [--s3-anonymous [BUCKET,...]] [--mons 1] [--osds 3] [--mds 0] [--rgw 1] [--size 3] [--store memory|block] [--option NAME=VALUE]... [--processes] [--dashboard] -- COMMAND [ARGUMENT...]'
@@ -35,28 +35,14 @@ const flags = {
 const NOT_FOUND = 127
 const CANNOT_RUN = 126
 
-/** Its value may be left out. */
-const withAnonymousValue = (argv: readonly string[]): string[] =>
-  argv.map((arg, n) => (arg === '--s3-anonymous' && (argv[n + 1] ?? '-').startsWith('-') ? `${arg}=*` : arg))
-
 function clusterOptions(values: ReturnType<typeof parseFlags<typeof flags>>['values']): ClusterOptions {
   const { store = 'memory' } = values
   if (store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
-  const number = (name: 'mons' | 'osds' | 'mds' | 'rgw' | 'size' | 's3-port', min: number, max: number): number | undefined =>
-    values[name] === undefined ? undefined : wholeNumber(`--${name}`, values[name], 0, min, max)
-  const options = (values.option ?? []).map((pair) => {
-    const at = pair.indexOf('=')
-    if (at < 1) throw new UsageError(`--option takes NAME=VALUE, not '${pair}'`)
-    return [pair.slice(0, at), pair.slice(at + 1)]
-  })
+  const given = machineOptions(values, 1)
   return {
-    mons: number('mons', 1, 25) ?? 1,
-    osds: number('osds', 1, 100),
-    mds: number('mds', 0, 16),
-    rgw: number('rgw', 0, 16),
-    size: number('size', 1, 10),
-    s3Port: number('s3-port', 0, 65_535),
-    options: Object.fromEntries(options),
+    ...given,
+    mons: given.mons ?? 1,
+    size: values.size === undefined ? undefined : wholeNumber('--size', values.size, 0, 1, 10),
     store,
     accessKey: values['access-key'],
     secretKey: values['secret-key'],
@@ -87,7 +73,9 @@ export async function runTest(argv: readonly string[], globals: Globals, io: Cli
     return 0
   }
   if (command.length === 0) throw new UsageError(`the command is missing; usage: ${usage}`)
-  const cluster = await Cluster.start({ ...clusterOptions(values), signal: io.signal, onWarning: io.err })
+  const options = clusterOptions(values)
+  await checkUsage(options)
+  const cluster = await Cluster.start({ ...options, signal: io.signal, onWarning: io.err })
   // Daemons in processes of their own see to that themselves.
   const callOff = values.processes ? undefined : sweepAfterEnd(cluster.dir)
   try {

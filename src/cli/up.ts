@@ -102,10 +102,12 @@ const flags = {
   'no-dashboard': { type: 'boolean' },
 } as const
 
+/** The value of --s3-anonymous may be left out. */
+export const withAnonymousValue = (argv: readonly string[]): string[] =>
+  argv.map((arg, n) => (arg === '--s3-anonymous' && (argv[n + 1] ?? '-').startsWith('-') ? `${arg}=*` : arg))
+
 export async function runUp(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
-  // Its value may be left out.
-  const args = argv.map((arg, n) => (arg === '--s3-anonymous' && (argv[n + 1] ?? '-').startsWith('-') ? `${arg}=*` : arg))
-  const { values } = parseFlags(args, flags, { min: 0, max: 0, usage: upUsage })
+  const { values } = parseFlags(withAnonymousValue(argv), flags, { min: 0, max: 0, usage: upUsage })
   const { store } = values
   if (store !== undefined && store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
   if (values.topology !== undefined && values.osds !== undefined)

@@ -24,6 +24,11 @@ test('the command finds the cluster, has the streams to itself, and gives the st
   expect(ran).toEqual({ code: 7, stdout: expect.stringMatching(/^typed\n\[\s*"photos"\s*\]\nnone -k --help\n$/), stderr: 'oh\n' })
 })
 
+test('a daemon inside the command is not killed from outside, which would end them all', async () => {
+  const ran = await sepiola([...SMALL, '--', process.execPath, program, 'cluster', 'kill', 'osd.0'], { env })
+  expect(ran).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining("'sepiola test --processes'") })
+})
+
 test('a program that is not there is 127', async () => {
   expect(await sepiola([...SMALL, '--', 'pytest -q'], { env })).toEqual({
     code: 127,

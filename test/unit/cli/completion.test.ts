@@ -20,6 +20,7 @@ const cases: Readonly<Record<string, string>> = {
   'osd pool create x': '',
   '--dir ra': '',
   'test --osds 1 --b': '--bucket',
+  'join --tok': '--token --token-file',
   'test --d': '--dashboard',
   'test -- ls --b': '',
   'up --s3-tls-c': '--s3-tls-ca --s3-tls-cert',
