@@ -2,6 +2,7 @@
 export { OsdDaemon } from './daemon/daemon.ts'
 export { initializeStore, type MkfsOsdOptions, mkfsOsd } from './daemon/data-dir.ts'
 export type { MonLink } from './daemon/mon-link.ts'
+export { type OsdContents, Rewinder } from './daemon/rewind.ts'
 export { type Osd, type StartOsdOptions, startOsd } from './daemon/start.ts'
 export type { OsdDaemonOptions, OsdIdentity } from './daemon/types.ts'
 export { mkfsMetaOps } from './disk/map-store.ts'

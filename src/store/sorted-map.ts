@@ -68,6 +68,11 @@ export class SortedMap<K, V> {
     return true
   }
 
+  /** In order. Several times as quick as `from`. */
+  each(visit: (value: V) => void): void {
+    for (const { values } of this.#leaves) for (const value of values) visit(value)
+  }
+
   /** Drops every entry whose value `stays` does not want. */
   keep(stays: (value: V) => boolean): void {
     this.#size = 0

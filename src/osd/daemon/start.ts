@@ -15,7 +15,7 @@ export interface StartOsdOptions {
   readonly dataDir: string
   /** 'memory' forgets everything when it stops. */
   readonly store: 'block' | 'memory'
-  /** For simulation: what a memory store keeps from one life to the next. */
+  /** The disk of a memory store, for whoever keeps it from one life to the next. */
   readonly memory?: { readonly disk: MemoryDisk; readonly commitDelayMs: number | (() => number) }
   readonly monHosts: readonly Endpoint[]
   readonly secret: Uint8Array

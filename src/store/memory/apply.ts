@@ -2,7 +2,17 @@
 import { chunksLength, compareUtf8, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp, Transaction } from '../types.ts'
-import { emptyCollection, emptyObject, type MemoryCollection, type MemoryDisk, type MemoryObject, type Piece, type Undo } from './disk.ts'
+import {
+  changeable,
+  copyOf,
+  emptyCollection,
+  emptyObject,
+  type MemoryCollection,
+  type MemoryDisk,
+  type MemoryObject,
+  type Piece,
+  type Undo,
+} from './disk.ts'
 
 /** Of a range with more keys the rest is copied: that takes less. */
 const removedSinglyMax = 1000
@@ -27,7 +37,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
   if (!collection) throw new SepiolaError('ENOENT', `collection ${op.cid} does not exist`)
   switch (op.op) {
     case 'removeCollection':
-      for (const [, object] of collection.from()) account(disk, object, -1)
+      for (const [, object] of collection.from()) disk.account(object, -1)
       disk.collections.delete(op.cid)
       undo.push(() => disk.collections.set(op.cid, collection))
       return
@@ -77,7 +87,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
       return
     }
     case 'rmAttrs': {
-      const object = collection.get(op.oid)
+      const object = changeable(collection, op.oid)
       if (!object) return
       const attrs = new Map(object.attrs)
       for (const name of op.names) attrs.delete(name)
@@ -85,7 +95,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
       return
     }
     case 'clearAttrs': {
-      const object = collection.get(op.oid)
+      const object = changeable(collection, op.oid)
       if (object) setAttrs(object, new Map(), undo)
       return
     }
@@ -95,12 +105,12 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
       return
     }
     case 'omapRm': {
-      const object = collection.get(op.oid)
+      const object = changeable(collection, op.oid)
       if (object) for (const key of op.keys) omapDelete(disk, object, key, undo)
       return
     }
     case 'omapRmRange': {
-      const object = collection.get(op.oid)
+      const object = changeable(collection, op.oid)
       if (!object) return
       const end = op.lt === '' ? undefined : op.lt
       const keys: string[] = []
@@ -116,7 +126,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
       return
     }
     case 'omapClear': {
-      const object = collection.get(op.oid)
+      const object = changeable(collection, op.oid)
       if (object) replaceOmap(disk, object, emptyObject().omap, 0, undefined, undo)
       return
     }
@@ -132,8 +142,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
     case 'clone': {
       const source = existing(collection, op.cid, op.oid)
       if (sameObject(op.oid, op.to)) return
-      const copy: MemoryObject = { ...source, omap: source.omap.without() }
-      replaceObject(disk, collection, op.to, copy, undo)
+      replaceObject(disk, collection, op.to, copyOf(source), undo)
       return
     }
     case 'cloneRange': {
@@ -153,7 +162,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
       if (sameObject(op.oid, op.to)) return
       collection.delete(op.oid)
       undo.push(() => collection.set(op.oid, source))
-      account(disk, source, -1)
+      disk.account(source, -1)
       replaceObject(disk, collection, op.to, source, undo)
       return
     }
@@ -187,7 +196,7 @@ function existing(collection: MemoryCollection, cid: CollectionId, oid: ObjectKe
 }
 
 function ensure(collection: MemoryCollection, oid: ObjectKey, undo: Undo): MemoryObject {
-  const found = collection.get(oid)
+  const found = changeable(collection, oid)
   if (found) return found
   const object = emptyObject()
   collection.set(oid, object)
@@ -195,23 +204,17 @@ function ensure(collection: MemoryCollection, oid: ObjectKey, undo: Undo): Memor
   return object
 }
 
-/** Adds or takes away what the object uses. */
-function account(disk: MemoryDisk, object: MemoryObject, sign: 1 | -1): void {
-  for (const piece of object.pieces) disk.dataBytes += sign * piece.bytes.length
-  disk.omapBytes += sign * object.omapBytes
-}
-
 function removeObject(disk: MemoryDisk, collection: MemoryCollection, oid: ObjectKey, undo: Undo): void {
   const object = collection.get(oid)
   if (!object) return
-  account(disk, object, -1)
+  disk.account(object, -1)
   collection.delete(oid)
   undo.push(() => collection.set(oid, object))
 }
 
 function replaceObject(disk: MemoryDisk, collection: MemoryCollection, oid: ObjectKey, object: MemoryObject, undo: Undo): void {
   removeObject(disk, collection, oid, undo)
-  account(disk, object, 1)
+  disk.account(object, 1)
   collection.set(oid, object)
   undo.push(() => collection.delete(oid))
 }

@@ -21,6 +21,8 @@ export interface MemoryObject {
   /** Of its keys and values. */
   omapBytes: number
   rotten?: { readonly record?: boolean; readonly omap?: boolean }
+  /** An image has it too: whoever is to change it takes a copy (`changeable`). */
+  isShared?: boolean
 }
 /** What of an object is damaged: its data, its size and attributes, its omap. */
 export type RotPart = 'data' | 'record' | 'omap'
@@ -35,6 +37,22 @@ export const emptyObject = (): MemoryObject => ({
   omapBytes: 0,
 })
 export const emptyCollection = (): MemoryCollection => new SortedMap<ObjectKey, MemoryObject>(compareObjectKeys)
+
+/** The object of that name, which no image has. */
+export function changeable(collection: MemoryCollection, oid: ObjectKey): MemoryObject | undefined {
+  const object = collection.get(oid)
+  if (!object?.isShared) return object
+  const copy = copyOf(object)
+  collection.set(oid, copy)
+  return copy
+}
+export const copyOf = (object: MemoryObject): MemoryObject => ({ ...object, omap: object.omap.without(), isShared: false })
+
+/** A disk as it was at one moment. It shares its objects with the disk until they change there, so it costs a pointer for each. */
+export interface DiskImage {
+  readonly collections: ReadonlyMap<CollectionId, MemoryCollection>
+  readonly meta: ReadonlyMap<string, string>
+}
 
 export type Undo = (() => void)[]
 export function runUndo(undo: Undo): void {
@@ -51,6 +69,50 @@ export class MemoryDisk {
   flaws: readonly string[] = []
   #uncommitted: Undo[] = []
   #detach: (() => void) | undefined
+
+  static from({ collections, meta }: DiskImage): MemoryDisk {
+    const disk = new MemoryDisk()
+    for (const [cid, collection] of collections) disk.#put(cid, collection.without())
+    for (const [key, value] of meta) disk.meta.set(key, value)
+    return disk
+  }
+
+  /** With all that has been queued. */
+  image(): DiskImage {
+    this.#keepUncommitted()
+    const collections = new Map<CollectionId, MemoryCollection>()
+    for (const [cid, collection] of this.collections.from()) {
+      collection.each((object) => {
+        object.isShared = true
+      })
+      collections.set(cid, collection.without())
+    }
+    return { collections, meta: new Map(this.meta) }
+  }
+
+  /** Makes a collection as an image has it, but for one object, which stays as it is. */
+  revert(cid: CollectionId, { collections }: DiskImage, kept: ObjectKey): void {
+    this.#keepUncommitted()
+    const collection = collections.get(cid)?.without() ?? emptyCollection()
+    const object = this.collections.get(cid)?.get(kept)
+    if (object) collection.set(kept, object)
+    this.#put(cid, collection)
+  }
+  #put(cid: CollectionId, collection: MemoryCollection): void {
+    this.collections.get(cid)?.each((object) => this.account(object, -1))
+    collection.each((object) => this.account(object, 1))
+    this.collections.set(cid, collection)
+  }
+  /** A crash takes back nothing of what has been queued so far: it would undo it in objects that are no longer this disk's alone. */
+  #keepUncommitted(): void {
+    for (const undo of this.#uncommitted) undo.length = 0
+  }
+
+  /** @internal Adds or takes away what the object uses. */
+  account(object: MemoryObject, sign: 1 | -1): void {
+    for (const piece of object.pieces) this.dataBytes += sign * piece.bytes.length
+    this.omapBytes += sign * object.omapBytes
+  }
 
   /** @internal A store takes the disk over, as after a crash of the one before. */
   attach(detach: () => void): void {
@@ -72,7 +134,8 @@ export class MemoryDisk {
 
   /** Damages an object at rest, as a medium does: reading the part fails with EIO until it is written anew. False: there is nothing to damage. */
   rot(cid: CollectionId, oid: ObjectKey, part: RotPart): boolean {
-    const object = this.collections.get(cid)?.get(oid)
+    const collection = this.collections.get(cid)
+    const object = collection && changeable(collection, oid)
     if (!object) return false
     if (part === 'data') {
       if (object.pieces.length === 0) return false
