@@ -141,6 +141,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     random: env.random,
     log: env.log,
     rare: env.rare,
+    ...(env.isBackground ? { isBackground: true } : {}),
     ...(env.machine ? { machine: env.machine } : {}),
     ...(env.loadPerCpu ? { loadPerCpu: env.loadPerCpu } : {}),
     ...(env.tracing ? { tracing: env.tracing } : {}),

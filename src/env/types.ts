@@ -15,6 +15,8 @@ export interface Env {
    * simulation at places and rates that hang on the seed. It must never change what is promised, only when and how.
    */
   rare(site: string): boolean
+  /** Its sockets keep no program alive, and those that a daemon opens beside it must not either. */
+  readonly isBackground?: boolean
   /** What is known of the machine, by Ceph's names (hostname, arch, cpu, os, kernel_version, mem_total_kb, ...). */
   readonly machine?: Readonly<Record<string, string>>
   /** How busy the machine is. undefined, or not there: that is not known. */
@@ -89,6 +91,8 @@ export interface Clock {
   now(): number
   /** Milliseconds since an arbitrary start, fractional, never going back: for every interval and lease. */
   monotonic(): number
+  /** A test has moved it: the clocks of others may show any time. */
+  readonly isMoved?: boolean
 }
 
 export interface TimerHandle {

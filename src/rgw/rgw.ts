@@ -3,19 +3,19 @@
 import { type Logger, Options, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import type { Tracer } from '../trace/mod.ts'
-import { defaultLimits, type StoreLimits, sleep } from './bucket/context.ts'
+import { defaultLimits, type StoreContext, type StoreLimits, sleep } from './bucket/context.ts'
 import { RgwCounters } from './counters.ts'
+import { Door } from './door.ts'
 import { isCode, S3Error } from './errors.ts'
 import type { S3EventListener } from './events/mod.ts'
 import { FaultPoint, type S3Fault } from './faults.ts'
-import { type Answer, Gateway, type Handler } from './gateway.ts'
+import { Gateway } from './gateway.ts'
 import { fetchJson } from './http/json.ts'
 import { defaultHttpLimits, type HttpLimits, HttpShell } from './http/shell.ts'
 import { Vault } from './http/vault.ts'
 import { LogGatherer } from './logs/gatherer.ts'
 import { MasterKeys } from './master-keys.ts'
 import { ensurePools, type RgwRados } from './rados.ts'
-import type { WireRequest } from './request.ts'
 import { deliverLog } from './s3/logging.ts'
 import { Store } from './store.ts'
 import type { UserStore } from './users.ts'
@@ -29,7 +29,7 @@ export interface InitialUser {
 }
 
 export interface RgwOptions {
-  readonly env: Pick<Env, 'clock' | 'timers' | 'random'>
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground'>
   readonly rados: RgwRados
   readonly host: string
   /** 0: a free one. 'none': it does not listen, and is asked by `answer` alone. */
@@ -56,6 +56,8 @@ export interface RgwOptions {
   readonly buckets?: readonly string[] | undefined
   /** Hears of every change in every bucket, at least once, and of each key in order. One that throws is called again. */
   readonly onEvent?: S3EventListener | undefined
+  /** Called as each request comes, which waits for what it returns. */
+  readonly beforeRequest?: (() => Promise<void> | undefined) | undefined
   readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
 }
 
@@ -69,6 +71,12 @@ export interface Rgw {
   answer(request: WholeRequest): Promise<WholeAnswer>
   /** Errors on demand, in place of those in force. @param onUse of one with `times`, before the request is answered. */
   setFaults(faults: readonly S3Fault[], onUse: (fault: S3Fault) => void): void
+  /** It has made its first users and buckets. */
+  readonly isReady: boolean
+  /** Holds new requests back until `renew`, and ends its work once the others are answered. To be asked again until it says that it has. */
+  comeToRest(): boolean
+  /** Serves again, and remembers nothing: its pools have been put back to a state in which it had served. */
+  renew(): void
   /** Lets requests under way end, completes the index, closes the port. */
   stop(): Promise<void>
   /** Cuts its HTTP connections at once, which do not go through the Env: for whoever kills the Env of a daemon in its own process. */
@@ -86,61 +94,51 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   const { env, rados, host, region = 'us-east-1', log, tls, tracer } = given
   const options = given.options ?? new Options()
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
-  let ready: Promise<Gateway> | undefined
   const counters = new RgwCounters()
-  const gateway = new Waiting(() => ready)
+  const door = new Door(given.beforeRequest)
   const wanted = given.port === 'none' ? 0 : given.port
-  const shell = new HttpShell({ env, gateway, host, port: wanted, tls, log, limits, counters, tracer })
+  const shell = new HttpShell({ env, gateway: door, host, port: wanted, tls, log, limits, counters, tracer })
   const port = given.port === 'none' ? 0 : await shell.listen()
   const freePort = (): void => void shell.stop(0)
   given.givenUp?.addEventListener('abort', freePort)
   try {
     given.givenUp?.throwIfAborted()
-    const store = new Store({ env, pools: await ensurePools(rados), options, log, limits }, { region })
-    const faults = new FaultPoint(env.timers)
-    const keys = new MasterKeys(env.random, rados, new Vault(options))
-    const logs = new LogGatherer(store.context, (batch) => deliverLog({ store, keys, region }, batch))
-    let stopped = false
-    const prepare = async (): Promise<Gateway> => {
-      for (;;) {
-        try {
-          await store.checkZone()
-          if (given.initialUser) await ensureUser(store.users, given.initialUser, true)
-          for (const user of given.users ?? []) await ensureUser(store.users, user, false)
-          await ensureBuckets(store, given)
-          store.gc.start()
-          store.lifecycle.start()
-          await store.events.start(given.onEvent)
-          const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
-          const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
-          const unsignedIn = typeof given.unsignedIsInitialUser === 'object' ? given.unsignedIsInitialUser : undefined
-          return new Gateway({ fetchJson, store, keys, logs, region, domains, options, unsigned, unsignedIn, faults })
-        } catch (error) {
-          if (stopped || !(error instanceof SepiolaError && error.retriable)) throw error
-          log.warn({ err: error.message }, 'waiting for the cluster')
-          await sleep(env.timers, 500)
-        }
-      }
-    }
-    ready = prepare()
-    ready.catch((error: unknown) => log.error({ err: String(error) }, 'the gateway cannot serve'))
-    await Promise.race([ready, sleep(env.timers, STARTUP_WAIT_MS)])
+    const parts = { context: { env, pools: await ensurePools(rados), options, log, limits }, faults: new FaultPoint(env.timers), region }
+    let life = new Life(given, parts, true)
+    door.open(life.ready)
+    await Promise.race([life.ready, sleep(env.timers, STARTUP_WAIT_MS)])
     const shown = host.includes(':') ? `[${host}]` : host
     log.info({ host, port, region }, 'S3 gateway is listening')
     return {
       endpoint: `${tls ? 'https' : 'http'}://${shown}:${port}`,
-      users: store.users,
-      store,
+      get users() {
+        return life.store.users
+      },
+      get store() {
+        return life.store
+      },
       counters,
-      answer: (request) => answerWhole(gateway, env.random, request),
-      setFaults: (next, onUse) => faults.set(next, onUse),
+      answer: (request) => answerWhole(door, env.random, request),
+      setFaults: (next, onUse) => parts.faults.set(next, onUse),
+      get isReady() {
+        return life.isReady
+      },
+      comeToRest(): boolean {
+        door.close()
+        if (shell.requests === door.waiting) void life.stop()
+        return life.hasStopped
+      },
+      renew(): void {
+        life = new Life(given, parts, false)
+        door.open(life.ready)
+      },
       async stop(): Promise<void> {
-        stopped = true
+        life.giveUp()
         await shell.stop(STOP_GRACE_MS)
-        await Promise.race([logs.stop().then(() => store.stop()), sleep(env.timers, STOP_GRACE_MS)])
+        await Promise.race([life.stop(), sleep(env.timers, STOP_GRACE_MS)])
       },
       async abandon(): Promise<void> {
-        stopped = true
+        life.giveUp()
         await shell.stop(0)
       },
     }
@@ -152,17 +150,72 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   }
 }
 
-/** Requests that come before the cluster has answered wait here. */
-class Waiting implements Handler {
-  readonly #ready: () => Promise<Gateway> | undefined
-  constructor(ready: () => Promise<Gateway> | undefined) {
-    this.#ready = ready
+/** All that a gateway remembers of its pools, and its work in the background. */
+class Life {
+  readonly store: Store
+  readonly ready: Promise<Gateway>
+  isReady = false
+  hasStopped = false
+  readonly #logs: LogGatherer
+  #isGivenUp = false
+  #stopping: Promise<void> | undefined
+
+  /** @param isFirst the zone, the first users and their buckets may be missing. */
+  constructor(
+    given: RgwOptions,
+    { context, faults, region }: { context: StoreContext; faults: FaultPoint; region: string },
+    isFirst: boolean,
+  ) {
+    const { env, options, log } = context
+    const store = new Store(context, { region })
+    const keys = new MasterKeys(env.random, given.rados, new Vault(options))
+    const logs = new LogGatherer(context, (batch) => deliverLog({ store, keys, region }, batch))
+    const prepare = async (): Promise<Gateway> => {
+      for (;;) {
+        try {
+          if (isFirst) await ensureRecords(store, given)
+          this.isReady = true
+          store.gc.start()
+          store.lifecycle.start()
+          await store.events.start(given.onEvent)
+          const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
+          const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
+          const unsignedIn = typeof given.unsignedIsInitialUser === 'object' ? given.unsignedIsInitialUser : undefined
+          return new Gateway({ fetchJson, store, keys, logs, region, domains, options, unsigned, unsignedIn, faults })
+        } catch (error) {
+          if (this.#isGivenUp || !(error instanceof SepiolaError && error.retriable)) throw error
+          log.warn({ err: error.message }, 'waiting for the cluster')
+          await sleep(env.timers, 500)
+        }
+      }
+    }
+    this.store = store
+    this.#logs = logs
+    this.ready = prepare()
+    this.ready.catch((error: unknown) => log.error({ err: String(error) }, 'the gateway cannot serve'))
   }
-  async handle(wire: WireRequest): Promise<Answer> {
-    const gateway = await this.#ready()
-    if (!gateway) throw new S3Error('ServiceUnavailable', 'The gateway is starting.')
-    return gateway.handle(wire)
+
+  /** It waits for the cluster no longer. */
+  giveUp(): void {
+    this.#isGivenUp = true
   }
+  /** What was acknowledged is complete afterwards. */
+  stop(): Promise<void> {
+    if (this.#stopping) return this.#stopping
+    this.#stopping = this.#logs.stop().then(async () => {
+      await this.store.stop()
+      this.hasStopped = true
+    })
+    this.#stopping.catch(() => {}) // nobody may be waiting
+    return this.#stopping
+  }
+}
+
+async function ensureRecords(store: Store, given: RgwOptions): Promise<void> {
+  await store.checkZone()
+  if (given.initialUser) await ensureUser(store.users, given.initialUser, true)
+  for (const user of given.users ?? []) await ensureUser(store.users, user, false)
+  await ensureBuckets(store, given)
 }
 
 /** Whoever has the access key by now, whatever the user's name is, keeps it. */

@@ -42,10 +42,15 @@ export class Senders {
     this.#unsignedBound = options.unsignedIn?.length ? boundTo(options.unsignedIn) : undefined
   }
 
+  /** Undefined: S3's. A client cannot know the time of a clock that a test has moved. */
+  get #skewMaxMs(): number | undefined {
+    return this.#options.store.context.env.clock.isMoved ? Number.POSITIVE_INFINITY : undefined
+  }
+
   async ofRequest(request: ParsedRequest): Promise<Sender> {
     const { store } = this.#options
     const nowMs = request.signersNowMs ?? store.context.env.clock.now()
-    const old = parseClaimV2(request, nowMs)
+    const old = parseClaimV2(request, nowMs, this.#skewMaxMs)
     if (old) {
       const { user, requester, secret } = await holderOf(store, old.accessKey, tokenOf(request))
       // A version 2 signature covers metadata in the query as if it came in headers.
@@ -54,7 +59,7 @@ export class Senders {
       verifySignatureV2({ ...request, headers }, old, secret, hosted)
       return { user, requester, verified: unsigned(old.accessKey), headers }
     }
-    const claim = parseClaim(request, nowMs)
+    const claim = parseClaim(request, nowMs, undefined, this.#skewMaxMs)
     if (!claim) {
       const { user, requester } = await this.#unsigned(request)
       const verified = unsigned('', request.headers.get('x-amz-content-sha256'))
@@ -77,7 +82,7 @@ export class Senders {
   /** Of a call of IAM, STS or SNS. @param hash of its body. */
   async ofServiceCall(request: ParsedRequest, hash: string): Promise<Holder> {
     const { store } = this.#options
-    const claim = parseClaim(request, request.signersNowMs ?? store.context.env.clock.now(), hash)
+    const claim = parseClaim(request, request.signersNowMs ?? store.context.env.clock.now(), hash, this.#skewMaxMs)
     if (!claim) return nobody
     const holder = await holderOf(store, claim.accessKey, tokenOf(request))
     verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, holder.secret, claim.scope))

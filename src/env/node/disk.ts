@@ -1,5 +1,6 @@
 // The Disk port on this machine's files. Writes are positional and gathered (pwritev); `sync` is fdatasync, of which libuv makes F_FULLFSYNC
 // on macOS and FlushFileBuffers on Windows.
+
 import { randomUUID } from 'node:crypto'
 import {
   close,
@@ -25,6 +26,7 @@ import {
 } from 'node:fs'
 import { hostname } from 'node:os'
 import { dirname } from 'node:path'
+import { performance } from 'node:perf_hooks'
 import { promisify } from 'node:util'
 import { allocateBytes, chunksLength, SepiolaError } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../types.ts'

@@ -1,4 +1,5 @@
-// The Env of a real process. Its timers keep no program alive: sockets do, or whoever holds `anchor`.
+// The Env of a real process. Its timers keep no program alive: sockets do, or whoever holds `anchor`. They are Node's own, not the globals, which
+// a test may have replaced by fakes that stand still.
 
 import { randomBytes, randomFillSync, randomInt } from 'node:crypto'
 import {
@@ -12,12 +13,14 @@ import {
   release,
   totalmem,
 } from 'node:os'
+import { performance } from 'node:perf_hooks'
+import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
 import type { Logger } from '../../base/mod.ts'
 import { silentLogger } from '../../base/mod.ts'
 import type { Clock, Env, LoadPerCpu, Random, Timers } from '../types.ts'
 import { nodeDisk } from './disk.ts'
 import { nodeKv } from './kv.ts'
-import { nodeNetwork } from './network.ts'
+import { inBackground, nodeNetwork } from './network.ts'
 import { nodeProcesses } from './processes.ts'
 import { type TlsSettings, tlsNetwork } from './tls.ts'
 import { nodeTracing } from './tracing.ts'
@@ -104,14 +107,23 @@ function loadPerCpu(): LoadPerCpu {
   return [one / cpuCount, five / cpuCount, fifteen / cpuCount]
 }
 
-/** With `tls` every connection is TLS. @throws SepiolaError EINVAL when it cannot be set up. */
-export function createNodeEnv({ logger = silentLogger, tls }: { logger?: Logger; tls?: TlsSettings } = {}): Env {
+interface NodeEnvOptions {
+  logger?: Logger
+  /** Every connection is TLS. */
+  tls?: TlsSettings
+  /** Its sockets keep no program alive. */
+  isBackground?: boolean
+}
+
+/** @throws SepiolaError EINVAL when it cannot be set up. */
+export function createNodeEnv({ logger = silentLogger, tls, isBackground = false }: NodeEnvOptions = {}): Env {
   const network = tls ? tlsNetwork(tls) : nodeNetwork
   return {
     clock,
     timers,
     random,
-    network,
+    network: isBackground ? inBackground(network) : network,
+    isBackground,
     disk: nodeDisk,
     kv: nodeKv,
     log: logger,

@@ -1,5 +1,6 @@
 // The Network port on TCP. What is written in one call leaves in one system call, then and there; small messages do not wait (TCP_NODELAY).
 import { createServer, connect as netConnect, type OnReadOpts, type Server, Socket } from 'node:net'
+import { clearTimeout, setTimeout } from 'node:timers'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import { systemError } from './errors.ts'
@@ -100,6 +101,10 @@ export class SocketConnection implements Connection {
   resume(): void {
     this.#socket.resume()
   }
+  unref(): this {
+    this.#socket.unref()
+    return this
+  }
   end(): void {
     this.#socket.end()
   }
@@ -108,6 +113,18 @@ export class SocketConnection implements Connection {
     this.#socket.destroy()
   }
 }
+
+const servers = new WeakMap<Listener, Server>()
+
+/** One of this folder's networks, with sockets that keep no program alive. */
+export const inBackground = (network: Network): Network => ({
+  async listen(at, onConnection): Promise<Listener> {
+    const listener = await network.listen(at, (connection) => onConnection((connection as SocketConnection).unref()))
+    servers.get(listener)?.unref()
+    return listener
+  },
+  connect: async (to, options) => ((await network.connect(to, options)) as SocketConnection).unref(),
+})
 
 /** Closing it cuts what it accepted; `accept` gives the socket that is to be cut. @throws SepiolaError EBUSY when the port is taken. */
 export function listenOn(server: Server, at: Endpoint, accept = (socket: Socket): Socket => socket): Promise<Listener> {
@@ -126,14 +143,16 @@ export function listenOn(server: Server, at: Endpoint, accept = (socket: Socket)
       // Out of file descriptors, say: the connection that asked is lost, those we have go on.
       server.on('error', () => {})
       const { port } = server.address() as { port: number }
-      resolve({
+      const listener: Listener = {
         endpoint: { host: at.host, port },
         close: () =>
           new Promise((closed) => {
             server.close(() => closed())
             for (const socket of open) socket.destroy()
           }),
-      })
+      }
+      servers.set(listener, server)
+      resolve(listener)
     })
   })
 }

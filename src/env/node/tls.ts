@@ -1,5 +1,7 @@
 // The Network port on TLS, in both directions: what listens shows its certificate, what connects believes the given authority alone.
+
 import { createServer as createTcpServer, isIP, type Socket } from 'node:net'
+import { clearTimeout, setTimeout } from 'node:timers'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import { systemError } from './errors.ts'

@@ -12,10 +12,11 @@ export interface GrpcServer {
 
 /** @throws SepiolaError EBUSY when the port is taken. */
 export async function createGrpcServer(options: GrpcServerOptions & { readonly at: Endpoint }): Promise<GrpcServer> {
-  const { at, log } = options
+  const { at, env, log } = options
   const waiting = new Set<Socket>()
   let api: Promise<MonApiServer> | undefined
   const serve = async (socket: Socket): Promise<void> => {
+    if (env.isBackground) socket.unref()
     waiting.add(socket)
     socket.on('error', () => {}) // the API hears of its end
     try {
@@ -40,6 +41,7 @@ export async function createGrpcServer(options: GrpcServerOptions & { readonly a
       resolve()
     })
   })
+  if (env.isBackground) listener.unref()
   return {
     endpoint: { host: at.host, port: (listener.address() as { port: number }).port },
     async close() {

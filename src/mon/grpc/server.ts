@@ -32,7 +32,7 @@ export interface MonApiHandlers {
   unsubscribe(session: Session): void
 }
 export interface GrpcServerOptions {
-  readonly env: Pick<Env, 'clock'>
+  readonly env: Pick<Env, 'clock' | 'isBackground'>
   readonly handlers: MonApiHandlers
   readonly log: Logger
   /** PEM; undefined: plain TCP. */

@@ -141,7 +141,7 @@ const hasBody = ({ headers }: IncomingMessage): boolean =>
   headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0
 
 export interface HttpServerOptions extends Observers {
-  readonly env: Pick<Env, 'clock' | 'timers' | 'random'>
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground'>
   readonly gateway: Handler
   readonly host: string
   readonly port: number
@@ -183,13 +183,20 @@ export class HttpShell {
     this.#server.on('checkExpectation', (request, response) => this.#inOrder(request, response, false))
     this.#server.on('clientError', (error, socket) => this.#refuse(error, socket as Socket))
     const opened = (socket: Socket): void => {
+      if (options.env.isBackground) socket.unref()
       this.#sockets.set(socket, undefined)
       socket.on('error', () => {})
       socket.on('close', () => this.#sockets.delete(socket))
     }
+    if (options.env.isBackground) this.#server.unref()
     this.#server.on('connection', opened)
     // Requests come over this one, which lies on the other.
     if (tls) this.#server.on('secureConnection', opened)
+  }
+
+  /** Requests that have not been answered to their end. */
+  get requests(): number {
+    return this.#requests
   }
 
   /** @returns the port. @throws SepiolaError EBUSY when it is taken. */
@@ -215,7 +222,7 @@ export class HttpShell {
     this.#stopping = true
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()))
     this.#server.closeIdleConnections()
-    if (this.#requests > 0) {
+    if (this.#requests > 0 && graceMs > 0) {
       await new Promise<void>((resolve) => {
         const timer = this.#options.env.timers.after(graceMs, resolve)
         this.#onIdle = () => {

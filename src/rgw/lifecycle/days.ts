@@ -48,6 +48,10 @@ export class Lifecycle {
         })
     })
   }
+  /** The run that is under way. */
+  get running(): Promise<void> | undefined {
+    return this.#running
+  }
   async stop(): Promise<void> {
     this.#stopping.abort()
     this.#timer?.cancel()

@@ -150,7 +150,7 @@ function parsePresigned(head: SignedHead, nowMs: number): Claim {
  * What the request says about its sender; undefined for an anonymous one.
  * @param formHash of the body of a call of IAM or STS. @throws S3Error.
  */
-export function parseClaim(head: SignedHead, nowMs: number, formHash?: string): Claim | undefined {
+export function parseClaim(head: SignedHead, nowMs: number, formHash?: string, skewMaxMs = MAX_SKEW_MS): Claim | undefined {
   const authorization = head.headers.get('authorization')
   const presigned = head.query.some(([name]) => /^x-amz-(algorithm|signature|credential)$/i.test(name))
   if (authorization !== undefined && presigned) {
@@ -170,7 +170,7 @@ export function parseClaim(head: SignedHead, nowMs: number, formHash?: string): 
   checkSignedHeaders(head, claim)
   if (!claim.presigned) {
     const at = parseAmzDate(claim.amzDate) as number
-    if (Math.abs(at - nowMs) > MAX_SKEW_MS) {
+    if (Math.abs(at - nowMs) > skewMaxMs) {
       throw new S3Error('RequestTimeTooSkewed', undefined, {
         RequestTime: claim.amzDate,
         ServerTime: new Date(nowMs).toISOString(),

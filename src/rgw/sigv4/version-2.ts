@@ -53,7 +53,7 @@ export interface ClaimV2 {
 }
 
 /** `AWS KEY:SIGNATURE`. */
-function parseHeader({ headers }: ParsedRequest, authorization: string, nowMs: number): ClaimV2 {
+function parseHeader({ headers }: ParsedRequest, authorization: string, nowMs: number, skewMaxMs: number): ClaimV2 {
   const colon = authorization.lastIndexOf(':')
   const accessKey = authorization.slice('AWS '.length, colon).trim()
   const signature = authorization.slice(colon + 1).trim()
@@ -65,7 +65,7 @@ function parseHeader({ headers }: ParsedRequest, authorization: string, nowMs: n
   const own = headers.get('x-amz-date')
   const at = Date.parse(own ?? headers.get('date') ?? '')
   if (!(at >= 0)) throw new S3Error('AccessDenied', 'AWS authentication requires a valid Date or x-amz-date header')
-  if (Math.abs(at - nowMs) > MAX_SKEW_MS) {
+  if (Math.abs(at - nowMs) > skewMaxMs) {
     throw new S3Error('RequestTimeTooSkewed', undefined, {
       RequestTime: own ?? headers.get('date') ?? '',
       ServerTime: new Date(nowMs).toISOString(),
@@ -76,9 +76,9 @@ function parseHeader({ headers }: ParsedRequest, authorization: string, nowMs: n
 }
 
 /** What a request claims; undefined when it is not of version 2. @throws S3Error when it has expired or is incomplete. */
-export function parseClaimV2(request: ParsedRequest, nowMs: number): ClaimV2 | undefined {
+export function parseClaimV2(request: ParsedRequest, nowMs: number, skewMaxMs = MAX_SKEW_MS): ClaimV2 | undefined {
   const authorization = request.headers.get('authorization')
-  if (authorization?.startsWith('AWS ')) return parseHeader(request, authorization, nowMs)
+  if (authorization?.startsWith('AWS ')) return parseHeader(request, authorization, nowMs, skewMaxMs)
   const get = (name: string): string | undefined => request.query.find(([given]) => given === name)?.[1]
   const accessKey = get('AWSAccessKeyId')
   if (accessKey === undefined || authorization !== undefined) return undefined
