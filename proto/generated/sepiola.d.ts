@@ -734,6 +734,7 @@ export namespace sepiola {
     tickets: Ticket.$Properties[]
     globalId: number
     serviceSecretsSealed: Uint8Array
+    restoredMs: number
     constructor(properties?: AuthTickets.$Properties)
     static encode(message: AuthTickets.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -746,6 +747,7 @@ export namespace sepiola {
       tickets?: Ticket.$Properties[] | null
       globalId?: number | null
       serviceSecretsSealed?: Uint8Array | null
+      restoredMs?: number | null
     }
   }
   class ServiceSecrets {
@@ -5604,6 +5606,74 @@ export namespace sepiola {
       sequencer?: string | null
       queuedMs?: number | null
       body?: string | null
+    }
+  }
+  class StateHead {
+    takenMs: number
+    clockOffsetMs: number
+    layout: string
+    keyrings: { [k: string]: string }
+    constructor(properties?: StateHead.$Properties)
+    static encode(message: StateHead.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): StateHead
+  }
+  namespace StateHead {
+    interface $Properties {
+      takenMs?: number | null
+      clockOffsetMs?: number | null
+      layout?: string | null
+      keyrings?: { [k: string]: string } | null
+    }
+  }
+  class StatePair {
+    key: Uint8Array
+    value: Uint8Array
+    constructor(properties?: StatePair.$Properties)
+    static encode(message: StatePair.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): StatePair
+  }
+  namespace StatePair {
+    interface $Properties {
+      key?: Uint8Array | null
+      value?: Uint8Array | null
+    }
+  }
+  class StateRecord {
+    head?: StateHead.$Properties | null
+    daemon: string
+    pairs: StatePair.$Properties[]
+    meta: KeyValue.$Properties[]
+    collection: string
+    object?: ObjectId.$Properties | null
+    size: number
+    attrs: KeyValue.$Properties[]
+    omapHeader?: Uint8Array | null
+    omap: KeyValue.$Properties[]
+    offset: number
+    data: Uint8Array
+    end: boolean
+    constructor(properties?: StateRecord.$Properties)
+    static encode(message: StateRecord.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): StateRecord
+  }
+  namespace StateRecord {
+    interface $Properties {
+      head?: StateHead.$Properties | null
+      daemon?: string | null
+      pairs?: StatePair.$Properties[] | null
+      meta?: KeyValue.$Properties[] | null
+      collection?: string | null
+      object?: ObjectId.$Properties | null
+      size?: number | null
+      attrs?: KeyValue.$Properties[] | null
+      omapHeader?: Uint8Array | null
+      omap?: KeyValue.$Properties[] | null
+      offset?: number | null
+      data?: Uint8Array | null
+      end?: boolean | null
     }
   }
   class StoreSuperblock {

@@ -1594,6 +1594,7 @@ class AuthTickets {
     this.tickets = w.NONE
     this.globalId = 0
     this.serviceSecretsSealed = w.NO_BYTES
+    this.restoredMs = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeAuthTickets, m) }
@@ -1610,6 +1611,8 @@ function writeAuthTickets(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
   v = m.serviceSecretsSealed
   if (v != null && v.length > 0) { b[p++] = 42; p = w.writeBytes(b, p, v) }
+  v = m.restoredMs
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
   return p
 }
 function readAuthTickets(b, p, to) {
@@ -1624,6 +1627,7 @@ function readAuthTickets(b, p, to) {
       case 26: e = w.readEnd(b, p, to); v = readTicket(b, w.readTo, e); p = e; if (m.tickets === w.NONE) m.tickets = [v]; else m.tickets.push(v); continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.globalId = v; continue
       case 42: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.serviceSecretsSealed = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.restoredMs = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12153,6 +12157,154 @@ function readRgwEvent(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
+class StateHead {
+  constructor(m) {
+    this.takenMs = 0
+    this.clockOffsetMs = 0
+    this.layout = ''
+    this.keyrings = w.NO_ENTRIES
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeStateHead, m) }
+  static decode(b) { return w.decode(readStateHead, b) }
+}
+function writeStateHead(m, b, p) {
+  let v, s
+  v = m.takenMs
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU64(b, p, v) }
+  v = m.clockOffsetMs
+  if (v != null && v !== 0) { b[p++] = 17; p = w.writeDouble(b, p, v) }
+  v = m.layout
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.keyrings
+  if (v != null) for (const k of Object.keys(v)) { b[p++] = 34; s = p++; b[p++] = 10; p = w.writeText(b, p, k); b[p++] = 18; p = w.writeText(b, p, v[k]); p = w.writeLength(b, s, p) }
+  return p
+}
+function readStateHead(b, p, to) {
+  const m = new StateHead()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.takenMs = v; continue
+      case 17: v = w.readDouble(b, p); p += 8; m.clockOffsetMs = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.layout = v; continue
+      case 34: {
+      e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
+      if (m.keyrings === w.NO_ENTRIES) m.keyrings = {}
+      if (k !== '__proto__') m.keyrings[k] = v
+      continue }
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class StatePair {
+  constructor(m) {
+    this.key = w.NO_BYTES
+    this.value = w.NO_BYTES
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeStatePair, m) }
+  static decode(b) { return w.decode(readStatePair, b) }
+}
+function writeStatePair(m, b, p) {
+  let v, s
+  v = m.key
+  if (v != null && v.length > 0) { b[p++] = 10; p = w.writeBytes(b, p, v) }
+  v = m.value
+  if (v != null && v.length > 0) { b[p++] = 18; p = w.writeBytes(b, p, v) }
+  return p
+}
+function readStatePair(b, p, to) {
+  const m = new StatePair()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.key = v; continue
+      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.value = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class StateRecord {
+  constructor(m) {
+    this.head = null
+    this.daemon = ''
+    this.pairs = w.NONE
+    this.meta = w.NONE
+    this.collection = ''
+    this.object = null
+    this.size = 0
+    this.attrs = w.NONE
+    this.omapHeader = null
+    this.omap = w.NONE
+    this.offset = 0
+    this.data = w.NO_BYTES
+    this.end = false
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeStateRecord, m) }
+  static decode(b) { return w.decode(readStateRecord, b) }
+}
+function writeStateRecord(m, b, p) {
+  let v, s
+  v = m.head
+  if (v != null) { b[p++] = 10; s = p++; p = writeStateHead(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.daemon
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  { const list = m.pairs; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 26; s = p++; p = writeStatePair(v, b, p); p = w.writeLength(b, s, p) } }
+  { const list = m.meta; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 34; s = p++; p = writeKeyValue(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.collection
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  v = m.object
+  if (v != null) { b[p++] = 50; s = p++; p = writeObjectId(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.size
+  if (v != null && v !== 0) { b[p++] = 56; p = w.writeU64(b, p, v) }
+  { const list = m.attrs; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 66; s = p++; p = writeKeyValue(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.omapHeader
+  if (v != null) { b[p++] = 74; p = w.writeBytes(b, p, v) }
+  { const list = m.omap; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 82; s = p++; p = writeKeyValue(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.offset
+  if (v != null && v !== 0) { b[p++] = 88; p = w.writeU64(b, p, v) }
+  v = m.data
+  if (v != null && v.length > 0) { b[p++] = 98; p = w.writeBytes(b, p, v) }
+  v = m.end
+  if (v != null && v !== false) { b[p++] = 104; p = w.writeU32(b, p, v ? 1 : 0) }
+  return p
+}
+function readStateRecord(b, p, to) {
+  const m = new StateRecord()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = readStateHead(b, w.readTo, e); p = e; m.head = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.daemon = v; continue
+      case 26: e = w.readEnd(b, p, to); v = readStatePair(b, w.readTo, e); p = e; if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.meta === w.NONE) m.meta = [v]; else m.meta.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.collection = v; continue
+      case 50: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.object = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
+      case 66: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
+      case 74: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.omapHeader = v; continue
+      case 82: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
+      case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.offset = v; continue
+      case 98: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.data = v; continue
+      case 104: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.end = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
 class StoreSuperblock {
   constructor(m) {
     this.version = 0
@@ -12501,4 +12653,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwSwiftItem, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StoreSuperblock, StoreStats, StoreCheckpoint, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwSwiftItem, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

@@ -520,6 +520,20 @@ export const optionSpecs = {
     description: 'how long a new active MDS waits for the clients of its predecessor',
     takesEffect: 'on restart',
   },
+  mds_restored_ms: {
+    type: 'number',
+    default: 0,
+    min: 0,
+    description: 'set by a restore of a state: sessions from before it are not waited for',
+    takesEffect: 'on restart',
+  },
+  mon_restored_ms: {
+    type: 'number',
+    default: 0,
+    min: 0,
+    description: 'set by a restore of a state: clients from before it fetch their maps anew',
+    takesEffect: 'on restart',
+  },
   mds_log_object_size_bytes: {
     type: 'number',
     default: 4 << 20,

@@ -31,6 +31,7 @@ import { Objecter, type ObjectTarget } from './objecter/objecter.ts'
 import { RadosPoolIoCtx } from './pool/rados-ioctx.ts'
 import {
   type CallOptions,
+  type ClientCache,
   type ClusterStats,
   type CommandResult,
   type CreatePoolOptions,
@@ -94,6 +95,10 @@ export class Rados implements RadosClient, AsyncDisposable {
   readonly #clusterLog: ClusterLog
   readonly #log: Logger
   readonly #onWait: ConnectOptions['onWait']
+  /** The map that is here is from before a restore. */
+  #isMapStale = false
+  /** @internal */
+  readonly caches = new Set<ClientCache>()
   #closed = false
   /** @internal */
   readonly awaited: Awaited
@@ -126,6 +131,7 @@ export class Rados implements RadosClient, AsyncDisposable {
       services: ['osd', 'mds'],
       onOsdMaps: (maps) => this.#takeMaps(maps),
       onFsMap: (map) => this.#takeFsMap(FSMap.fromPb(map)),
+      onRestored: () => this.#startOver(),
       onMessage: (message) => {
         if (message.type === 'ClusterLog') this.#clusterLog.take(message.body)
       },
@@ -207,20 +213,31 @@ export class Rados implements RadosClient, AsyncDisposable {
     await Promise.race([this.#objecter.mapAtLeast(1), refused])
   }
 
+  #startOver(): void {
+    this.#isMapStale = true
+    this.#fsMap = undefined
+    for (const cache of [...this.caches]) cache.drop()
+  }
+
   #takeMaps(maps: MessageBody<'OsdMaps'>): void {
-    let map = this.#objecter.map
+    let map = this.#isMapStale ? undefined : this.#objecter.map
     for (const full of maps.full) {
       if ((full.epoch ?? 0) > (map?.epoch ?? 0)) map = OSDMap.fromPb(full)
     }
     for (const inc of maps.incremental) {
       if (map && inc.epoch === map.epoch + 1) map = map.apply(inc as Parameters<OSDMap['apply']>[0])
     }
+    if (map) this.#isMapStale = false
     if (map && map !== this.#objecter.map) this.#objecter.useMap(map)
     const last = maps.incremental.at(-1)?.epoch ?? 0
     // An incremental between is missing: ask again from where we are.
     if (map && last > map.epoch) this.#monitors.subscribe('osdmap', map.epoch + 1)
   }
 
+  /** @internal */
+  get isClosed(): boolean {
+    return this.#closed
+  }
   get fsid(): string {
     return this.#objecter.map?.fsid ?? ''
   }

@@ -228,6 +228,9 @@ export class MdsDaemon implements Dispatcher, RankHost {
       session.send('ClientSession', { op: SessionOp.reject, error: `EAGAIN: mds.${this.name} is ${this.#state}` })
     if (!this.core && message.type === 'ClientReconnect') session.close()
   }
+  get isHeard(): boolean {
+    return this.env.clock.monotonic() < this.#heardUntil
+  }
   get #own(): OwnState {
     const { reads, writes, opsInFlight } = this.rados.counters
     const me = this.#map?.daemon(this.gid)
@@ -276,12 +279,12 @@ export class MdsDaemon implements Dispatcher, RankHost {
   }
   /** Without the monitors for the grace another may have our rank: nothing is answered until they are heard again. */
   #whenHeard(run: () => void): void {
-    if (this.#held.length === 0 && this.env.clock.monotonic() < this.#heardUntil) run()
+    if (this.#held.length === 0 && this.isHeard) run()
     else if (this.#held.length < HELD_MAX) this.#held.push(run)
     else this.lost(new Error('too much came in while the monitors were not heard'))
   }
   #release(): void {
-    while (this.#held.length > 0 && !this.#ended && this.env.clock.monotonic() < this.#heardUntil) this.#held.shift()?.()
+    while (this.#held.length > 0 && !this.#ended && this.isHeard) this.#held.shift()?.()
   }
 
   // --- the end ---

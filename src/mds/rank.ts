@@ -22,6 +22,8 @@ export interface RankHost {
   readonly options: Options
   readonly log: Logger
   readonly rados: Rados
+  /** The monitors have answered within the grace. */
+  readonly isHeard: boolean
   /** The state to ask the monitors for. */
   wantState(state: string): void
   /** The rank cannot be served: what is damaged. */
@@ -126,6 +128,9 @@ export class Rank {
         splitSize: options.get('mds_bal_split_size'),
         mergeSize: options.get('mds_bal_merge_size'),
         reconnectTimeoutMs: options.get('mds_reconnect_timeout_ms'),
+        restoredMs: options.get('mds_restored_ms'),
+        // Restored while the monitors ran on, which is done with whole states alone.
+        isRestoredWhole: options.get('mds_restored_ms') > options.get('mon_restored_ms'),
         fsName: fs.name,
         osdEpoch,
         newKey: env.random.bytes(KEY_BYTES),
@@ -185,7 +190,8 @@ export class Rank {
   }
   #tick(): void {
     this.#considerFull()
-    this.#step({ type: 'tick' })
+    // Clients' words are held back meanwhile: their silence means nothing.
+    if (this.#host.isHeard) this.#step({ type: 'tick' })
     if (this.#core?.state === 'active' && this.#ticks++ % CAPACITY_EVERY_TICKS === 0) void this.#readCapacity()
   }
   async #readCapacity(): Promise<void> {

@@ -24,6 +24,10 @@ export interface Mds {
   readonly addr: Endpoint & { readonly nonce: number }
   /** Ceph's words: up:boot, up:standby, up:replay, ... up:active. */
   readonly state: string
+  /** In any of its lives. */
+  readonly hasHadClients: boolean
+  /** Its journal has every change. */
+  readonly isJournaled: boolean
   /** The present life; undefined between two. For tests and inspection. */
   readonly daemon: MdsDaemon | undefined
   /** Its key has been replaced (Ceph's rotate-key): from now on the monitors are shown this one. */
@@ -55,6 +59,7 @@ export async function startMds(start: StartMdsOptions): Promise<Mds> {
 class Runner implements Mds {
   readonly name: string
   readonly #self: EntityName
+  hasHadClients = false
   #start: StartMdsOptions
   #addr: Addr | undefined
   #life: Life | undefined
@@ -73,6 +78,10 @@ class Runner implements Mds {
   }
   get state(): string {
     return this.#life?.daemon.state ?? (this.#stopped ? 'stopped' : 'up:boot')
+  }
+  get isJournaled(): boolean {
+    const core = this.#life?.daemon.core
+    return !core || core.durable >= core.seq
   }
   get daemon(): MdsDaemon | undefined {
     return this.#life?.daemon
@@ -108,7 +117,11 @@ class Runner implements Mds {
       auth: { client: mon, server: mon },
       dispatcher: {
         // Until it has a connection to the OSDs it is nobody's MDS.
-        onMessage: (session, message) => (this.#life ? this.#life.daemon.onMessage(session, message) : session.close()),
+        onMessage: (session, message) => {
+          this.hasHadClients = true
+          if (this.#life) this.#life.daemon.onMessage(session, message)
+          else session.close()
+        },
         onReset: (session) => this.#life?.daemon.onReset(session),
         onDisconnect: (session) => this.#life?.daemon.onDisconnect(session),
       },

@@ -342,6 +342,7 @@ export class MonitorDaemon {
     const { env, node } = { env: this.#env, node: this.#node }
     return {
       nowMs: env.clock.now(),
+      isClockMoved: env.clock.isMoved,
       monotonicMs: env.clock.monotonic(),
       name: this.name,
       machine: env.machine ?? {},
@@ -459,8 +460,7 @@ export class MonitorDaemon {
           if (rank !== this.#node.config.rank) this.#toPeer(rank, 'MonRoute', { to, ...encoded }, data)
         }
       },
-      tickets: (requester, tid, services) =>
-        issueTickets(this.#env, this.#services.auth, requester, { tid, services }, this.#options.get('auth_service_ticket_ttl_ms')),
+      tickets: (requester, tid, services) => issueTickets(this.#env, this.#services.auth, requester, { tid, services }, this.#options),
       versions: (topic) => this.#subscriptions.service(topic)?.versions?.(topic),
     }
   }

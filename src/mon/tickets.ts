@@ -1,6 +1,6 @@
 // Issues tickets (after cephx): an entity shows one to OSDs and MDSs instead of its key. They are sealed under the service's rotating secret.
 import { pb } from '../../proto/mod.ts'
-import { type EntityName, globalIdOf, parseEntity } from '../base/mod.ts'
+import { type EntityName, globalIdOf, type Options, parseEntity } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { generateKey, sealFor, sealTicket } from '../msg/mod.ts'
 import { mayReport, parseMonCaps } from './core/auth/caps.ts'
@@ -12,8 +12,9 @@ export function issueTickets(
   auth: AuthService,
   who: { name: EntityName; nonce: number; host: string | undefined; secret: Uint8Array | undefined },
   request: { tid: number; services: readonly string[] },
-  ttlMs: number,
+  options: Options,
 ): object | undefined {
+  const ttlMs = options.get('auth_service_ticket_ttl_ms')
   const entity = auth.entity(who.name)
   if (!entity) return { tid: request.tid, rc: -13, tickets: [], globalId: 0 }
   const globalId = globalIdOf(who.name, who.nonce)
@@ -49,5 +50,5 @@ export function issueTickets(
     })
     serviceSecretsSealed = new Uint8Array(sealFor(key, pb.ServiceSecrets.encode({ secrets }), env.random))
   }
-  return { tid: request.tid, rc: 0, tickets, globalId, serviceSecretsSealed }
+  return { tid: request.tid, rc: 0, tickets, globalId, serviceSecretsSealed, restoredMs: options.get('mon_restored_ms') }
 }

@@ -24,6 +24,8 @@ export interface MonClientOptions {
   isChatty?: boolean
   /** Every other message of a monitor (PgStatsAck, ClusterLogAck, ...). */
   onMessage?: (message: Message) => void
+  /** The cluster has been put back to a state: its maps begin anew, with epochs that may have been seen before. */
+  onRestored?: () => void
   /** A monitor has been found (again): everything kept has just been sent to it. */
   onConnected?: (monitor: EntityName) => void
 }

@@ -34,6 +34,8 @@ export class MonClient implements MonClientApi {
   #secret: Uint8Array
   readonly #services: readonly string[]
   readonly #onFsMap: MonClientOptions['onFsMap']
+  readonly #onRestored: MonClientOptions['onRestored']
+  #restoredMs: number | undefined
   readonly #isChatty: boolean
   #heardAt = 0
   #doubted: Session | undefined
@@ -75,6 +77,7 @@ export class MonClient implements MonClientApi {
     this.#secret = options.secret
     this.#services = options.services ?? ['osd']
     this.#onFsMap = options.onFsMap
+    this.#onRestored = options.onRestored
     this.#isChatty = options.isChatty ?? false
     this.#initialHosts = dedupe(options.monHosts)
     this.#hosts = [...this.#initialHosts]
@@ -329,6 +332,11 @@ export class MonClient implements MonClientApi {
     this.#active = session
     this.#activeHost = session.peerAddr ? hostKey(session.peerAddr) : undefined
     if (this.#globalId === 0) this.#globalId = tickets.globalId
+    if (tickets.restoredMs > (this.#restoredMs ?? tickets.restoredMs)) {
+      for (const subscription of this.#subscriptions.values()) subscription.start = 0
+      this.#onRestored?.()
+    }
+    this.#restoredMs = Math.max(this.#restoredMs ?? 0, tickets.restoredMs)
     this.#log.debug({ monitor: session.peer }, 'monitor found')
     this.#renewIn(this.#tickets.take(tickets))
     this.#heard = true

@@ -31,6 +31,7 @@ interface Wire {
 
 /** One life of the MDS. */
 class Life implements RankHost {
+  readonly isHeard = true
   readonly env: Env
   readonly options: Options
   readonly log: Logger

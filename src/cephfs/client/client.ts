@@ -150,6 +150,13 @@ export class FsClient {
     await this.requests.ask({ ...request, mask }, { signal })
   }
 
+  /** Resolves when all changes so far are durable. @throws Errno ESHUTDOWN. */
+  async flush(): Promise<void> {
+    await this.behind.allSettled()
+    await this.updates.flushEverything()
+    await this.session.whenSafe(this.session.newestUnsafe)
+  }
+
   // --- the end ---
 
   /**
@@ -160,9 +167,7 @@ export class FsClient {
   async unmount(timeoutMs: number): Promise<void> {
     await this.within(timeoutMs, async () => {
       try {
-        await this.behind.allSettled()
-        await this.updates.flushEverything()
-        await this.session.whenSafe(this.session.newestUnsafe)
+        await this.flush()
       } catch (error) {
         if (!isErrno(error, 'ESHUTDOWN')) throw error
       }

@@ -12,6 +12,7 @@ export function portOf(rados: Rados): ClusterPort {
     env,
     log: silentLogger,
     awaited: rados.awaited,
+    caches: rados.caches,
     onWait: (what) => rados.tellWait(what),
     name,
     radosAddr: rados.addr,

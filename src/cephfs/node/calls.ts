@@ -5,6 +5,7 @@ import { Cap, MdsOp } from '../../../proto/mod.ts'
 import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import { Errno, throwIfAborted } from '../client/errors.ts'
+import type { Mount } from '../client/mount.ts'
 import { parsePath } from '../client/paths.ts'
 import { SNAP_DIR } from '../client/snap-directory.ts'
 import { type WhereFile, whereIsFile } from '../client/where.ts'
@@ -28,6 +29,7 @@ import {
   validateInteger,
   validateReadBuffer,
 } from './args.ts'
+import type { DisposableDirectory, ReadFileOptions, StatOptions, WriteFileOptions } from './call-types.ts'
 import { copyFileData, cp } from './cp.ts'
 import { Dir } from './dir.ts'
 import { type CallName, codedError, invalidArgValue, publicError, validateSignal } from './errors.ts'
@@ -40,50 +42,32 @@ import { BigIntStats, type Dirent, Stats, StatsFs } from './stats.ts'
 import { ReadStream, type ReadStreamOptions, WriteStream, type WriteStreamOptions } from './streams.ts'
 import { type WatchEvent, type WatchOptions, watch } from './watch.ts'
 
-export interface StatOptions {
-  bigint?: boolean
-  signal?: AbortSignal
-}
-interface WriteFileOptions extends EncodingOptions {
-  mode?: number | string
-  flag?: string | number
-  flush?: boolean
-  signal?: AbortSignal
-}
-interface ReadFileOptions extends EncodingOptions {
-  flag?: string | number
-  /** Read into this, or into what it returns for the file's size. */
-  buffer?: NodeJS.ArrayBufferView | ((size: number) => NodeJS.ArrayBufferView)
-  signal?: AbortSignal
-}
-/** A directory that goes with all that is in it when it is disposed of. */
-export interface DisposableDirectory extends AsyncDisposable {
-  readonly path: string
-  remove(): Promise<void>
-}
-
 /** How long each step of an unmount waits for calls in flight and for the MDS. */
 const UNMOUNT_MS = 5000
 const TEMP_LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'
 const MKDTEMP_TRIES = 100
 
 export class FsCalls {
-  readonly #client: FsClient
+  readonly #mount: Mount
   readonly #umask: number
   readonly #handles = new Map<number, FileHandle>()
   #lastFd = 2
   #unmounting: Promise<void> | undefined
 
-  constructor(client: FsClient, umask: number) {
-    this.#client = client
+  constructor(mount: Mount, umask: number) {
+    this.#mount = mount
     this.#umask = umask
+  }
+  get #client(): FsClient {
+    return this.#mount.client
   }
 
   /** Closes what is open, flushes what is not yet in the MDS's journal, and ends the session. Calls afterwards reject with ESHUTDOWN. @throws EIO: writes were lost. */
   unmount(): Promise<void> {
-    this.#unmounting ??= this.#client
+    const client = this.#mount.leave()
+    this.#unmounting ??= client
       .within(UNMOUNT_MS, () => Promise.all([...this.#handles.values()].map((handle) => handle.close())))
-      .finally(() => this.#client.unmount(UNMOUNT_MS))
+      .finally(() => client.unmount(UNMOUNT_MS))
       .catch((error) => {
         throw publicError(error, { syscall: 'unmount' })
       })
@@ -94,6 +78,7 @@ export class FsCalls {
     const { awaited } = this.#client.port
     awaited?.begin()
     try {
+      if (this.#mount.starting) await this.#mount.starting
       return await this.#client.paths.retryStale(run)
     } catch (error) {
       throw publicError(error, name)
@@ -453,6 +438,7 @@ export class FsCalls {
   watch(path: PathLike, options: (WatchOptions & { encoding: 'buffer' }) | 'buffer'): AsyncGenerator<WatchEvent<Buffer>, undefined>
   watch(path: PathLike, options?: (WatchOptions & EncodingOptions) | BufferEncoding): AsyncGenerator<WatchEvent<string | Buffer>, undefined>
   async *watch(path: PathLike, options?: unknown): AsyncGenerator<never, undefined> {
+    if (this.#mount.starting) await this.#mount.starting
     yield* watch(this.#client, pathText(path, 'filename'), getOptions<WatchOptions & EncodingOptions>(options, {})) as AsyncGenerator<never>
   }
 

@@ -28,7 +28,7 @@ import {
   validatePosition,
   validateReadBuffer,
 } from './args.ts'
-import type { StatOptions } from './calls.ts'
+import type { StatOptions } from './call-types.ts'
 import { codedError, fileClosed, invalidArgType, invalidArgValue, outOfRange, publicError, validateSignal } from './errors.ts'
 import { BigIntStats, Stats } from './stats.ts'
 import { ReadStream, type ReadStreamOptions, WriteStream, type WriteStreamOptions, webStream } from './streams.ts'

@@ -1,9 +1,9 @@
 // FileSystem: a mounted CephFS in the shape of node:fs/promises. A program written for `fs.promises` takes it as its `fs`.
 import type * as node from 'node:fs/promises'
 import type { Rados } from '../../librados/mod.ts'
-import { FsClient } from '../client/client.ts'
 import type { ClusterPort } from '../client/cluster-port.ts'
 import { constants } from '../client/constants.ts'
+import { Mount } from '../client/mount.ts'
 import { portOf } from '../client/rados-port.ts'
 import { validateInteger } from './args.ts'
 import { FsCalls } from './calls.ts'
@@ -60,17 +60,17 @@ export class FileSystem extends Base implements AsyncDisposable {
     const { root = '/', fs, uid = 0, gid = 0, gids = [], umask = 0o022, maxInodes, signal } = options
     for (const [name, value] of Object.entries({ uid, gid })) validateInteger(value, `options.${name}`, 0, 2 ** 32 - 2)
     validateInteger(umask, 'options.umask', 0, 0o777)
-    const client = new FsClient(port, { fs, credentials: { uid, gid, gids }, inodesMax: maxInodes })
+    const mount = new Mount(port, { fs, credentials: { uid, gid, gids }, inodesMax: maxInodes })
     port.awaited?.begin()
     try {
-      await client.start(absolutePath(pathText(root, 'options.root')), signal)
+      await mount.start(absolutePath(pathText(root, 'options.root')), signal)
     } catch (error) {
-      await client.unmount(0)
+      await mount.leave().unmount(0)
       throw publicError(error, { syscall: 'mount', path: root })
     } finally {
       port.awaited?.end()
     }
-    return new FileSystem(new FsCalls(client, umask))
+    return new FileSystem(new FsCalls(mount, umask))
   }
 
   /** For programs that look for `fs.promises`. */

@@ -105,3 +105,13 @@ export interface RadosCounters {
   readonly writes: number
   readonly osdSessions: number
 }
+
+/** Holds changes back or remembers what it has read, as a mounted file system does: a state of the cluster is taken and restored with its help. */
+export interface ClientCache {
+  /** Resolves when the cluster has all changes. */
+  flush(): Promise<void>
+  /** The state has been taken. */
+  resume?(): Promise<void>
+  /** The cluster has been put back to a state: nothing holds any more that is remembered. */
+  drop(): void
+}

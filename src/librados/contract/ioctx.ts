@@ -1,7 +1,8 @@
 // IoCtx: a pool, or a namespace in it, and the operations on its objects that gateways and file systems are built on.
+
 import type { Env } from '../../env/mod.ts'
 import type { CallOptions } from './calls.ts'
-import type { PoolSummary } from './cluster.ts'
+import type { ClientCache, PoolSummary } from './cluster.ts'
 import type {
   LockInfo,
   LockOptions,
@@ -58,6 +59,8 @@ export interface RadosClient {
   waitForLatestOsdMap(): Promise<unknown>
   /** Says what a call has been waiting for. */
   tellWait?(what: string): void
+  /** @internal Open images and mounts. */
+  readonly caches?: Set<ClientCache>
   /** @internal Keeps the program alive while a call waits for something other than an answer. */
   readonly awaited?: { during<T>(wait: Promise<T>): Promise<T> }
 }

@@ -121,7 +121,8 @@ export class Objecter {
     this.watches = new Watches({
       env: context.env,
       submit: (request) => this.submit(request),
-      awaited: context.awaited,
+      // A watch that has been forgotten ends with a cluster that keeps no program alive.
+      awaited: context.env.isBackground ? undefined : context.awaited,
       placementOf: ({ pool, name, namespace, key }) =>
         this.#placements?.ofHash(pool, this.#placements.map.objectHash(name, namespace, key))?.key,
     })

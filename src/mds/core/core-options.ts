@@ -15,6 +15,10 @@ export interface CoreOptions {
   readonly splitSize: number
   readonly mergeSize: number
   readonly reconnectTimeoutMs: number
+  /** When the cluster was last put back to a state; absent or 0: never. Sessions from before that are of another world. */
+  readonly restoredMs?: number
+  /** The journal of that state has all that clients were told. */
+  readonly isRestoredWhole?: boolean
   readonly fsName: string
   /** The OSDMap at take-over: it has all that was fenced off before. */
   readonly osdEpoch: number

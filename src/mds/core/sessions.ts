@@ -35,7 +35,10 @@ export interface SessionsHost extends PartHost {
   readonly caps: Pick<Caps, 'drop' | 'revoking'>
   readonly jobs: Pick<Jobs, 'start'>
   readonly locks: Pick<Locks, 'dropSession'>
-  readonly options: Pick<CoreOptions, 'cacheMax' | 'capsPerClientMax' | 'fsName' | 'osdEpoch' | 'sessionAutocloseMs' | 'sessionTimeoutMs'>
+  readonly options: Pick<
+    CoreOptions,
+    'cacheMax' | 'capsPerClientMax' | 'fsName' | 'osdEpoch' | 'restoredMs' | 'isRestoredWhole' | 'sessionAutocloseMs' | 'sessionTimeoutMs'
+  >
   readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
   readonly presence: Pick<Presence, 'ended' | 'look'>
   readonly replay: Pick<ClientReplay, 'someoneIsLost'>
@@ -167,7 +170,9 @@ export class Sessions {
       return
     }
     const { peer, nonce, process } = connection
-    const session = new Session({ id: this.#nextId++, peer, nonce, radosAddr: body.radosAddr, metadata: { ...body.metadata }, process })
+    const { restoredMs } = core.options
+    const metadata = { ...body.metadata, ...(restoredMs ? { restored_ms: String(restoredMs) } : {}) }
+    const session = new Session({ id: this.#nextId++, peer, nonce, radosAddr: body.radosAddr, metadata, process })
     session.access = access
     this.#byId.set(session.id, session)
     this.#byKey.set(session.key, session)
@@ -308,6 +313,17 @@ export class Sessions {
     session.access = access
     this.#attach(session, connection)
     core.startup.reconnected(session, body)
+  }
+  /** Ends the sessions that came with a restored state. Nobody is fenced off: their clients have mounted anew, or were never in this cluster. */
+  endRestored(): void {
+    const { options, replay } = this.#core
+    const { restoredMs = 0, isRestoredWhole } = options
+    const { someoneIsLost } = replay
+    for (const session of [...this.#byId.values()]) {
+      if (Number(session.metadata['restored_ms'] ?? 0) < restoredMs) this.#end(session, 'the cluster has been restored')
+    }
+    // To look for what they may have made beside the journal takes a thousand reads.
+    if (isRestoredWhole) replay.someoneIsLost = someoneIsLost
   }
   /** The client's state is whole again. */
   goOn(session: Session): void {

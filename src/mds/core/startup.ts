@@ -59,7 +59,7 @@ export interface StartupHost extends PartHost {
   readonly replay: Pick<ClientReplay, 'countFrom' | 'miss' | 'run' | 'settle' | 'take' | 'whenFound'>
   readonly root: Inode
   readonly rstats: Pick<RecursiveStats, 'behind'>
-  readonly sessions: Pick<Sessions, 'all' | 'evict' | 'goOn' | 'load' | 'request'>
+  readonly sessions: Pick<Sessions, 'all' | 'endRestored' | 'evict' | 'goOn' | 'load' | 'request'>
   readonly sizes: Pick<FileSizes, 'considerClosed' | 'prepareWriter' | 'recover'>
   readonly snaps: Pick<Snaps, 'load'>
   /** The directory of what has no name any more and is still open. */
@@ -99,6 +99,7 @@ export class Startup {
         return
       case 'reconnect':
         this.#reconnectUntil = this.#core.monoMs + this.#core.options.reconnectTimeoutMs
+        this.#core.sessions.endRestored()
         this.considerReconnected()
         return
       case 'rejoin':

@@ -118,6 +118,11 @@ export class Peers {
     }
   }
 
+  /** Until the next `watch`. */
+  async unwatch(): Promise<void> {
+    await this.close()
+    this.#watch = undefined
+  }
   async close(): Promise<void> {
     await this.#watch?.close().catch(() => {})
   }

@@ -4,7 +4,7 @@
 import { nameBytes, negativeErrno } from '../../base/mod.ts'
 import { ImageFeature, type ObjectStates } from '../../ceph/encoding/mod.ts'
 import { absent, isCode, objectCount, type Striping } from '../../librados/mod.ts'
-import { type CallOptions, type IoCtx, RadosError, type SnapContext } from '../../librados/types.ts'
+import { type CallOptions, type ClientCache, type IoCtx, RadosError, type SnapContext } from '../../librados/types.ts'
 import { upgradeClone } from '../records/children.ts'
 import { encodeU64 } from '../records/encoding.ts'
 import { checkChangeable, type FeatureName, FLAG_FAST_DIFF_INVALID, FLAG_OBJECT_MAP_INVALID } from '../records/features.ts'
@@ -116,6 +116,7 @@ export class ImageSession {
       await session.close()
       throw error
     }
+    io.client.caches?.add(session.#asCache)
     return session
   }
 
@@ -160,6 +161,20 @@ export class ImageSession {
   }
 
   // --- what others do ---
+
+  /** A state has neither its lock nor its watch: whoever opened the image there would wait for them to time out, and then shut this client out. */
+  readonly #asCache: ClientCache = {
+    flush: () => this.#lock.release().then(() => this.peers.unwatch()),
+    resume: () => this.#watchLost(new RadosError('ENOTCONN', 'a state was taken')),
+    drop: () => {
+      this.#dead ??= new RadosError(
+        'ESHUTDOWN',
+        `image ${this.spec}: the cluster has been reset or restored since it was opened: open it again`,
+      )
+      this.io.client.caches?.delete(this.#asCache)
+      void this.peers.unwatch()
+    },
+  }
 
   async #watchLost(error: RadosError): Promise<void> {
     if (this.#closed) return
@@ -429,6 +444,7 @@ export class ImageSession {
     if (this.#closed) return
     await this.gate.drained()
     this.#closed = true
+    this.io.client.caches?.delete(this.#asCache)
     if (!this.#dead) await this.#lock.release().catch(() => {})
     await this.peers.close()
     this.#resized.clear()

@@ -9,6 +9,7 @@ import type { FSMap, MdsInfo } from '../../../maps/mod.ts'
 import type { Message, Messenger, Session } from '../../../msg/mod.ts'
 import type { ClusterPort } from '../cluster-port.ts'
 import { codeOf, Errno, throwIfAborted } from '../errors.ts'
+import { sendReconnect } from './reconnect.ts'
 import { Trust } from './trust.ts'
 import type { Reply, Request, SessionHandlers } from './types.ts'
 import { UnsafeChanges, type Voucher } from './unsafe.ts'
@@ -17,8 +18,6 @@ import { anActiveMds, Waits, whereItRuns } from './waits.ts'
 /** Requests sent and unanswered; more wait their turn. */
 const REQUESTS_IN_FLIGHT_MAX = 256
 const REQUESTS_QUEUED_MAX = 100_000
-/** Caps reported in one message of a reconnect. */
-const RECONNECT_CAPS_MAX = 1000
 const RETRY_MS = 100
 const RENEW_MS_MAX = 3000
 const DEFAULT_TIMEOUT_MS = 60_000
@@ -297,7 +296,8 @@ export class MdsSession {
     this.#openSeq = this.#trust.sent()
     if (this.#mayHaveSession) {
       this.#state = 'reconnecting'
-      this.#sendReconnect(this.#session)
+      const client = { radosAddr: this.#port.radosAddr, clientId: this.#clientId }
+      sendReconnect(this.#session, client, this.#handlers.reconnectState(), this.#unsafe.reconnect())
     } else {
       this.#state = 'opening'
       this.#mayHaveSession = true
@@ -308,18 +308,6 @@ export class MdsSession {
         fs: this.#map?.fs(this.#fscid)?.name ?? '',
         metadata: { entity_id: name, client: 'sepiola', ...whereItRuns(this.#port.env) },
       })
-    }
-  }
-  #sendReconnect(session: Session): void {
-    const { caps, locks } = this.#handlers.reconnectState()
-    const { radosAddr } = this.#port
-    const unsafe = this.#unsafe.reconnect()
-    for (let at = 0; ; at += RECONNECT_CAPS_MAX) {
-      const last = at + RECONNECT_CAPS_MAX >= caps.length
-      const part = caps.slice(at, at + RECONNECT_CAPS_MAX)
-      const rest = last ? { locks, unsafe } : {}
-      session.send('ClientReconnect', { caps: part, ...rest, radosAddr, last, clientId: this.#clientId })
-      if (last) return
     }
   }
   #leave(): void {
@@ -475,6 +463,11 @@ export class MdsSession {
     this.#retryTimer?.cancel()
   }
 
+  /** Ends it without a word: no MDS knows it any more. */
+  abandon(why: string): void {
+    this.#die(new Errno('ESHUTDOWN', why))
+    void this.#messenger.close()
+  }
   /** Ends the session in order; what was flushed before stays. */
   async close(timeoutMs: number): Promise<void> {
     // The MDS may have made the session already. It holds nothing yet, so no answer is waited for.

@@ -23,6 +23,8 @@ export interface MonPeer {
 /** What a service may know of the world, passed into every call. */
 export interface MonContext {
   readonly nowMs: number // wall clock, for stamps in maps and logs
+  /** By a test: time has passed in which nothing could be done. */
+  readonly isClockMoved?: boolean | undefined
   readonly monotonicMs: number // for intervals
   readonly name: string // this monitor, "a"
   /** What is known of its host, by Ceph's names. */

@@ -52,7 +52,9 @@ export function* checkScrubs({ map, pgmap, context }: HealthInputs): Generator<C
     views.flatMap(({ id, pg, report }) => {
       const lastMs = (isDeep ? report?.scrub?.lastDeepScrubMs : report?.scrub?.lastScrubMs) ?? 0
       const intervalMs = scrubIntervalMs(map.pools.get(pg.pool), isDeep ? 'deep_scrub_interval' : 'scrub_max_interval', defaultMs)
-      if (ratio === 0 || lastMs === 0 || context.nowMs - lastMs <= intervalMs * (1 + ratio)) return []
+      // Nothing is scrubbed in a saved state, or while a clock leaps.
+      const sinceMs = context.isClockMoved ? 0 : context.nowMs - Math.max(lastMs, options.get('mon_restored_ms'))
+      if (ratio === 0 || lastMs === 0 || sinceMs <= intervalMs * (1 + ratio)) return []
       return [`pg ${id} not ${isDeep ? 'deep-' : ''}scrubbed since ${stamp(lastMs)}`]
     })
   const scrub = late(false, options.get('osd_scrub_max_interval_ms'), options.get('mon_warn_pg_not_scrubbed_ratio'))

@@ -1,0 +1,20 @@
+// The messages that tell an MDS which has taken over what a client holds.
+import type { Session } from '../../../msg/mod.ts'
+import type { SessionHandlers } from './types.ts'
+import type { UnsafeChanges } from './unsafe.ts'
+
+/** Caps reported in one message. */
+const CAPS_MAX = 1000
+
+export function sendReconnect(
+  session: Session,
+  client: { readonly radosAddr: string; readonly clientId: number },
+  { caps, locks }: ReturnType<SessionHandlers['reconnectState']>,
+  unsafe: ReturnType<UnsafeChanges['reconnect']>,
+): void {
+  for (let at = 0; ; at += CAPS_MAX) {
+    const last = at + CAPS_MAX >= caps.length
+    session.send('ClientReconnect', { caps: caps.slice(at, at + CAPS_MAX), ...(last ? { locks, unsafe } : {}), ...client, last })
+    if (last) return
+  }
+}
