@@ -3,22 +3,23 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { performance } from 'node:perf_hooks'
 import { SepiolaError, silentLogger } from '../src/base/mod.ts'
-import { createNodeEnv } from '../src/env/node/mod.ts'
-import { Awaited, Rados, RadosError } from '../src/librados/mod.ts'
+import { anchor, createNodeEnv } from '../src/env/node/mod.ts'
+import { Awaited, type Rados } from '../src/librados/mod.ts'
 import { bringUp, type Risen } from './bring-up/bring-up.ts'
 import { describeMissing, namesOf } from './bring-up/missing-daemons.ts'
 import { shareImages } from './bring-up/share-images.ts'
-import { allActive, allClean, type ClusterStatus, describe } from './bring-up/status.ts'
-import { inlineRunner } from './daemons/inline-runner.ts'
+import { allActive, type ClusterStatus, describe } from './bring-up/status.ts'
+import { Connections } from './connections.ts'
+import { inlineRunner, isInlineRunner } from './daemons/inline-runner.ts'
 import { processRunner } from './daemons/process-runner.ts'
 import { type Runner, stopAll } from './daemons/runner.ts'
 import { checkDashboard, chooseSettings, type DashboardAccess } from './dashboard/settings.ts'
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from './directory/ceph-files.ts'
 import { type Claim, claimDirectory } from './directory/claim.ts'
-import { clientCredentials } from './directory/identity.ts'
+import type { AdminCommand } from './directory/keys.ts'
 import {
   abandonCreation,
   type ClusterLayout,
@@ -31,13 +32,16 @@ import {
 } from './directory/layout.ts'
 import { disown, own } from './directory/owner.ts'
 import { type DaemonState, isAlive } from './directory/states.ts'
-import { clientTls, daemonTls } from './directory/tls.ts'
+import { daemonTls } from './directory/tls.ts'
 import { type Variables, variablesOf } from './environment.ts'
 import { faultAdvice } from './faults/advice.ts'
 import type { Faults } from './faults/injected.ts'
 import type { Partition } from './faults/partitions.ts'
 import { checkS3Faults } from './faults/s3-faults.ts'
+import { Lifeline } from './lifeline.ts'
 import { addOsd, addServer } from './machines/grow.ts'
+import { makeFromState, type Origin } from './restore/start-from.ts'
+import { States } from './restore/states.ts'
 import { type S3Access, s3Access } from './s3.ts'
 import { awaitMonitor } from './setup/monitors.ts'
 import { type ClusterOptions, registerClasses } from './setup/options.ts'
@@ -46,6 +50,10 @@ import { isPortTaken } from './setup/ports.ts'
 import { type Prepared, prepare } from './setup/prepare.ts'
 import { rebuildMonitor } from './setup/rebuild-monitor.ts'
 import type { SeedsOptions, SimulatedRun, Simulation, SimulationOptions } from './simulation/types.ts'
+import type { ClusterState } from './state/state.ts'
+import { type ClusterClock, MovableClock } from './time/clock.ts'
+import { dueWork, LANES } from './time/daemons.ts'
+import { waitForClean, watchDaemons } from './waiting.ts'
 
 /** Temporary directories of clusters inside this process: nobody else takes them away when it ends without `stop`. */
 const leftAtExit = new Set<string>()
@@ -65,17 +73,17 @@ function emitWarning(text: string): void {
   process.emitWarning(first, { type: 'SepiolaWarning', detail: rest.join('\n') })
 }
 
-/**
- * As a server does, a running cluster keeps its program alive until `stop()`. However the program ends, its daemons end with it, unless it has
- * let go of them (`disconnect`).
- */
+/** However the program ends, its daemons end with it, unless it has let go of them (`disconnect`). Whether it may end is up to `keepAlive`. */
 export class Cluster implements AsyncDisposable {
   readonly dir: string
   readonly #layout: () => ClusterLayout
   readonly mode: 'inline' | 'processes'
   readonly #runner: Runner
   readonly #temporary: boolean
-  #admin: Promise<Rados> | undefined
+  readonly #lifeline: Lifeline
+  readonly #clock: MovableClock | undefined
+  readonly #connections: Connections
+  readonly #states: States
   #dashboard: RunningDashboard | undefined
   /** Ends what is still being started. */
   readonly #givenUp = new AbortController()
@@ -94,13 +102,24 @@ export class Cluster implements AsyncDisposable {
     this.mode = options.mode ?? 'inline'
     this.#temporary = options.dir === undefined
     const log = options.log ?? silentLogger
-    this.#runner =
-      this.mode === 'processes'
-        ? processRunner(dir, this.#layout)
-        : inlineRunner(createNodeEnv({ logger: log, tls: daemonTls(dir, layout) }), dir, this.#layout, {
-            onFatal: (name, error) => log.error({ daemon: name, err: error.message }, 'daemon failed'),
-            onS3Event: options.onS3Event,
-          })
+    const lifeline = new Lifeline(options)
+    const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout), isBackground: !lifeline.isForGood })
+    const clock = this.mode === 'inline' ? new MovableClock(env, options.now ?? (() => Date.now()), () => dueWork(this.#runner)) : undefined
+    this.#lifeline = lifeline
+    this.#clock = clock
+    this.#runner = clock
+      ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, {
+          onFatal: (name, error) => log.error({ daemon: name, err: error.message }, 'daemon failed'),
+          onEvent: options.onS3Event,
+          beforeRequest: () => {
+            lifeline.touch()
+            return clock.moving
+          },
+        })
+      : processRunner(dir, this.#layout)
+    const host = { dir, layout: this.#layout, signal: this.#givenUp.signal, clock }
+    this.#connections = new Connections({ ...host, lifeline })
+    this.#states = new States({ ...host, env, isTemporary: this.#temporary, runner: this.#runner, connections: this.#connections })
     if (this.mode === 'processes') own(dir, this.#temporary)
     else if (this.#temporary) removeAtExit(dir)
   }
@@ -141,19 +160,25 @@ export class Cluster implements AsyncDisposable {
     let claim: Claim | undefined
     let prepared: Prepared | undefined
     let cluster: Cluster | undefined
+    let origin: Origin | undefined
     let ran = false
     // Neither the daemons' processes nor an Env's timers keep a program alive that waits for the cluster.
-    const keepAlive = setInterval(() => {}, 1 << 30)
+    anchor.hold()
     try {
       claim = await claimDirectory(env.disk, dir)
+      origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
       cluster = new Cluster(dir, prepared, options)
+      if (origin?.osds && isInlineRunner(cluster.#runner)) cluster.#runner.startFrom(origin.osds)
+      if (origin && cluster.#clock) cluster.#clock.offsetMs = origin.source.head.clockOffsetMs
       await cluster.#startDashboard(options)
       const risen = await bringUp(cluster.#rising(), prepared, options, () => {
         ran = true
       })
       await shareImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
+      if (risen.status) await cluster.#states.started(origin?.source)
+      cluster.#lifeline.touch()
       cluster.startedInMs = performance.now() - startedAt
       cluster.startedHealth = risen.status?.health.status ?? 'NO_QUORUM'
       cluster.#warn(risen, options.onWarning ?? emitWarning)
@@ -161,13 +186,14 @@ export class Cluster implements AsyncDisposable {
     } catch (error) {
       await cluster?.stop().catch(() => {})
       if (options.dir === undefined) rmSync(dir, { recursive: true, force: true })
+      else if (origin) abandonCreation(dir)
       else if (prepared && !ran) takeBack(dir, prepared)
       const faults = cluster ? faultAdvice(dir, cluster.#runner) : []
       if (faults.length === 0 || !(error instanceof SepiolaError)) throw error
       throw new SepiolaError(error.code, [error.message, ...faults].join('\n'), { cause: error })
     } finally {
       await claim?.release()
-      clearInterval(keepAlive)
+      anchor.release()
     }
   }
 
@@ -193,7 +219,7 @@ export class Cluster implements AsyncDisposable {
       start: (name) => this.#start(name),
       states: () => this.daemons(),
       status: () => this.status(),
-      command: (args, data) => this.#command(args, data),
+      command: this.#command,
     }
   }
   #warn({ status, missing, waiting }: Risen, tell: (text: string) => void): void {
@@ -213,16 +239,7 @@ export class Cluster implements AsyncDisposable {
     await started.finally(() => this.#starting.delete(started))
   }
 
-  /** A command as client.admin; resolves with its output. @throws RadosError. */
-  async #command(args: Readonly<Record<string, unknown>>, data?: Uint8Array): Promise<Uint8Array> {
-    this.#admin ??= this.#connect(this.#givenUp.signal).catch((error) => {
-      this.#admin = undefined // the next command tries again
-      throw error
-    })
-    const { rc, outs, out } = await (await this.#admin).monCommand(args, data)
-    if (rc < 0) throw RadosError.of(rc, `${String(args['prefix'])}: ${outs}`)
-    return out
-  }
+  readonly #command: AdminCommand = (args, data) => this.#connections.command(args, data)
 
   /** Of the first gateway that runs; `new S3Client(cluster.s3.client)` connects to it. @throws SepiolaError ENOENT without any. */
   get s3(): S3Access {
@@ -258,23 +275,39 @@ export class Cluster implements AsyncDisposable {
     return this.layout.monHosts
   }
 
-  /** A librados connection of its own, as client.admin; the caller closes it. */
-  connect(): Promise<Rados> {
-    return this.#connect()
+  /** The time of a cluster inside this process. @throws SepiolaError EINVAL for daemons in processes of their own. */
+  get clock(): ClusterClock {
+    if (!this.#clock)
+      throw new SepiolaError('EINVAL', "daemons in processes of their own go by the machine's clock: start with mode 'inline'")
+    return this.#clock
   }
-  #connect(signal?: AbortSignal): Promise<Rados> {
-    return Rados.connect({
-      monHosts: [...this.layout.monHosts],
-      ...clientCredentials(this.dir, this.layout),
-      tls: clientTls(this.dir, this.layout),
-      signal,
-    })
+
+  /** A librados connection of its own, as client.admin and on the cluster's clock; the caller closes it. */
+  connect(): Promise<Rados> {
+    return this.#connections.connect()
   }
 
   /** `ceph status --format json`. */
-  async status(): Promise<ClusterStatus> {
-    const out = await this.#command({ prefix: 'status', format: 'json' })
-    return JSON.parse(new TextDecoder().decode(out)) as ClusterStatus
+  status(): Promise<ClusterStatus> {
+    return this.#connections.status()
+  }
+
+  /** The cluster as it is now: data, pools, users, keys, settings, and how far its clock has been moved. Unless it is inline and in memory, its daemons restart. */
+  snapshot(): Promise<ClusterState> {
+    return this.#lifeline.during(() => this.#states.snapshot())
+  }
+
+  /**
+   * Puts the cluster back to a state, its own or another's, with every daemon running and no fault. Addresses stay; S3 clients, connections and mounts go on.
+   * @param state or the file that one was saved to. @throws SepiolaError ENOENT, EINVAL, EIO (the file): nothing has changed then.
+   */
+  restore(state: ClusterState | string): Promise<void> {
+    return this.#lifeline.during(() => this.#states.restore(state))
+  }
+
+  /** Empties it: pools, buckets, files and users go, but for those that it started with (`buckets`, `users`, `from`). Otherwise as `restore`. */
+  reset(): Promise<void> {
+    return this.#lifeline.during(() => this.#states.reset())
   }
 
   daemons(): DaemonState[] {
@@ -283,12 +316,12 @@ export class Cluster implements AsyncDisposable {
 
   /** Ends a daemon at once, as `kill -9`. @throws SepiolaError EINVAL, ESHUTDOWN. */
   async kill(daemon: string, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
-    await this.#runner.kill(this.#known(daemon), signal)
+    await this.#lifeline.during(() => this.#runner.kill(this.#known(daemon), signal))
   }
 
   /** Starts a daemon that is down. */
   async start(daemon: string): Promise<void> {
-    await this.#runner.start(this.#known(daemon))
+    await this.#lifeline.during(() => this.#runner.start(this.#known(daemon)))
   }
 
   /**
@@ -296,29 +329,29 @@ export class Cluster implements AsyncDisposable {
    * @throws SepiolaError EINVAL for a place that cannot be.
    */
   async addOsd(place: OsdPlace = {}): Promise<string> {
-    const { name } = await addOsd(this.dir, place, (args) => this.#command(args))
-    await this.#runner.start(name)
+    const { name } = await addOsd(this.dir, place, this.#command)
+    await this.#lifeline.during(() => this.#runner.start(name))
     return name
   }
 
   /** Makes one more monitor, metadata server or gateway and starts it; the first metadata server brings the file system. @returns its name. */
   async addServer(kind: 'mon' | 'mds' | 'rgw'): Promise<string> {
     if (!['mon', 'mds', 'rgw'].includes(kind)) throw new SepiolaError('EINVAL', `a server is mon, mds or rgw, not ${JSON.stringify(kind)}`)
-    const name = await addServer(this.dir, kind, (args) => this.#command(args))
-    await this.#runner.start(name)
-    if (kind === 'mon') await awaitMonitor((args) => this.#command(args), parseDaemonId(name).id)
+    const name = await addServer(this.dir, kind, this.#command)
+    await this.#lifeline.during(() => this.#runner.start(name))
+    if (kind === 'mon') await awaitMonitor(this.#command, parseDaemonId(name).id)
     return name
   }
 
   /** Makes the store of a monitor anew that cannot start, and starts it: it learns all from the others. @throws SepiolaError EINVAL, EBUSY. */
   async rebuildMonitor(monitor: string): Promise<void> {
-    await rebuildMonitor(this.dir, this.#known(monitor), (args) => this.#command(args))
-    await this.#runner.start(monitor)
+    await rebuildMonitor(this.dir, this.#known(monitor), this.#command)
+    await this.#lifeline.during(() => this.#runner.start(monitor))
   }
 
   /** Ends a daemon in order. */
   async stopDaemon(daemon: string): Promise<void> {
-    await this.#runner.stop(this.#known(daemon))
+    await this.#lifeline.during(() => this.#runner.stop(this.#known(daemon)))
   }
 
   /** Freezes a daemon: it keeps its connections and answers nothing. */
@@ -355,38 +388,13 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Resolves once all running OSDs are up and every PG is active+clean. @throws SepiolaError ETIMEDOUT with the last status. */
-  async waitForClean({ timeoutMs = 60_000 }: { timeoutMs?: number } = {}): Promise<void> {
-    const deadline = performance.now() + timeoutMs
-    let last: ClusterStatus | undefined
-    let running = 0
-    while (performance.now() < deadline) {
-      last = await this.status()
-      running = this.daemons().filter((d) => d.name.startsWith('osd.') && d.pid !== undefined && d.state !== 'paused').length
-      if (last.osdmap.num_up_osds === running && allClean(last)) return
-      await sleep(50)
-    }
-    const up = last?.osdmap.num_up_osds ?? running
-    const unnoticed = up === running ? '' : `; ${running} OSDs run, and the monitors have yet to notice`
-    throw new SepiolaError(
-      'ETIMEDOUT',
-      `the cluster is not clean after ${timeoutMs} ms: ${last ? describe(last) : 'no answer'}${unnoticed}`,
-    )
+  waitForClean({ timeoutMs = 60_000 }: { timeoutMs?: number } = {}): Promise<void> {
+    return waitForClean(this, timeoutMs)
   }
 
   /** Tells of each daemon whose state changes until the signal aborts (false) or all daemons have been stopped in order (true). */
-  async watch(signal: AbortSignal, onChange: (daemon: DaemonState) => Promise<void>): Promise<boolean> {
-    const seen = new Map(this.daemons().map((d) => [d.name, d.state]))
-    while (!signal.aborted) {
-      await sleep(1000, undefined, { signal }).catch(() => {})
-      if (signal.aborted) break
-      const states = this.daemons()
-      if (states.every((d) => d.state === 'stopped')) return true
-      for (const daemon of states) {
-        if (seen.get(daemon.name) !== daemon.state) await onChange(daemon)
-        seen.set(daemon.name, daemon.state)
-      }
-    }
-    return false
+  watch(signal: AbortSignal, onChange: (daemon: DaemonState) => Promise<void>): Promise<boolean> {
+    return watchDaemons(this, signal, onChange)
   }
 
   /** Writes a line to the cluster's log. */
@@ -397,19 +405,19 @@ export class Cluster implements AsyncDisposable {
   /** Lets go of the cluster: its processes go on when this program has ended, until `sepiola down`. */
   async disconnect(): Promise<void> {
     if (this.mode === 'processes') disown(this.dir)
-    await this.#closeAdmin()
-  }
-  async #closeAdmin(): Promise<void> {
-    const admin = this.#admin
-    this.#admin = undefined
-    await admin?.then((rados) => rados.close()).catch(() => {})
+    await this.#connections.closeAdmin()
+    if (this.mode === 'processes') this.#lifeline.cut()
   }
 
   /** Stops every daemon in order: gateways, metadata servers, OSDs, monitors. A temporary directory goes too. */
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
+    return this.#lifeline.during(() => this.#stop()).finally(() => this.#lifeline.cut())
+  }
+  async #stop(): Promise<void> {
     this.#givenUp.abort()
     await this.#dashboard?.stop()
-    await this.#closeAdmin()
+    await this.#connections.closeAdmin()
+    await this.#states.idle
     await Promise.allSettled(this.#starting)
     await stopAll(this.layout, this.#runner)
     Awaited.letGoOf(this.layout.fsid)

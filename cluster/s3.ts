@@ -19,6 +19,8 @@ export interface S3ClientSettings {
 /** AWS's SDK takes this as well. */
 export interface S3Access extends S3ClientSettings {
   readonly client: S3ClientSettings
+  /** The same for each of `users`, by uid. */
+  readonly users: Readonly<Record<string, S3ClientSettings>>
   /** The credentials once more, for other programs. */
   readonly accessKeyId: string
   readonly secretAccessKey: string
@@ -43,5 +45,6 @@ export function s3Access(dir: string, { rgws: [gateway], s3 }: ClusterLayout): S
     forcePathStyle: true,
     ...(isOwnAuthority ? { requestHandler: { httpsAgent: { ca: readFileSync(caFile, 'utf8') } }, expectContinueHeader: false } : {}),
   }
-  return { ...client, client, accessKeyId, secretAccessKey, ...(isOwnAuthority ? { caFile } : {}) }
+  const users = Object.fromEntries((s3.users ?? []).map(({ uid, ...credentials }) => [uid, { ...client, credentials }]))
+  return { ...client, client, users, accessKeyId, secretAccessKey, ...(isOwnAuthority ? { caFile } : {}) }
 }

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { type AdminCommand, askMonitors, ensureKey } from '../directory/keys.ts'
@@ -39,6 +40,7 @@ export interface Risen {
 }
 
 const LOOK_EVERY_MS = 100
+const QUICK_LOOKS = 25
 /** For how long nothing may change before a cluster counts as being as well as it will get. */
 const SETTLED_MS = 2000
 /** For how long monitors may take to answer where most of the directory's are missing: those may have been removed. */
@@ -176,7 +178,7 @@ class Start {
       await Promise.all(mons)
       await this.#followMonitors()
       await tellChanges(rising, this.#prepared, rising.command)
-      if (before.store === 'memory') await renewFileSystems(rising.command)
+      if (before.store === 'memory' && !this.#prepared.isRestored) await renewFileSystems(rising.command)
     }
     const there = new Set(daemonsOf(rising.layout).map(({ name }) => name))
     const others = all.filter(({ name, kind }) => kind !== 'mon' && there.has(name))
@@ -189,6 +191,7 @@ class Start {
     const rising = this.#rising
     let last: ClusterStatus | undefined
     let held: { readonly outlook: Outlook; readonly since: number } | undefined
+    let looks = 0
     while (performance.now() < this.#deadline && !this.#isOver) {
       last = await rising.status()
       const absent = this.#absent()
@@ -201,7 +204,8 @@ class Start {
         if (outlook === 'useless') throw cannotServe(rising, absent, 'no data can be served')
       }
       this.#given.onProgress?.(describe(last))
-      await sleep(25)
+      // Daemons inside this process are well within a few looks, and a program waits for each.
+      await sleep(rising.isInline && looks++ < QUICK_LOOKS ? 4 : 25)
     }
     if (last && this.#prepared.before && isServing(last)) return last
     const absent = this.#absent()

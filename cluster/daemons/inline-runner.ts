@@ -1,14 +1,14 @@
 import { hostPort, SepiolaError } from '../../src/base/mod.ts'
-import type { Env } from '../../src/env/mod.ts'
-import type { S3EventListener } from '../../src/rgw/mod.ts'
-import { type ClusterLayout, daemonsByAddress, daemonsOf, parseDaemonId } from '../directory/layout.ts'
+import type { Env, Kv } from '../../src/env/mod.ts'
+import type { DiskImage } from '../../src/store/mod.ts'
+import { type ClusterLayout, type DaemonKind, daemonsByAddress, daemonsOf, parseDaemonId } from '../directory/layout.ts'
 import { removePidFile, writePidFile } from '../directory/states.ts'
 import { type FaultControl, type Faults, faultTexts, injectable } from '../faults/injected.ts'
 import { killable } from '../faults/killable.ts'
 import { type Partition, type PartitionControl, partitionable } from '../faults/partitions.ts'
 import { leftOf, stored, usesWith } from '../faults/s3-faults.ts'
 import type { Runner } from './runner.ts'
-import { type RunningDaemon, startDaemon } from './start.ts'
+import { type InlineParts, type Inside, type RunningDaemon, startDaemon } from './start.ts'
 
 interface InlineDaemon {
   readonly running: RunningDaemon
@@ -19,17 +19,33 @@ interface InlineDaemon {
 }
 
 /** What daemons inside this process tell whoever has started them. */
-export interface InlineListeners {
+export interface InlineListeners extends Pick<InlineParts, 'onEvent' | 'beforeRequest'> {
   onFatal(name: string, error: Error): void
-  readonly onS3Event?: S3EventListener | undefined
 }
 
-export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout, listeners: InlineListeners): Runner {
+export interface InlineRunner extends Runner {
+  /** Of the daemons that run. */
+  insides(): ReadonlyMap<string, Inside>
+  /** The store of a monitor that runs, also while it is paused or its disk fails. */
+  kvOf(monitor: string): Kv | undefined
+  /** These OSDs begin their next life with data. */
+  startFrom(osds: ReadonlyMap<string, { readonly image: DiskImage }>): void
+}
+export const isInlineRunner = (runner: Runner): runner is InlineRunner => runner.isInline
+
+export function inlineRunner(
+  envOf: (kind: DaemonKind) => Env,
+  dir: string,
+  layout: () => ClusterLayout,
+  listeners: InlineListeners,
+): InlineRunner {
   const daemons = new Map<string, InlineDaemon>()
   /** How those ended that could not go on. */
   const failed = new Map<string, string>()
   let partition: Partition = []
   const faults = new Map<string, Faults>()
+  const stores = new Map<string, Kv>()
+  let firstData = new Map<string, { readonly image: DiskImage }>()
   const held = (name: string): InlineDaemon => {
     const daemon = daemons.get(name)
     if (!daemon) throw new SepiolaError('ESHUTDOWN', `${name} is not running`)
@@ -47,7 +63,14 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
     async start(name, signal): Promise<void> {
       if (daemons.has(name)) throw new SepiolaError('EEXIST', `${name} is already running`)
       failed.delete(name)
-      const life = killable(env)
+      const id = parseDaemonId(name)
+      const env = envOf(id.kind)
+      const open: Env['kv']['open'] = async (path, options) => {
+        const kv = await env.kv.open(path, options)
+        stores.set(name, kv)
+        return kv
+      }
+      const life = killable({ ...env, kv: { open } })
       const injected = injectable(life.env, name)
       injected.set(faults.get(name) ?? {})
       const control = partitionable(injected.env, name, (to) => daemonsByAddress(layout()).get(hostPort(to)))
@@ -60,7 +83,10 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
         listeners.onFatal(name, error)
       }
       const daemonEnv = { ...injected.env, network: control.network }
-      const starting = startDaemon(daemonEnv, dir, layout(), parseDaemonId(name), onFatal, listeners.onS3Event, signal)
+      const { onEvent, beforeRequest } = listeners
+      const parts = { onEvent, beforeRequest, givenUp: signal, image: firstData.get(name)?.image }
+      firstData.delete(name)
+      const starting = startDaemon(daemonEnv, dir, layout(), id, onFatal, parts)
       const running = await unlessGivenUp(name, starting, signal).catch(async (error: Error) => {
         failed.set(name, `could not start: ${error.message}`)
         await life.kill()
@@ -86,8 +112,7 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
       const daemon = held(name)
       if (signal === 'SIGTERM') return this.stop(name)
       daemons.delete(name)
-      await daemon.running.abandon?.()
-      await daemon.life.kill()
+      await Promise.all([daemon.running.abandon?.(), daemon.life.kill()])
       removePidFile(dir, name)
     },
     async pause(name): Promise<void> {
@@ -103,6 +128,11 @@ export function inlineRunner(env: Env, dir: string, layout: () => ClusterLayout,
     async partition(next): Promise<void> {
       partition = next
       for (const { control } of daemons.values()) control.set(partition)
+    },
+    insides: () => new Map([...daemons].map(([name, { running }]) => [name, running.inside])),
+    kvOf: (monitor) => (daemons.has(monitor) ? stores.get(monitor) : undefined),
+    startFrom(osds): void {
+      firstData = new Map(osds)
     },
     partitioned: () => partition,
     async inject(name, next): Promise<void> {

@@ -35,7 +35,9 @@ export async function mkfsIfNew(env: Env, dir: string, layout: ClusterLayout, { 
   if (kind === 'mon') {
     const { monmap, keyring, hasForgotten } = JSON.parse(readFileSync(request, 'utf8')) as MonitorSeed
     const { mkfsMonitor } = await import('../../src/mon/mod.ts')
-    await mkfsMonitor({ env, dataDir, name: id, monmap, keyring: parseKeyring(keyring), initialConfig: layout.options, hasForgotten })
+    // In the monitors' configuration these would hide the next restore.
+    const { mon_restored_ms: _mon, mds_restored_ms: _mds, ...initialConfig } = layout.options
+    await mkfsMonitor({ env, dataDir, name: id, monmap, keyring: parseKeyring(keyring), initialConfig, hasForgotten })
   }
   const osd = kind === 'osd' ? layout.osds.find((one) => String(one.id) === id) : undefined
   if (osd) {

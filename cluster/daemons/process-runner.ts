@@ -1,4 +1,5 @@
 // The runner of daemons that have a process each.
+import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { signalTaken, statusOf } from '../../src/env/node/mod.ts'

@@ -1,5 +1,7 @@
 // Daemons as processes of their own: starting, signalling and ending them.
+
 import { closeSync, openSync, rmSync, writeSync } from 'node:fs'
+import { performance } from 'node:perf_hooks'
 import { fileURLToPath } from 'node:url'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { isRunning, type ProcessName, type Receiver, sendSignal, signalIn, startInBackground } from '../../src/env/node/mod.ts'

@@ -24,9 +24,14 @@ export interface Runner {
   states(): DaemonState[]
 }
 
-/** The dashboard's process, gateways and metadata servers first, so that they finish with the cluster still there; monitors last. */
+/** With the dashboard's process. */
 export async function stopAll(layout: ClusterLayout, runner: Runner): Promise<void> {
   await runner.stop(DASHBOARD)
+  await stopDaemons(layout, runner)
+}
+
+/** Gateways and metadata servers first, so that they finish with the cluster still there; monitors last. */
+export async function stopDaemons(layout: ClusterLayout, runner: Runner): Promise<void> {
   const daemons = daemonsOf(layout)
   for (const kinds of [['rgw', 'mds'], ['osd'], ['mon']]) {
     await Promise.all(daemons.filter((d) => kinds.includes(d.kind)).map(({ name }) => runner.stop(name)))

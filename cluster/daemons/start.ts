@@ -1,16 +1,36 @@
 // Starts one daemon of a cluster directory in this process, on whatever Env it is given. A process loads what its kind of daemon needs, and no more.
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import type { Rgw, S3EventListener } from '../../src/rgw/mod.ts'
+import type { Mds } from '../../src/mds/mod.ts'
+import type { Rewinder } from '../../src/osd/mod.ts'
+import type { Rgw, RgwOptions } from '../../src/rgw/mod.ts'
+import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { crushLocation, readKey } from '../directory/identity.ts'
 import { type ClusterLayout, type DaemonId, hasJoined, isAmongOthers, paths } from '../directory/layout.ts'
 import { daemonTls, s3Tls } from '../directory/tls.ts'
 import { followAsClient, followAsMonitor } from './follow-others.ts'
 import { mkfsIfNew } from './mkfs.ts'
 
+/** Of a daemon, by its kind: what states and the clock need of one inside this process. */
+export interface Inside {
+  readonly mon?: { readonly lastCommitted: number }
+  /** With its data in memory. */
+  readonly osd?: Rewinder
+  readonly mds?: Pick<Mds, 'hasHadClients' | 'isJournaled' | 'state'>
+  readonly rgw?: Pick<Rgw, 'isReady' | 'comeToRest' | 'renew' | 'store'>
+}
+
+/** For a daemon inside the process of whoever starts it. */
+export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'beforeRequest' | 'givenUp'> {
+  /** An OSD in memory begins with this. */
+  readonly image?: DiskImage | undefined
+}
+
 export interface RunningDaemon {
+  readonly inside: Inside
   /** Ends in order: what was accepted is durable, peers are told. */
   stop(): Promise<void>
   /** Reads its keyring file again, and goes by the key in it. @throws SepiolaError (the file). */
@@ -34,11 +54,14 @@ async function loadClasses(modules: string): Promise<void> {
   }
 }
 
-/**
- * @param onFatal the daemon cannot go on (a failed store, a broken invariant); its process must end.
- * @param onS3Event of a gateway: hears of every change.
- * @param givenUp the start is given up, and its Env is about to be killed.
- */
+const memoryFiles = () => import('../state/memory-file.ts')
+async function diskOf(dir: string, osd: string, image: DiskImage | undefined): Promise<MemoryDisk> {
+  const { MemoryDisk } = await import('../../src/store/mod.ts')
+  if (image) return MemoryDisk.from(image)
+  return existsSync(paths.memory(dir, osd)) ? (await memoryFiles()).takeMemoryFile(dir, osd) : new MemoryDisk()
+}
+
+/** @param onFatal the daemon cannot go on (a failed store, a broken invariant); its process must end. */
 export async function startDaemon(...given: Parameters<typeof startOne>): Promise<RunningDaemon> {
   const [base, dir, layout, ...rest] = given
   // Machines may have one hostname.
@@ -58,8 +81,7 @@ async function startOne(
   layout: ClusterLayout,
   daemon: DaemonId,
   onFatal: (error: Error) => void,
-  onS3Event?: S3EventListener,
-  givenUp?: AbortSignal,
+  { image, ...ofGateway }: InlineParts = {},
 ): Promise<RunningDaemon> {
   const options = new Options(layout.options)
   const log = env.log.child({ daemon: daemon.name })
@@ -73,19 +95,25 @@ async function startOne(
       const tls = daemonTls(dir, layout)
       const certify = tls && (await import('../directory/certificates.ts')).certify
       const monitor = await startMonitor({ env, name: daemon.id, dataDir, places, options, log, grpc: true, tls, certify, onFatal })
-      return endingFirst(followAsMonitor(env, dir, layout, monitor), monitor)
+      return endingFirst(followAsMonitor(env, dir, layout, monitor), {
+        inside: { mon: monitor.daemon },
+        stop: monitor.stop,
+        abandon: monitor.abandon,
+      })
     }
     case 'osd': {
       const self = layout.osds.find((o) => String(o.id) === daemon.id)
       if (!self) throw new SepiolaError('ENOENT', `${daemon.name} is not in this cluster`)
       const secret = readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)
-      const { startOsd } = await import('../../src/osd/mod.ts')
+      const { Rewinder, startOsd } = await import('../../src/osd/mod.ts')
       await loadClasses(options.get('osd_class_modules'))
+      const disk = layout.store === 'memory' ? await diskOf(dir, daemon.name, image) : undefined
       const osd = await startOsd({
         env,
         id: self.id,
         dataDir,
         store: layout.store,
+        ...(disk && { memory: { disk, commitDelayMs: 0 } }),
         monHosts,
         secret,
         host: self.host,
@@ -95,7 +123,14 @@ async function startOne(
         log,
         onFatal,
       })
-      return { stop: () => osd.stop(), useKey: () => osd.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)) }
+      return {
+        inside: disk ? { osd: new Rewinder(osd.daemon, disk) } : {},
+        async stop(): Promise<void> {
+          await osd.stop()
+          if (disk && existsSync(paths.keepMemory(dir, daemon.name))) await (await memoryFiles()).leaveMemoryFile(dir, daemon.name, disk)
+        },
+        useKey: () => osd.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)),
+      }
     }
     case 'mds': {
       const self = layout.mdss.find((m) => m.id === daemon.id)
@@ -103,7 +138,11 @@ async function startOne(
       const secret = readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)
       const { startMds } = await import('../../src/mds/mod.ts')
       const mds = await startMds({ env, name: daemon.id, monHosts, secret, host: self.host, port: self.port, options, log, onFatal })
-      return { stop: () => mds.stop(), useKey: () => mds.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)) }
+      return {
+        inside: { mds },
+        stop: () => mds.stop(),
+        useKey: () => mds.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)),
+      }
     }
     case 'rgw': {
       const self = layout.rgws.find((r) => r.id === daemon.id)
@@ -140,8 +179,7 @@ async function startOne(
         tracer,
         initialUser,
         unsignedIsInitialUser: anonymous,
-        onEvent: onS3Event,
-        givenUp,
+        ...ofGateway,
         buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
         users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({
           uid,
@@ -162,6 +200,7 @@ async function startOne(
       rgw.counters.onChange = () => rados.serviceCounted(() => rgw.counters.dump())
       rgw.counters.onChange()
       return {
+        inside: { rgw },
         async stop(): Promise<void> {
           await rgw.stop()
           await rados.close()

@@ -1,5 +1,7 @@
 // Takes a cluster's directory: one program at a time starts or changes the cluster in it.
+
 import { existsSync, readdirSync, rmdirSync } from 'node:fs'
+import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Disk } from '../../src/env/mod.ts'

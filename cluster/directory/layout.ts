@@ -10,6 +10,7 @@
 //                       the injected faults in force
 //   tls/                authority, certificate and key, if the cluster speaks TLS, and those of the S3 endpoint
 //   log/                a log file per daemon
+//   restoring/          a state on its way in (restoring.ts)
 //   starting            whoever starts or changes the cluster at this moment (claim.ts)
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -140,6 +141,10 @@ export const paths = {
   data: (dir: string, daemon: string) => join(dir, daemon),
   daemonKeyring: (dir: string, daemon: string) => join(dir, daemon, 'keyring'),
   mkfs: (dir: string, daemon: string) => join(dir, daemon, 'mkfs.json'),
+  /** Between two lives of an OSD in memory, for a state: its data, and the request to leave it there. */
+  memory: (dir: string, osd: string) => join(dir, osd, 'memory.state'),
+  keepMemory: (dir: string, osd: string) => join(dir, 'run', `${osd}.keep-memory`),
+  restoring: (dir: string) => join(dir, 'restoring'),
   run: (dir: string) => join(dir, 'run'),
   pid: (dir: string, daemon: string) => join(dir, 'run', `${daemon}.json`),
   /** The status of a process that a signal ended. */

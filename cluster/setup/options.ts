@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { type Logger, OptionError, parseOption, SepiolaError } from '../../src/base/mod.ts'
 import type { ObjectClass } from '../../src/osd/mod.ts'
 import type { S3EventListener } from '../../src/rgw/mod.ts'
+import type { ClusterState } from '../state/state.ts'
 import type { S3User } from './s3-settings.ts'
 import type { Topology } from './topology.ts'
 import type { TlsChoice } from './use-tls.ts'
@@ -72,6 +73,15 @@ export interface ClusterOptions {
   classes?: Readonly<Record<string, ObjectClass>> | readonly string[]
   /** Hosts and racks, and how many OSDs each has, in place of `osds`. */
   topology?: Topology
+  /** A state of `snapshot()`, or the file that one was saved to: the cluster starts as that one was. */
+  from?: ClusterState | string
+  /** The time that `cluster.clock` starts from and follows. Default: `Date.now`, also when fake timers replace it. */
+  now?: () => number
+  /**
+   * Whether the program lives on until `stop()`, as with a server. False: it ends once it has nothing else to do. Default: true if `dir`, a host, a port or
+   * `dashboard` is given, unless it runs under a test runner.
+   */
+  keepAlive?: boolean
   /** How long to wait for HEALTH_OK. Default 60,000 ms. */
   timeoutMs?: number
   onProgress?: (message: string) => void

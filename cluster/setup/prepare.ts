@@ -1,6 +1,7 @@
 // Prepares the cluster of a directory for its start: makes it, or reads it and compares it with the options. Everything is checked before anything is
 // written.
 
+import { existsSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
 import { assertRunsDaemons, commandWord } from '../../src/env/node/mod.ts'
@@ -16,9 +17,11 @@ import {
   hostOf,
   isAmongOthers,
   type JoinedLayout,
+  paths,
   readLayout,
   writeLayout,
 } from '../directory/layout.ts'
+import { finishRestore } from '../directory/restoring.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import { noteAuthority } from '../directory/tls.ts'
 import { checkHostText } from './addresses.ts'
@@ -27,6 +30,7 @@ import { asMachine, checkAmongOthers, checkJoined, checkMachineName, withMachine
 import { type ClusterOptions, checkChoices, daemonOptions, invalid } from './options.ts'
 import { assertPorts } from './ports.ts'
 import { provision } from './provision.ts'
+import { EMPTY_AGAIN } from './renew-file-systems.ts'
 import { checkS3, s3Notes, s3SettingsOf, useS3Tls } from './s3-settings.ts'
 import { placeByTopology } from './topology.ts'
 
@@ -34,6 +38,8 @@ export interface Prepared extends Omit<Changes, 'layout'> {
   readonly layout: ClusterLayout
   /** As it was before; undefined: it is new. */
   readonly before: ClusterLayout | undefined
+  /** OSDs in memory begin with the data of a state. */
+  readonly isRestored?: boolean
 }
 
 /** The checks of options that need no file and no network. @throws SepiolaError EINVAL. */
@@ -51,6 +57,7 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
   if (given.mode === 'processes') assertRunsDaemons()
   const options = daemonOptions(given)
   await checkS3(given)
+  finishRestore(dir)
   const before = hasCluster(dir) ? readLayout(dir) : undefined
   const asked = await withMachineDefaults(given, before)
   const withTls = await checkTls(dir, asked, before)
@@ -66,7 +73,9 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
   if (isAmongOthers(dir, before)) checkAmongOthers(before, next, asked)
   await assertPorts(next)
   if (JSON.stringify(next) !== JSON.stringify(before)) writeLayout(dir, next)
-  return { ...changes, notes: [...changes.notes, ...s3Notes(next), ...cephNotes(next)], layout: await withTls(next), before }
+  const isRestored = asked.from !== undefined || before.osds.some(({ id }) => existsSync(paths.memory(dir, `osd.${id}`)))
+  const notes = [...changes.notes.filter((note) => !isRestored || note !== EMPTY_AGAIN), ...s3Notes(next), ...cephNotes(next)]
+  return { ...changes, notes, layout: await withTls(next), before, isRestored }
 }
 
 /** @returns what gives a layout its certificates, once all else has been checked too. @throws SepiolaError ENOENT, EINVAL (files). */

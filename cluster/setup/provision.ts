@@ -5,6 +5,7 @@ import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { hostPort } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
+import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, type KeyringEntry } from '../../src/msg/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import { replaceFile, syncAll, syncFolder } from '../directory/files.ts'
@@ -120,18 +121,7 @@ export async function provision(env: Env, dir: string, options: ProvisionOptions
   const keys = makeKeys(env, layout)
   const keyringOf = (name: string): string => formatKeyring(new Map([[name, keys.get(name) as KeyringEntry]]))
   write(paths.keyring(dir), keyringOf('client.admin'))
-  const monmap = {
-    fsid: layout.fsid,
-    epoch: 1,
-    createdMs: env.clock.now(),
-    modifiedMs: env.clock.now(),
-    mons: layout.mons.map((m, rank) => ({
-      name: m.id,
-      rank,
-      addr: { host, port: m.port, nonce: 0 },
-      grpcAddr: { host, port: m.grpcPort, nonce: 0 },
-    })),
-  }
+  const monmap = firstMonMap(layout, env.clock.now())
   for (const { name, kind } of daemonsOf(layout)) {
     folder(paths.data(dir, name))
     write(paths.daemonKeyring(dir, name), keyringOf(entityOf(name)))
@@ -144,3 +134,16 @@ export async function provision(env: Env, dir: string, options: ProvisionOptions
   if (!options.temporary) syncFolder(dirname(dir))
   return layout
 }
+
+export const firstMonMap = ({ fsid, mons }: ClusterLayout, nowMs: number): MonMapSeed => ({
+  fsid,
+  epoch: 1,
+  createdMs: nowMs,
+  modifiedMs: nowMs,
+  mons: mons.map(({ id, host, port, grpcPort }, rank) => ({
+    name: id,
+    rank,
+    addr: { host, port, nonce: 0 },
+    grpcAddr: { host, port: grpcPort, nonce: 0 },
+  })),
+})

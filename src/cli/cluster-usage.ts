@@ -13,6 +13,8 @@ const commands: Readonly<Record<string, readonly [args: string, does: string]>> 
   'add-rgw': ['', 'Makes one more S3 gateway and starts it.'],
   rebuild: ['ID', 'Makes a monitor anew that nothing repairs, from what the others know.'],
   'rotate-key': ['ID', 'Gives a daemon a new key while it runs; client.admin: yourself.'],
+  snapshot: ['FILE', 'Saves the whole cluster, keys too, to a file; its daemons restart for that.'],
+  restore: ['FILE', 'Puts such a state in the place of all that the cluster holds, or makes a cluster of it.'],
   partition: ['GROUP GROUP...', 'Separates groups of daemons.'],
   heal: ['', 'Ends the partition.'],
   inject: ['ID FAULT [MS]', 'Adds a fault, until it is cleared.'],
@@ -26,6 +28,7 @@ export const clusterTool: Tool = {
   does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
   words: {
     ID: 'mon.a, osd.0, mds.a, rgw.a',
+    FILE: 'a state of a cluster',
     '--signal': 'TERM ends it cleanly',
     '--host': 'where CRUSH has it',
     '--rack': 'where CRUSH has it',

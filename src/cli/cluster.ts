@@ -1,4 +1,5 @@
 // `sepiola cluster ...`: the daemons of a local cluster as processes, and faults on purpose.
+
 import { addAbortListener } from 'node:events'
 import { resolve } from 'node:path'
 import {
@@ -26,6 +27,7 @@ import {
 } from '../../cluster/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
 import { Rados, RadosError } from '../librados/mod.ts'
+import { runState } from './cluster-state.ts'
 import { clusterTool } from './cluster-usage.ts'
 import { connector } from './common/connect.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
@@ -138,6 +140,9 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
     case 'add-rgw':
       parseFlags(rest, {}, { min: 0, max: 0, usage: `sepiola cluster ${verb}` })
       return add((rados) => addServer(dir, verb === 'add-mds' ? 'mds' : 'rgw', commandOf(rados)))
+    case 'snapshot':
+    case 'restore':
+      return runState(verb, rest, dir, io)
     case 'rebuild': {
       const name = oneDaemon()
       const { connect, close } = connector(globals, io.signal)

@@ -48,8 +48,12 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
   cluster: {
     directory: [],
     faults: [],
-    daemons: ['directory', 'faults'],
-    setup: ['directory', 'daemons'],
+    fixtures: ['.', 'directory', 'setup', 'state'],
+    state: ['directory'],
+    daemons: ['directory', 'faults', 'state'],
+    time: ['directory', 'daemons'],
+    setup: ['directory', 'daemons', 'state'],
+    restore: ['connections.ts', 'directory', 'state', 'daemons', 'time', 'setup', 'bring-up'],
     machines: ['directory', 'daemons', 'setup'],
     'bring-up': ['directory', 'setup', 'machines'],
     thrash: ['s3.ts', 'directory', 'faults', 'daemons'],
@@ -256,6 +260,7 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   '@opentelemetry/exporter-trace-otlp-proto': ['src/env/node/otlp.ts'],
   '@opentelemetry/resources': ['src/env/node/otlp.ts'],
   pino: ['src/env/node/'],
+  vitest: ['cluster/fixtures/vitest.ts'],
   '@grpc/grpc-js': ['src/mon/grpc/'],
   'fast-xml-parser': ['src/rgw/'],
   '@fastify/busboy': ['src/rgw/post/'],
@@ -547,8 +552,12 @@ describe('imports', () => {
   })
 
   test('packages are known to one place each, and declared', () => {
-    const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { dependencies: object; devDependencies: object }
-    const declared = Object.keys(manifest.dependencies)
+    const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+      dependencies: object
+      devDependencies: object
+      peerDependencies: object
+    }
+    const declared = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies })
     const problems = outside
       .filter((i) => !i.specifier.startsWith('node:'))
       .flatMap((i) => {

@@ -4,11 +4,16 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as cluster from '../../cluster/mod.ts'
 import type * as cephfs from '../../src/cephfs/mod.ts'
+import type * as librados from '../../src/librados/mod.ts'
+import type * as rbd from '../../src/rbd/mod.ts'
 import { root } from './program.ts'
 
 const load = <T>(name: string): Promise<T> => import(pathToFileURL(join(root, 'dist', `${name}.js`)).href)
 
-export const { Cluster, readTopology } = await load<typeof cluster>('cluster')
+export const { Cluster, ClusterState, readTopology } = await load<typeof cluster>('cluster')
 export type Cluster = cluster.Cluster
 export const { FileSystem, tellMds } = await load<typeof cephfs>('cephfs')
 export type FileSystem = cephfs.FileSystem
+export const { Rados } = await load<typeof librados>('librados')
+export type Rados = librados.Rados
+export const { Image, RBD } = await load<typeof rbd>('rbd')

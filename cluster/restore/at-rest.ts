@@ -1,0 +1,133 @@
+// Reads a state from the directory of a cluster whose daemons have ended, and writes one for a directory.
+import { existsSync, mkdirSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { SepiolaError } from '../../src/base/mod.ts'
+import type { Env } from '../../src/env/mod.ts'
+import { removeTreeSync } from '../../src/env/node/mod.ts'
+import { formatKeyring, MON_KEY } from '../../src/msg/mod.ts'
+import { openBlockStore } from '../../src/store/mod.ts'
+import { requestMkfs } from '../daemons/mkfs.ts'
+import { replaceFile, syncAll } from '../directory/files.ts'
+import { readKey } from '../directory/identity.ts'
+import { entityOf, makeKeys } from '../directory/keys.ts'
+import { type ClusterLayout, daemonsOf, finishCreation, paths } from '../directory/layout.ts'
+import { monitorsKey } from '../setup/monitors.ts'
+import { firstMonMap } from '../setup/provision.ts'
+import { readRecords, writeRecords } from '../state/file.ts'
+import { ADMIN, type StateHead } from '../state/head.ts'
+import { type Filler, fill, monitorRecords, OsdFiller, osdRecords, type Pairs, pairsIn, pairsOf, type Records } from '../state/records.ts'
+
+const monitorStore = (dir: string, name: string): string => join(paths.data(dir, name), 'store.db')
+
+export async function pairsAtRest(env: Env, dir: string, monitor: string): Promise<Pairs> {
+  if (!existsSync(monitorStore(dir, monitor))) throw new SepiolaError('ENOENT', `${monitor} has no store: start it, or remove it`)
+  const kv = await env.kv.open(monitorStore(dir, monitor))
+  return pairsOf(kv).finally(() => kv.close())
+}
+
+/** @throws SepiolaError with the name of the daemon whose store cannot be read. */
+export async function* recordsAtRest(env: Env, dir: string, layout: ClusterLayout): Records {
+  for (const { name, kind } of daemonsOf(layout)) {
+    try {
+      if (kind === 'mon') yield* monitorRecords(name, await pairsAtRest(env, dir, name))
+      else if (kind === 'osd' && layout.store === 'block') {
+        const store = await openBlockStore(env, paths.data(dir, name))
+        try {
+          yield* osdRecords(name, store)
+        } finally {
+          await store.close()
+        }
+      } else if (kind === 'osd' && existsSync(paths.memory(dir, name))) yield* readRecords(paths.memory(dir, name))
+    } catch (cause) {
+      throw cause instanceof SepiolaError
+        ? new SepiolaError(cause.code, `no state can be taken of ${name}: ${cause.message}`, { cause })
+        : cause
+    }
+  }
+}
+
+/** The folders of a cluster that is to take another's place (directory/restoring.ts). */
+export interface Staging {
+  readonly env: Env
+  /** The cluster's own directory. */
+  readonly dir: string
+  readonly layout: ClusterLayout
+  readonly durably: boolean
+}
+
+async function stage(
+  { dir, layout, durably }: Staging,
+  keyrings: StateHead['keyrings'],
+  fillIn: (folder: string) => Promise<void>,
+): Promise<void> {
+  const folder = paths.restoring(dir)
+  removeTreeSync(folder)
+  try {
+    mkdirSync(folder)
+    replaceFile(paths.keyring(folder), keyrings[ADMIN] ?? '')
+    for (const { name } of daemonsOf(layout)) {
+      mkdirSync(paths.data(folder, name))
+      const keyring = keyrings[name]
+      if (keyring !== undefined) replaceFile(paths.daemonKeyring(folder, name), keyring)
+    }
+    await fillIn(folder)
+    if (durably) await syncAll(readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
+    finishCreation(folder, layout, durably)
+  } catch (error) {
+    removeTreeSync(folder)
+    throw error
+  }
+}
+
+/** @param records an OSD that has none comes back empty. */
+export function stageState(staging: Staging, head: StateHead, records: Records): Promise<void> {
+  const { env, layout } = staging
+  return stage(staging, head.keyrings, async (folder) => {
+    const { mkfsOsd } = await import('../../src/osd/mod.ts')
+    const sizeBytes = Number(layout.options['bluestore_block_size_bytes'] ?? 0)
+    for (const { id, uuid } of layout.osds) {
+      await mkfsOsd({ env, dataDir: paths.data(folder, `osd.${id}`), id, fsid: layout.fsid, uuid, store: layout.store, sizeBytes })
+    }
+    await fill(records, (daemon) => fillerOf(staging, folder, daemon))
+  })
+}
+
+async function fillerOf({ env, layout, durably }: Staging, folder: string, daemon: string): Promise<Filler> {
+  const kind = daemonsOf(layout).find(({ name }) => name === daemon)?.kind
+  if (kind === 'mon') {
+    const kv = await env.kv.open(monitorStore(folder, daemon))
+    const put = (pairs: Pairs) => pairs.map(([key, value]) => ({ type: 'put' as const, key, value }))
+    return { add: (one) => kv.batch(put(pairsIn(one)), { sync: durably }), close: () => kv.close() }
+  }
+  if (kind !== 'osd') throw new SepiolaError('EIO', `the state is damaged: it has a store of ${JSON.stringify(daemon)}, and no such daemon`)
+  if (layout.store === 'memory') {
+    // The OSD will hold all of it in memory, too.
+    const kept: Parameters<Filler['add']>[0][] = []
+    async function* all(): Records {
+      yield* kept
+    }
+    return { add: async (one) => void kept.push(one), close: () => writeRecords(paths.memory(folder, daemon), all()) }
+  }
+  const store = await openBlockStore(env, paths.data(folder, daemon))
+  await store.queueTransaction((await store.listCollections()).map((cid) => ({ op: 'removeCollection', cid })))
+  return new OsdFiller(store)
+}
+
+/** The cluster as it was born: the same daemons and keys, and stores that they have yet to make. */
+export function stageNew(staging: Staging): Promise<void> {
+  const { env, dir, layout } = staging
+  const keys = makeKeys(env, layout)
+  const keyrings: Record<string, string> = {}
+  for (const name of [ADMIN, ...daemonsOf(layout).map((daemon) => daemon.name)]) {
+    const [entity, path] = name === ADMIN ? [ADMIN, paths.keyring(dir)] : [entityOf(name), paths.daemonKeyring(dir, name)]
+    const entry = { key: entity === MON_KEY ? monitorsKey(dir) : readKey(path, entity), caps: keys.get(entity)?.caps ?? {} }
+    keys.set(entity, entry)
+    keyrings[name] = formatKeyring(new Map([[entity, entry]]))
+  }
+  return stage(staging, keyrings, async (folder) => {
+    const seed = { monmap: firstMonMap(layout, env.clock.now()), keyring: formatKeyring(keys) }
+    for (const { name, kind } of daemonsOf(layout)) {
+      if (kind === 'mon' || kind === 'osd') requestMkfs(folder, name, replaceFile, kind === 'mon' ? seed : undefined)
+    }
+  })
+}

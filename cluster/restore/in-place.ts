@@ -1,0 +1,164 @@
+// Takes and restores states of a cluster that is inside this process and in memory, while its monitors and OSDs run on.
+//
+// A restore:
+//   1. gateways hold new requests back; metadata servers that have had clients end
+//   2. pools that are not in the state are removed
+//   3. in one turn, with every PG at rest, all OSDs put their objects back (src/osd/daemon/rewind.ts)
+//   4. gateways forget what they knew; metadata servers start and read their journals
+// Whatever else differs, or does not come to rest, is left to a restart of all daemons.
+import { performance } from 'node:perf_hooks'
+import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
+import type { Env } from '../../src/env/mod.ts'
+import type { OsdContents } from '../../src/osd/mod.ts'
+import type { InlineRunner } from '../daemons/inline-runner.ts'
+import { replaceFile } from '../directory/files.ts'
+import { type AdminCommand, askMonitors } from '../directory/keys.ts'
+import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
+import { headOf } from '../state/head.ts'
+import { type Pairs, pairsOf } from '../state/records.ts'
+import { Captured } from '../state/state.ts'
+import { pairsAtRest } from './at-rest.ts'
+import { marked } from './layout.ts'
+import { poolsAdded, type Settings, settingsOf } from './settings.ts'
+
+export interface InPlaceHost {
+  readonly env: Env
+  readonly dir: string
+  readonly runner: InlineRunner
+  layout(): ClusterLayout
+  readonly command: AdminCommand
+  /** Resolves when the program's connections have the newest map. */
+  followMaps(): Promise<void>
+  /** Mounts of the program's connections end their sessions, and its open images end. */
+  dropCaches(): void
+}
+
+/** A restart takes about as long. */
+const REST_WITHIN_MS = 250
+const ACTIVE_WITHIN_MS = 10_000
+const SERVING = ['up:active', 'up:standby']
+
+async function until(isDone: () => boolean | Promise<boolean>, withinMs = REST_WITHIN_MS): Promise<boolean> {
+  const deadline = performance.now() + withinMs
+  for (let turns = 0; !(await isDone()); turns++) {
+    // A busy machine gets its turns, too.
+    if (performance.now() > deadline && turns > 50) return false
+    await (turns < 20 ? turn() : sleep(1))
+  }
+  return true
+}
+
+export class InPlace {
+  readonly #host: InPlaceHost
+  /** Of the states that were taken of a cluster that was well. */
+  readonly #settings = new WeakMap<Captured, Settings>()
+  /** They hold for as long as the monitors commit nothing. */
+  #known: { readonly version: number; readonly settings: Settings } | undefined
+  /** The file systems are as this state has them, unless a metadata server has had a client. */
+  #files: Captured | undefined
+
+  constructor(host: InPlaceHost) {
+    this.#host = host
+  }
+
+  #all<K extends 'mon' | 'osd' | 'mds' | 'rgw'>(kind: K) {
+    return [...this.#host.runner.insides()].flatMap(([name, inside]) => (inside[kind] ? [{ name, daemon: inside[kind] }] : []))
+  }
+  get #isWell(): boolean {
+    const { runner } = this.#host
+    const isWhole = runner.states().every(({ state }) => state === 'running') && runner.partitioned().length === 0
+    return isWhole && Object.values(runner.faults()).every(({ s3: _, ...others }) => Object.keys(others).length === 0)
+  }
+  readonly #isAtRest = (): boolean => this.#all('osd').every(({ daemon }) => daemon.isAtRest)
+
+  get #areServersDone(): boolean {
+    if (!this.#all('rgw').every(({ daemon }) => daemon.isReady)) return false
+    return this.#all('mds').every(({ daemon }) => daemon.isJournaled && SERVING.includes(daemon.state))
+  }
+  get #version(): number {
+    return Math.max(...this.#all('mon').map(({ daemon }) => daemon.lastCommitted))
+  }
+
+  async #settingsNow(): Promise<Settings> {
+    const version = this.#version
+    if (this.#known?.version !== version) this.#known = { version, settings: await settingsOf(this.#host.command) }
+    return this.#known.settings
+  }
+  /** All daemons have been started anew, from this state. */
+  restarted(state: Captured | undefined): void {
+    this.#known = undefined
+    this.#files = state
+  }
+
+  /** Of a cluster that is not well, or busy, as a power failure would leave it. */
+  async take(clockOffsetMs: number): Promise<Captured> {
+    const { env, dir, runner, layout } = this.#host
+    let settings: Settings | undefined
+    if (this.#isWell) {
+      await until(() => this.#all('rgw').every(({ daemon }) => daemon.isReady), ACTIVE_WITHIN_MS)
+      const flushed = Promise.allSettled(this.#all('rgw').map(({ daemon }) => daemon.store.index.flush()))
+      await Promise.race([flushed, sleep(REST_WITHIN_MS, undefined, { ref: false })])
+      // All three in the turn in which the state is taken.
+      const isStill = (): boolean => this.#isAtRest() && this.#areServersDone && this.#known?.version === this.#version
+      await until(() => this.#settingsNow().then(isStill))
+      if (isStill()) settings = this.#known?.settings
+    }
+    // OSDs first: monitors may know of later maps than they do, never the other way.
+    const osds = new Map(this.#all('osd').map(({ name, daemon }) => [name, daemon.contents()]))
+    const monitors = layout().mons.map(async ({ id }): Promise<[string, Pairs]> => {
+      const kv = runner.kvOf(`mon.${id}`)
+      return [`mon.${id}`, await (kv ? pairsOf(kv) : pairsAtRest(env, dir, `mon.${id}`))]
+    })
+    const state = new Captured(headOf(dir, layout(), clockOffsetMs), new Map(await Promise.all(monitors)), osds)
+    if (settings) this.#settings.set(state, settings)
+    this.#files = state
+    return state
+  }
+
+  /** @returns false: only a restart brings the state back, and the cluster may not serve until then. */
+  async restore(state: Captured): Promise<boolean> {
+    const { runner, layout, command } = this.#host
+    const then = this.#settings.get(state)
+    const names = (one: ClusterLayout): string => JSON.stringify(daemonsOf(one))
+    if (!then || !this.#isWell || names(layout()) !== names(state.head.layout)) return false
+    const added = poolsAdded(then, await this.#settingsNow())
+    if (!added) return false
+
+    const gateways = this.#all('rgw')
+    for (const { name } of gateways) await runner.inject(name, {})
+    if (!(await until(() => gateways.map(({ daemon }) => daemon.comeToRest()).every(Boolean)))) return false
+    const servers = this.#files !== state || this.#all('mds').some(({ daemon }) => daemon.hasHadClients) ? this.#all('mds') : []
+    this.#host.dropCaches()
+    if (servers.length > 0) {
+      for (const { name } of servers) await runner.kill(name)
+      // What they have sent is read.
+      await sleep(1)
+    }
+    for (const pool of added) await command({ prefix: 'osd pool rm', pool, pool2: pool, yes_i_really_really_mean_it: true })
+    if (added.length > 0) await this.#host.followMaps()
+
+    const osds = this.#all('osd').map(({ name, daemon }) => ({ daemon, contents: state.osds.get(name) as OsdContents }))
+    const rewind = (): boolean => {
+      if (!this.#isAtRest() || !osds.every(({ daemon, contents }) => daemon.canRewind(contents))) return false
+      for (const { daemon, contents } of osds) daemon.rewind(contents, servers.length > 0 ? [] : then.metadataPools)
+      return true
+    }
+    if (!(await until(rewind))) return false
+
+    this.#files = state
+    for (const { daemon } of gateways) daemon.renew()
+    return servers.length === 0 || this.#startServers(servers.map(({ name }) => name))
+  }
+
+  async #startServers(names: readonly string[]): Promise<boolean> {
+    const { dir, runner, layout, command } = this.#host
+    replaceFile(paths.layout(dir), JSON.stringify(marked(layout(), ['mds_restored_ms']), null, 2))
+    await Promise.all(names.map((name) => runner.start(name)))
+    const isUp = ({ daemon }: { daemon: { state: string } }): boolean => SERVING.includes(daemon.state)
+    const isServed = async (): Promise<boolean> => {
+      const { checks } = await askMonitors<{ checks: object }>(command, { prefix: 'health' })
+      return !Object.keys(checks).some((code) => code === 'FS_DEGRADED' || code === 'MDS_ALL_DOWN')
+    }
+    return until(async () => this.#all('mds').every(isUp) && (await isServed()), ACTIVE_WITHIN_MS)
+  }
+}

@@ -1,0 +1,37 @@
+// Makes the directory of a new cluster from a state.
+import { mkdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { SepiolaError } from '../../src/base/mod.ts'
+import type { Env } from '../../src/env/mod.ts'
+import { replaceFile } from '../directory/files.ts'
+import { clearCreation, hasCluster, paths } from '../directory/layout.ts'
+import { commitRestore } from '../directory/restoring.ts'
+import { type ClusterOptions, checkChoices } from '../setup/options.ts'
+import type { StateSource } from '../state/head.ts'
+import type { Captured, ClusterState } from '../state/state.ts'
+import { emptyLayout, restoredLayout } from './layout.ts'
+import { sourceOf, stageSource } from './states.ts'
+
+export interface Origin {
+  readonly source: StateSource
+  /** The data of OSDs in memory inside this process, which is not in the directory. */
+  readonly osds: Captured['osds'] | undefined
+}
+
+/** In a directory that has been claimed. @throws SepiolaError EEXIST (it has a cluster), and as `ClusterState.load`. */
+export async function makeFromState(env: Env, dir: string, state: ClusterState | string, asked: ClusterOptions): Promise<Origin> {
+  checkChoices(asked)
+  if (hasCluster(dir)) throw new SepiolaError('EEXIST', `${dir} has a cluster already: restore the state in it, or name a new directory`)
+  const isInline = asked.mode !== 'processes'
+  const { store = isInline ? 'memory' : 'block' } = asked
+  const source = await sourceOf(state, isInline && store === 'memory')
+  const layout = await restoredLayout(source.head.layout, emptyLayout(source.head.layout, store))
+  const durably = asked.dir !== undefined
+  clearCreation(dir)
+  replaceFile(paths.provisioning(dir), '')
+  for (const folder of [paths.run(dir), join(dir, 'log')]) mkdirSync(folder)
+  const kept = await stageSource({ env, dir, layout, durably }, source, isInline)
+  commitRestore(dir, durably)
+  rmSync(paths.provisioning(dir))
+  return { source, osds: kept?.osds }
+}

@@ -1,0 +1,212 @@
+// Takes states of a cluster and brings them back: in place where that can be done (in-place.ts), else with its daemons ended (at-rest.ts).
+
+import { rmSync } from 'node:fs'
+import { SepiolaError } from '../../src/base/mod.ts'
+import type { Env } from '../../src/env/mod.ts'
+import { bringUp } from '../bring-up/bring-up.ts'
+import { shareImages } from '../bring-up/share-images.ts'
+import type { Connections } from '../connections.ts'
+import { type InlineRunner, isInlineRunner } from '../daemons/inline-runner.ts'
+import { type Runner, stopDaemons } from '../daemons/runner.ts'
+import { writeCephFiles } from '../directory/ceph-files.ts'
+import { claimDirectory } from '../directory/claim.ts'
+import { replaceFile } from '../directory/files.ts'
+import { type ClusterLayout, daemonsOf, isAmongOthers, paths } from '../directory/layout.ts'
+import { commitRestore, finishRestore } from '../directory/restoring.ts'
+import { isAlive } from '../directory/states.ts'
+import { noteAuthority } from '../directory/tls.ts'
+import { checkFile, writeRecords } from '../state/file.ts'
+import { allRecords, headOf, openFile, type StateSource } from '../state/head.ts'
+import { monitorRecords, type Records } from '../state/records.ts'
+import { Captured, ClusterState, contentsOf } from '../state/state.ts'
+import type { MovableClock } from '../time/clock.ts'
+import { recordsAtRest, type Staging, stageNew, stageState } from './at-rest.ts'
+import { InPlace } from './in-place.ts'
+import { ALL_MARKS, marked, restoredLayout } from './layout.ts'
+
+export interface StatesHost {
+  readonly env: Env
+  readonly dir: string
+  /** The directory is of no use to anybody after a power failure. */
+  readonly isTemporary: boolean
+  readonly runner: Runner
+  readonly connections: Connections
+  readonly clock?: MovableClock | undefined
+  readonly signal?: AbortSignal | undefined
+  layout(): ClusterLayout
+}
+
+/** For somebody else who starts or changes the cluster. */
+const CLAIM_PATIENCE_MS = 30_000
+
+/** @param inMemory for OSDs in memory inside this process, which take their data from there. @throws SepiolaError EINVAL, and as `ClusterState.load`. */
+export async function sourceOf(state: ClusterState | string, inMemory: boolean): Promise<StateSource> {
+  if (typeof state === 'string' && !inMemory) return checkFile(state).then(() => openFile(state))
+  const captured = contentsOf(typeof state === 'string' ? await ClusterState.load(state) : state)
+  if (!captured)
+    throw new SepiolaError('EINVAL', 'a state is what `await cluster.snapshot()` gives, or the name of a file that one was saved to')
+  return captured
+}
+
+/** @returns the state, if its OSDs' data is not staged but to be handed to their runner. */
+export async function stageSource(staging: Staging, source: StateSource, isInline: boolean): Promise<Captured | undefined> {
+  const kept = isInline && staging.layout.store === 'memory' && source instanceof Captured ? source : undefined
+  async function* monitors({ monitors: all }: Captured): Records {
+    for (const [name, pairs] of all) yield* monitorRecords(name, pairs)
+  }
+  await stageState(staging, source.head, kept ? monitors(kept) : source.records())
+  return kept
+}
+
+export class States {
+  readonly #host: StatesHost
+  readonly #inPlace: InPlace | undefined
+  /** `reset` goes back to this. Undefined: to stores that are made anew. */
+  #first: StateSource | undefined
+  #last: Promise<unknown> = Promise.resolve()
+
+  constructor(host: StatesHost) {
+    this.#host = host
+    const { env, dir, runner, connections, layout } = host
+    if (!isInlineRunner(runner) || layout().store !== 'memory' || isAmongOthers(dir, layout())) return
+    const [followMaps, dropCaches] = [() => connections.followMaps(), () => connections.dropCaches()]
+    this.#inPlace = new InPlace({ env, dir, runner, layout, command: connections.command, followMaps, dropCaches })
+  }
+
+  /** The cluster has started, from this state or from none. */
+  async started(from: StateSource | undefined): Promise<void> {
+    this.#first = this.#inPlace ? await this.#inPlace.take(this.#host.clock?.offsetMs ?? 0) : from
+  }
+  /** Resolves when nothing is being taken or restored. */
+  get idle(): Promise<unknown> {
+    return this.#last
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#last.then(async () => {
+      if (this.#host.signal?.aborted) throw new SepiolaError('ESHUTDOWN', 'the cluster has been stopped')
+      if (isAmongOthers(this.#host.dir, this.#host.layout()))
+        throw new SepiolaError('EINVAL', 'this cluster has daemons on other machines: a state is of a cluster on one')
+      await this.#host.clock?.moving
+      return work()
+    })
+    this.#last = done.catch(() => {})
+    return done
+  }
+
+  snapshot(): Promise<ClusterState> {
+    return this.#inTurn(async () => {
+      const { clock, connections } = this.#host
+      const take = (): Promise<Captured> => this.#inPlace?.take(clock?.offsetMs ?? 0) ?? this.#atRest((source) => Captured.of(source))
+      return new ClusterState(await connections.withCachesFlushed(take))
+    })
+  }
+  /** Not through memory: the state may be larger. */
+  save(file: string): Promise<void> {
+    return this.#inTurn(() => this.#atRest((source) => writeRecords(file, allRecords(source), this.#host.signal)))
+  }
+
+  /** @param start false: the cluster is left stopped. */
+  restore(state: ClusterState | string, start = true): Promise<void> {
+    return this.#inTurn(async () => this.#restore(await sourceOf(state, this.#inPlace !== undefined), start))
+  }
+  reset(): Promise<void> {
+    return this.#inTurn(() => this.#restore(this.#first, true))
+  }
+
+  async #restore(source: StateSource | undefined, start: boolean): Promise<void> {
+    const { clock } = this.#host
+    if (clock) clock.offsetMs = source?.head.clockOffsetMs ?? 0
+    // Monitors refuse to remove some pools.
+    if (source instanceof Captured && (await this.#inPlace?.restore(source).catch(() => false))) return
+    await this.#claimed(async () => {
+      const { env, dir, runner, connections, isTemporary, signal } = this.#host
+      const own = this.#host.layout()
+      const layout = source ? await restoredLayout(source.head.layout, own) : marked(own, ALL_MARKS)
+      const staging = { env, dir, layout, durably: !isTemporary }
+      const kept = source ? await stageSource(staging, source, runner.isInline) : await stageNew(staging)
+      if (signal?.aborted) {
+        finishRestore(dir)
+        throw new SepiolaError('ECANCELED', 'interrupted before anything was changed')
+      }
+      await connections.closeAdmin()
+      connections.dropCaches()
+      await this.#killAll()
+      commitRestore(dir, staging.durably)
+      noteAuthority(dir, layout)
+      connections.useKey()
+      if (kept) (runner as InlineRunner).startFrom(kept.osds)
+      this.#inPlace?.restarted(kept ?? undefined)
+      if (start) await this.#bringUp(source === undefined)
+    })
+  }
+
+  async #killAll(): Promise<void> {
+    const { runner } = this.#host
+    // Each is dead before any of them could tell of another's end.
+    await Promise.all(runner.states().map((daemon) => (isAlive(daemon) ? runner.kill(daemon.name) : undefined)))
+    await Promise.all(runner.states().map(({ name }) => runner.stop(name)))
+    for (const name of Object.keys(runner.faults())) await runner.inject(name, {})
+    if (runner.partitioned().length > 0) await runner.partition([])
+  }
+
+  async #bringUp(isNew: boolean): Promise<void> {
+    const { dir, runner, connections, layout, signal } = this.#host
+    const rising = {
+      dir,
+      isInline: runner.isInline,
+      get layout() {
+        return layout()
+      },
+      start: (name: string) => runner.start(name, signal),
+      states: () => runner.states(),
+      status: () => connections.status(),
+      command: connections.command,
+    }
+    const prepared = {
+      layout: layout(),
+      before: isNew ? undefined : layout(),
+      isRestored: true,
+      newOsds: [],
+      gone: [],
+      options: {},
+      notes: [],
+    }
+    await bringUp(rising, prepared, signal ? { signal } : {}, () => {})
+    await shareImages(dir, layout(), (warning) => this.#host.env.log.warn({}, warning))
+    writeCephFiles(dir, layout())
+    await connections.followMaps()
+  }
+
+  async #claimed<T>(work: () => Promise<T>): Promise<T> {
+    const { env, dir } = this.#host
+    const claim = await claimDirectory(env.disk, dir, CLAIM_PATIENCE_MS)
+    try {
+      finishRestore(dir)
+      return await work()
+    } finally {
+      await claim.release()
+    }
+  }
+
+  /** Stops the daemons in order, reads their stores, and starts those that ran, whatever has happened. */
+  #atRest<T>(read: (source: StateSource) => Promise<T>): Promise<T> {
+    return this.#claimed(async () => {
+      const { env, dir, runner, connections, clock } = this.#host
+      const layout = this.#host.layout()
+      const running = runner.states().filter(isAlive)
+      const keeping = layout.store === 'memory' ? running.filter(({ name }) => name.startsWith('osd.')) : []
+      await connections.closeAdmin()
+      for (const { name } of keeping) replaceFile(paths.keepMemory(dir, name), '')
+      await stopDaemons(layout, runner).finally(() => {
+        for (const { name } of keeping) rmSync(paths.keepMemory(dir, name), { force: true })
+      })
+      try {
+        return await read({ head: headOf(dir, layout, clock?.offsetMs), records: () => recordsAtRest(env, dir, layout) })
+      } finally {
+        if (running.length === daemonsOf(layout).length && !this.#host.signal?.aborted) await this.#bringUp(false)
+        else await Promise.all(running.map(({ name }) => runner.start(name)))
+      }
+    })
+  }
+}

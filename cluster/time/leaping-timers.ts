@@ -1,0 +1,83 @@
+// Timers on a monotonic clock that runs as the real one does, and leaps.
+import type { TimerHandle, Timers } from '../../src/env/mod.ts'
+
+interface Timer {
+  readonly dueMs: number
+  readonly callback: () => void
+  readonly isPeriodic: boolean
+  real: TimerHandle | undefined
+}
+
+export class LeapingTimers implements Timers {
+  readonly #real: Timers
+  readonly #now: () => number
+  readonly #onSoon: () => void
+  readonly #running = new Set<Timer>()
+  readonly #held = new Set<Timer>()
+
+  constructor(real: Timers, now: () => number, onSoon: () => void) {
+    this.#real = real
+    this.#now = now
+    this.#onSoon = onSoon
+  }
+
+  // Properties, as those of every Timers: they are taken off their object.
+  readonly after: Timers['after'] = (delayMs, callback) => this.#add(delayMs, callback, false)
+  readonly every: Timers['every'] = (intervalMs, callback) => {
+    const again = (): void => {
+      next = this.#add(intervalMs, again, true)
+      callback()
+    }
+    let next = this.#add(intervalMs, again, true)
+    return { cancel: () => next.cancel() }
+  }
+  readonly soon: Timers['soon'] = (callback) => {
+    this.#onSoon()
+    this.#real.soon(callback)
+  }
+
+  /** The clock has leapt: timers that are due by that fire, in their order. */
+  follow(): void {
+    const nowMs = this.#now()
+    for (const timer of [...this.#running].sort((a, b) => a.dueMs - b.dueMs)) {
+      timer.real?.cancel()
+      if (timer.dueMs <= nowMs) this.#fire(timer)
+      else if (this.#running.has(timer)) this.#arm(timer, timer.dueMs - nowMs)
+    }
+  }
+  /** The timers that there are wait for `release`; new ones do not. */
+  hold(): void {
+    for (const timer of this.#running) {
+      timer.real?.cancel()
+      this.#held.add(timer)
+    }
+    this.#running.clear()
+  }
+  release(which: 'periodic' | 'all'): void {
+    for (const timer of this.#held) {
+      if (which === 'periodic' && !timer.isPeriodic) continue
+      this.#held.delete(timer)
+      this.#running.add(timer)
+    }
+    this.follow()
+  }
+
+  #add(delayMs: number, callback: () => void, isPeriodic: boolean): TimerHandle {
+    const timer: Timer = { dueMs: this.#now() + delayMs, callback, isPeriodic, real: undefined }
+    this.#running.add(timer)
+    this.#arm(timer, delayMs)
+    return {
+      cancel: () => {
+        timer.real?.cancel()
+        if (!this.#running.delete(timer)) this.#held.delete(timer)
+      },
+    }
+  }
+  #arm(timer: Timer, delayMs: number): void {
+    // Whole milliseconds: Node keeps a list for each delay.
+    timer.real = this.#real.after(Math.ceil(delayMs), () => this.#fire(timer))
+  }
+  #fire(timer: Timer): void {
+    if (this.#running.delete(timer)) timer.callback()
+  }
+}

@@ -1,0 +1,48 @@
+// Waits for a running cluster: until it is clean, or its daemons change.
+import { performance } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { SepiolaError } from '../src/base/mod.ts'
+import { allClean, type ClusterStatus, describe } from './bring-up/status.ts'
+import { type DaemonState, isStarting } from './directory/states.ts'
+
+interface Watched {
+  readonly dir: string
+  status(): Promise<ClusterStatus>
+  daemons(): DaemonState[]
+}
+
+export async function waitForClean(cluster: Watched, timeoutMs: number): Promise<void> {
+  const deadline = performance.now() + timeoutMs
+  let last: ClusterStatus | undefined
+  let running = 0
+  while (performance.now() < deadline) {
+    last = await cluster.status()
+    running = cluster.daemons().filter((d) => d.name.startsWith('osd.') && d.pid !== undefined && d.state !== 'paused').length
+    if (last.osdmap.num_up_osds === running && allClean(last)) return
+    await sleep(50)
+  }
+  const up = last?.osdmap.num_up_osds ?? running
+  const unnoticed = up === running ? '' : `; ${running} OSDs run, and the monitors have yet to notice`
+  throw new SepiolaError('ETIMEDOUT', `the cluster is not clean after ${timeoutMs} ms: ${last ? describe(last) : 'no answer'}${unnoticed}`)
+}
+
+export async function watchDaemons(
+  cluster: Watched,
+  signal: AbortSignal,
+  onChange: (daemon: DaemonState) => Promise<void>,
+): Promise<boolean> {
+  const seen = new Map(cluster.daemons().map((d) => [d.name, d.state]))
+  while (!signal.aborted) {
+    await sleep(1000, undefined, { signal }).catch(() => {})
+    if (signal.aborted) break
+    const states = cluster.daemons()
+    // A state is being taken or restored: the daemons come back.
+    if (isStarting(cluster.dir)) continue
+    if (states.every((d) => d.state === 'stopped')) return true
+    for (const daemon of states) {
+      if (seen.get(daemon.name) !== daemon.state) await onChange(daemon)
+      seen.set(daemon.name, daemon.state)
+    }
+  }
+  return false
+}
