@@ -1,6 +1,6 @@
 // Cluster.simulate as a user's test meets it, with AWS's SDK. SEPIOLA_SEEDS=200 makes a campaign of the tests that have a count of seeds.
 import { createReadStream, readFileSync } from 'node:fs'
-import { GetObjectCommand, S3 } from '@aws-sdk/client-s3'
+import { GetObjectCommand, PutObjectCommand, S3 } from '@aws-sdk/client-s3'
 import { Upload } from '@aws-sdk/lib-storage'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { afterEach, describe, expect, test, vi } from 'vitest'
@@ -111,6 +111,19 @@ describe('the way to the gateway', () => {
     expect(sim.faults).toMatchObject([{ kind, what: expect.stringContaining(`PUT /bucket/k${n} `) }])
     await sim.calm()
     expect((await s3.listObjectsV2({ Bucket })).KeyCount).toBe(isThere ? n : n - 1)
+  })
+
+  test('half-answer breaks off the body that a fetch reads', async () => {
+    await using sim = await Cluster.simulate({ ...small, faults: ['half-answer'], intensity: 10 })
+    const s3 = new S3(sim.s3)
+    const put = await getSignedUrl(s3, new PutObjectCommand({ Bucket, Key: 'k' }))
+    expect((await sim.fetch(put, { method: 'PUT', body: 'some text' })).status).toBe(200)
+    const get = await getSignedUrl(s3, new GetObjectCommand({ Bucket, Key: 'k' }))
+    const readUntilItFails = async (): Promise<never> => {
+      for (;;) expect(await (await sim.fetch(get)).text()).toBe('some text')
+    }
+    await expect(readUntilItFails()).rejects.toThrow('terminated')
+    expect(sim.faults).toMatchObject([{ kind: 'half-answer', what: 'the answer to GET /bucket/k ended in the middle' }])
   })
 
   test('retries heed maxAttempts, faults by hand outlive the gateway, and a call can be given up', async () => {
