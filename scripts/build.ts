@@ -34,6 +34,11 @@ export const entryPoints: Readonly<Record<string, string>> = {
   mds: 'src/mds/mod.ts',
   'env-node': 'src/env/node/mod.ts',
   'env-sim': 'src/env/sim/mod.ts',
+  vitest: 'cluster/fixtures/vitest.ts',
+  'node-test': 'cluster/fixtures/node-test.ts',
+  jest: 'cluster/fixtures/jest.ts',
+  'global-setup': 'cluster/fixtures/global-setup.ts',
+  'global-teardown': 'cluster/fixtures/global-teardown.ts',
 }
 
 /** Native, or heavy and needed by few: these stay packages of their own. */
@@ -47,6 +52,8 @@ const requireOutside: Plugin = {
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /^[^.]/ }, ({ path, namespace }) => {
       if (path === 'ssh2') return { path: `./${SSH_FILE}`, external: true }
+      // The user's own, which cannot be required.
+      if (path === 'vitest') return { path, external: true }
       if (!path.startsWith('node:') && !packages.includes(path)) return undefined
       return namespace === 'required' ? { path, external: true } : { path, namespace: 'required', sideEffects: false }
     })

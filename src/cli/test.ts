@@ -1,6 +1,6 @@
 // `sepiola test`: runs a command of any language beside a cluster of its own, which ends with it.
 import { parseArgs } from 'node:util'
-import { applyVariables, Cluster, type ClusterOptions } from '../../cluster/mod.ts'
+import { applyVariables, Cluster, type ClusterOptions, CONTROL_VARIABLE, serveControl } from '../../cluster/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
 import { runCommand, sweepAfterEnd } from '../env/node/mod.ts'
 import { defaultDir, type Globals, parseFlags, wholeNumber } from './common/globals.ts'
@@ -13,7 +13,8 @@ const testUsage =
 
 export const testHelp = `${testUsage}
 Starts an empty cluster in memory and on free ports, runs COMMAND, and takes the cluster away. COMMAND finds it by AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID,
-AWS_SECRET_ACCESS_KEY and AWS_REGION, by SEPIOLA_DIR and by CEPH_CONF. No shell reads COMMAND: for pipes and variables, run sh -c '...'.
+AWS_SECRET_ACCESS_KEY and AWS_REGION, by SEPIOLA_DIR and by CEPH_CONF. A POST to $SEPIOLA_CONTROL/reset empties the cluster.
+No shell reads COMMAND: for pipes and variables, run sh -c '...'.
   --processes    each daemon is a process, for COMMAND to break with 'sepiola cluster kill', 'inject' and the like
   --dashboard    serves the cluster's page, and names it on stderr
 The other options are those of 'sepiola up'.
@@ -89,14 +90,17 @@ export async function runTest(argv: readonly string[], globals: Globals, io: Cli
 
 async function runBeside(cluster: Cluster, command: readonly string[], io: CliIo): Promise<number> {
   const env = { ...process.env }
-  applyVariables(env, cluster.env)
-  io.signal.throwIfAborted()
+  const control = await serveControl(cluster)
+  applyVariables(env, { ...cluster.env, [CONTROL_VARIABLE]: control.url })
   try {
+    io.signal.throwIfAborted()
     return await runCommand(command, { env })
   } catch (error) {
     if (!(error instanceof SepiolaError)) throw error
     const isLine = error.code === 'ENOENT' && /[\s=]/.test(command[0] ?? '')
     io.err(`sepiola: ${error.message}${isLine ? "; no shell reads the command: for that, run sh -c '...'" : ''}`)
     return error.code === 'ENOENT' ? NOT_FOUND : CANNOT_RUN
+  } finally {
+    control.close()
   }
 }

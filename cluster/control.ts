@@ -1,0 +1,70 @@
+// The control port of a cluster that serves tests in other processes: a POST to SEPIOLA_CONTROL/NAME, with a JSON list of arguments or none, calls
+// that method. It listens on loopback, and its address holds a secret.
+import { randomBytes, timingSafeEqual } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer, type IncomingMessage } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { SepiolaError } from '../src/base/mod.ts'
+import type { Cluster } from './cluster.ts'
+
+export const CONTROL_VARIABLE = 'SEPIOLA_CONTROL'
+export const CONTROLLED = ['reset', 'kill', 'start', 'pause', 'resume', 'partition', 'heal', 'inject', 'waitForClean', 'status'] as const
+const BODY_BYTES_MAX = 1 << 20
+
+export interface Control {
+  readonly url: string
+  close(): void
+}
+
+async function argumentsOf(request: IncomingMessage): Promise<unknown[]> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    bytes += chunk.length
+    if (bytes <= BODY_BYTES_MAX) chunks.push(chunk)
+  }
+  try {
+    const parsed: unknown = bytes === 0 ? [] : JSON.parse(Buffer.concat(chunks).toString())
+    if (Array.isArray(parsed) && bytes <= BODY_BYTES_MAX) return parsed
+  } catch {
+    // as below
+  }
+  throw new SepiolaError('EINVAL', 'the body is a JSON list of arguments, such as ["osd.1"], of 1 MiB at most')
+}
+
+async function call(cluster: Cluster, name: string, request: IncomingMessage): Promise<unknown> {
+  const method = CONTROLLED.find((one) => one === name)
+  if (request.method !== 'POST' || (!method && name !== 'advance'))
+    throw new SepiolaError('EINVAL', `this takes a POST to one of ${[...CONTROLLED, 'advance'].join(', ')}`)
+  const args = await argumentsOf(request)
+  return method ? Reflect.apply(cluster[method], cluster, args) : cluster.clock.advance(args[0] as number)
+}
+
+/** It keeps no program alive. */
+export async function serveControl(cluster: Cluster): Promise<Control> {
+  const secret = Buffer.from(`/${randomBytes(16).toString('hex')}`)
+  const server = createServer({ keepAliveTimeout: 75_000 }, async (request, response) => {
+    const answer = (status: number, body: unknown): void =>
+      void response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body ?? null)}\n`)
+    const path = Buffer.from(request.url ?? '')
+    if (path.length < secret.length || !timingSafeEqual(path.subarray(0, secret.length), secret))
+      return answer(403, { code: 'EACCES', message: `the address is that of ${CONTROL_VARIABLE}` })
+    try {
+      answer(200, await call(cluster, path.subarray(secret.length + 1).toString(), request))
+    } catch (error) {
+      // Arguments of the wrong kind are a TypeError.
+      const code = error instanceof SepiolaError ? error.code : 'EINVAL'
+      answer(code === 'EINVAL' || code === 'ENOENT' ? 400 : 500, { code, message: (error as Error).message })
+    }
+  })
+  server.on('connection', (socket) => socket.unref())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  server.unref()
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${secret}`,
+    close(): void {
+      server.close()
+      server.closeAllConnections()
+    },
+  }
+}

@@ -1,0 +1,4 @@
+module.exports = {
+  globalSetup: 'sepiola/global-setup',
+  globalTeardown: 'sepiola/global-teardown',
+}

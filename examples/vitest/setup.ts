@@ -1,0 +1,3 @@
+import { clusterForRun } from 'sepiola/global-setup'
+
+export default clusterForRun({ buckets: ['avatars'] })
