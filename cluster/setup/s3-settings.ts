@@ -100,8 +100,8 @@ export const sharedNames = ({ domains = [] }: S3Settings): string[] => [
   ...domains.map((name) => `*.${name}`),
   ...['localhost', ...domains].map((name) => `*.s3-website.${name}`),
 ]
-function namesOf({ rgws, s3 }: ClusterLayout): string[] {
-  const hosts = rgws.map(({ host }) => host)
+function namesOf({ rgws, s3, machine }: ClusterLayout): string[] {
+  const hosts = [...rgws, ...(machine ? [machine] : [])].map(({ host }) => host)
   const own = hosts.some(isAnyAddress)
     ? Object.values(networkInterfaces()).flatMap((addresses) => (addresses ?? []).map(({ address }) => address.replace(/%.*/, '')))
     : []

@@ -1,0 +1,45 @@
+# A cluster of three containers, of which any one may fail: docker compose -f deploy/compose.yaml up --build (docs/containers.md).
+name: sepiola
+
+x-machine: &machine
+  build: ..
+  init: true
+  restart: unless-stopped
+  stop_grace_period: 40s
+
+x-joins: &joins
+  <<: *machine
+  depends_on:
+    one:
+      condition: service_healthy
+
+services:
+  one:
+    <<: *machine
+    hostname: one
+    command: up --host one --osds 1 --token-file /join/token --restart
+    ports: ["127.0.0.1:9000:9000"]
+    volumes: ["one:/data", "join:/join"]
+    # Only that there is a token: after a stop of all, the quorum needs the others.
+    healthcheck:
+      test: ["CMD", "test", "-s", "/join/token"]
+      interval: 2s
+      start_period: 2m
+  two:
+    <<: *joins
+    hostname: two
+    command: join --host two --token-file /join/token --mons 1 --osds 1 --mds 1 --rgw 1 --restart
+    ports: ["127.0.0.1:9001:9000"]
+    volumes: ["two:/data", "join:/join:ro"]
+  three:
+    <<: *joins
+    hostname: three
+    command: join --host three --token-file /join/token --mons 1 --osds 1 --mds 1 --rgw 1 --restart
+    ports: ["127.0.0.1:9002:9000"]
+    volumes: ["three:/data", "join:/join:ro"]
+
+volumes:
+  one:
+  two:
+  three:
+  join:
