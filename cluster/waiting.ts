@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../src/base/mod.ts'
 import { allClean, type ClusterStatus, describe } from './bring-up/status.ts'
+import { hasOthers } from './directory/others.ts'
 import { type DaemonState, isStarting } from './directory/states.ts'
 
 interface Watched {
@@ -18,7 +19,8 @@ export async function waitForClean(cluster: Watched, timeoutMs: number): Promise
   while (performance.now() < deadline) {
     last = await cluster.status()
     running = cluster.daemons().filter((d) => d.name.startsWith('osd.') && d.pid !== undefined && d.state !== 'paused').length
-    if (last.osdmap.num_up_osds === running && allClean(last)) return
+    const up = last.osdmap.num_up_osds
+    if ((up === running || (up > running && hasOthers(cluster.dir))) && allClean(last)) return
     await sleep(50)
   }
   const up = last?.osdmap.num_up_osds ?? running

@@ -42,13 +42,12 @@ export interface Prepared extends Omit<Changes, 'layout'> {
   readonly isRestored?: boolean
 }
 
-/** The checks of options that need no file and no network. @throws SepiolaError EINVAL. */
+/** Checks the spelling of hosts and names, which needs no file and no network. @throws SepiolaError EINVAL. */
 export async function checkWords(asked: ClusterOptions): Promise<void> {
   if (asked.machine && asked.host !== undefined) checkHostText(asked.host)
   if (typeof asked.machine === 'string') checkMachineName(asked.machine)
-  for (const [name, value] of Object.entries(asked.options ?? {}))
-    if (name !== 'osd_class_modules') daemonOptions({ options: { [name]: value } })
-  await checkS3({ ...asked, s3Tls: undefined })
+  const { s3Host, s3Region, s3Domains } = asked
+  await checkS3({ s3Host, s3Region, s3Domains })
 }
 
 /** In a directory that has been claimed. @throws SepiolaError EINVAL (options), ENOENT (files that they name), EBUSY (a port, or the cluster runs). */

@@ -62,7 +62,7 @@ test.skipIf(!compose)('compose takes its file, in which one container makes the 
   expect((await composeContainers()).map(({ args }) => args[0])).toEqual(['up', 'join', 'join'])
 })
 test.skipIf(!validator)("the manifests fit Kubernetes' schemas, without any unknown field", async () => {
-  expect((await must(validator as string, ['--strict', MANIFESTS])).match(/^INFO .*Validated/gm)).toHaveLength(5)
+  expect((await must(validator as string, ['--strict', MANIFESTS])).match(/ passed for resource /gm)).toHaveLength(5)
 })
 
 describe.skipIf(!isLong || whyNot)('the containers, on hosts of namespaces (npm run test:long)', () => {

@@ -33,6 +33,7 @@ import type { Disk, DiskFile } from '../types.ts'
 import { systemError } from './errors.ts'
 import { renameOver, syncFolder, WHOLE_TREE } from './files.ts'
 import { isRunning, thisProcess } from './process/identity.ts'
+import { thisBoot } from './processes.ts'
 import { Quick } from './quick.ts'
 
 const fs = {
@@ -187,7 +188,7 @@ export const nodeDisk: Disk = {
   async space(path) {
     const found = await guard(`looking at ${path}`, fs.statfs(path))
     const { dev } = await guard(`looking at ${path}`, fs.stat(path))
-    return { totalBytes: found.blocks * found.bsize, freeBytes: found.bavail * found.bsize, fileSystem: `${hostname()}:${dev}` }
+    return { totalBytes: found.blocks * found.bsize, freeBytes: found.bavail * found.bsize, fileSystem: `${thisBoot ?? hostname()}:${dev}` }
   },
   lock,
 }

@@ -4,12 +4,21 @@ import type { Processes } from '../types.ts'
 import { exists } from './process/identity.ts'
 import { processStat } from './process/procfs.ts'
 
+function bootId(): string | undefined {
+  try {
+    return /^[\w-]+$/.exec(readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim())?.[0]
+  } catch {
+    return undefined
+  }
+}
+/** Names this start of the kernel: containers on it share the name, and machines with one hostname do not. */
+export const thisBoot = bootId()
+
 /** This start of the machine, and the space that pids are counted in: elsewhere the same pid is another process. */
 function placeOfPids(): string | undefined {
   try {
-    const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
     const [, space] = /^pid:\[(\d+)\]$/.exec(readlinkSync('/proc/self/ns/pid')) ?? []
-    return /^[\w-]+$/.test(boot) && space !== undefined ? `${boot}:${space}` : undefined
+    return thisBoot !== undefined && space !== undefined ? `${thisBoot}:${space}` : undefined
   } catch {
     return undefined
   }

@@ -76,6 +76,8 @@ export function announce({ records }: Parts, request: CommandRequest, { fsid }: 
     charter: (charter) => typeof (charter as Charter | null)?.options === 'object',
   })
   const others = records.machines.filter(({ uuid }) => uuid !== fsid)
+  if (records.get('spread') && others.length === records.machines.length)
+    throw new SepiolaError('ENOENT', `the machine ${name} has been removed from the cluster: to join again, use a new directory`)
   if (others.some((other) => other.name === name)) throw new SepiolaError('EEXIST', `another machine of the cluster is named ${name}`)
   for (const before of records.machines) if (before.uuid === fsid && before.name !== name) records.set(`machine/${before.name}`, undefined)
   records.set(`machine/${name}`, { uuid: fsid, name, host, mons, osds, mdss, rgws, kinds: DAEMON_KINDS })
