@@ -107,6 +107,7 @@ async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: Adm
  * @throws SepiolaError EINVAL, ECONNREFUSED (no monitor is reached), EACCES (the token or key), EEXIST (the directory, the name), and as `Cluster.start`.
  */
 export async function joinCluster(options: JoinOptions): Promise<Cluster> {
+  const startedAt = performance.now()
   const dir = resolve(options.dir)
   const { mons, machine, invitation: _, token, ...rest } = options
   assertRunsDaemons()
@@ -130,5 +131,6 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   await addMonitors(cluster, options, admission).catch((error: Error) =>
     options.onWarning?.(`this machine runs with fewer monitors than were asked for: ${error.message}`),
   )
+  cluster.startedInMs = performance.now() - startedAt
   return cluster
 }

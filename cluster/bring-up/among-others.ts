@@ -19,8 +19,9 @@ import { cannotServe, type Missing, missingFor } from './missing-daemons.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
 
 const LOOK_EVERY_MS = 100
-/** How long a quorum is waited for when most monitors cannot be reached. */
-const UNLIKELY_QUORUM_MS = 1500
+/** How long a quorum is waited for where it is likely or needed; otherwise for one turn. */
+const QUORUM_MS = 20_000
+const TURN_MS = 2000
 /** Once this machine's daemons have their places: for so long nothing may change, or for so long at most things may. */
 const SETTLED_MS = 2000
 const CHANGING_MS = 20_000
@@ -93,13 +94,19 @@ export class StartAmongOthers {
     const { dir, layout } = this.#rising
     const { signal, onProgress } = this.#given
     onProgress?.('looking for the monitors')
-    const { monHosts, failures } = await reach(layout.monHosts, signal)
-    const isLikely = monHosts.length > failures.length
-    const waitMs = isLikely || this.#hasChanges ? Math.min(CHANGING_MS, this.#deadline - performance.now()) : UNLIKELY_QUORUM_MS
-    try {
-      if (monHosts.length > 0) return await openSession(monHosts, ownCaller(dir, layout), Math.max(1, waitMs), signal)
-    } catch (error) {
-      if ((error as SepiolaError).code !== 'ETIMEDOUT') throw error
+    const began = performance.now()
+    let failures: readonly string[]
+    // In turns, for monitors come and go meanwhile: a key counts as refused only when all that are asked have refused it.
+    for (let waitMs = 0; ; await sleep(LOOK_EVERY_MS, undefined, { signal })) {
+      const { monHosts, failures: unreached } = await reach(layout.monHosts, signal)
+      failures = unreached
+      try {
+        if (monHosts.length > 0) return await openSession(monHosts, ownCaller(dir, layout), TURN_MS, signal)
+      } catch (error) {
+        if ((error as SepiolaError).code !== 'ETIMEDOUT') throw error
+      }
+      if (monHosts.length > failures.length || this.#hasChanges) waitMs = QUORUM_MS
+      if (performance.now() >= Math.min(began + waitMs, this.#deadline)) break
     }
     const why = `the monitors have no quorum${failures.length > 0 ? ` (${failures.join('; ')})` : ''}`
     if (!this.#hasChanges) return why

@@ -9,14 +9,14 @@ import { join } from 'node:path'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { type Admission, machineEntity } from '../../src/mon/types.ts'
 import { formatKey, formatKeyring, parseKey } from '../../src/msg/mod.ts'
-import { anchorOf, newPrivateKey } from '../directory/certificates.ts'
+import { newPrivateKey } from '../directory/certificates.ts'
 import { writeFileDurably } from '../directory/files.ts'
 import { clearCreation, finishCreation, type JoinedLayout, paths } from '../directory/layout.ts'
 import { noteAuthority, writeTlsFiles } from '../directory/tls.ts'
 import { checkHost, isLoopback } from '../setup/addresses.ts'
 import { usualMachineName } from '../setup/machine.ts'
 import { type ClusterOptions, daemonOptions, invalid } from '../setup/options.ts'
-import { assertCertificateFor, readTlsFiles } from '../setup/use-tls.ts'
+import { assertCertificateFor, readSignedBy } from '../setup/use-tls.ts'
 import type { Entry } from './invitation.ts'
 import { applicationFor, keepAdmission, NO_S3, planFor } from './membership.ts'
 import { type Caller, openSession } from './session.ts'
@@ -43,10 +43,7 @@ async function check(dir: string, host: string, { from, caller }: Entry, { tls }
     throw invalid(`the cluster's other machines cannot call ${host}: leave --host out, and it is ${from}`)
   if (tls !== undefined && Boolean(tls) !== Boolean(caller.tls))
     throw invalid(`the cluster speaks ${caller.tls ? 'TLS' : 'no TLS'}, and so must this machine`)
-  if (typeof tls !== 'object') return
-  assertCertificateFor(dir, host, undefined, tls)
-  if (!anchorOf({ ...readTlsFiles(tls), ca: caller.tls?.ca ?? '' }))
-    throw invalid(`the certificate ${tls.cert} is not signed by the cluster's CA`)
+  if (typeof tls === 'object') assertCertificateFor(dir, host, undefined, tls)
 }
 
 /** Leaves the directory as if nothing had been tried. */
@@ -59,6 +56,8 @@ export function clearDirectory(dir: string): void {
 export async function enrol(dir: string, entry: Entry, asked: ClusterOptions): Promise<Admission> {
   const { host = entry.from, machine, tls } = asked
   await check(dir, host, entry, asked)
+  const { ca } = entry.caller.tls ?? {}
+  const files = ca === undefined ? undefined : typeof tls === 'object' ? readSignedBy(ca, tls) : { key: newPrivateKey() }
   const { uuid, key } = identityIn(dir)
   const options = daemonOptions(asked)
   const joined = { uuid, osdsMade: 0, options, bringsCertificate: typeof tls === 'object' }
@@ -81,7 +80,7 @@ export async function enrol(dir: string, entry: Entry, asked: ClusterOptions): P
     clearCreation(dir, paths.joining(dir))
     writeFileDurably(paths.joining(dir), JSON.stringify({ formatVersion: 1, uuid, key }))
     for (const folder of [paths.run(dir), join(dir, 'log')]) mkdirSync(folder)
-    if (plan.tls) writeTlsFiles(dir, typeof tls === 'object' ? readTlsFiles(tls) : { key: newPrivateKey() })
+    if (files) writeTlsFiles(dir, files)
     const application = { ...applicationFor(dir, plan, parseKey(key), asked.mons), insists: typeof machine === 'string' }
     const admission = await entry.session.send<Admission>({ prefix: 'machine join' }, application)
     name = admission.name

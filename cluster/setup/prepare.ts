@@ -23,7 +23,7 @@ import {
 } from '../directory/layout.ts'
 import { finishRestore } from '../directory/restoring.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
-import { noteAuthority } from '../directory/tls.ts'
+import { clientTls, noteAuthority, writeTlsFiles } from '../directory/tls.ts'
 import { checkHostText } from './addresses.ts'
 import { type Changes, compare, moved } from './changes.ts'
 import { asMachine, checkAmongOthers, checkJoined, checkMachineName, withMachineDefaults } from './machine.ts'
@@ -85,9 +85,14 @@ async function checkTls(dir: string, asked: ClusterOptions, before: ClusterLayou
   const module = tls ? await import('./use-tls.ts') : undefined
   if (typeof tls === 'object') module?.readTlsFiles(tls)
   if (tls && machine && host !== undefined) module?.assertCertificateFor(dir, host, before, tls)
+  const ca = before && hasJoined(before) ? clientTls(dir, before)?.ca : undefined
+  const brought = typeof tls === 'object' && ca !== undefined ? module?.readSignedBy(ca, tls) : undefined
   return async (layout: ClusterLayout): Promise<ClusterLayout> => {
-    // The monitors sign for one that has joined.
-    if (hasJoined(layout) && typeof tls !== 'object') return layout
+    // Its CA is the cluster's, and the monitors sign unless it brings a certificate.
+    if (hasJoined(layout)) {
+      if (brought) writeTlsFiles(dir, brought)
+      return layout
+    }
     let next = tls && module ? module.useTls(dir, layout, tls, before && hostOf(before)) : layout
     if (tls === false && layout.tls) {
       next = { ...layout, tls: false }
@@ -106,7 +111,8 @@ function compareJoined(before: JoinedLayout, asked: ClusterOptions, given: Chang
       `this machine has ${before.mons.length} of the cluster's monitors: 'sepiola join --mons N' adds some, 'mon remove' takes one away`,
     )
   const { machine, ...rest } = moved(before, { ...asked, machine: true })
-  const joined = { ...machine.joined, options: { ...machine.joined.options, ...given } }
+  const bringsCertificate = machine.joined.bringsCertificate || typeof asked.tls === 'object'
+  const joined = { ...machine.joined, options: { ...machine.joined.options, ...given }, bringsCertificate }
   const layout = { ...before, ...rest, options: { ...before.options, ...given }, machine: { ...machine, joined } }
   return { layout, newOsds: [], gone: [], options: {}, notes: [] }
 }

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { SepiolaError, textOf } from '../../src/base/mod.ts'
-import { checkCertificates, isFor, isMadeFor, issue, makeAuthority, type TlsFiles } from '../directory/certificates.ts'
+import { anchorOf, checkCertificates, isFor, isMadeFor, issue, makeAuthority, type TlsFiles } from '../directory/certificates.ts'
 import { type ClusterLayout, hostOf, paths, writeLayout } from '../directory/layout.ts'
 import { daemonTls, ownAuthority, writeTlsFiles } from '../directory/tls.ts'
 
@@ -20,6 +20,13 @@ export function readTlsFiles(choice: Exclude<TlsChoice, true>): TlsFiles {
   }
   const files = { cert: read('certificate', choice.cert), key: read('key', choice.key), ca: read('CA', choice.ca) }
   checkCertificates(files)
+  return files
+}
+
+/** Those of a machine that joins a cluster with that CA. @throws SepiolaError ENOENT, EINVAL. */
+export function readSignedBy(ca: string, choice: Exclude<TlsChoice, true>): TlsFiles {
+  const files = { ...readTlsFiles(choice), ca }
+  if (!anchorOf(files)) throw new SepiolaError('EINVAL', `the certificate ${choice.cert} is not signed by the cluster's CA`)
   return files
 }
 

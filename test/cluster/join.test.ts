@@ -5,8 +5,10 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { issue, makeAuthority, type TlsFiles } from '../../cluster/directory/certificates.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
+import { makeCertificates } from '../support/certificates.ts'
 import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 import { run as typed } from '../unit/cli/typed.ts'
@@ -128,4 +130,26 @@ test('one that joins in the foreground stops at Ctrl-C, starts again without its
   await sepiolaOk(['leave', ...dir])
   expect([readdirSync(at('second')), await machines(), await ask('osd ls')]).toEqual([[], ['one: mon.a,osd.0,osd.3'], [0, 3]])
   for (const name of names) expect(Buffer.from(await io.read(name)).toString()).toBe(name)
+})
+
+test("a cluster with a user's certificates lets in a machine that brings its own, at its second start too", async () => {
+  const authority = makeAuthority('mine')
+  const filesOf = (name: string, files: TlsFiles): TlsFiles => {
+    for (const [file, text] of Object.entries(files)) writeFileSync(at(`${name}-${file}.pem`), text)
+    return { ca: at(`${name}-ca.pem`), cert: at(`${name}-cert.pem`), key: at(`${name}-key.pem`) }
+  }
+  const flagsOf = ({ cert, key }: TlsFiles): string => `--tls-cert ${cert} --tls-key ${key}`
+  await using cluster = await Cluster.start({ machine: 'one', tls: filesOf('one', issue(authority, ['127.0.0.1'])), osds: 1, rgw: 0 })
+  const line = `join --dir ${at('own')} --mon ${cluster.monHosts[0]} --keyring ${cluster.dir}/keyring --machine two --osds 1 --port-base 0 --detach`
+  expect((await typed(line)).said).toMatch(/bring one with --tls-cert/)
+  expect((await typed(`${line} ${flagsOf(filesOf('foreign', makeCertificates('theirs', ['127.0.0.1'])))}`)).said).toMatch(/not signed by/)
+  const own = flagsOf(filesOf('own', issue(authority, ['127.0.0.1'])))
+  for (const _start of [1, 2]) {
+    await sepiolaOk(`${line} ${own}`.split(' '))
+    expect((await cluster.status()).osdmap.num_up_osds).toBe(2)
+    await sepiolaOk(['down', '--dir', at('own')])
+  }
+  await using admin = await cluster.connect()
+  expect((await admin.monCommand({ prefix: 'machine rm', name: 'two', yes_i_really_mean_it: true })).rc).toBe(0)
+  expect((await typed(`up --dir ${at('own')} --detach`)).said).toMatch(/it has been removed/)
 })
