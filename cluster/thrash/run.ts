@@ -3,7 +3,7 @@
 import { SepiolaError } from '../../src/base/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
-import type { ClusterLayout } from '../directory/layout.ts'
+import { type ClusterLayout, isAmongOthers } from '../directory/layout.ts'
 import { s3Access } from '../s3.ts'
 import { Account, type Fault, sleep } from './account.ts'
 import { Thrasher } from './faults.ts'
@@ -51,6 +51,8 @@ const SETTLE_MS = 300_000
 /** Leaves the cluster healed, whatever happens; its pool and bucket go. */
 export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
   const { dir, layout, seconds, seed, onProgress, signal } = options
+  if (isAmongOthers(dir, layout))
+    throw new SepiolaError('EINVAL', 'this cluster has daemons on other machines, which cannot be thrashed from here')
   if (layout.store !== 'block') throw new SepiolaError('EINVAL', `the OSDs in ${dir} keep their data in memory: to kill them is to lose it`)
   if (layout.osds.length < 3)
     throw new SepiolaError('EINVAL', 'with fewer than 3 OSDs nothing survives the loss of one while bytes of another are damaged')
