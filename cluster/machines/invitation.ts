@@ -21,7 +21,7 @@ export interface Entry {
   readonly from: string
 }
 
-const QUORUM_MS = 10_000
+const QUORUM_MS = 6000
 const ANOTHER = "'sepiola machine token create' on a machine of the cluster makes another"
 
 /** @throws SepiolaError EINVAL. */
