@@ -1,4 +1,4 @@
-// `npm run platforms -- [node] [bun] [deno] [wine]`: takes the tour on each of these; on the Node that runs this file without any. What is missing is
+// `npm run platforms -- [node] [bun] [deno] [wine] [as-macos] [PART...]`: takes the tour, or parts of it, on each of these; on the Node that runs this file without any. What is missing is
 // installed from its makers' npm package, but for Wine itself.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
@@ -14,8 +14,8 @@ function installed(name: keyof typeof runtimes): readonly [string, ...string[]] 
     execFileSync('npm', ['install', '--prefix', folderOf(name), '--no-save', ...packages[name]], { stdio: 'inherit' })
   return runtimes[name]
 }
-const take = ([program, ...words]: readonly [string, ...string[]]): boolean =>
-  spawnSync(program, [...words, TOUR], { stdio: 'inherit' }).status === 0
+const take = ([program, ...words]: readonly [string, ...string[]], env = process.env): boolean =>
+  spawnSync(program, [...words, ...tour], { env, stdio: 'inherit' }).status === 0
 
 /** In a Windows of its own. Node cannot write to this system's pipes from there, so the tour's lines come at its end. */
 function underWine(): boolean {
@@ -26,7 +26,7 @@ function underWine(): boolean {
   const log = openSync(join(folder, 'log'), 'a')
   try {
     execFileSync('wine', ['winecfg', '-v', 'win10'], { env, stdio: 'ignore' })
-    return spawnSync('wine', [node, TOUR], { env, stdio: ['ignore', log, log] }).status === 0
+    return spawnSync('wine', [node, ...tour], { env, stdio: ['ignore', log, log] }).status === 0
   } finally {
     closeSync(log)
     process.stdout.write(readFileSync(join(folder, 'log')))
@@ -40,13 +40,13 @@ const ways: Readonly<Record<string, () => boolean>> = {
   bun: () => take(installed('bun')),
   deno: () => take(installed('deno')),
   wine: underWine,
+  'as-macos': () =>
+    take([process.execPath], { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(join(import.meta.dirname, 'as-macos.cjs'))}` }),
 }
-const asked = process.argv.length > 2 ? process.argv.slice(2) : ['node']
-const unknown = asked.find((name) => !Object.hasOwn(ways, name))
-if (unknown !== undefined) {
-  console.error(`the platforms are ${Object.keys(ways).join(', ')}, not '${unknown}'`)
-  process.exit(2)
-}
+const given = process.argv.slice(2)
+const named = given.filter((word) => Object.hasOwn(ways, word))
+const asked = named.length > 0 ? named : ['node']
+const tour = [TOUR, ...given.filter((word) => !named.includes(word))]
 const failed = asked.filter((name) => {
   console.log(`== ${name}`)
   return !ways[name]?.()

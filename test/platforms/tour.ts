@@ -12,11 +12,12 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
+import { promisify } from 'node:util'
 import { GetObjectCommand, PutObjectCommand, S3Client, type S3ClientConfig } from '@aws-sdk/client-s3'
 
 const dist = join(import.meta.dirname, '..', '..', 'dist')
-const { Cluster } = (await import(pathToFileURL(join(dist, 'cluster.js')).href)) as typeof import('../../cluster/mod.ts')
-const { runCommand } = (await import(pathToFileURL(join(dist, 'env-node.js')).href)) as typeof import('../../src/env/node/mod.ts')
+const library = pathToFileURL(join(dist, 'cluster.js')).href
+const { Cluster } = (await import(library)) as typeof import('../../cluster/mod.ts')
 const runtime = process.versions['deno'] ? ['run', '--allow-all'] : []
 const program = [...runtime, join(dist, 'sepiola.js')]
 const scratch = mkdtempSync(join(tmpdir(), 'sepiola-tour-'))
@@ -178,22 +179,43 @@ async function processes(): Promise<void> {
 }
 
 async function commands(): Promise<void> {
-  await stop("a user's command gets its arguments, and gives its status", async () => {
+  await stop('`sepiola test` gives a script its arguments, and ends with its status', async () => {
     const [script, said] = [join(scratch, 'say.cjs'), join(scratch, 'said.json')]
-    writeFileSync(script, 'require("node:fs").writeFileSync(process.env.SAID, JSON.stringify(process.argv.slice(2))); process.exit(7)')
+    writeFileSync(
+      script,
+      'require("node:fs").writeFileSync(__dirname + "/said.json", JSON.stringify(process.argv.slice(2))); process.exit(7)',
+    )
     const isWindows = process.platform === 'win32'
     const line = [process.execPath, ...runtime, script].map((word) => `"${word}"`).join(' ')
     writeFileSync(join(scratch, isWindows ? 'say.cmd' : 'say'), isWindows ? `@${line} %*\r\n` : `#!/bin/sh\n${line} "$@"\n`, {
       mode: 0o755,
     })
-    const args = ['a b', 'c:\\d\\', '*']
-    assert.equal(await runCommand([join(scratch, 'say'), ...args], { env: { ...process.env, SAID: said } }), 7)
+    const args = ['a b', 'c:\\d\\', '*', 'a&b', 'say "so"', '']
+    const test = (...command: string[]) => promisify(execFile)(process.execPath, [...program, 'test', '--osds', '1', '--', ...command])
+    await assert.rejects(test(join(scratch, 'say'), ...args), { code: 7 })
     assert.deepEqual(JSON.parse(readFileSync(said, 'utf8')), args)
-    await assert.rejects(runCommand(['no-such-program']), { code: 'ENOENT' })
+    await assert.rejects(test('no-such-program'), { code: 127 })
   })
 }
 
-const parts = Object.entries({ embedded, processes, commands })
+async function forgotten(): Promise<void> {
+  for (const mode of ['processes', 'inline']) {
+    await stop(`a program that forgets to stop its cluster ends (${mode})`, async () => {
+      const script = join(scratch, 'forgets.mjs')
+      const lines = [
+        `import { Cluster } from ${JSON.stringify(library)}`,
+        `console.log((await Cluster.start({ mode: '${mode}', mons: 1, osds: 1, store: 'block' })).dir)`,
+      ]
+      writeFileSync(script, lines.join('\n'))
+      const dir = (await promisify(execFile)(process.execPath, [...runtime, script], { timeout: 120_000 })).stdout.trim()
+      // The last daemon removes it. Windows may keep what was open then.
+      await until('its cluster is gone', () => !existsSync(join(dir, 'cluster.json')))
+      rmSync(dir, { recursive: true, force: true, maxRetries: 10 })
+    })
+  }
+}
+
+const parts = Object.entries({ embedded, processes, commands, forgotten })
 const asked = process.argv.slice(2)
 try {
   for (const name of asked)
