@@ -1,11 +1,11 @@
 // Cluster: a whole cluster to embed in a program or a test run, its daemons as processes or inside this one.
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { SepiolaError, silentLogger } from '../src/base/mod.ts'
-import { anchor, createNodeEnv } from '../src/env/node/mod.ts'
+import { anchor, createNodeEnv, removeTreeAtEnd, removeTreeSync } from '../src/env/node/mod.ts'
 import { Awaited, type Rados } from '../src/librados/mod.ts'
 import { bringUp, type Risen } from './bring-up/bring-up.ts'
 import { describeMissing, namesOf } from './bring-up/missing-daemons.ts'
@@ -63,7 +63,7 @@ function removeAtExit(dir: string): void {
   if (willRemove) return
   willRemove = true
   process.once('exit', () => {
-    for (const left of leftAtExit) rmSync(left, { recursive: true, force: true })
+    for (const left of leftAtExit) removeTreeAtEnd(left)
   })
 }
 
@@ -185,7 +185,7 @@ export class Cluster implements AsyncDisposable {
       return cluster
     } catch (error) {
       await cluster?.stop().catch(() => {})
-      if (options.dir === undefined) rmSync(dir, { recursive: true, force: true })
+      if (options.dir === undefined) removeTreeSync(dir)
       else if (origin) abandonCreation(dir)
       else if (prepared && !ran) takeBack(dir, prepared)
       const faults = cluster ? faultAdvice(dir, cluster.#runner) : []
@@ -422,7 +422,7 @@ export class Cluster implements AsyncDisposable {
     await stopAll(this.layout, this.#runner)
     Awaited.letGoOf(this.layout.fsid)
     if (this.mode === 'processes') disown(this.dir)
-    if (this.#temporary) rmSync(this.dir, { recursive: true, force: true })
+    if (this.#temporary) removeTreeSync(this.dir)
     leftAtExit.delete(this.dir)
   }
 
