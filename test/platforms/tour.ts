@@ -215,7 +215,30 @@ async function forgotten(): Promise<void> {
   }
 }
 
-const parts = Object.entries({ embedded, processes, commands, forgotten })
+async function states(): Promise<void> {
+  await stop('a state goes from an embedded cluster to one on disk, and comes back from a file there', async () => {
+    const [dir, first, second] = [join(scratch, 'restored'), join(scratch, 'first.state'), join(scratch, 'second.state')]
+    const sepiola = commandsOf(dir)
+    const cluster = await Cluster.start({ osds: 1, store: 'block', buckets: ['tour'] })
+    try {
+      await bucketOf(cluster.s3.client).put('a')
+      await (await cluster.snapshot()).save(first)
+    } finally {
+      await cluster.stop()
+    }
+    try {
+      await sepiola('cluster', 'restore', first)
+      const { s3 } = JSON.parse(await sepiola('up', '--detach', '--no-dashboard', '--format', 'json', ...FREE_PORTS))
+      await sepiola('cluster', 'snapshot', second)
+      await sepiola('cluster', 'restore', second)
+      await bucketOf({ endpoint: s3.endpoint, region: s3.region, credentials: s3, forcePathStyle: true }).check('a')
+    } finally {
+      await sepiola('down').catch(() => {})
+    }
+  })
+}
+
+const parts = Object.entries({ embedded, processes, commands, forgotten, states })
 const asked = process.argv.slice(2)
 try {
   for (const name of asked)
