@@ -72,6 +72,8 @@ export class SimCluster {
   mayLoseRecords = false
   /** The daemon whose disk rots. It may end itself over what it reads, at any time. */
   rotten: string | undefined
+  /** Grows whenever all stores have been put back to a state. */
+  restoredMs = 0
   /** Processes of the workload. */
   readonly clients: string[] = []
   /** Commands that take back what faults have changed, for when all is healed. */
@@ -185,6 +187,10 @@ export class SimCluster {
   memoryDisk(id: number): MemoryDisk {
     return this.#disks[id] as MemoryDisk
   }
+  /** Of an OSD that does not run. */
+  setMemoryDisk(id: number, disk: MemoryDisk): void {
+    this.#disks[id] = disk
+  }
   /** A dead OSD's disk is lost, and there is an empty one in its place. @returns the name that the new one is to have. */
   emptyDisk(id: number): string {
     const { world } = this
@@ -227,7 +233,8 @@ export class SimCluster {
       else this.violation(`${process} ended itself: ${error.stack ?? error.message}`)
       world.scheduler.soon(undefined, () => world.kill(process, { powerLoss: false }))
     }
-    const common = { env, dataDir: DATA, options: new Options(this.#options.options), log: env.log, onFatal }
+    const restored = this.restoredMs > 0 ? { mon_restored_ms: this.restoredMs } : {}
+    const common = { env, dataDir: DATA, options: new Options({ ...this.#options.options, ...restored }), log: env.log, onFatal }
     const monHosts = this.monEndpoints
     const secret = (this.keyring.get(process as EntityName) as KeyringEntry | undefined)?.key as Uint8Array
     const commitDelayMs = (): number => this.#options.commitMs * Math.min(world.machine(process).slowness, SLOWNESS_MAX)

@@ -11,6 +11,7 @@ export const workloadNames = [
   'space',
   'poolsnaps',
   'lostrecords',
+  'states',
   'lostpgs',
   'membership',
   'ceph-objects',

@@ -12,6 +12,7 @@ import { runPoolSnapsSeed } from './runs/pool-snaps.ts'
 import { runImageSeed } from './runs/rbd.ts'
 import { runS3Seed } from './runs/s3.ts'
 import { runSpaceSeed } from './runs/space.ts'
+import { runStatesSeed } from './runs/states.ts'
 
 export { workloadNames }
 export type WorkloadName = (typeof workloadNames)[number]
@@ -112,6 +113,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     poolsnaps: () => poolSnaps(seed, common),
     lostrecords: () => counted(runLostRecordsSeed, seed, common),
     lostpgs: () => counted(runLostPgsSeed, seed, common),
+    states: () => counted(runStatesSeed, seed, common),
     membership: () => counted(runMembershipSeed, seed, common),
     'ceph-objects': () => objects(seed, { ...ofObjects, ceph: true }),
     'ceph-erasure': () => objects(seed, { ...ofObjects, erasure: true, ceph: true }),

@@ -79,12 +79,13 @@ export class Rewinder {
       const held = this.#holds.get(pg)
       if (leftPools.includes(pg.core.pg.pool)) continue
       if (held?.contents === contents && compareEversion(held.lastUpdate, info.lastUpdate) === 0) continue
-      this.#disk.revert(cid, contents.image, PG_META)
       Object.assign(info, { objects, bytes })
       pg.core.trimLog(info.lastUpdate)
       pg.objects = new ObjectTable()
       pg.watches.reset()
       pg.persist()
+      // It makes what is queued durable, so the trimmed log and the objects are one step.
+      this.#disk.revert(cid, contents.image, PG_META)
       pg.publish()
       this.#holds.set(pg, { contents, lastUpdate: info.lastUpdate })
     }

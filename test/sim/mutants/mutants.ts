@@ -6,9 +6,11 @@
 //   the object's lock or the store's queue.
 // - The log with the highest version is preferred to the newest. Among copies that took part in the last activation these are the same.
 // - A leading monitor, or another, does not look whether its lease has ended. By then it has left the quorum over the silence that ended the lease.
+
 import { cephMutants } from './ceph.ts'
 import { membershipMutants } from './membership.ts'
 import { type Edit, type Mutant, where } from './plant.ts'
+import { statesMutants } from './states.ts'
 
 const mutant = where({})
 const ofFiles = where({ workload: 'cephfs' })
@@ -489,4 +491,5 @@ export const mutants: readonly Mutant[] = [
   ),
   ...cephMutants,
   ...membershipMutants,
+  ...statesMutants,
 ]
