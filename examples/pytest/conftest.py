@@ -1,7 +1,7 @@
-"""Gives each test a bucket of its own in the cluster that `sepiola test` has started."""
+"""Gives each test a bucket in the cluster that `sepiola test` has started, and empties the cluster after it."""
 
 import os
-import uuid
+from urllib.request import urlopen
 
 import boto3
 import pytest
@@ -17,6 +17,6 @@ def s3():
 
 @pytest.fixture
 def bucket(s3):
-    name = f"test-{uuid.uuid4()}"
-    s3.create_bucket(Bucket=name)
-    return name
+    s3.create_bucket(Bucket="reports")
+    yield "reports"
+    urlopen(os.environ["SEPIOLA_CONTROL"] + "/reset", data=b"").close()
