@@ -41,8 +41,8 @@ async function untilForgotten({ command }: Session, name: string, signal: AbortS
     try {
       if (fromUtf8(await command({ prefix: 'machine rm', name })) === '') return
     } catch (error) {
-      // The answer was lost with the monitor that gave it.
-      if (codeOf(error) === 'EACCES' || codeOf(error) === 'ENOENT') return
+      // The answer was lost with the monitor that gave it, and the machine's key has gone.
+      if (codeOf(error) === 'EACCES') return
       if ((codeOf(error) !== 'EBUSY' && codeOf(error) !== 'EAGAIN') || performance.now() > until) throw error
     }
   }

@@ -35,7 +35,9 @@ export async function lookAtMachines(cluster: Cluster, wantsToken: boolean, toke
   const { dir, layout } = cluster
   const isAmong = isAmongOthers(dir, layout)
   const invites = (wantsToken || tokenFile !== undefined) && hasAdminKey(dir, layout)
-  if (cluster.startedHealth === 'NO_QUORUM' || !(invites || isAmong)) return { notes: [] }
+  if (cluster.startedHealth === 'NO_QUORUM')
+    return { notes: invites ? ["a token needs the quorum: 'sepiola machine token create' makes one then"] : [] }
+  if (!invites && !isAmong) return { notes: [] }
   try {
     await using rados = await cluster.connect()
     const ask = async <T>(prefix: string): Promise<T> => {

@@ -9,6 +9,7 @@ import { issue, makeAuthority, type TlsFiles } from '../../cluster/directory/cer
 import type { Rados } from '../../src/librados/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
 import { makeCertificates } from '../support/certificates.ts'
+import { isLong } from '../support/length.ts'
 import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 import { run as typed } from '../unit/cli/typed.ts'
@@ -132,7 +133,7 @@ test('one that joins in the foreground stops at Ctrl-C, starts again without its
   for (const name of names) expect(Buffer.from(await io.read(name)).toString()).toBe(name)
 })
 
-test("a cluster with a user's certificates lets in a machine that brings its own, at its second start too", async () => {
+test.skipIf(!isLong)("with a user's certificates a machine brings its own, at each start (npm run test:long)", async () => {
   const authority = makeAuthority('mine')
   const filesOf = (name: string, files: TlsFiles): TlsFiles => {
     for (const [file, text] of Object.entries(files)) writeFileSync(at(`${name}-${file}.pem`), text)

@@ -2,8 +2,9 @@
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { type Host, Network, whyNoHosts } from '../support/hosts.ts'
+import { isLong } from '../support/length.ts'
 import { startClients, untilAnyMayFail } from '../support/three-hosts.ts'
 
 interface Ready {
@@ -87,5 +88,18 @@ describe.skipIf(whyNot)('three machines', () => {
     const after = await clients('check')
     expect(after.lost).toEqual([])
     expect(after.acknowledged).toBeGreaterThan(before.acknowledged)
+  })
+
+  test.skipIf(!isLong)('one that is dead is removed with its monitor, and told so when it comes back (npm run test:long)', async () => {
+    await c.powerOff()
+    await vi.waitFor(async () => expect(await asClient('osd', 'stat')).toMatchObject({ num_up_osds: 2 }), {
+      timeout: 60_000,
+      interval: 1000,
+    })
+    const { code, stderr } = await a.sepiola('machine', 'rm', 'box-3', '--yes-i-really-mean-it', '--dir', at('a'))
+    expect([code, stderr]).toEqual([0, 'removed machine box-3\n'])
+    expect((await clients('check 2')).lost).toEqual([])
+    await c.powerOn()
+    expect((await c.sepiola('up', '--dir', at('c'), '--detach')).stderr).toMatch(/no longer knows the machine box-3/)
   })
 })

@@ -61,7 +61,7 @@ const ways = [
 ]
 for (const [n, way] of ways.entries()) {
   void (async () => {
-    for (; ; await sleep(200)) {
+    for (; ; await sleep(400)) {
       const name = `way${n}-${way.written.length}`
       await way.write(name)
       way.written.push(name)

@@ -144,3 +144,14 @@ test('a token is read as it was first written, and no mistyped one is taken', ()
     expect(() => parseToken(text.slice(0, at))).toThrow(/the token/)
   }
 })
+
+test('a machine goes with its OSDs and keys; a removal that is run again succeeds, and a mistyped one does not', async () => {
+  const { cluster, run, admin, invite, entities } = await boot(1, 3)
+  const token = await invite()
+  await run(token(JOIN, applicationOf(1)))
+  await expect(run(admin({ prefix: 'machine rm', name: 'box' }))).rejects.toThrow(/has all monitors/)
+  await expect(run(admin({ prefix: 'machine rm', name: 'bxo' }))).rejects.toThrow(/ENOENT.*has box, box-2/)
+  for (const _time of [1, 2]) await run(admin({ prefix: 'machine rm', name: 'box-2' }))
+  expect([await run(admin({ prefix: 'osd ls' })), await entities()]).toEqual([[], ['client.admin', tokenEntity(token.id)]])
+  expect(cluster.violations).toEqual([])
+})

@@ -11,6 +11,8 @@ import type { MachineRecord } from './records.ts'
 import { spreadCopies } from './spread.ts'
 import { machineEntity } from './types.ts'
 
+const REMOVED_KEPT = 16
+
 /** @throws SepiolaError ENOENT, EBUSY (the cluster would be none without it). */
 function leaving(parts: Parts, request: CommandRequest): MachineRecord {
   const name = text(request, 'name')
@@ -39,8 +41,11 @@ export function drain(parts: Parts, request: CommandRequest, context: MonContext
 }
 
 export function remove(parts: Parts, request: CommandRequest, context: MonContext): CommandResult {
+  const { records } = parts
+  const name = text(request, 'name')
+  const removed = records.get('removed')?.names ?? []
+  if (removed.includes(name) && !records.get(`machine/${name}`)) return committed(`removed machine ${name}`)
   const machine = leaving(parts, request)
-  const { name } = machine
   const { pending } = parts.osdmap
   const osds = osdsOf(parts, machine)
   const running = osds.find((id) => pending.osd(id)?.up)
@@ -59,6 +64,7 @@ export function remove(parts: Parts, request: CommandRequest, context: MonContex
   if (monitor !== undefined) run(parts, context, { prefix: 'mon remove', name: monitor })
   if (more.length > 0) return committed(`removed mon.${monitor}; ${name} has ${more.length} more: run this again`, 'again')
   forgetMachine(parts, machine, context)
+  records.set('removed', { names: [...removed, name].slice(-REMOVED_KEPT) })
   spreadCopies(parts, context)
   return committed(`removed machine ${name}`)
 }

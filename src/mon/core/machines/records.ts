@@ -1,5 +1,5 @@
 // The records of the machine service: JSON values by key, committed and pending.
-//   machine/NAME  MachineRecord      token/ID  TokenRecord      charter  CharterRecord      spread  SpreadRecord
+//   machine/NAME  MachineRecord      token/ID  TokenRecord      charter  CharterRecord      spread  SpreadRecord      removed  RemovedRecord
 import { fromUtf8, utf8 } from '../../../base/mod.ts'
 import type { StoreReader, StoreWrite } from '../common/service.ts'
 import type { Charter, DaemonKind, Daemons } from './types.ts'
@@ -28,7 +28,11 @@ interface SpreadRecord {
   /** The default size of pools as it was born, or as hosts have made it. */
   readonly size: number
 }
-type Values = { charter: CharterRecord; spread: SpreadRecord } & Record<`machine/${string}`, MachineRecord> &
+/** The last machines that have gone. Removing a monitor ends the reign, and the next leader runs the command again. */
+interface RemovedRecord {
+  readonly names: readonly string[]
+}
+type Values = { charter: CharterRecord; spread: SpreadRecord; removed: RemovedRecord } & Record<`machine/${string}`, MachineRecord> &
   Record<`token/${string}`, TokenRecord>
 
 export const PREFIX = 'machines'
