@@ -11,7 +11,7 @@ function withClassNames(code: string): string {
   return renamed.size === 0 ? code : code.replace(/(?<![\w$#.])_[A-Za-z]\w*\b/g, (name) => (renamed.has(name) ? name.slice(1) : name))
 }
 
-/** Without comments, and with short names for local variables. */
+/** Without comments and indentation, and with short names for local variables. */
 export function compact(file: string, bundle: string): string {
   const { code, errors } = minifySync(
     file,
@@ -24,5 +24,6 @@ export function compact(file: string, bundle: string): string {
     },
   )
   if (errors.length > 0) throw new Error(`${file}: ${errors[0]?.message}`)
-  return code.replaceAll(PRIVATE, '#')
+  // esbuild indents by blanks and the minifier by tabs: a tab that began a line before is text of a template.
+  return (/^\t/m.test(bundle) ? code : code.replace(/^\t+/gm, '')).replaceAll(PRIVATE, '#')
 }

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { posix } from 'node:path'
+import { declarationOf, shakeTypes } from './shake-types.ts'
 
 const { dirname, join } = posix
 const root = `${import.meta.dirname}/..`
@@ -9,25 +10,19 @@ const GENERATED = 'proto/generated/sepiola.d.ts'
 /** The insides of daemons: types lead there, people do not. Only files that an export names keep their comments. */
 const INSIDE = /^src\/(ceph|mds|mon|osd|paxos|rgw)\//
 
-const declarationOf = (source: string): string => source.replace(/\.[jt]s$/, '.d.ts')
-
 export function buildTypes(dist: string, sources: readonly string[]): void {
   const all = join(dist, 'all-types')
   const tsc = `${root}/node_modules/typescript/bin/tsc`
   execFileSync(process.execPath, [tsc, '-p', `${root}/tsconfig.build.json`, '--outDir', all], { stdio: 'inherit' })
   cpSync(`${root}/${GENERATED}`, join(all, GENERATED))
   const read = (file: string): string => readFileSync(join(all, file), 'utf8')
-  const importsOf = (file: string): string[] =>
-    [...read(file).matchAll(/(?:from |import ?\(?)['"](\.\.?\/[^'"]+)['"]/g)].map(([, path = '']) =>
-      join(dirname(file), declarationOf(path)),
-    )
 
   const entries = sources.map(declarationOf)
+  const importsOf = (file: string): string[] =>
+    [...read(file).matchAll(/from ['"](\.[^'"]+)['"]/g)].map(([, path = '']) => join(dirname(file), declarationOf(path)))
   const named = new Set([...entries, ...entries.flatMap(importsOf)])
-  const reached = new Set(named)
-  for (const file of reached) {
-    for (const next of importsOf(file)) reached.add(next)
-    const text = INSIDE.test(file) && !named.has(file) ? read(file).replace(/^ *\/\*\*[\s\S]*?\*\/\n?/gm, '') : read(file)
+  for (const [file, left] of shakeTypes(entries, read)) {
+    const text = INSIDE.test(file) && !named.has(file) ? left.replace(/^ *\/\*\*[\s\S]*?\*\/\n?/gm, '') : left
     const kept = join(dist, 'types', file)
     mkdirSync(dirname(kept), { recursive: true })
     // Programs that name no types of their own still get Node's, which the declarations speak of.

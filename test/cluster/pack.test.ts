@@ -140,6 +140,7 @@ test('every export resolves, with its types', async () => {
     app,
   )
   writeFileSync(join(app, 'types.cts'), "import { Image } from 'sepiola/rbd'\nexport const wrong: number = Image\n")
+  writeFileSync(join(app, 'all.ts'), specifiers.map((name, n) => `export * as room${n} from '${name}'\n`).join(''))
   writeFileSync(
     join(app, 'types.ts'),
     `import { Cluster } from 'sepiola'\nimport type { Rados, IoCtx } from 'sepiola/librados'\nconst start: typeof Cluster.start = Cluster.start\nexport async function use(r: Rados): Promise<IoCtx> { void start; return r.openPool('x') }\nexport const wrong: number = Cluster.start\n`,
@@ -161,6 +162,7 @@ test('every export resolves, with its types', async () => {
       'false',
       'types.ts',
       'types.cts',
+      'all.ts',
     ],
     { cwd: app },
   )
