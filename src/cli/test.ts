@@ -9,12 +9,13 @@ import { dashboardLines } from './dashboard.ts'
 import { checkUsage, machineOptions, s3Options, withAnonymousValue } from './up.ts'
 
 const testUsage =
-  'sepiola test [--bucket NAME,...] [--s3-user UID[,ACCESS,SECRET]]... [--access-key A --secret-key S] [--s3-port P] [--s3-host ADDRESS] [--s3-domain NAME,...] [--s3-region REGION] [--s3-tls] [--s3-anonymous [BUCKET,...]] [--mons 1] [--osds 3] [--mds 0] [--rgw 1] [--size 3] [--store memory|block] [--option NAME=VALUE]... [--processes] [--dashboard] -- COMMAND [ARGUMENT...]'
+  'sepiola test [--bucket NAME,...] [--s3-user UID[,ACCESS,SECRET]]... [--access-key A --secret-key S] [--s3-port P] [--s3-host ADDRESS] [--s3-domain NAME,...] [--s3-region REGION] [--s3-tls] [--s3-anonymous [BUCKET,...]] [--mons 1] [--osds 3] [--mds 0] [--rgw 1] [--size 3] [--store memory|block] [--option NAME=VALUE]... [--from FILE] [--processes] [--dashboard] -- COMMAND [ARGUMENT...]'
 
 export const testHelp = `${testUsage}
 Starts an empty cluster in memory and on free ports, runs COMMAND, and takes the cluster away. COMMAND finds it by AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID,
 AWS_SECRET_ACCESS_KEY and AWS_REGION, by SEPIOLA_DIR and by CEPH_CONF. A POST to $SEPIOLA_CONTROL/reset empties the cluster.
 No shell reads COMMAND: for pipes and variables, run sh -c '...'.
+  --from FILE    starts with the data of a state, as 'sepiola cluster snapshot' saves it
   --processes    each daemon is a process, for COMMAND to break with 'sepiola cluster kill', 'inject' and the like
   --dashboard    serves the cluster's page, and names it on stderr
 The other options are those of 'sepiola up'.
@@ -27,6 +28,7 @@ const flags = {
   ...{ 'access-key': text, 'secret-key': text, bucket: texts, 's3-user': texts, 's3-anonymous': text },
   ...{ 's3-port': text, 's3-host': text, 's3-domain': texts, 's3-region': text },
   's3-tls': { type: 'boolean' },
+  from: text,
   processes: { type: 'boolean' },
   dashboard: { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },
@@ -37,12 +39,14 @@ const NOT_FOUND = 127
 const CANNOT_RUN = 126
 
 function clusterOptions(values: ReturnType<typeof parseFlags<typeof flags>>['values']): ClusterOptions {
-  const { store = 'memory' } = values
-  if (store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
+  const { from, store = from === undefined ? 'memory' : undefined } = values
+  if (store !== undefined && store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
   const given = machineOptions(values, 1)
   return {
     ...given,
-    mons: given.mons ?? 1,
+    // A state has its own.
+    mons: given.mons ?? (from === undefined ? 1 : undefined),
+    from,
     size: values.size === undefined ? undefined : wholeNumber('--size', values.size, 0, 1, 10),
     store,
     accessKey: values['access-key'],

@@ -47,7 +47,7 @@ test('npx sepiola up reaches HEALTH_OK, serves its page and SFTP, and down ends 
   const common = ['--dir', join(dir, 'data')]
   const out = await must('npx', ['sepiola', 'up', ...common, '--mons', '1', '--detach', '--port-base', '0', '--s3-port', '0'], app)
   const program = join(app, 'node_modules', '.bin', 'sepiola')
-  const sftp = spawn(node, [program, 'fs', 'serve', '--sftp', '--port', '0', ...common], { stdio: ['ignore', 'pipe', 'inherit'] })
+  const sftp = spawn(node, [program, 'fs', 'serve', '--sftp', '--port', '0', ...common], { stdio: ['ignore', 'pipe', 'ignore'] })
   try {
     expect(out).toMatch(/^HEALTH_OK/)
     expect(String(await Promise.race([once(sftp.stdout, 'data'), exited(sftp)]))).toMatch(/sftp/i)
@@ -125,7 +125,8 @@ test('every export resolves, with its types', async () => {
       .map((name) => `./dist/${name}.js`)
       .sort(),
   )
-  const specifiers = rooms.map(([name]) => `sepiola${name.slice(1)}`)
+  // That one needs Vitest, and has its example project.
+  const specifiers = rooms.map(([name]) => `sepiola${name.slice(1)}`).filter((name) => name !== 'sepiola/vitest')
   await must(
     node,
     [
@@ -134,7 +135,8 @@ test('every export resolves, with its types', async () => {
       `const require = (await import('node:module')).createRequire(import.meta.url)
     for (const name of ${JSON.stringify(specifiers)}) {
       const [required, imported] = [require(name), await import(name)]
-      if (Object.keys(imported).some((key) => imported[key] !== required[key])) throw new Error(name + ' is loaded twice')
+      const isSame = imported['module.exports'] === required || Object.keys(imported).every((key) => imported[key] === required[key])
+      if (!isSame) throw new Error(name + ' is loaded twice')
     }`,
     ],
     app,

@@ -21,6 +21,7 @@ const cases: Readonly<Record<string, string>> = {
   '--dir ra': '',
   'test --osds 1 --b': '--bucket',
   'join --tok': '--token --token-file',
+  'cluster res': 'restore resume',
   'test --d': '--dashboard',
   'test -- ls --b': '',
   'up --s3-tls-c': '--s3-tls-ca --s3-tls-cert',
