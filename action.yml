@@ -28,4 +28,4 @@ runs:
       # The checkout brings its own Node, so the job's stays as it is.
       run: |
         [ -f "$GITHUB_ACTION_PATH/dist/sepiola.js" ] || (cd "$GITHUB_ACTION_PATH" && npm ci --include=dev)
-        "$GITHUB_ACTION_PATH/node_modules/.bin/node" "$GITHUB_ACTION_PATH/scripts/action.ts"
+        PATH="$(cd "$GITHUB_ACTION_PATH" && pwd)/node_modules/.bin:$PATH" node "$GITHUB_ACTION_PATH/scripts/action.ts"

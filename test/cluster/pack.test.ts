@@ -135,7 +135,8 @@ test('every export resolves, with its types', async () => {
       `const require = (await import('node:module')).createRequire(import.meta.url)
     for (const name of ${JSON.stringify(specifiers)}) {
       const [required, imported] = [require(name), await import(name)]
-      const isSame = imported['module.exports'] === required || Object.keys(imported).every((key) => imported[key] === required[key])
+      // Jest's are bound to the context that requires them.
+      const isSame = Object.keys(imported).every((key) => (name === 'sepiola/jest' ? key === 'inContext' || key in required : imported[key] === required[key]))
       if (!isSame) throw new Error(name + ' is loaded twice')
     }`,
     ],
