@@ -277,7 +277,7 @@ export function progressLine(io: CliIo): { show(text: string): void; clear(): vo
   }
 }
 
-/** With these on three machines, any one of them may fail. */
+/** With these on three machines, any one of them may fail. The line has no npx, which would fetch a package of that name and hand it the token. */
 const JOINS_WITH = '--mons 1 --osds 3 --mds 1 --rgw 1'
 
 function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals: Globals, io: CliIo): void {
@@ -369,7 +369,11 @@ function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals
     `  npx sepiola${where} down`,
     '',
     ...(invitation
-      ? [`On each further machine, until ${invitation.expires}:`, `  npx sepiola join --token ${invitation.token} ${JOINS_WITH}`, '']
+      ? [
+          `On each further machine that has Sepiola, until ${invitation.expires}:`,
+          `  sepiola join --token ${invitation.token} ${JOINS_WITH}`,
+          '',
+        ]
       : []),
   )
   io.out(lines.join('\n'))
