@@ -29,6 +29,7 @@ export const clusterTool: Tool = {
   words: {
     ID: 'mon.a, osd.0, mds.a, rgw.a',
     FILE: 'a state of a cluster',
+    NAME: "the monitor's; by default the next free letter",
     '--signal': 'TERM ends it cleanly',
     '--host': 'where CRUSH has it',
     '--rack': 'where CRUSH has it',

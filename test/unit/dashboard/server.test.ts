@@ -45,6 +45,7 @@ describe('commands', () => {
       expect(await run(`cluster ${line}`)).toMatchObject({ code: 0 })
     expect(cluster.daemons().map(({ name, state }) => `${name} ${state}`)).toEqual([
       'mon.a running',
+      'mon.b running',
       'osd.0 running',
       'osd.1 running',
       'mds.a running',
