@@ -18,7 +18,9 @@ export class ChangingCluster extends SimCluster {
   readonly gone = new Set<string>()
   /** The newest that anybody has committed. */
   monmap: MonMapSeen | undefined
-  /** It has just become another. */
+  /** The processes at its addresses. */
+  members: readonly string[] = []
+  /** The monmap has just become another. */
   onMonMap: (() => void) | undefined
   readonly counts = { added: 0, removed: 0, toldToEnd: 0 }
   readonly #settings: SimClusterOptions['options']
@@ -90,10 +92,6 @@ export class ChangingCluster extends SimCluster {
     )
   }
 
-  /** The processes at the monmap's addresses. */
-  get members(): string[] {
-    return (this.monmap?.mons ?? []).flatMap(({ addr }) => this.processAt(addr as Endpoint) ?? [])
-  }
   isMember(process: string): boolean {
     return this.members.includes(process)
   }
@@ -119,6 +117,7 @@ export class ChangingCluster extends SimCluster {
     const more = map.mons.length - (this.monmap ?? map).mons.length
     if (more !== 0) this.counts[more > 0 ? 'added' : 'removed']++
     this.monmap = map
+    this.members = map.mons.flatMap(({ addr }) => this.processAt(addr as Endpoint) ?? [])
     this.onMonMap?.()
   }
   /** As far as its disk has them yet. */
