@@ -196,7 +196,7 @@ export class PaxosNode {
         this.#onMembers(event)
         return
       case 'decide-alone':
-        if (this.#mayVote()) this.#paxos.decideAlone(event.value)
+        if (this.#mayVote() && this.config.rank === 0) this.#paxos.decideAlone(event.value)
         return
       case 'tick':
         this.#onTick()

@@ -137,7 +137,7 @@ export type PaxosEvent =
   | { readonly type: 'stranger'; readonly from: number; readonly message: PaxosMessage; readonly isAhead: boolean }
   /** Ranks mean others from now on. `dead`: as in 'lost'. `forgot`: this monitor takes a seat in which another may have voted. */
   | ({ readonly type: 'members'; readonly dead: readonly number[]; readonly forgot: boolean } & Membership)
-  /** One of two monitors, out of quorum for longer than any lease lasts: the next value, without the other (see `Paxos.decideAlone`). */
+  /** The first of two monitors, out of quorum for longer than any lease lasts: the next value, without the other, who may never do so. */
   | { readonly type: 'decide-alone'; readonly value: Uint8Array }
   /** The deadline has passed. */
   | { readonly type: 'tick' }

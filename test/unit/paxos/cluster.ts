@@ -1,5 +1,6 @@
 // N protocol cores on a random scheduler: links that delay, lose on reconnect and partition; disks that forget what was not synced; crashes
 // and restarts from the disk alone. Every step checks agreement.
+// A monitor's number here is its rank until a value 'members 0,2,3' is committed; then ranks are places in that list.
 
 import { pb } from '../../../proto/mod.ts'
 import { assert } from '../../../src/base/mod.ts'
@@ -8,6 +9,7 @@ import {
   type Effect,
   encodePaxos,
   INITIAL_STATE,
+  NO_RANK,
   type PaxosConfig,
   type PaxosEvent,
   type PaxosMessage,
@@ -87,7 +89,17 @@ class Disk implements PaxosStorage {
   }
 }
 
+interface Members {
+  /** The version that named them. */
+  readonly epoch: number
+  readonly ids: readonly number[]
+}
+const MEMBERS = 'members '
+/** Plus its number. */
+const STRANGER = 1000
+
 interface Mon {
+  members: Members
   node: PaxosNode
   up: boolean
   paused: boolean
@@ -98,7 +110,7 @@ interface Mon {
   offset: number // its monotonic clock against the world's
 }
 interface Link {
-  queue: { message: PaxosMessage; at: number; lifeFrom: number; lifeTo: number }[]
+  queue: { message: PaxosMessage; members: Members; at: number; lifeFrom: number; lifeTo: number }[]
   cut: boolean
 }
 
@@ -122,7 +134,8 @@ export class PaxosCluster {
   isRough = true
   /** version -> text, as first committed anywhere. */
   readonly chosen = new Map<number, string>()
-  readonly leaders = new Map<number, number>()
+  readonly leaders = new Map<string, number>()
+  readonly #firstMembers: Members
   /** Acknowledged to a client: version -> text. */
   readonly acknowledged: { version: number; text: string }[] = []
   maxAcknowledged = 0
@@ -131,7 +144,8 @@ export class PaxosCluster {
   readonly inFlight = new Map<number, { version: number; text: string }>()
   trace: string[] = []
 
-  constructor(seed: number, count: number, options: { maxVersions?: number } = {}) {
+  constructor(seed: number, count: number, options: { maxVersions?: number; members?: number } = {}) {
+    this.#firstMembers = { epoch: 0, ids: Array.from({ length: options.members ?? count }, (_, id) => id) }
     this.rng = new Rng(seed)
     this.count = count
     this.maxVersions = options.maxVersions ?? 20
@@ -139,6 +153,7 @@ export class PaxosCluster {
     for (let rank = 0; rank < count; rank++) {
       this.mons.push({
         node: undefined as unknown as PaxosNode,
+        members: this.#firstMembers,
         up: false,
         paused: false,
         life: 0,
@@ -158,7 +173,15 @@ export class PaxosCluster {
     mon.life++
     mon.memory = mon.durable.copy()
     mon.writes = []
-    const config: PaxosConfig = { rank, count: this.count, leaseMs: this.leaseMs, electionTimeoutMs: 500, maxVersions: this.maxVersions }
+    mon.members = this.#membersOn(mon.memory)
+    const { ids } = mon.members
+    const config: PaxosConfig = {
+      rank: ids.indexOf(rank),
+      count: ids.length,
+      leaseMs: this.leaseMs,
+      electionTimeoutMs: 500,
+      maxVersions: this.maxVersions,
+    }
     const storage: PaxosStorage = { value: (v) => mon.memory.value(v), snapshot: () => mon.memory.snapshot() }
     mon.node = new PaxosNode(config, storage, mon.memory.state, this.#clock(rank))
     this.step(rank, { type: 'start' })
@@ -168,6 +191,11 @@ export class PaxosCluster {
       if (!this.mons[peer]!.paused) this.step(peer, { type: 'connected', rank })
       this.step(rank, { type: 'connected', rank: peer })
     }
+  }
+
+  #membersOn({ applied }: Disk): Members {
+    const at = applied.findLastIndex((text) => text.startsWith(MEMBERS))
+    return at < 0 ? this.#firstMembers : { epoch: at + 1, ids: applied[at]!.slice(MEMBERS.length).split(',').map(Number) }
   }
 
   #clock(rank: number): number {
@@ -207,7 +235,20 @@ export class PaxosCluster {
   step(rank: number, event: PaxosEvent): void {
     const mon = this.mons[rank] as Mon
     if (!mon.up) return
-    this.#carryOut(rank, mon.node.step(event, this.#clock(rank)))
+    const peer = event.type === 'lost' || event.type === 'connected' ? mon.members.ids.indexOf(event.rank) : undefined
+    if (peer === NO_RANK) return
+    const effects = mon.node.step(peer === undefined ? event : ({ ...event, rank: peer } as PaxosEvent), this.#clock(rank))
+    this.#carryOut(rank, effects)
+    if (effects.some((effect) => effect.kind === 'persist' && (effect.write.commits || effect.write.replace))) this.#follow(rank)
+  }
+
+  #follow(rank: number): void {
+    const mon = this.mons[rank] as Mon
+    const members = this.#membersOn(mon.memory)
+    if (members.epoch === mon.members.epoch) return
+    mon.members = members
+    mon.writes = mon.writes.map(({ effect, at }) => ({ effect: { ...effect, whenDurable: [], token: undefined }, at }))
+    this.step(rank, { type: 'members', rank: members.ids.indexOf(rank), count: members.ids.length, dead: [], forgot: false })
   }
 
   #carryOut(rank: number, effects: readonly Effect[]): void {
@@ -219,9 +260,10 @@ export class PaxosCluster {
         for (const { version, value } of effect.write.commits ?? []) this.#committed(rank, version, new TextDecoder().decode(value))
         mon.writes.push({ effect, at: this.now + (effect.sync ? 1 + this.rng.below(8) : 0) })
       } else if (effect.kind === 'role' && mon.node.role === 'leader') {
-        const known = this.leaders.get(mon.node.epoch)
+        const reign = `${mon.members.epoch} ${mon.node.epoch}`
+        const known = this.leaders.get(reign)
         if (known !== undefined && known !== rank) throw new Error(`epoch ${mon.node.epoch} has two leaders: ${known} and ${rank}`)
-        this.leaders.set(mon.node.epoch, rank)
+        this.leaders.set(reign, rank)
       }
       if (effect.kind === 'role') this.inFlight.delete(rank)
     }
@@ -240,7 +282,9 @@ export class PaxosCluster {
     }
   }
 
-  #send(from: number, to: number, message: PaxosMessage): void {
+  #send(from: number, peer: number, message: PaxosMessage): void {
+    const { members } = this.mons[from] as Mon
+    const to = members.ids[peer] ?? peer - STRANGER
     const link = this.link(from, to)
     if (!this.mons[to]!.up && !link.cut) {
       // Refused: the sender learns it a moment later.
@@ -253,19 +297,26 @@ export class PaxosCluster {
     const last = link.queue.at(-1)?.at ?? 0
     link.queue.push({
       message: decoded,
+      members,
       at: Math.max(last, this.now + delay),
       lifeFrom: this.mons[from]!.life,
       lifeTo: this.mons[to]!.life,
     })
   }
 
-  propose(rank: number): boolean {
+  /** @param members the next ones, in place of a plain value. */
+  propose(rank: number, members?: readonly number[]): boolean {
     const mon = this.mons[rank] as Mon
     if (!mon.up || mon.paused || !mon.node.isWriteable) return false
-    const text = `v${++this.#proposed}`
+    const text = members ? `${MEMBERS}${members}` : `v${++this.#proposed}`
     this.inFlight.set(rank, { version: mon.node.lastCommitted + 1, text })
     this.step(rank, { type: 'propose', value: new TextEncoder().encode(text) })
     return true
+  }
+
+  /** It goes on without the other. */
+  decideAlone(rank: number): void {
+    if (!this.mons[rank]!.paused) this.step(rank, { type: 'decide-alone', value: new TextEncoder().encode(`${MEMBERS}${rank}`) })
   }
 
   /** A client reads: the answer must be no older than what any client had acknowledged before. */
@@ -336,9 +387,11 @@ export class PaxosCluster {
   }
 
   #deliver(from: number, to: number): void {
-    const { message, lifeFrom, lifeTo } = this.link(from, to).queue.shift()!
+    const { message, members, lifeFrom, lifeTo } = this.link(from, to).queue.shift()!
     if (lifeTo !== this.mons[to]!.life || lifeFrom !== this.mons[from]!.life) return
-    this.step(to, { type: 'message', from, message })
+    const own = this.mons[to]!.members
+    if (members.epoch === own.epoch && own.ids.includes(from)) this.step(to, { type: 'message', from: own.ids.indexOf(from), message })
+    else this.step(to, { type: 'stranger', from: STRANGER + from, message, isAhead: members.epoch > own.epoch })
   }
 
   cut(a: number, b: number): void {

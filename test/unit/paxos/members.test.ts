@@ -138,20 +138,34 @@ describe('deciding alone', () => {
     expect(core.step(alone).sync().node.lastCommitted).toBe(4)
   })
 
+  const withOther = (core: Core): Core => core.hear(1, proposal).hear(1, { op: 'ack', epoch: 9, have: have(3), stamp: 1 })
+
   it.each([
+    ['to the second of two', () => new Core(1, 2)],
     ['among three', () => new Core(0, 3)],
     ['after another value was accepted', () => new Core(0, 2, { pending: { pn: 100, version: 4, value: value(8) } })],
     ['by a monitor that has forgotten', () => new Core(0, 2, { forgot: true })],
-    ['in a quorum', () => new Core(1, 2).hear(0, proposal).hear(0, { op: 'victory', epoch: 10, quorum: [0, 1] })],
+    ['in a quorum', () => withOther(new Core(0, 2))],
   ])('is refused %s', (_when, make) => {
     expect(make().step(alone).written).toEqual({})
   })
 
   it('is left to Paxos when the other monitor comes back meanwhile', () => {
-    const core = new Core(1, 2).step(alone)
-    core.hear(0, proposal).hear(0, { op: 'victory', epoch: 10, quorum: [0, 1] })
+    const core = withOther(new Core(0, 2).step(alone))
     expect(core.step({ type: 'persisted', token: 1 }).node.lastCommitted).toBe(3)
-    core.hear(0, { op: 'collect', epoch: 10, pn: 200, have: have(3), round: 1, echo: 0, confirmed: 0 })
-    expect(core.messages[0]?.message).toMatchObject({ op: 'last', pending: { version: 4, value: value(7) } })
+    const guard = { reign: 0, remainingMs: 0, exact: false }
+    core.hear(1, {
+      op: 'last',
+      epoch: 10,
+      pn: 200,
+      have: have(3),
+      pending: undefined,
+      valuesFrom: 4,
+      values: [],
+      guard,
+      round: 1,
+      stamp: 1,
+    })
+    expect(core.messages[0]?.message).toMatchObject({ op: 'begin', version: 4, value: value(7) })
   })
 })
