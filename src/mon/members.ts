@@ -75,7 +75,7 @@ export class Members {
       env,
       messenger: () => host.messenger(),
       log,
-      onConnected: (rank) => this.#onConnected(rank),
+      onConnected: (rank) => host.step({ type: 'connected', rank }),
       onLost: (rank, dead) => {
         host.reign().lost(rank)
         host.step({ type: 'lost', rank, dead })
@@ -127,6 +127,14 @@ export class Members {
     if (!own) this.#seekSeat()
     else if (!isAt(own, this)) this.#ask()
     this.#giveUpSecondMonitor()
+    this.#callAbsent()
+  }
+
+  /** One that has been away may know none of today's monitors. */
+  #callAbsent(): void {
+    const { role, quorum, epoch } = this.#host.node()
+    if (role !== 'leader' || this.#map.membersEpoch === 0) return
+    for (const { rank } of this.#all) if (!quorum.includes(rank)) this.sendPaxos(rank, { op: 'probe', epoch })
   }
 
   #seekSeat(): void {
@@ -180,15 +188,6 @@ export class Members {
 
   isMonitor(session: Session): boolean {
     return this.links.rankOf(session) !== undefined || (session.policy === 'lossless' && session.peer.startsWith('mon.'))
-  }
-
-  #onConnected(rank: number): void {
-    const node = this.#host.node()
-    this.#host.step({ type: 'connected', rank })
-    // One that has been away may know none of today's monitors.
-    if (this.#map.membersEpoch > 0 && node.quorum.length > 0 && !node.quorum.includes(rank)) {
-      this.sendPaxos(rank, { op: 'probe', epoch: node.epoch })
-    }
   }
 
   onReset(session: Session, reason: string): void {

@@ -77,7 +77,8 @@ function changingRun(seed: number): PaxosCluster {
   })
   cluster.heal()
   for (let id = 0; id < count; id++) if (!mons[id]!.up) cluster.start(id)
-  cluster.run(15_000)
+  cluster.run(15_000, () => void (rng.chance(0.03) && cluster.propose(rng.below(count))))
+  cluster.run(5000)
   return cluster
 }
 
