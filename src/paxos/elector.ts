@@ -33,11 +33,14 @@ export class Elector {
   #votes = new Map<number, { stamp: number }>()
   /** Whom this monitor has voted for in this epoch, itself excepted. */
   #votedFor: number | undefined
+  /** The epoch on disk at the start. Votes are not on disk: an earlier life may have given one in it. */
+  readonly #firstEpoch: number
 
   constructor(config: PaxosConfig, host: ElectorHost, epoch: number) {
     this.#config = config
     this.#host = host
     this.epoch = epoch
+    this.#firstEpoch = epoch
   }
 
   get isElecting(): boolean {
@@ -139,6 +142,10 @@ export class Elector {
       // It missed what has happened since. A member of the quorum learns of it by itself; an outsider wants in.
       if (!this.isElecting && !this.#host.inQuorum(from)) this.start()
       else if (this.#candidate) this.#host.send(from, this.#proposal())
+      return
+    }
+    if (epoch === this.#firstEpoch) {
+      this.start()
       return
     }
     if (epoch > this.epoch) this.#moveTo(epoch)

@@ -169,3 +169,8 @@ describe('deciding alone', () => {
     expect(core.messages[0]?.message).toMatchObject({ op: 'begin', version: 4, value: value(7) })
   })
 })
+
+it('a monitor that starts again during an election gives no second vote in its epoch', () => {
+  const core = new Core(2, 3, { electionEpoch: 9 }).hear(1, proposal)
+  expect([core.said, core.node.epoch]).toEqual([['propose to 0', 'propose to 1'], 11])
+})
