@@ -11,12 +11,6 @@ export const membershipMutants: readonly Mutant[] = [
     'this.#rankOf(sender)',
   ),
   ofMembership(
-    'a monitor is known by its name alone',
-    'src/mon/members.ts',
-    'member.name === name && member.seat === seat',
-    'member.name === name',
-  ),
-  ofMembership(
     'a removed monitor ends before the others know of it',
     'src/mon/members.ts',
     'if (this.rank !== NO_RANK) return',

@@ -79,6 +79,7 @@ export class ChangingCluster extends SimCluster {
   #startMonitor(process: string, place: MonPlace): void {
     const env = this.world.process(process)
     const onFatal = (error: Error): void => {
+      this.check()
       if (!LEGAL_ENDS.test(error.message)) this.violation(`${process} ended itself: ${error.stack}`)
       else if (this.isMember(process)) this.violation(`${process} is in the monmap, and says: ${error.message}`)
       this.counts.toldToEnd++
