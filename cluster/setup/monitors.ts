@@ -98,10 +98,6 @@ export async function awaitMonitor(command: AdminCommand, id: string, { timeoutM
  * Has cluster.json follow the monmap: `monHosts` are those of all monitors, and this directory's own are forgotten once they have been removed.
  * Their folders stay until a monitor takes the name again. For whoever has claimed the directory.
  */
-export async function followMonitors(dir: string, command: AdminCommand): Promise<ClusterLayout> {
-  return follow(dir, await fetchMonMap(command))
-}
-
 function follow(dir: string, monmap: MonMapSeed): ClusterLayout {
   const layout = readLayout(dir)
   const mons = layout.mons.filter((place) => isIn(monmap, dir, place) || isUndecided(dir, place))
@@ -119,7 +115,7 @@ const saidItIsRemoved = (dir: string, { id }: Place): boolean => daemonState(dir
 const isUndecided = (dir: string, { id }: Place): boolean =>
   existsSync(paths.mkfs(dir, `mon.${id}`)) || isAlive(daemonState(dir, `mon.${id}`))
 
-/** As `followMonitors`, at a start: waits a while for monitors that run and are not in the monmap to be added, or to end. */
+/** As `follow`, at a start: waits a while for monitors that run and are not in the monmap to be added, or to end. */
 export async function settleMonitors(dir: string, command: AdminCommand, withinMs: number): Promise<void> {
   const deadline = performance.now() + withinMs
   for (; ; await sleep(LOOK_EVERY_MS)) {
