@@ -177,7 +177,7 @@ export class Cluster implements AsyncDisposable {
       })
       await shareImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
-      if (risen.status) await cluster.#states.started(origin?.source)
+      if (risen.status) await cluster.#states.started(origin?.source, risen.status.health.status === 'HEALTH_OK')
       cluster.#lifeline.touch()
       cluster.startedInMs = performance.now() - startedAt
       cluster.startedHealth = risen.status?.health.status ?? 'NO_QUORUM'

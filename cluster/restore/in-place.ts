@@ -90,8 +90,8 @@ export class InPlace {
     this.#files = state
   }
 
-  /** Of a cluster that is not well, or busy, as a power failure would leave it. */
-  async take(clockOffsetMs: number): Promise<Captured> {
+  /** Of a cluster that is not well, or busy, as a power failure would leave it. @param isIdle nobody uses it yet, so it will come to rest. */
+  async take(clockOffsetMs: number, isIdle = false): Promise<Captured> {
     const { env, dir, runner, layout } = this.#host
     let settings: Settings | undefined
     if (this.#isWell) {
@@ -100,7 +100,7 @@ export class InPlace {
       await Promise.race([flushed, sleep(REST_WITHIN_MS, undefined, { ref: false })])
       // All three in the turn in which the state is taken.
       const isStill = (): boolean => this.#isAtRest() && this.#areServersDone && this.#known?.version === this.#version
-      await until(() => this.#settingsNow().then(isStill))
+      await until(() => this.#settingsNow().then(isStill), isIdle ? ACTIVE_WITHIN_MS : REST_WITHIN_MS)
       if (isStill()) settings = this.#known?.settings
     }
     // OSDs first: monitors may know of later maps than they do, never the other way.

@@ -74,8 +74,8 @@ export class States {
   }
 
   /** The cluster has started, from this state or from none. */
-  async started(from: StateSource | undefined): Promise<void> {
-    this.#first = this.#inPlace ? await this.#inPlace.take(this.#host.clock?.offsetMs ?? 0) : from
+  async started(from: StateSource | undefined, isHealthy: boolean): Promise<void> {
+    this.#first = this.#inPlace ? await this.#inPlace.take(this.#host.clock?.offsetMs ?? 0, isHealthy) : from
   }
   /** Resolves when nothing is being taken or restored. */
   get idle(): Promise<unknown> {
