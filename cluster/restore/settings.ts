@@ -24,8 +24,11 @@ const PASSING = new Set([
   ...['public_addr', 'cluster_addr', 'heartbeat_back_addr', 'heartbeat_front_addr'],
   ...['standbys', 'info', 'last_failure', 'last_failure_osd_epoch'],
 ])
-const textOf = (value: unknown): string =>
-  JSON.stringify(value, (key, inner: unknown) => (PASSING.has(key) || (key === 'up' && typeof inner === 'object') ? undefined : inner))
+function isPassing(key: string, value: unknown): boolean {
+  // Which MDS has which rank; and monitors want a standby by themselves once there has been one.
+  return PASSING.has(key) || (key === 'up' && typeof value === 'object') || (key === 'standby_count_wanted' && Number(value) <= 1)
+}
+const textOf = (value: unknown): string => JSON.stringify(value, (key, inner: unknown) => (isPassing(key, inner) ? undefined : inner))
 
 export async function settingsOf(command: AdminCommand): Promise<Settings> {
   const [{ pools, ...map }, crush, files, ...others] = await Promise.all([
