@@ -4,7 +4,8 @@ import { assert } from '../base/mod.ts'
 import { type Copy, chunkOf, makeCopy } from './copy.ts'
 import { Elector } from './elector.ts'
 import { LeaseMemory } from './lease.ts'
-import { Paxos, type PaxosDeadline } from './paxos.ts'
+import { Paxos } from './paxos.ts'
+import type { PaxosDeadline } from './paxos-host.ts'
 import { majorityOf } from './quorum.ts'
 import { QuorumOfOthers } from './quorum-of-others.ts'
 import {
@@ -78,6 +79,7 @@ export class PaxosNode {
         void this.#effects.push({ kind: 'persist', write, sync, whenDurable, token }),
       setDeadline: (name: Deadline, at: number | undefined): void => this.#setDeadline(name, at),
       isDead: (rank: number): boolean => this.#dead.has(rank),
+      forgetDead: (): void => this.#dead.clear(),
     }
     this.#elector = new Elector(
       config,
@@ -160,9 +162,6 @@ export class PaxosNode {
   /** Whether committed state may be shown to anybody now. */
   isReadable(now: number): boolean {
     return this.#paxos.isReadable(now)
-  }
-  isKnownDead(rank: number): boolean {
-    return this.#dead.has(rank)
   }
   /** When to step with 'tick'. */
   get deadline(): number | undefined {

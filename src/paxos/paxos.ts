@@ -5,6 +5,7 @@
 // The lease rounds of lease.ts ride on these messages; an accepted value suspends a peon's lease until it is committed.
 import { assert, equalBytes } from '../base/mod.ts'
 import { guardUntil, LeaderLease, type LeaseMemory, leaseRenewMs, PeonLease } from './lease.ts'
+import type { PaxosDeadline, PaxosHost } from './paxos-host.ts'
 import {
   type GuardReport,
   type PaxosConfig,
@@ -12,27 +13,12 @@ import {
   type PaxosStorage,
   type PendingValue,
   type PersistedState,
-  type PersistWrite,
   type Send,
   SHARE_BYTES_MAX,
   type Versions,
 } from './types.ts'
 
 type Of<Op extends PaxosMessage['op']> = Extract<PaxosMessage, { op: Op }>
-export type PaxosDeadline = 'collect' | 'accept' | 'renew' | 'guard' | 'lease'
-
-export interface PaxosHost {
-  readonly now: number
-  readonly epoch: number
-  readonly quorum: readonly number[]
-  send(to: number, message: PaxosMessage): void
-  persist(write: PersistWrite, sync: boolean, whenDurable: readonly Send[], token?: number): void
-  setDeadline(name: PaxosDeadline, at: number | undefined): void
-  isDead(rank: number): boolean
-  onWriteable(): void
-  onReadable(): void
-  bootstrap(reason: string): void
-}
 
 interface Reign {
   readonly lease: LeaderLease
@@ -192,6 +178,8 @@ export class Paxos {
     if (!collecting || collecting.heard.size < this.#host.quorum.length) return
     this.#host.setDeadline('collect', undefined)
     for (const [rank, have] of collecting.peers) this.#shareWith(rank, have.last)
+    const [own, ...others] = collecting.guards.map(({ report }) => report.reign)
+    if (others.some((last) => last > (own as number))) this.#host.forgetDead()
     reign.guardUntil = guardUntil(collecting.guards)
     // A value of an earlier version than the next has been committed meanwhile.
     const unfinished = collecting.best?.version === this.last + 1 ? collecting.best : undefined
@@ -345,6 +333,8 @@ export class Paxos {
     this.reset()
     this.#alone = undefined
     const guard = this.#memory.report(this.#outside(), this.#host.now)
+    // Reigns have even epochs. It may lead the next, and would then be told of none that it has missed.
+    if (this.#host.epoch > guard.reign + 2) this.#host.forgetDead()
     this.#following = { leader, lease: new PeonLease(this.#config.leaseMs), updating: true, ackedRound: 0, guard }
     this.#expectLeader()
   }

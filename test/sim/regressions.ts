@@ -69,4 +69,5 @@ export const regressions: readonly Regression[] = [
   { workload: 'ceph-objects', seed: 510, found: 'a listing failed over a damaged record of which other OSDs had good copies' },
   { workload: 'ceph-erasure', seed: 591, found: 'a primary_temp held a merge up for ever' },
   { workload: 'ceph-objects', seed: 734, found: 'a quota that a fault had set outlasted the healing' },
+  { workload: 'membership', seed: 217, found: 'a leader did not wait for the lease of a monitor that it still held for dead' },
 ]

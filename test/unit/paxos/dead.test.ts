@@ -1,0 +1,28 @@
+// A monitor whose port has refused is not waited for, unless it may have come back since.
+import { expect, test } from 'vitest'
+import { PaxosCluster } from './cluster.ts'
+
+test.each([1, 2, 3, 4, 5])('a leader waits for the lease of one that came back behind a partition: seed %i', (seed) => {
+  const cluster = new PaxosCluster(seed, 3)
+  cluster.isRough = false
+  for (const rank of [0, 1, 2]) cluster.start(rank)
+  cluster.run(500)
+  cluster.crash(1)
+  cluster.run(500)
+  cluster.cut(0, 1)
+  cluster.cut(0, 2)
+  cluster.start(1)
+  cluster.run(10_000)
+  expect(cluster.read(1)).toBe(true)
+
+  // 2 changes sides while 1 has its lease; 0 has never heard that 1 is back.
+  cluster.heal()
+  cluster.cut(0, 1)
+  cluster.cut(1, 2)
+  cluster.step(2, { type: 'lost', rank: 1, dead: false })
+  cluster.run(10_000, () => {
+    cluster.propose(0)
+    cluster.read(1) // throws at an old answer
+  })
+  expect(cluster.acknowledged.length).toBeGreaterThan(0)
+})
