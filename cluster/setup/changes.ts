@@ -121,7 +121,8 @@ export function moved<L extends ClusterLayout>(layout: L, { portBase = 0, s3Port
   return {
     ...layout,
     mons,
-    monHosts: layout.monHosts.map((at) => hostPortsNow.get(at) ?? at),
+    // Its own, too: somebody may have changed a port in cluster.json by hand.
+    monHosts: [...new Set([...layout.monHosts.map((at) => hostPortsNow.get(at) ?? at), ...mons.map(hostPort)])],
     ...(layout.machine && { machine: { ...layout.machine, host: host ?? before } }),
     osds: placed(layout.osds, at.osd),
     mdss: placed(layout.mdss, at.mds),

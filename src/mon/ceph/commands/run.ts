@@ -85,7 +85,9 @@ function allSignatures(commands: readonly Signature[]): Signature[] {
   const aliases = Object.entries(ALIASES).flatMap(([alias, meant]) =>
     own.filter(({ prefix }) => `${prefix} `.startsWith(`${meant} `)).map((one) => ({ ...one, prefix: one.prefix.replace(meant, alias) })),
   )
-  const others = ADVICE.map(([prefix, description]): Signature => ({ prefix, description, permission: 'r', args: ['args*'] }))
+  // Without a word of its own behind it, `ceph` takes `mon rm disallowed_leader` for the removal of a monitor.
+  const argsOf = (prefix: string): string[] => (prefix.endsWith(' disallowed_leader') ? ['name'] : ['args*'])
+  const others = ADVICE.map(([prefix, description]): Signature => ({ prefix, description, permission: 'r', args: argsOf(prefix) }))
   return [...own, ...[...aliases, ...others].map((one) => ({ ...one, isHidden: true }))]
 }
 
