@@ -1,4 +1,5 @@
 // `sepiola cluster snapshot` and `restore`.
+
 import { statSync } from 'node:fs'
 import { isAbsolute, relative, resolve } from 'node:path'
 import { restoreDirectory, saveDirectory } from '../../cluster/mod.ts'
@@ -6,6 +7,7 @@ import { SepiolaError } from '../base/mod.ts'
 import { commandWord } from '../env/node/mod.ts'
 import { parseFlags } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
+import { bytesText } from './common/text.ts'
 
 export async function runState(verb: 'snapshot' | 'restore', argv: readonly string[], dir: string, io: CliIo): Promise<number> {
   const [file = ''] = parseFlags(argv, {}, { min: 1, max: 1, usage: `sepiola cluster ${verb} FILE` }).positionals
@@ -23,6 +25,6 @@ export async function runState(verb: 'snapshot' | 'restore', argv: readonly stri
   // Known before any daemon is stopped.
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory()) throw new SepiolaError('EISDIR', `${file} is a folder: name a file`)
   await saveDirectory(dir, file, io.signal)
-  io.err(`saved the cluster to ${file} (${(statSync(file).size / 2 ** 20).toFixed(1)} MiB); it holds the cluster's keys`)
+  io.err(`saved the cluster to ${file} (${bytesText(statSync(file).size)}); it holds the cluster's keys`)
   return 0
 }

@@ -1,11 +1,11 @@
 // States of whole clusters: reset, snapshot and restore, in place and by a restart, in memory and in files.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { SimRandom } from '../../src/env/sim/mod.ts'
-import { sepiola, sepiolaOk, UpCluster } from '../support/program.ts'
+import { root, run, sepiola, sepiolaOk, UpCluster } from '../support/program.ts'
 import { Cluster, ClusterState, FileSystem, Image, Rados, RBD } from '../support/shipped.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'sepiola-states-'))
@@ -249,4 +249,16 @@ test('the command line saves a running cluster, puts it back, and makes another 
   await using another = await Cluster.start({ dir })
   await using rados = await another.connect()
   expect(Buffer.from(await (await rados.openPool('data')).read('a')).toString()).toBe('then')
+})
+
+test('a state file of format 1 opens, as does one made today of a cluster of format 1', async () => {
+  const [dir, today] = [join(folder, 'old'), join(folder, 'old.state')]
+  mkdirSync(dir)
+  await run('tar', ['-xzf', join(root, 'test/corpus/cluster-format-1.tar.gz'), '-C', dir])
+  await sepiolaOk(['cluster', 'snapshot', today, '--dir', dir])
+  for (const from of [join(root, 'test/corpus/cluster-format-1.state'), today]) {
+    await using cluster = await Cluster.start({ from })
+    await using rados = await cluster.connect()
+    expect(Buffer.from(await (await rados.openPool('data')).read('greeting')).toString()).toBe('hello\n')
+  }
 })

@@ -52,7 +52,7 @@ def typed():
         rivals = {tag: parsed[tag] for tag, prefix in prefixes.items() if all(a.startswith(b) for a, b in zip(prefix, words))}
         return ceph_argparse.validate_command(rivals, words)
 
-    samples = {'CephPgid': '1.0', 'CephUUID': admin.get_fsid()}
+    samples = {'CephPgid': '1.0', 'CephIPAddr': '127.0.0.1:3300', 'CephUUID': admin.get_fsid()}
     for tag, sig in sigs.items():
         needed = [samples.get(arg['type'], '1') for arg in sig[len(prefixes[tag]):] if 'req' not in arg]
         assert parse(prefixes[tag] + needed)['prefix'] == ' '.join(prefixes[tag]), sig

@@ -53,5 +53,7 @@ function withType(argument: string): string {
 
 export function signatureOf({ prefix, description, permission, args }: Signature): Signature {
   const all = [...args.flatMap((argument) => REPLACED[argument] ?? argument), ...(FLAGS[prefix] ?? [])]
-  return { prefix, description, permission, args: all.map(withType) }
+  // By its type `ceph` tells `mon add NAME ADDR` from `mon add disallowed_leader NAME`.
+  const typeOf = (argument: string): string => (prefix === 'mon add' && argument === 'addr' ? 'addr:IPAddr' : withType(argument))
+  return { prefix, description, permission, args: all.map(typeOf) }
 }
