@@ -14,7 +14,8 @@ Start and break a cluster
   join, leave        make this machine part of a cluster that runs elsewhere; take it out for good
   machine            ls, token create|ls|rm, drain, rm: the machines of a cluster, and tokens that let more in
   dashboard          the address and password of the page that shows it live
-  cluster            ls, add-osd, add-mon, add-mds, add-rgw, rotate-key, kill, start, pause, resume, partition, heal, inject: its daemons, and faults on purpose
+  cluster            ls, add-osd, add-mon, add-mds, add-rgw, rotate-key, kill, start, pause, resume, partition, heal, inject: its daemons, and faults on purpose;
+                     snapshot, restore: the whole cluster in a file
   thrash             break the cluster for N minutes under a load whose every answer is checked
   test -- COMMAND    run a test suite of any language beside a cluster of its own
 
