@@ -62,8 +62,11 @@ test('versions are shown one by one, and go with their bucket', async () => {
     expect(await cluster.ok('locate', `s3://${Bucket}/k?versionId=${VersionId}`)).toContain(VersionId.slice(14))
     await s3.send(new DeleteObjectCommand({ Bucket, Key: 'k' }))
     expect(await cluster.json('bucket', 'list', '--bucket', Bucket)).toMatchObject([{ exists: 'false' }, {}, { instance: VersionId }, {}])
+    // The gateway completes the index a moment after it has answered.
+    await expect
+      .poll(() => cluster.json('bucket', 'check', '--bucket', Bucket, '--check-objects'), { timeout: 20_000 })
+      .toMatchObject({ objects: [] })
     expect(await cluster.json('bucket', 'stats', '--bucket', Bucket)).toMatchObject({ usage: { 'rgw.main': { num_objects: 4 } } })
-    expect(await cluster.json('bucket', 'check', '--bucket', Bucket, '--check-objects')).toMatchObject({ objects: [] })
     expect((await cluster.run('bucket', 'rm', '--bucket', Bucket)).code).toBe(39)
     await cluster.ok('bucket', 'rm', '--bucket', Bucket, '--purge-objects', '--bypass-gc')
     for (const pool of ['data', 'index', 'non-ec']) expect(await cluster.ok('rados', '-p', `default.rgw.buckets.${pool}`, 'ls')).toBe('')
