@@ -36,14 +36,25 @@ export async function isFree(host: string, port: number): Promise<boolean> {
 }
 
 /**
- * That many different free ports, below the range systems give to outgoing connections, so that a daemon finds its port free
- * again when it restarts. None of those `taken`.
+ * By default below the range that systems give to outgoing connections, so that a daemon finds its port free again when it restarts.
+ * @throws SepiolaError EINVAL.
  */
+export function freeRange(text = process.env['SEPIOLA_FREE_PORTS'] || '10000-31999'): readonly [first: number, last: number] {
+  const [first = 0, last = 0] = /^\s*(\d+)-(\d+)\s*$/.exec(text)?.slice(1).map(Number) ?? []
+  if (first >= 1 && first <= last && last <= 65_535) return [first, last]
+  throw new SepiolaError('EINVAL', `SEPIOLA_FREE_PORTS is a range of ports such as 20000-20999, not ${JSON.stringify(text)}`)
+}
+
+/** That many different free ports, none of those `taken`. */
 export async function freePorts(host: string, count: number, taken: readonly number[] = []): Promise<number[]> {
   const found = new Map<number, Server>()
+  const [first, last] = freeRange()
   for (let tries = 0; found.size < count; tries++) {
-    if (tries > 20 * count + 100) throw new SepiolaError('EBUSY', `cannot find ${count} free ports on ${host}`)
-    const port = 10_000 + randomInt(22_000)
+    if (tries > 20 * count + 100) {
+      await Promise.all([...found.values()].map(close))
+      throw new SepiolaError('EBUSY', `cannot find ${count} free ports on ${host} from ${first} to ${last}`)
+    }
+    const port = randomInt(first, last + 1)
     const server = found.has(port) || taken.includes(port) ? undefined : await tryListen(host, port)
     if (server) found.set(port, server)
   }
