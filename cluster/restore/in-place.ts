@@ -129,11 +129,10 @@ export class InPlace {
     if (!(await until(() => gateways.map(({ daemon }) => daemon.comeToRest()).every(Boolean)))) return false
     const servers = this.#files !== state || this.#all('mds').some(({ daemon }) => daemon.hasHadClients) ? this.#all('mds') : []
     this.#host.dropCaches()
-    if (servers.length > 0) {
-      for (const { name } of servers) await runner.kill(name)
-      // What they have sent is read.
-      await sleep(1)
-    }
+    for (const { name } of servers) await runner.kill(name)
+    // An append to the journal that came after the restore would bring its files back.
+    const areSilent = (): boolean => servers.every(({ name }) => !this.#all('osd').some(({ daemon }) => daemon.mayHearFrom(name)))
+    if (!(await until(areSilent))) return false
     for (const pool of added) await command({ prefix: 'osd pool rm', pool, pool2: pool, yes_i_really_really_mean_it: true })
     if (added.length > 0) await this.#host.followMaps()
 

@@ -6,6 +6,9 @@ const keyOf = ({ peer, peerNonce }: Session): string => `${peer}/${peerNonce}`
 export class ClientSessions {
   readonly #sessions = new Map<string, Session>()
 
+  has(peer: string): boolean {
+    return [...this.#sessions.values()].some((session) => session.peer === peer)
+  }
   /** @returns the instance's earlier session, which is to be closed. */
   begun(session: Session): Session | undefined {
     const earlier = this.#sessions.get(keyOf(session))

@@ -95,7 +95,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   #mon: MonLink | undefined
   readonly #boot = new Boot(this)
   #leaseHorizon = 0
-  readonly #clients = new ClientSessions()
+  readonly clientSessions = new ClientSessions()
   readonly #mapWaiters = new MapWaiters((epoch) => epoch <= this.epoch && !this.#loading.isDue)
   readonly #timers: TimerHandle[] = []
   readonly #sessions = new PeerSessions()
@@ -394,14 +394,14 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   }
   onConnect(session: Session): void {
     if (parseEntity(session.peer)?.type === 'osd') return
-    const earlier = this.#clients.begun(session)
+    const earlier = this.clientSessions.begun(session)
     if (!earlier) return
     this.gate.forget(earlier)
     this.#mapWaiters.forget(earlier)
     earlier.close()
   }
   onReset(session: Session): void {
-    if (this.#clients.ended(session)) {
+    if (this.clientSessions.ended(session)) {
       whenProcessEnded(this.env, session, () => {
         if (this.isRunning) for (const pg of this.pgs.values()) pg.watches.watcherEnded(session)
       })

@@ -23,6 +23,7 @@ export interface OsdContents {
 interface RewindHost {
   readonly isActive: boolean
   readonly pgs: ReadonlyMap<string, Pg>
+  readonly clientSessions: { has(peer: string): boolean }
   /** Asks the store for its space. */
   look(): void
 }
@@ -48,6 +49,11 @@ export class Rewinder {
   /** Every PG is clean, and nothing works on any. */
   get isAtRest(): boolean {
     return this.#osd.isActive && [...this.#osd.pgs.values()].every(isAtRest)
+  }
+
+  /** Until its session has ended here, what a client sent before it was killed may still come. */
+  mayHearFrom(client: string): boolean {
+    return this.#osd.clientSessions.has(client)
   }
 
   contents(): OsdContents {
