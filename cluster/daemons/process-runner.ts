@@ -11,7 +11,7 @@ import { type Faults, faultTexts, machineFaults, readFaults } from '../faults/in
 import { readPartition } from '../faults/partitions.ts'
 import { isStoredFault, leftOf, readUses, stored } from '../faults/s3-faults.ts'
 import { signalDaemon, spawnDaemon, stopDaemon, waitForEnd } from './processes.ts'
-import { type Runner, stopAll } from './runner.ts'
+import { type Runner, sharedPid, stopAll } from './runner.ts'
 
 const FAULTS_KNOWN_MS = 2000
 /** Resolves when a gateway goes by the faults in force; one that is paused hears of them later. */
@@ -27,9 +27,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
   const states: Runner['states'] = () => daemonsOf(layout()).map(({ name }) => daemonState(dir, name))
   /** Daemons that share a process are inside a program, which a signal for one of them would hit. */
   const assertApart = (): void => {
-    const shared = states()
-      .flatMap(({ pid }) => pid ?? [])
-      .find((pid, n, all) => all.indexOf(pid) < n)
+    const shared = sharedPid(states())
     if (shared === undefined) return
     throw new SepiolaError(
       'EOPNOTSUPP',

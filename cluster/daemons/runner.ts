@@ -24,6 +24,14 @@ export interface Runner {
   states(): DaemonState[]
 }
 
+/** Every daemon runs, and none is cut off by a partition. */
+export const isWhole = (runner: Runner): boolean =>
+  runner.states().every(({ state }) => state === 'running') && runner.partitioned().length === 0
+
+/** The process of a program that has daemons inside it; undefined: each has its own. */
+export const sharedPid = (states: readonly DaemonState[]): number | undefined =>
+  states.flatMap(({ pid }) => pid ?? []).find((pid, n, all) => all.indexOf(pid) < n)
+
 /** With the dashboard's process. */
 export async function stopAll(layout: ClusterLayout, runner: Runner): Promise<void> {
   await runner.stop(DASHBOARD)

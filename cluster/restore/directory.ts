@@ -3,6 +3,7 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { Connections } from '../connections.ts'
 import { endAbandoned, processRunner } from '../daemons/process-runner.ts'
+import { sharedPid } from '../daemons/runner.ts'
 import { claimDirectory } from '../directory/claim.ts'
 import { followLayout, hasCluster, readLayout } from '../directory/layout.ts'
 import { isAlive } from '../directory/states.ts'
@@ -15,8 +16,9 @@ async function withStates(dir: string, signal: AbortSignal, work: (states: State
   await endAbandoned(dir, layout())
   const runner = processRunner(dir, layout)
   const running = runner.states().filter(isAlive)
-  if (new Set(running.map(({ pid }) => pid)).size < running.length) {
-    const text = `the cluster in ${dir} runs inside a program (process ${running[0]?.pid}): cluster.snapshot() and cluster.restore() do this there`
+  const shared = sharedPid(running)
+  if (shared !== undefined) {
+    const text = `the cluster in ${dir} runs inside a program (process ${shared}): cluster.snapshot() and cluster.restore() do this there`
     throw new SepiolaError('EBUSY', text)
   }
   const connections = new Connections({ dir, layout, signal })

@@ -11,6 +11,7 @@ import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
 import type { Env } from '../../src/env/mod.ts'
 import type { OsdContents } from '../../src/osd/mod.ts'
 import type { InlineRunner } from '../daemons/inline-runner.ts'
+import { isWhole } from '../daemons/runner.ts'
 import { replaceFile } from '../directory/files.ts'
 import { type AdminCommand, askMonitors } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
@@ -66,8 +67,7 @@ export class InPlace {
   }
   get #isWell(): boolean {
     const { runner } = this.#host
-    const isWhole = runner.states().every(({ state }) => state === 'running') && runner.partitioned().length === 0
-    return isWhole && Object.values(runner.faults()).every(({ s3: _, ...others }) => Object.keys(others).length === 0)
+    return isWhole(runner) && Object.values(runner.faults()).every(({ s3: _, ...others }) => Object.keys(others).length === 0)
   }
   readonly #isAtRest = (): boolean => this.#all('osd').every(({ daemon }) => daemon.isAtRest)
 

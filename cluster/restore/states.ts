@@ -17,7 +17,6 @@ import { isAlive } from '../directory/states.ts'
 import { noteAuthority } from '../directory/tls.ts'
 import { checkFile, writeRecords } from '../state/file.ts'
 import { allRecords, headOf, openFile, type StateSource } from '../state/head.ts'
-import { monitorRecords, type Records } from '../state/records.ts'
 import { Captured, ClusterState, contentsOf } from '../state/state.ts'
 import type { MovableClock } from '../time/clock.ts'
 import { recordsAtRest, type Staging, stageNew, stageState } from './at-rest.ts'
@@ -51,10 +50,7 @@ export async function sourceOf(state: ClusterState | string, inMemory: boolean):
 /** @returns the state, if its OSDs' data is not staged but to be handed to their runner. */
 export async function stageSource(staging: Staging, source: StateSource, isInline: boolean): Promise<Captured | undefined> {
   const kept = isInline && staging.layout.store === 'memory' && source instanceof Captured ? source : undefined
-  async function* monitors({ monitors: all }: Captured): Records {
-    for (const [name, pairs] of all) yield* monitorRecords(name, pairs)
-  }
-  await stageState(staging, source.head, kept ? monitors(kept) : source.records())
+  await stageState(staging, source.head, kept ? kept.recordsOfMonitors() : source.records())
   return kept
 }
 

@@ -38,8 +38,11 @@ export class Captured implements StateSource {
     return new Captured(source.head, monitors, osds)
   }
 
-  async *records(): Records {
+  async *recordsOfMonitors(): Records {
     for (const [name, pairs] of this.monitors) yield* monitorRecords(name, pairs)
+  }
+  async *records(): Records {
+    yield* this.recordsOfMonitors()
     for (const [name, { image }] of this.osds) yield* imageRecords(name, image)
   }
 }

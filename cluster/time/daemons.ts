@@ -1,7 +1,7 @@
 // The daemons' part in a move of the clock.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isInlineRunner } from '../daemons/inline-runner.ts'
-import type { Runner } from '../daemons/runner.ts'
+import { isWhole, type Runner } from '../daemons/runner.ts'
 import type { DaemonKind } from '../directory/layout.ts'
 import type { Lane } from './clock.ts'
 
@@ -16,9 +16,8 @@ export async function dueWork(runner: Runner): Promise<void> {
   if (!isInlineRunner(runner)) return
   const runs = [...runner.insides().values()].flatMap(({ rgw }) => rgw?.store.lifecycle.running ?? [])
   if (runs.length === 0) return
-  const isWhole = runner.states().every(({ state }) => state === 'running') && runner.partitioned().length === 0
   const over = new AbortController()
-  const late = sleep(isWhole ? WORK_MS_MAX : WORK_AMISS_MS_MAX, undefined, { signal: over.signal })
+  const late = sleep(isWhole(runner) ? WORK_MS_MAX : WORK_AMISS_MS_MAX, undefined, { signal: over.signal })
   await Promise.race([Promise.all(runs), late])
   over.abort()
 }
