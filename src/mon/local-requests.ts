@@ -34,8 +34,8 @@ export function commandRequest(
     },
     done: () => {},
   }
-  const body = pb.MonCommand.decode(pb.MonCommand.encode({ tid: 1, cmd: JSON.stringify(args) }))
-  return { requester, message: { type: 'MonCommand', body, data } }
+  const header = pb.MonCommand.encode({ tid: 1, cmd: JSON.stringify(args) })
+  return { requester, message: { type: 'MonCommand', body: pb.MonCommand.decode(header), header, data } }
 }
 
 /** What a monitor has seen for itself or asks for, as any report. undefined: a message that does not decode. */

@@ -12,7 +12,7 @@ export function decodeMessage(typeId: number, body: Uint8Array, data: Uint8Array
   const type = messageById.get(typeId)
   if (!type) return undefined
   try {
-    return { type, body: messageTypes[type].codec.decode(body), data } as Message
+    return { type, body: messageTypes[type].codec.decode(body), header: body, data } as Message
   } catch {
     return undefined
   }

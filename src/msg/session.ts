@@ -359,7 +359,7 @@ export class SessionImpl implements Session {
 
 function decodeMessage(type: MessageName, frame: InFrame): Message {
   try {
-    return { type, body: messageTypes[type].codec.decode(frame.header), data: frame.data } as Message
+    return { type, body: messageTypes[type].codec.decode(frame.header), header: frame.header, data: frame.data } as Message
   } catch (error) {
     throw new BadFrame(`${type} does not decode: ${(error as Error).message}`)
   }

@@ -13,14 +13,20 @@ export interface Addr {
 export const addrString = (a: Addr): string => `${a.host}:${a.port}/${a.nonce}`
 
 /**
- * A received message. `data` is the raw segment in one piece, the receiver's to keep. `bytes` fields of the body are views into a
- * receive buffer of up to 64 KiB: copy what is to be kept for long.
+ * A received message. `header` is the body's encoding as it travelled, `data` the raw segment in one piece. Nothing changes either while it is held,
+ * unless its holder gives large data back; the header outlives that.
+ *
+ * The header, `bytes` fields of the body and small data are views into a receive buffer, of 64 KiB as a rule and 256 KiB at most. Buffers are filled
+ * in order of arrival, so the messages of the last second pin no more than came in that second. Copy what is to be kept for long.
  */
-export type Message = { [N in MessageName]: { readonly type: N; readonly body: MessageBody<N>; readonly data: Uint8Array } }[MessageName]
+export type Message = {
+  [N in MessageName]: { readonly type: N; readonly body: MessageBody<N>; readonly header: Uint8Array; readonly data: Uint8Array }
+}[MessageName]
 
 /** A message ready to be sent, to several peers if need be: `encodeMessage` makes it. */
 export interface EncodedMessage {
   readonly type: number
+  /** The body's encoding, which the receiver gets as `Message.header`. It never changes. */
   readonly header: Uint8Array
   readonly data: Chunks
   readonly dataBytes: number

@@ -159,7 +159,7 @@ export class FakeNetwork {
         const session = end()
         if (session.closed) return
         const body = (messageTypes[first.type].codec.decode as (b: Uint8Array) => object)(first.bytes)
-        to.dispatcher.onMessage(session, { type: first.type, body, data: first.data } as Message)
+        to.dispatcher.onMessage(session, { type: first.type, body, header: first.bytes, data: first.data } as Message)
       }
       if (this.paused.has(to.name)) {
         const held = this.#held.get(to.name) ?? []

@@ -13,5 +13,6 @@ export function localMessage(type: MessageName, body: object, data: Chunks = [])
     whole.set(chunk, at)
     at += chunk.length
   }
-  return { type, body: codec.decode(codec.encode(body)), data: whole } as Message
+  const header = codec.encode(body)
+  return { type, body: codec.decode(header), header, data: whole } as Message
 }
