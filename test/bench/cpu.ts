@@ -6,7 +6,8 @@ const TICKS_PER_SECOND = 100
 /** The parent of all kernel threads. */
 const KTHREADD = 2
 const QUIET_CORES_MAX = 0.25
-const QUIET_WAIT_MS_MAX = 45_000
+const QUIET_LOOK_MS = 250
+const QUIET_WAIT_MS_MAX = 15_000
 
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
@@ -59,6 +60,8 @@ export interface Cost {
   readonly osds: number
   /** Monitors, metadata servers, gateways. */
   readonly others: number
+  /** The gateways' part of `others`. */
+  readonly gateways: number
   readonly client: number
   readonly foreignCores: number
 }
@@ -75,8 +78,8 @@ export async function coresOf(pids: readonly number[], ms: number): Promise<numb
 export async function quietMachine(): Promise<void> {
   for (const began = performance.now(); performance.now() - began < QUIET_WAIT_MS_MAX; ) {
     const before = machineSeconds()
-    await sleep(1000)
-    if (machineSeconds() - before < QUIET_CORES_MAX) return
+    await sleep(QUIET_LOOK_MS)
+    if (machineSeconds() - before < (QUIET_CORES_MAX * QUIET_LOOK_MS) / 1000) return
   }
   process.stderr.write('the machine does not get quiet: what follows is measured beside other work\n')
 }
@@ -85,12 +88,14 @@ export async function quietMachine(): Promise<void> {
 export function counting(pids: ReadonlyMap<string, number>, client?: number): () => Cost {
   const read = () => {
     const own = cpuOf('self')
-    const osds = [...pids].filter(([name]) => name.startsWith('osd.')).reduce((sum, [, pid]) => sum + cpuOf(pid).self, 0)
-    const daemons = [...pids.values()].reduce((sum, pid) => sum + cpuOf(pid).self, 0)
+    const used = [...pids].map(([name, pid]) => [name, cpuOf(pid).self] as const)
+    const of = (kind: string): number => used.reduce((sum, [name, seconds]) => sum + (name.startsWith(kind) ? seconds : 0), 0)
+    const [osds, daemons] = [of('osd.'), of('')]
     const working = client === undefined ? own.children : cpuOf(client).self
     return {
       osds,
       others: daemons - osds,
+      gateways: of('rgw.'),
       client: working,
       foreign: everybodySeconds() - daemons - working - own.self,
       at: performance.now(),
@@ -103,6 +108,7 @@ export function counting(pids: ReadonlyMap<string, number>, client?: number): ()
     return {
       osds: after.osds - before.osds,
       others: after.others - before.others,
+      gateways: after.gateways - before.gateways,
       client: after.client - before.client,
       foreignCores: Math.max(0, foreign),
     }

@@ -29,17 +29,19 @@ export async function radosBench(side: Side, seconds: number, mode: 'write' | 'r
   }
 }
 
+export const cleanUp = (side: Side): Promise<unknown> => tool(side, 'rados', '-p', 'bench', 'cleanup')
+
 /** `client`: 'rados' is each side's own program, 'stock' is Ceph's on both. */
 function radosWork(size: '4k' | '64k' | '4m', inFlight: 1 | 16, client: 'rados' | 'stock' = 'rados'): Work {
   const bytes = { '4k': 4096, '64k': 65_536, '4m': 4 << 20 }[size]
   const row = (kind: 'write' | 'read'): string => `${client}-${size}-${kind}${inFlight === 1 ? '-1' : ''}`
-  const cpuRow = 'rados-4k-write-cpu'
-  const tellsCpu = row('write') === 'rados-4k-write'
+  const cpuRow = `${row('write')}-cpu`
+  const tellsCpu = client === 'rados' && inFlight === 16 && size !== '64k'
   const headline = ({ opsPerSecond, mibPerSecond, latencyMs }: Summary): number =>
     inFlight === 1 ? latencyMs : size === '4m' ? mibPerSecond : opsPerSecond
   return {
     rows: [row('write'), ...(tellsCpu ? [cpuRow] : []), row('read')],
-    async run(cluster, { seconds, wanted }) {
+    async run(cluster, { seconds, wanted, keepSmall }) {
       const side = client === 'stock' ? byCephPrograms(cluster) : cluster
       const duration = size === '4m' ? Math.min(seconds, LARGE_SECONDS_MAX) : seconds
       const figures: Record<string, Figure> = {}
@@ -49,9 +51,9 @@ function radosWork(size: '4k' | '64k' | '4m', inFlight: 1 | 16, client: 'rados' 
       }
       await measure(row('write'), 'write', '-b', String(bytes), '--no-cleanup')
       const { osdUs, ...rest } = figures[row('write')] as Figure
-      if (osdUs !== undefined && tellsCpu) figures[cpuRow] = { ...rest, value: osdUs }
+      if (osdUs !== undefined && tellsCpu) figures[cpuRow] = { ...rest, value: size === '4m' ? osdUs / 1000 : osdUs }
       if (wanted(row('read'))) await measure(row('read'), size === '4m' ? 'seq' : 'rand')
-      await tool(side, 'rados', '-p', 'bench', 'cleanup')
+      if (!(keepSmall && size === '4k')) await cleanUp(side)
       return figures
     },
   }

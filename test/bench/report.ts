@@ -17,8 +17,8 @@ export interface Outcome {
 export interface Line {
   readonly row: Row
   readonly sepiola: Outcome
-  readonly ceph?: Outcome
-  /** Sepiola's figure divided by Ceph's. */
+  readonly peer?: Outcome
+  /** Sepiola's figure divided by the peer's. */
   readonly ratio?: number
   /** Whether the target is met; absent where there is none, or nothing to compare with. */
   readonly met?: boolean
@@ -44,13 +44,13 @@ export function outcomeOf(figures: readonly Figure[]): Outcome {
 
 export const told = (median: number): Outcome => ({ median, spread: [median, median], rounds: 0, given: true })
 
-export function lineOf(row: Row, sepiola: Outcome, ceph: Outcome | undefined): Line {
-  const ratio = ceph && sepiola.median / ceph.median
+export function lineOf(row: Row, sepiola: Outcome, peer: Outcome | undefined): Line {
+  const ratio = peer && sepiola.median / peer.median
   const { target } = row
   const judged = target && ('value' in target ? sepiola.median : ratio)
-  if (!target || judged === undefined) return { row, sepiola, ...(ceph && { ceph, ratio }) }
+  if (!target || judged === undefined) return { row, sepiola, ...(peer && { peer, ratio }) }
   const limit = 'value' in target ? target.value : target.ratio
-  return { row, sepiola, ...(ceph && { ceph, ratio }), met: row.better === 'higher' ? judged >= limit : judged <= limit }
+  return { row, sepiola, ...(peer && { peer, ratio }), met: row.better === 'higher' ? judged >= limit : judged <= limit }
 }
 
 const number = (value: number): string =>
@@ -79,17 +79,17 @@ export function markdown(cells: readonly (readonly string[])[]): string {
   return `${[head, `|${widths.map((width) => '-'.repeat(width + 2)).join('|')}|`, ...body].join('\n')}\n`
 }
 
-export function table(lines: readonly Line[]): string {
-  const head = ['', 'Sepiola', 'Ceph', 'Sepiola / Ceph', 'target', 'met', 'CPU us/op: OSDs + others + client', "Ceph's"]
-  const body = lines.map(({ row, sepiola, ceph, ratio, met }) => [
+export function table(lines: readonly Line[], peerName: string): string {
+  const head = ['', 'Sepiola', peerName, `Sepiola / ${peerName}`, 'target', 'met', 'CPU us/op: OSDs + others + client', `${peerName}'s`]
+  const body = lines.map(({ row, sepiola, peer, ratio, met }) => [
     row.what,
     outcomeText(sepiola, row.unit),
-    ceph ? outcomeText(ceph, row.unit) : '',
+    peer ? outcomeText(peer, row.unit) : '',
     ratio === undefined ? '' : ratio.toFixed(2),
     targetText(row),
     met === undefined ? '' : met ? 'yes' : 'no',
     cpuText(sepiola),
-    cpuText(ceph),
+    cpuText(peer),
   ])
   return markdown([head, ...body])
 }

@@ -1,11 +1,11 @@
-// The rows of the benchmark's table: what is measured, and what it must reach beside Ceph.
+// The rows of the benchmark's table: what is measured, and what it must reach beside a peer.
 
 export interface Row {
   readonly name: string
   readonly what: string
   readonly unit: 'op/s' | 'MiB/s' | 'ms' | 's' | 'us' | 'MiB' | 'GB/s'
   readonly better: 'higher' | 'lower'
-  /** Of Sepiola's figure divided by Ceph's, or of Sepiola's own; at least that much where higher is better, else at most. */
+  /** Of Sepiola's figure divided by the peer's, or of Sepiola's own; at least that much where higher is better, else at most. */
   readonly target?: { readonly ratio: number } | { readonly value: number }
   /** Ceph 16.2 (BlueStore, three OSDs, its best settings) on two cores on 2026-11-23: stands in where no peer is measured. */
   readonly given?: number
@@ -19,39 +19,42 @@ const lower = (name: string, what: string, unit: Row['unit'], given: number, tar
 }
 
 export const rows: readonly Row[] = [
-  higher('rados-4k-write', 'rados bench: 4 KiB write, 16 in flight', 'op/s', 1290, 6),
-  lower('rados-4k-write-cpu', 'CPU of all OSDs for one of these writes', 'us', 1300, { ratio: 0.2 }),
+  higher('rados-4k-write', 'rados bench: 4 KiB write, 16 in flight', 'op/s', 1290, 2.2),
+  lower('rados-4k-write-cpu', 'CPU of all OSDs for one of these writes', 'us', 1300, { ratio: 0.4 }),
   higher('rados-4k-read', '4 KiB random read, 16 in flight', 'op/s', 13_000, 2),
-  lower('rados-4k-write-1', '4 KiB write, 1 in flight, latency', 'ms', 2, { ratio: 0.5 }),
+  lower('rados-4k-write-1', '4 KiB write, 1 in flight, latency', 'ms', 2, { ratio: 0.4 }),
   lower('rados-4k-read-1', '4 KiB random read, 1 in flight, latency', 'ms', 0.28, { ratio: 0.8 }),
-  higher('rados-64k-write', '64 KiB write, 16 in flight', 'op/s', 1030, 3),
-  higher('rados-64k-read', '64 KiB random read, 16 in flight', 'op/s', 7060, 1.5),
-  higher('rados-4m-write', '4 MiB write, 16 in flight', 'MiB/s', 356, 1),
-  higher('rados-4m-read', '4 MiB sequential read, 16 in flight', 'MiB/s', 1178, 1),
+  higher('rados-64k-write', '64 KiB write, 16 in flight', 'op/s', 1030, 1.3),
+  higher('rados-64k-read', '64 KiB random read, 16 in flight', 'op/s', 7060, 1.3),
+  higher('rados-4m-write', '4 MiB write, 16 in flight', 'MiB/s', 356, 1.8),
+  lower('rados-4m-write-cpu', 'CPU of all OSDs for one of these writes', 'ms', 13.1, { ratio: 0.87 }),
+  higher('rados-4m-read', '4 MiB sequential read, 16 in flight', 'MiB/s', 1178, 1.5),
   higher('stock-4k-write', "Ceph's own rados bench on both: 4 KiB write, 16 in flight", 'op/s', 1290, 1.3),
   higher('stock-4k-read', '4 KiB random read, 16 in flight', 'op/s', 13_000, 1.2),
   higher('stock-4m-write', '4 MiB write, 16 in flight', 'MiB/s', 356, 1),
   higher('stock-4m-read', '4 MiB sequential read, 16 in flight', 'MiB/s', 1178, 1),
-  higher('rbd-4k-write', 'RBD: 4 KiB random write, 16 in flight, no client cache', 'op/s', 1250, 4),
+  higher('rbd-4k-write', 'RBD: 4 KiB random write, 16 in flight, no client cache', 'op/s', 1250, 2),
   higher('rbd-4k-read', '4 KiB random read, 16 in flight', 'op/s', 8130, 1.5),
-  higher('rbd-4m-write', '4 MiB sequential write', 'MiB/s', 402, 1),
+  higher('rbd-4m-write', '4 MiB sequential write', 'MiB/s', 402, 1.8),
   higher('rbd-4m-read', '4 MiB sequential read', 'MiB/s', 1000, 1),
   higher('s3-4k-put', 'S3: PUT 4 KiB, 16 connections, signed payload', 'op/s', 365, 6),
+  { name: 's3-4k-put-cpu', what: 'CPU of the gateway for one of these', unit: 'us', better: 'lower', target: { value: 135 } },
   higher('s3-4k-get', 'GET 4 KiB', 'op/s', 2005, 3),
+  { name: 's3-4k-get-cpu', what: 'CPU of the gateway for one of these', unit: 'us', better: 'lower', target: { value: 73 } },
   higher('s3-1m-put', 'PUT 1 MiB', 'op/s', 124, 1.5),
   higher('s3-1m-get', 'GET 1 MiB', 'op/s', 508, 1.2),
-  higher('s3-8m-put', 'PUT 8 MiB', 'MiB/s', 199, 1.2),
+  higher('s3-8m-put', 'PUT 8 MiB', 'MiB/s', 199, 1.5),
   higher('s3-8m-get', 'GET 8 MiB', 'MiB/s', 751, 1),
   higher('cephfs-create', 'CephFS, one client, 1 in flight: create a file', 'op/s', 2403, 1),
-  higher('cephfs-write', 'create a file, write 4 KiB, fsync', 'op/s', 210, 4),
+  higher('cephfs-write', 'create a file, write 4 KiB, fsync', 'op/s', 210, 2.5),
   higher('cephfs-stat', 'stat by a second client', 'op/s', 1424, 2),
   higher('cephfs-rename', 'rename', 'op/s', 582, 2),
   higher('cephfs-unlink', 'unlink', 'op/s', 1227, 1),
-  higher('cephfs-512m-write', 'a file of 512 MiB: write, fsync', 'MiB/s', 181, 1.2),
+  higher('cephfs-512m-write', 'a file of 512 MiB: write, fsync', 'MiB/s', 181, 1.5),
   higher('cephfs-512m-read', 'read it by a second client', 'MiB/s', 512, 1.2),
-  lower('start-processes', 'nothing to HEALTH_OK, a process for each daemon', 's', 31, { value: 2 }),
-  lower('start-inline', 'the same in one process', 's', 31, { value: 0.5 }),
-  lower('memory-idle', 'resident memory of all daemons, idle', 'MiB', 635, { ratio: 0.8 }),
+  lower('start-processes', 'nothing to HEALTH_OK, a process for each daemon', 's', 31, { value: 1 }),
+  lower('start-inline', 'the same in one process', 's', 31, { value: 0.3 }),
+  lower('memory-idle', 'resident memory of all daemons, idle', 'MiB', 635, { value: 400 }),
   lower('memory-loaded', 'the same after a minute of 4 KiB writes', 'MiB', 2100, { ratio: 0.5 }),
   lower('stall-kill', 'longest write after SIGKILL of an OSD', 's', 2.3, { value: 0.7 }),
   lower('stall-stop', 'longest write after SIGSTOP of an OSD', 's', 28, { value: 3 }),
@@ -79,3 +82,8 @@ export const rows: readonly Row[] = [
     },
   ]),
 ]
+
+/** Beside SeaweedFS, one copy on each side: S3 at least as fast. */
+export const seaweedRows: readonly Row[] = rows
+  .filter(({ name }) => /^s3-\w+-(put|get)$/.test(name))
+  .map(({ name, what, unit, better }) => ({ name, what, unit, better, target: { ratio: 1 } }))

@@ -1,7 +1,7 @@
 // A load on an S3 endpoint that costs so little itself that the server is what is measured: one thread and one kept-alive connection each,
 // plain HTTP, SigV4 with a signed payload. s3.ts compiles it.
 //   cc -O2 -pthread -o s3-load s3-load.c
-//   AWS_ACCESS_KEY_ID=K AWS_SECRET_ACCESS_KEY=S AWS_REGION=R s3-load HOST PORT BUCKET put|get|delete BYTES CONNECTIONS SECONDS KEYS
+//   AWS_ACCESS_KEY_ID=K AWS_SECRET_ACCESS_KEY=S AWS_REGION=R s3-load HOST PORT BUCKET/PREFIX put|get|delete BYTES CONNECTIONS SECONDS KEYS
 // put and get work on the keys 0 to KEYS-1 for SECONDS, delete removes each of them once. Prints {"ops":N,"seconds":S,"errors":N}; exits 1 when
 // there were errors.
 #define _GNU_SOURCE
@@ -49,12 +49,14 @@ static void compress(uint32_t state[8], const uint8_t *block) {
     w[i] = w[i - 16] + low + w[i - 7] + high;
   }
   memcpy(s, state, sizeof s);
+#pragma GCC unroll 64
   for (int i = 0; i < 64; i++) {
     uint32_t choice = (s[4] & s[5]) ^ (~s[4] & s[6]);
     uint32_t majority = (s[0] & s[1]) ^ (s[0] & s[2]) ^ (s[1] & s[2]);
     uint32_t first = s[7] + (rotate(s[4], 6) ^ rotate(s[4], 11) ^ rotate(s[4], 25)) + choice + ROUND[i] + w[i];
     uint32_t second = (rotate(s[0], 2) ^ rotate(s[0], 13) ^ rotate(s[0], 22)) + majority;
-    memmove(s + 1, s, 7 * sizeof *s);
+#pragma GCC unroll 7
+    for (int j = 7; j > 0; j--) s[j] = s[j - 1];
     s[4] += first;
     s[0] = first + second;
   }
@@ -88,7 +90,8 @@ static void sha_end(Sha256 *sha, uint8_t out[32]) {
 }
 
 static void to_hex(const uint8_t hash[32], char out[65]) {
-  for (int i = 0; i < 32; i++) sprintf(out + 2 * i, "%02x", hash[i]);
+  for (int i = 0; i < 64; i++) out[i] = "0123456789abcdef"[hash[i / 2] >> (i % 2 ? 0 : 4) & 15];
+  out[64] = 0;
 }
 
 static void sha_hex(const void *data, size_t length, char out[65]) {
@@ -121,7 +124,7 @@ static void hmac(const void *key, size_t key_length, const char *text, uint8_t o
 
 // --- the load ---
 
-static const char *bucket, *access_key, *secret_key, *region;
+static const char *prefix, *access_key, *secret_key, *region;
 static char host_header[300];
 static struct addrinfo *address;
 static enum { PUT, GET, DELETE } verb;
@@ -133,7 +136,17 @@ static long keys;
 static double deadline;
 static atomic_long issued, done, failed;
 
-enum { RECEIVE_BYTES = 256 << 10, HEAD_BYTES = 4096 };
+enum { RECEIVE_BYTES = 8192, HEAD_BYTES = 4096 };
+
+/** Linux drops what TCP has received with MSG_TRUNC, and copies nothing: it needs no room then. */
+static ssize_t skip(int fd, char *buffer, size_t bytes) {
+#ifdef __linux__
+  (void)buffer;
+  return recv(fd, NULL, bytes, MSG_TRUNC | MSG_WAITALL);
+#else
+  return recv(fd, buffer, bytes < RECEIVE_BYTES ? bytes : RECEIVE_BYTES, 0);
+#endif
+}
 
 static double now(void) {
   struct timespec time;
@@ -151,28 +164,43 @@ static int dial(void) {
   return -1;
 }
 
-/** @returns the length of the request's head. */
-static int sign(char *head, const char *path) {
-  char stamp[17], day[9], scope[100], text[1024], hash[65], key_text[128];
+/** What all signatures of one second share. */
+typedef struct {
+  time_t second;
+  char stamp[17], scope[100];
   uint8_t key[32];
-  time_t seconds = time(NULL);
+} Signer;
+
+static void renew(Signer *signer) {
+  time_t second = time(NULL);
+  if (second == signer->second) return;
+  signer->second = second;
+  char day[9], secret[128];
   struct tm utc;
-  gmtime_r(&seconds, &utc);
-  strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%SZ", &utc);
+  gmtime_r(&second, &utc);
+  strftime(signer->stamp, sizeof signer->stamp, "%Y%m%dT%H%M%SZ", &utc);
   strftime(day, sizeof day, "%Y%m%d", &utc);
-  snprintf(scope, sizeof scope, "%s/%s/s3/aws4_request", day, region);
+  snprintf(signer->scope, sizeof signer->scope, "%s/%s/s3/aws4_request", day, region);
+  int length = snprintf(secret, sizeof secret, "AWS4%s", secret_key);
+  hmac(secret, (size_t)length, day, signer->key);
+  hmac(signer->key, 32, region, signer->key);
+  hmac(signer->key, 32, "s3", signer->key);
+  hmac(signer->key, 32, "aws4_request", signer->key);
+}
+
+/** @returns the length of the request's head. */
+static int sign(Signer *signer, char *head, const char *path) {
+  renew(signer);
+  const char *stamp = signer->stamp, *scope = signer->scope;
+  char text[1024], hash[65];
+  uint8_t signature[32];
   const char *names = "host;x-amz-content-sha256;x-amz-date";
   int length = snprintf(text, sizeof text, "%s\n%s\n\nhost:%s\nx-amz-content-sha256:%s\nx-amz-date:%s\n\n%s\n%s", VERBS[verb], path, host_header,
                         payload_hash, stamp, names, payload_hash);
   sha_hex(text, (size_t)length, hash);
   snprintf(text, sizeof text, "AWS4-HMAC-SHA256\n%s\n%s\n%s", stamp, scope, hash);
-  int key_length = snprintf(key_text, sizeof key_text, "AWS4%s", secret_key);
-  hmac(key_text, (size_t)key_length, day, key);
-  hmac(key, 32, region, key);
-  hmac(key, 32, "s3", key);
-  hmac(key, 32, "aws4_request", key);
-  hmac(key, 32, text, key);
-  to_hex(key, hash);
+  hmac(signer->key, 32, text, signature);
+  to_hex(signature, hash);
   return snprintf(head, HEAD_BYTES,
                   "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %zu\r\nx-amz-date: %s\r\nx-amz-content-sha256: %s\r\n"
                   "Authorization: AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s\r\n\r\n",
@@ -211,7 +239,7 @@ static const char *receive(int fd, char *buffer) {
   *body = first;
   if (verb == GET && length != payload_bytes) return "an object of another length";
   while (got < length) {
-    ssize_t some = recv(fd, buffer, length - got < RECEIVE_BYTES ? length - got : RECEIVE_BYTES, 0);
+    ssize_t some = skip(fd, buffer, length - got);
     if (some <= 0) return "the connection ended within an object";
     got += (size_t)some;
   }
@@ -221,13 +249,14 @@ static const char *receive(int fd, char *buffer) {
 static void *work(void *seed) {
   char *buffer = malloc(RECEIVE_BYTES + 1), head[HEAD_BYTES], path[300];
   unsigned random = (unsigned)(uintptr_t)seed;
+  Signer signer = {0};
   int fd = -1;
   for (;;) {
     long turn = atomic_fetch_add(&issued, 1);
     if (verb == DELETE ? turn >= keys : now() >= deadline) break;
     long key = verb == GET ? rand_r(&random) % keys : turn % keys;
-    snprintf(path, sizeof path, "/%s/load-%zu-%ld", bucket, payload_bytes, key);
-    struct iovec parts[2] = {{head, (size_t)sign(head, path)}, {payload, payload_bytes}};
+    snprintf(path, sizeof path, "/%s%zu-%ld", prefix, payload_bytes, key);
+    struct iovec parts[2] = {{head, (size_t)sign(&signer, head, path)}, {payload, payload_bytes}};
     if (fd < 0) fd = dial();
     const char *wrong = fd < 0 || send_all(fd, parts, verb == PUT ? 2 : 1) < 0 ? "no connection" : receive(fd, buffer);
     if (!wrong) {
@@ -253,13 +282,13 @@ static const char *from_environment(const char *name) {
 
 int main(int count, char **argument) {
   if (count != 9) {
-    fprintf(stderr, "usage: s3-load HOST PORT BUCKET put|get|delete BYTES CONNECTIONS SECONDS KEYS\n");
+    fprintf(stderr, "usage: s3-load HOST PORT BUCKET/PREFIX put|get|delete BYTES CONNECTIONS SECONDS KEYS\n");
     return 2;
   }
   access_key = from_environment("AWS_ACCESS_KEY_ID");
   secret_key = from_environment("AWS_SECRET_ACCESS_KEY");
   region = from_environment("AWS_REGION");
-  bucket = argument[3];
+  prefix = argument[3];
   verb = argument[4][0] == 'p' ? PUT : argument[4][0] == 'g' ? GET : DELETE;
   payload_bytes = strtoul(argument[5], NULL, 10);
   int connections = atoi(argument[6]);

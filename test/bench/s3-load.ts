@@ -1,17 +1,20 @@
 // The load of s3-load.c, with the same arguments and answer, for machines without a C compiler. It costs several times the CPU for each request, which
 // hides the server's speed on few cores.
+import { randomBytes } from 'node:crypto'
 import { Agent, request } from 'node:http'
 import { sha256, signedHeaders } from './s3-sign.ts'
 
-const [host, port, bucket, verb, bytes, connections, seconds, keys] = process.argv.slice(2)
+const [host, port, prefix, verb, bytes, connections, seconds, keys] = process.argv.slice(2)
 const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_REGION: region } = process.env
-if (!host || !port || !bucket || !verb || !keys || !accessKeyId || !secretAccessKey || !region) {
-  process.stderr.write('usage: s3-load HOST PORT BUCKET put|get|delete BYTES CONNECTIONS SECONDS KEYS, with the keys in AWS_ variables\n')
+if (!host || !port || !prefix || !verb || !keys || !accessKeyId || !secretAccessKey || !region) {
+  process.stderr.write(
+    'usage: s3-load HOST PORT BUCKET/PREFIX put|get|delete BYTES CONNECTIONS SECONDS KEYS, with the keys in AWS_ variables\n',
+  )
   process.exit(2)
 }
 const target = { endpoint: `http://${host}:${port}`, accessKeyId, secretAccessKey, region }
 const method = verb.toUpperCase()
-const body = method === 'PUT' ? Buffer.alloc(Number(bytes), 'sepiola ') : undefined
+const body = method === 'PUT' ? randomBytes(Number(bytes)) : undefined
 const hash = sha256(body ?? '')
 const agent = new Agent({ keepAlive: true, maxSockets: Number(connections) })
 const [began, keyCount] = [performance.now(), Number(keys)]
@@ -36,7 +39,7 @@ async function connection(): Promise<void> {
     if (method === 'DELETE' ? turn >= keyCount : performance.now() >= deadline) return
     const key = method === 'GET' ? Math.floor(Math.random() * keyCount) : turn % keyCount
     try {
-      await once(`/${bucket}/load-${bytes}-${key}`)
+      await once(`/${prefix}${bytes}-${key}`)
       ops++
     } catch (error) {
       if (errors++ === 0) process.stderr.write(`${String(error)}\n`)

@@ -24,9 +24,9 @@ export async function stopClusters(): Promise<void> {
   await Promise.allSettled([...clusters.values()].map((stop) => stop()))
 }
 
-/** A fresh cluster as `sepiola up` makes it, with a pool `bench`. */
-export async function startSepiola(): Promise<Side> {
-  const { cluster, stop } = await startCluster()
+/** A fresh cluster as `sepiola up` makes it with these arguments, and a pool `bench`. */
+export async function startSepiola(...args: string[]): Promise<Side> {
+  const { cluster, stop } = await startCluster(...args)
   const pids = new Map((await cluster.daemons()).map(({ id, pid }) => [id, pid as number]))
   let paused = false
   const go = (on: boolean): void => {

@@ -1,4 +1,4 @@
-// The two sides of a comparison: a cluster of ours, started here, and a running Ceph that whoever runs this names. One of them runs at a time: the
+// The two sides of a comparison: a cluster of ours, started here, and a peer that whoever runs this names. One of them runs at a time: the
 // other's daemons are stopped by SIGSTOP where their pids are known, and a side is whole again before it is measured.
 import { run, type S3Keys } from '../support/program.ts'
 import { sleep } from './cpu.ts'
@@ -7,23 +7,30 @@ const WHOLE_WAIT_MS_MAX = 90_000
 /** A scrub of a benchmark's few objects costs nothing; a PG that is laggy does. */
 const WHOLE = /^active\+clean(\+scrubbing(\+deep)?)?$/
 
-export interface Side {
-  readonly name: 'sepiola' | 'ceph'
+/** A side as far as S3 needs it. */
+export interface Server {
+  readonly name: 'sepiola' | 'ceph' | 'seaweedfs'
   /** Daemon -> pid; empty where they are not known. */
   readonly pids: ReadonlyMap<string, number>
   readonly s3: S3Keys | undefined
+  /** Resolves when it is whole: all PGs are active and clean. */
+  resume(): Promise<void>
+  pause(): Promise<void>
+  /** As it was found. */
+  end(): Promise<void>
+}
+
+/** A side that has Ceph's tools and all its doors. */
+export interface Side extends Server {
+  readonly name: 'sepiola' | 'ceph'
   /** Where clients find it: our cluster's directory, Ceph's ceph.conf. */
   readonly at: string
   /** For Ceph's own programs. */
   readonly cephConf: string
   /** The command line, up to the subcommand: `ceph`, `rados` and `rbd` take the same arguments on both sides. */
   command(tool: 'ceph' | 'rados' | 'rbd'): readonly string[]
-  /** Resolves when all PGs are active and clean. */
-  resume(): Promise<void>
-  pause(): Promise<void>
-  /** As it was found. */
-  end(): Promise<void>
 }
+export const isCeph = (server: Server): server is Side => server.name === 'ceph'
 
 /** The same side, driven by Ceph's own programs. */
 export const byCephPrograms = (side: Side): Side => ({ ...side, command: (name) => [name, '-c', side.cephConf] })

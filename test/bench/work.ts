@@ -1,6 +1,6 @@
 // A measurement: a piece of work that is done on one side at a time and yields the figures of one or more rows.
 import type { Cost } from './cpu.ts'
-import type { Side } from './side.ts'
+import type { Server, Side } from './side.ts'
 
 export interface Figure {
   readonly value: number
@@ -12,20 +12,22 @@ export interface Figure {
   readonly foreignCores?: number
 }
 
-export interface Work {
+export interface Work<S extends Server = Side> {
   /** Names of rows. */
   readonly rows: readonly string[]
   /** For what takes minutes. */
   readonly roundsMax?: number
   /** Figures by row, of those that are `wanted`; others may come too. None where it cannot be measured on that side. */
-  run(side: Side, options: WorkOptions): Promise<Record<string, Figure>>
+  readonly run: (side: S, options: WorkOptions) => Promise<Record<string, Figure>>
 }
 export interface WorkOptions {
   readonly seconds: number
+  /** Small objects are not removed afterwards. */
+  readonly keepSmall: boolean
   wanted(row: string): boolean
 }
 
-export function figure(value: number, ops: number, cost: Cost, side: Side): Figure {
+export function figure(value: number, ops: number, cost: Cost, side: Server): Figure {
   const perOp = (seconds: number): number => (seconds * 1e6) / ops
   return {
     value,

@@ -1,0 +1,24 @@
+// Loads that do not count. Code that has yet to be compiled, and empty caches, are what a server has for its first thousands of operations, and not
+// what its users have.
+import { cleanUp, radosBench } from './rados.ts'
+import { s3Works } from './s3.ts'
+import type { Server, Side } from './side.ts'
+import type { WorkOptions } from './work.ts'
+
+/** Small writes for two thirds of the time, then reads. */
+export async function warmOsds(side: Side, { seconds, keepSmall }: WorkOptions): Promise<void> {
+  await radosBench(side, Math.ceil((seconds * 2) / 3), 'write', ['-t', '16', '-b', '4096', '--no-cleanup'])
+  await radosBench(side, Math.ceil(seconds / 3), 'rand', ['-t', '16'])
+  if (!keepSmall) await cleanUp(side)
+}
+
+/** PUTs and GETs of the sizes that are wanted. Small objects get most of the time, for their cost is code. */
+export async function warmGateway(side: Server, options: WorkOptions): Promise<void> {
+  const works = s3Works.filter(({ rows }) => rows.some(options.wanted))
+  const shares = works.map((work) => (work === s3Works[0] ? 4 : 1))
+  const all = shares.reduce((sum, share) => sum + share, 0)
+  for (const [i, work] of works.entries()) {
+    const loads = work.rows.some((row) => row.includes('-get') && options.wanted(row)) ? 2 : 1
+    await work.run(side, { ...options, seconds: (options.seconds * (shares[i] as number)) / all / loads })
+  }
+}
