@@ -239,7 +239,7 @@ class FaultyConnection implements Connection {
       return
     }
     this.#inBytes += chunk.byteLength
-    this.#hold(this.#in, [chunk])
+    this.#hold(this.#in, [chunk.slice()])
     this.#regulate()
   }
   #regulate(): void {

@@ -68,8 +68,12 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       end: () => inner.end(),
       destroy: (error) => inner.destroy(error),
     }
-    inner.onData = (chunk) => run(() => connection.onData?.(chunk))
-    inner.place = () => connection.place?.()
+    inner.onData = (chunk) => {
+      const kept = paused ? chunk.slice() : chunk
+      run(() => connection.onData?.(kept))
+    }
+    // While chunks are parked, what comes next is not what the receiver waits for next.
+    inner.place = () => (paused ? undefined : connection.place?.())
     inner.onDrain = () => run(() => connection.onDrain?.())
     inner.onClose = (error) => {
       cleanups.delete(destroy)

@@ -1,30 +1,63 @@
-// Gives the memory of large data back as soon as the data is done with. Left to the garbage collector, a buffer of 4 MiB costs 0.5 ms of CPU: for every
-// so many megabytes V8 goes through the whole heap, and the system fetches and zeroes pages anew for each buffer.
+// Gives the memory of large data back as soon as the data is done with, and hands it out again. Left to the garbage collector, a buffer of 4 MiB costs
+// 0.5 ms of CPU: for every so many megabytes V8 goes through the whole heap, and the system fetches and zeroes pages anew for each buffer.
+import { type BufferNotes, notesFor, notesOf } from './buffer-notes.ts'
 
 /** For less it does not pay. */
 export const GIVE_BACK_MIN = 32 << 10
-const sole = new WeakSet<ArrayBufferLike>()
+const SPARES_MAX = 64
+const SPARE_BYTES_MAX = 16 << 20
+
+/** Memory that was given back, the oldest first. */
+const spares: ArrayBuffer[] = []
+let spareBytes = 0
+
+/** Memory of just this length that was given back, with the bytes that it had. The newest is taken: it may still be in the processor's cache. */
+export function takeSpare(length: number): ArrayBuffer | undefined {
+  for (let i = spares.length - 1; i >= 0; i--) {
+    if ((spares[i] as ArrayBuffer).byteLength !== length) continue
+    spareBytes -= length
+    return i === spares.length - 1 ? spares.pop() : spares.splice(i, 1)[0]
+  }
+  return undefined
+}
+
+/** The memory moves to another buffer, so that whoever still has a view of this one sees nothing, never another's data. */
+function free(buffer: ArrayBuffer, notes: BufferNotes): void {
+  notes.owner = undefined
+  notes.summed = undefined
+  if (buffer.byteLength > SPARE_BYTES_MAX) {
+    buffer.transfer(0)
+    return
+  }
+  spareBytes += buffer.byteLength
+  spares.push(buffer.transfer())
+  while (spares.length > SPARES_MAX || spareBytes > SPARE_BYTES_MAX) {
+    const oldest = spares.shift() as ArrayBuffer
+    spareBytes -= oldest.byteLength
+    oldest.transfer(0)
+  }
+}
 
 /** Notes that nobody else has any part of this data's buffer, or will have: whoever it is handed to may give it back. */
 export function markSole<T extends Uint8Array>(data: T): T {
-  if (data.buffer.byteLength >= GIVE_BACK_MIN) sole.add(data.buffer)
+  const { buffer } = data
+  if (buffer.byteLength >= GIVE_BACK_MIN) notesFor(buffer).owner = 'holder'
   return data
 }
 
 /** Frees the memory of data that is its holder's alone; nothing of it can be read afterwards. Other data stays as it is. */
-export function giveBack(data: Uint8Array): void {
-  const { buffer } = data
-  if (sole.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
+export function giveBack({ buffer }: Uint8Array): void {
+  const notes = notesOf(buffer)
+  if (notes?.owner === 'holder') free(buffer as ArrayBuffer, notes)
 }
 
-const received = new WeakSet<ArrayBufferLike>()
-
 /** Notes that a message's data has its buffer to itself, but may be stored as it is: whoever reads it from the store must not give it back. */
-export function markReceived(data: Uint8Array): void {
-  received.add(data.buffer)
+export function markReceived({ buffer }: Uint8Array): void {
+  notesFor(buffer).owner = 'receiver'
 }
 
 /** As `giveBack`, for the one who took the message, once nobody whom it handed the data to has any part of it. */
 export function giveBackReceived({ buffer }: Uint8Array): void {
-  if (received.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
+  const notes = notesOf(buffer)
+  if (notes?.owner === 'receiver') free(buffer as ArrayBuffer, notes)
 }

@@ -1,5 +1,5 @@
 // Small byte arrays cut from shared buffers: a buffer of its own costs each a call of malloc, and the collector a call of free.
-import { GIVE_BACK_MIN } from './give-back.ts'
+import { GIVE_BACK_MIN, takeSpare } from './give-back.ts'
 
 const SMALL_BYTES_MAX = 4096
 /** Too small ever to be given back, which would take the neighbours' bytes away. */
@@ -9,6 +9,7 @@ let used = SLAB_BYTES
 
 /** Not zeroed: whoever asks fills it before anybody sees it. */
 export function allocateBytes(length: number): Uint8Array {
+  if (length >= GIVE_BACK_MIN) return new Uint8Array(takeSpare(length) ?? Buffer.allocUnsafeSlow(length).buffer)
   if (length === 0 || length > SMALL_BYTES_MAX) return new Uint8Array(Buffer.allocUnsafeSlow(length).buffer)
   if (used + length > SLAB_BYTES) {
     slab = Buffer.allocUnsafeSlow(SLAB_BYTES).buffer

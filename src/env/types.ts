@@ -145,8 +145,8 @@ export interface Connection {
   /** Set once, before the turn in which the connection was handed over ends. Each chunk is the receiver's to keep. */
   onData: ((chunk: Uint8Array) => void) | undefined
   /**
-   * Set by a receiver that may know where the next bytes of the stream belong: there they are read, if the connection can do so, and the chunk is the
-   * beginning of that place. Asked after each chunk.
+   * Set by a receiver that has a place for the next bytes of the stream: there they are read, if the connection can do so, and the chunk is the
+   * beginning of that place. Asked after each chunk. Connections may share a place, so whoever hands such a chunk on later must copy it.
    */
   place?: (() => Uint8Array | undefined) | undefined
   /** The queue has gone down to nothing. */

@@ -138,12 +138,14 @@ export function acceptHandshake(connection: Connection, options: AcceptorOptions
 
 /** Holds a connection's first bytes back until they tell whose it is. */
 function divert(connection: Connection, other: OtherProtocol, onDiverted: () => void): void {
-  const ours = connection.onData
+  const { onData: ours, place } = connection
+  connection.place = undefined
   let first: Uint8Array = EMPTY_BYTES
   connection.onData = (chunk) => {
     first = first.length === 0 ? chunk : joinChunks([first, chunk])
     if (other.banner.some((byte, at) => at < first.length && first[at] !== byte)) {
       connection.onData = ours
+      connection.place = place
       ours?.(first)
     } else if (first.length >= other.banner.length) {
       onDiverted()

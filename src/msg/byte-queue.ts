@@ -1,15 +1,43 @@
 // The received bytes of a connection, taken out in pieces of known length with as few copies as can be.
-import { EMPTY_BYTES } from '../base/mod.ts'
+//
+//   socket -> the landing, shared by all queues -> a small piece: copied to a slab, behind the one before
+//                                               -> a large piece: copied to a buffer of its own
+//   socket -> the rest of a large piece, straight to its buffer
+import { allocateBytes, EMPTY_BYTES } from '../base/mod.ts'
 
 /** A payload keeps at most this many times its size of receive buffer alive; smaller ones are copied out. */
 const VIEW_SHARE = 16
+/** So much is read at a time: it is still in the processor's cache when it is hashed. */
+const READ_BYTES = 256 << 10
 /** For less a read of its own does not pay. */
-const PLACE_BYTES_MIN = 32 << 10
+const PLACE_BYTES_MIN = 64 << 10
+const SLAB_BYTES = 64 << 10
+const SLAB_PIECE_BYTES_MAX = SLAB_BYTES / 4
 const NO_VIEW = new DataView(EMPTY_BYTES.buffer)
+
+/** Not zeroed: every byte is written before anyone sees it. */
+const allocate = (length: number): ArrayBufferLike => Buffer.allocUnsafeSlow(length).buffer
+
+const landing = new Uint8Array(allocate(READ_BYTES))
+const landingView = new DataView(landing.buffer)
+let slab: ArrayBufferLike = EMPTY_BYTES.buffer
+let slabUsed = SLAB_BYTES
+
+function roomFor(length: number): Uint8Array {
+  if (length > SLAB_PIECE_BYTES_MAX) return allocateBytes(length)
+  if (slabUsed + length > SLAB_BYTES) {
+    slab = allocate(SLAB_BYTES)
+    slabUsed = 0
+  }
+  slabUsed += length
+  return new Uint8Array(slab, slabUsed - length, length)
+}
 
 export class ByteQueue {
   readonly #chunks: Uint8Array[] = []
   #at = 0 // in the first chunk
+  /** The last chunk, while it lies in the landing. */
+  #landed: Uint8Array | undefined
   /** What began in an earlier chunk, and how much of it there is. */
   #partial: Uint8Array | undefined
   #filled = 0
@@ -18,16 +46,25 @@ export class ByteQueue {
   /** Holds the bytes of the last `takeViewed`. */
   view: DataView = NO_VIEW
 
-  /** The queue owns the chunk from here on. */
+  /** The queue owns the chunk from here on. After one that was read to `place()`, `keep` must be called before any connection reads again. */
   push(chunk: Uint8Array): void {
-    if (chunk.byteLength > 0) this.#chunks.push(chunk)
+    if (chunk.length === 0) return
+    this.#chunks.push(chunk)
+    if (chunk.buffer === landingView.buffer) this.#landed = chunk
   }
 
-  /** Where the next bytes belong, when they are many of one piece: whoever reads them there saves a copy. */
-  place(): Uint8Array | undefined {
+  /** Where the next bytes are best read to: whoever does saves a copy. */
+  place(): Uint8Array {
     const partial = this.#partial
-    if (!partial || this.#chunks.length > 0 || partial.byteLength - this.#filled < PLACE_BYTES_MIN) return undefined
-    return partial.subarray(this.#filled)
+    if (!partial || this.#chunks.length > 0 || partial.length - this.#filled < PLACE_BYTES_MIN) return landing
+    return partial.subarray(this.#filled, this.#filled + READ_BYTES)
+  }
+
+  /** Copies what has not been taken out of the landing. */
+  keep(): void {
+    const landed = this.#landed
+    this.#landed = undefined
+    if (landed && this.#chunks.length > 0) this.#chunks[this.#chunks.length - 1] = landed.slice()
   }
 
   /** The beginning of a piece that has not come whole. */
@@ -35,20 +72,42 @@ export class ByteQueue {
     return this.#partial?.subarray(0, this.#filled) ?? EMPTY_BYTES
   }
 
-  /** `length` bytes in one piece, a view where they are in one chunk; undefined: ask for the same again once more has come. */
+  /** `length` bytes in one piece, which may share a buffer with others; undefined: ask for the same again once more has come. */
   take(length: number): Uint8Array | undefined {
     if (length === 0) return EMPTY_BYTES
     const first = this.#chunks[0]
     if (!first) return undefined
-    if (!this.#partial && first.byteLength - this.#at >= length)
+    if (!this.#partial && first !== this.#landed && first.length - this.#at >= length)
       return new Uint8Array(first.buffer, first.byteOffset + this.#advance(length), length)
-    const target = (this.#partial ??= allocate(length))
-    while (this.#filled < length) {
+    return this.#fill((this.#partial ??= roomFor(length)))
+  }
+
+  /** As `take`, for large data, which gets a buffer of its own. */
+  takeAlone(length: number): Uint8Array | undefined {
+    return this.#fill((this.#partial ??= allocateBytes(length)))
+  }
+
+  /** As `take`, for bytes that are read at once, with one DataView for a whole chunk. @returns where they begin in `view`. */
+  takeViewed(length: number): number | undefined {
+    const first = this.#chunks[0]
+    const isInFirst = first && !this.#partial && first.length - this.#at >= length
+    const bytes = isInFirst ? first : this.take(length)
+    // An idle connection holds no receive buffer.
+    if (!bytes) this.view = NO_VIEW
+    else if (bytes === this.#landed) this.view = landingView
+    else if (bytes !== this.#viewed) this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+    this.#viewed = bytes
+    return isInFirst ? this.#advance(length) : bytes && 0
+  }
+
+  #fill(target: Uint8Array): Uint8Array | undefined {
+    while (this.#filled < target.length) {
       const chunk = this.#chunks[0]
       if (!chunk) return undefined
-      const n = Math.min(length - this.#filled, chunk.byteLength - this.#at)
-      const isThere = chunk.buffer === target.buffer && chunk.byteOffset + this.#at === target.byteOffset + this.#filled
-      if (!isThere) target.set(n === chunk.byteLength ? chunk : chunk.subarray(this.#at, this.#at + n), this.#filled)
+      const n = Math.min(target.length - this.#filled, chunk.length - this.#at)
+      const isThere =
+        chunk !== this.#landed && chunk.buffer === target.buffer && chunk.byteOffset + this.#at === target.byteOffset + this.#filled
+      if (!isThere) target.set(n === chunk.length ? chunk : chunk.subarray(this.#at, this.#at + n), this.#filled)
       this.#filled += n
       this.#advance(n)
     }
@@ -57,22 +116,11 @@ export class ByteQueue {
     return target
   }
 
-  /** As `take`, with one DataView for a whole chunk. @returns where the bytes begin in `view`. */
-  takeViewed(length: number): number | undefined {
-    const first = this.#chunks[0]
-    const isInFirst = first && !this.#partial && first.byteLength - this.#at >= length
-    const bytes = isInFirst ? first : this.take(length)
-    // An idle connection holds no receive buffer.
-    if (bytes !== this.#viewed) this.view = bytes ? new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength) : NO_VIEW
-    this.#viewed = bytes
-    return isInFirst ? this.#advance(length) : bytes && 0
-  }
-
   /** @returns where it stood in the first chunk. */
   #advance(n: number): number {
     const from = this.#at
     this.#at += n
-    if (this.#at >= (this.#chunks[0] as Uint8Array).byteLength) {
+    if (this.#at >= (this.#chunks[0] as Uint8Array).length) {
       this.#chunks.shift()
       this.#at = 0
     }
@@ -83,10 +131,7 @@ export class ByteQueue {
 /** Received data as it may be kept for long. */
 export function ownData(data: Uint8Array): Uint8Array {
   if (data.length * VIEW_SHARE >= data.buffer.byteLength) return data
-  const own = allocate(data.length)
+  const own = new Uint8Array(allocate(data.length))
   own.set(data)
   return own
 }
-
-/** Not zeroed: every byte is written before anyone sees it. A plain Uint8Array with a buffer of its own. */
-const allocate = (length: number): Uint8Array => new Uint8Array(Buffer.allocUnsafeSlow(length).buffer)

@@ -2,7 +2,18 @@
 // proto/FORMATS.md ("Messenger"). Header and data lie side by side on both ends, so that one call makes their checksum: XXH64 through WASM takes 0.7 us
 // for 4 KiB, the copy into its memory included, where `zlib.crc32` takes 1.3.
 
-import { type Chunks, chunksLength, createXxh64, EMPTY_BYTES, hashPieces, pieceSums, SepiolaError, xxh64 } from '../base/mod.ts'
+import {
+  allocateBytes,
+  type Chunks,
+  chunksLength,
+  createXxh64,
+  EMPTY_BYTES,
+  hashPiecesInto,
+  PIECE_BYTES,
+  pieceSums,
+  SepiolaError,
+  xxh64,
+} from '../base/mod.ts'
 import { ByteQueue, ownData } from './byte-queue.ts'
 import type { EncodedMessage } from './types.ts'
 
@@ -26,13 +37,9 @@ export interface InFrame {
   readonly ack: number
   readonly header: Uint8Array
   readonly data: Uint8Array
-  /** Of large data: XXH32 of each 4 KiB, as the data came. */
-  readonly sums?: Uint32Array | undefined
-  /** Nothing else lies in the data's buffer. */
-  readonly isAlone?: boolean
+  /** Of large data, which has its buffer to itself: XXH32 of each 4 KiB, as the data came. */
+  readonly sums: Uint32Array | undefined
 }
-
-type Writeable<T> = { -readonly [K in keyof T]: T[K] }
 
 /** The stream is not, or no longer, one of frames: nothing after this point can be trusted. */
 export class BadFrame extends SepiolaError {
@@ -63,14 +70,10 @@ export const outFrame = (type: number, seq: number, header: Uint8Array, data?: C
 const HASH_PIECE_BYTES = 256 << 10
 const noBytesSum = xxh64(EMPTY_BYTES)
 
-function sumOf(pieces: Chunks): bigint {
-  const [first] = pieces
-  if (!first) return noBytesSum
-  if (pieces.length === 1 && first.byteLength <= HASH_PIECE_BYTES) return first.byteLength === 0 ? noBytesSum : xxh64(first)
+function sumOf(bytes: Uint8Array): bigint {
+  if (bytes.length <= HASH_PIECE_BYTES) return bytes.length === 0 ? noBytesSum : xxh64(bytes)
   const hash = createXxh64()
-  for (const piece of pieces) {
-    for (let at = 0; at < piece.byteLength; at += HASH_PIECE_BYTES) hash.update(piece.subarray(at, at + HASH_PIECE_BYTES))
-  }
+  for (let at = 0; at < bytes.length; at += HASH_PIECE_BYTES) hash.update(bytes.subarray(at, at + HASH_PIECE_BYTES))
   return hash.digest()
 }
 
@@ -78,10 +81,12 @@ function sumOf(pieces: Chunks): bigint {
 const LARGE_BYTES = 32 << 10
 
 function sumOfLarge(header: Uint8Array, sums: Uint32Array): bigint {
-  const bytes = new Uint8Array(sums.length * 4)
-  const view = new DataView(bytes.buffer)
-  for (let i = 0; i < sums.length; i++) view.setUint32(i * 4, sums[i] as number, true)
-  return sumOf([header, bytes])
+  const bytes = allocateBytes(header.length + sums.length * 4)
+  bytes.set(header)
+  for (let i = 0, at = header.length; i < sums.length; i++) {
+    for (let shift = 0; shift < 32; shift += 8) bytes[at++] = (sums[i] as number) >>> shift
+  }
+  return sumOf(bytes)
 }
 
 const P1 = 0x9e3779b1 | 0
@@ -184,6 +189,8 @@ export class FrameParser {
   #headerBytes = 0
   #dataBytes = 0
   #sum = 0n
+  /** Of a frame with large data, once its header has come: the sums of the pieces so far. */
+  #large: { readonly header: Uint8Array; readonly sums: Uint32Array; summed: number } | undefined
 
   /** @param maxFrameBytes of header and data together. */
   constructor(maxFrameBytes: number) {
@@ -195,45 +202,57 @@ export class FrameParser {
     this.#maxFrameBytes = bytes
   }
 
-  /** The parser owns the chunk from here on. */
+  /** These three are `ByteQueue`'s. */
   push(chunk: Uint8Array): void {
     this.#input.push(chunk)
   }
-
-  /** Where the next bytes belong, when they are many of one frame: whoever reads them there saves a copy. */
-  place(): Uint8Array | undefined {
+  place(): Uint8Array {
     return this.#input.place()
+  }
+  keep(): void {
+    this.#input.keep()
   }
 
   /** The next whole frame; undefined: more bytes are needed. @throws BadFrame, after which the parser is of no more use. */
   next(): InFrame | undefined {
     if (!this.#bannerSeen && !this.#readBanner()) return undefined
     if (!this.#inFrame && !this.#readPreamble()) return undefined
+    return this.#dataBytes > LARGE_BYTES ? this.#readLarge() : this.#readSmall()
+  }
+
+  #readSmall(): InFrame | undefined {
     const headerBytes = this.#headerBytes
-    const dataBytes = this.#dataBytes
-    const total = headerBytes + dataBytes
-    const frame: Writeable<InFrame> = { type: this.#type, seq: this.#seq, ack: this.#ack, header: EMPTY_BYTES, data: EMPTY_BYTES }
-    if (total === 0) {
-      this.#inFrame = false
-      if (this.#sum !== noBytesSum) throw new BadFrame('checksum of header and data')
-      return frame
-    }
-    const body = this.#input.take(total)
+    const body = this.#input.take(headerBytes + this.#dataBytes)
     if (!body) return undefined
-    this.#inFrame = false
-    const isAlone = dataBytes > LARGE_BYTES && body.byteLength === body.buffer.byteLength
-    const sums = dataBytes > LARGE_BYTES ? hashPieces(body.subarray(headerBytes)) : undefined
-    const sum = sums ? sumOfLarge(body.subarray(0, headerBytes), sums) : sumOf([body])
-    if (sum !== this.#sum) throw new BadFrame('checksum of header and data')
-    if (dataBytes === 0) frame.header = body
-    else {
-      // What is decoded of the header outlives data that is given back.
-      frame.header = isAlone ? body.slice(0, headerBytes) : body.subarray(0, headerBytes)
-      frame.data = ownData(body.subarray(headerBytes))
-      frame.sums = sums
-      frame.isAlone = isAlone
+    if (this.#dataBytes === 0) return this.#checked(sumOf(body), body, EMPTY_BYTES, undefined)
+    return this.#checked(sumOf(body), body.subarray(0, headerBytes), ownData(body.subarray(headerBytes)), undefined)
+  }
+
+  /** Hashes the data as it comes, while it is in the processor's cache. */
+  #readLarge(): InFrame | undefined {
+    if (!this.#large) {
+      const header = this.#input.take(this.#headerBytes)
+      if (!header) return undefined
+      this.#large = { header, sums: new Uint32Array(Math.ceil(this.#dataBytes / PIECE_BYTES)), summed: 0 }
     }
-    return frame
+    const { header, sums, summed } = this.#large
+    const data = this.#input.takeAlone(this.#dataBytes)
+    if (!data) {
+      const { begun } = this.#input
+      // Four pieces are hashed at a time.
+      this.#large.summed = Math.floor(begun.length / PIECE_BYTES) & ~3
+      hashPiecesInto(sums, begun, summed, this.#large.summed)
+      return undefined
+    }
+    this.#large = undefined
+    hashPiecesInto(sums, data, summed, sums.length)
+    return this.#checked(sumOfLarge(header, sums), header, data, sums)
+  }
+
+  #checked(sum: bigint, header: Uint8Array, data: Uint8Array, sums: Uint32Array | undefined): InFrame {
+    this.#inFrame = false
+    if (sum !== this.#sum) throw new BadFrame('checksum of header and data')
+    return { type: this.#type, seq: this.#seq, ack: this.#ack, header, data, sums }
   }
 
   #readBanner(): boolean {

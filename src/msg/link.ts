@@ -37,6 +37,7 @@ export class Link {
       this.received++
       this.#parser.push(chunk)
       this.#drain()
+      this.#parser.keep()
     }
     connection.place = () => this.#parser.place()
     connection.onClose = (error) => this.#end(error)

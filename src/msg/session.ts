@@ -285,10 +285,10 @@ export class SessionImpl implements Session {
     if (frame.seq !== this.#inSeq + 1) throw new BadFrame(`message ${frame.seq} after ${this.#inSeq}`)
     const message = decodeMessage(name, frame)
     // What an OSD has stored may be read from the same memory, as long as it has not been written to its place.
-    if (this.#host.dataStays) {
-      if (frame.sums) noteSums(frame.data, frame.sums)
-      if (frame.isAlone) markReceived(frame.data)
-    } else if (frame.isAlone) markSole(frame.data)
+    if (frame.sums && this.#host.dataStays) {
+      noteSums(frame.data, frame.sums)
+      markReceived(frame.data)
+    } else if (frame.sums) markSole(frame.data)
     this.#inSeq = frame.seq
     this.advanced = true
     this.#badFrames = 0

@@ -1,5 +1,6 @@
 // Checksums of data in pieces, XXH32 of each 4 KiB: with large data the messenger sends a sum over them, and the block store keeps one with each block.
 // What has been summed once is noted with its memory, so that a write is hashed once by each OSD that has it, and so is what an OSD reads.
+import { notesFor, notesOf } from '../buffer-notes.ts'
 import { type Chunks, chunksLength, joinChunks } from '../bytes.ts'
 import { pieceSumsWasm } from '../generated/wasm.ts'
 import { instantiate } from './wasm.ts'
@@ -7,30 +8,24 @@ import { xxh32 } from './xxhash.ts'
 
 export const PIECE_BYTES = 4096
 
-interface Noted {
-  readonly from: number
-  readonly length: number
-  readonly sums: Uint32Array
-}
-const noted = new WeakMap<ArrayBufferLike, Noted>()
-
 /** Only for data that nobody will change: whoever hands it on hands on these sums, unseen. */
 export function noteSums(data: Uint8Array, sums: Uint32Array): void {
-  noted.set(data.buffer, { from: data.byteOffset, length: data.byteLength, sums })
+  notesFor(data.buffer).summed = { from: data.byteOffset, length: data.byteLength, sums }
 }
 
 /** Of a part of what was noted that is cut where its pieces are. */
 function notedSums({ buffer, byteOffset, byteLength }: Uint8Array): Uint32Array | undefined {
-  const found = noted.get(buffer)
+  const found = notesOf(buffer)?.summed
   if (!found) return undefined
   const start = byteOffset - found.from
+  if (start === 0 && byteLength === found.length) return found.sums
   const end = start + byteLength
   const isCutSo = start >= 0 && start % PIECE_BYTES === 0 && (end === found.length || (end < found.length && end % PIECE_BYTES === 0))
   return isCutSo ? found.sums.subarray(start / PIECE_BYTES, Math.ceil(end / PIECE_BYTES)) : undefined
 }
 
 /** Pieces that are copied into the memory of `assembly/piece-sums.ts` at a time. It hashes four in half the time that `xxh32` takes. */
-const BATCH = 64
+const BATCH = 16
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer }
   sums(from: number, count: number, to: number): void
@@ -48,17 +43,23 @@ let hasher: ReturnType<typeof load> | undefined
 
 /** By reading it, whatever is noted. The last piece may be shorter. */
 export function hashPieces(data: Uint8Array): Uint32Array<ArrayBuffer> {
-  const sums = new Uint32Array(Math.ceil(data.byteLength / PIECE_BYTES))
-  const fours = Math.floor(data.byteLength / PIECE_BYTES / 4) * 4
-  for (let done = 0; done < fours; done += BATCH) {
-    const count = Math.min(BATCH, fours - done)
-    hasher ??= load()
-    hasher.data.set(data.subarray(done * PIECE_BYTES, (done + count) * PIECE_BYTES))
-    hasher.hash(count)
-    sums.set(hasher.sums.subarray(0, count), done)
-  }
-  for (let i = fours; i < sums.length; i++) sums[i] = xxh32(data.subarray(i * PIECE_BYTES, (i + 1) * PIECE_BYTES))
+  const sums = new Uint32Array(Math.ceil(data.length / PIECE_BYTES))
+  hashPiecesInto(sums, data, 0, sums.length)
   return sums
+}
+
+/** As `hashPieces`, for the pieces from `first` to before `end`. */
+export function hashPiecesInto(sums: Uint32Array, data: Uint8Array, first: number, end: number): void {
+  const whole = Math.min(end, Math.floor(data.length / PIECE_BYTES))
+  let at = first
+  while (whole - at >= 4) {
+    const count = Math.min(BATCH, (whole - at) & ~3)
+    hasher ??= load()
+    hasher.data.set(count * PIECE_BYTES === data.length ? data : data.subarray(at * PIECE_BYTES, (at + count) * PIECE_BYTES))
+    hasher.hash(count)
+    for (let i = 0; i < count; i++) sums[at++] = hasher.sums[i] as number
+  }
+  for (; at < end; at++) sums[at] = xxh32(data.length <= PIECE_BYTES ? data : data.subarray(at * PIECE_BYTES, (at + 1) * PIECE_BYTES))
 }
 
 /** Of the chunks as one. Only pieces that span chunks are copied. */

@@ -81,7 +81,6 @@ export class CephDoor implements OtherProtocol {
     const [oldest] = this.#handshakes
     if (oldest && this.#handshakes.size >= HANDSHAKES_MAX) this.#cut(oldest)
     this.#handshakes.add(connection)
-    connection.place = undefined
     connection.onClose = done
     connection.onData = (chunk) => {
       input.push(chunk)

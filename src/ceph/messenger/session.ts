@@ -54,6 +54,7 @@ export class OpenSession implements CephSession {
       if (this.#closed) return
       input.push(chunk)
       this.#drain()
+      input.keep()
     }
     connection.place = () => input.place()
     connection.onClose = (error) => this.end('lost', error)

@@ -1,9 +1,11 @@
 // The Network port on TCP. What is written in one call leaves in one system call, then and there; small messages do not wait (TCP_NODELAY).
+import { writeSync, writevSync } from 'node:fs'
 import { createServer, connect as netConnect, type OnReadOpts, type Server, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
-import { SepiolaError } from '../../base/mod.ts'
+import { type Chunks, chunksLength, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import { systemError } from './errors.ts'
+import { thisRuntime } from './runtime.ts'
 
 export const CONNECT_TIMEOUT_MS = 10_000
 
@@ -54,6 +56,12 @@ function withReader(accepted: Socket, { onread }: Reader): Socket | undefined {
   return new Socket({ handle, onread, readable: true, writable: true } as never)
 }
 
+/** The file descriptor of a plain TCP socket; undefined where there is none to write to, as on Windows. */
+function descriptorOf(socket: Socket): number | undefined {
+  const fd = (socket as unknown as { _handle?: { fd?: unknown } })._handle?.fd
+  return thisRuntime.name === 'Node' && typeof fd === 'number' && fd >= 0 ? fd : undefined
+}
+
 export class SocketConnection implements Connection {
   readonly remote: Endpoint
   onData: Connection['onData']
@@ -61,11 +69,13 @@ export class SocketConnection implements Connection {
   onDrain: Connection['onDrain']
   onClose: Connection['onClose']
   readonly #socket: Socket
+  readonly #fd: number | undefined
   #error: Error | undefined
   #ended = false
 
   constructor(socket: Socket, reader?: Reader) {
     this.#socket = socket
+    this.#fd = reader && descriptorOf(socket)
     if (reader) reader.connection = this
     else socket.on('data', (chunk: Uint8Array) => this.onData?.(chunk))
     this.remote = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }
@@ -85,8 +95,28 @@ export class SocketConnection implements Connection {
   get bufferedBytes(): number {
     return this.#socket.writableLength
   }
-  write(chunks: readonly Uint8Array[], sent?: () => void): void {
+  write(chunks: Chunks, sent?: () => void): void {
     if (!this.#socket.writable) return
+    if (this.#fd === undefined || this.#socket.writableLength > 0) {
+      this.#queue(chunks, sent)
+      return
+    }
+    const length = chunksLength(chunks)
+    const taken = this.#writeNow(this.#fd, chunks)
+    if (taken === length) sent?.()
+    else if (this.#socket.writable) this.#queue(sliceChunks(chunks, taken, length - taken), sent)
+  }
+  /** Past Node's stream, which makes a request and a callback for each write. The socket does not block. @returns how many bytes it took. */
+  #writeNow(fd: number, chunks: Chunks): number {
+    try {
+      return chunks.length === 1 ? writeSync(fd, chunks[0] as Uint8Array) : writevSync(fd, chunks)
+    } catch (cause) {
+      const { code } = cause as NodeJS.ErrnoException
+      if (code !== 'EAGAIN' && code !== 'ENOBUFS') this.#socket.destroy(cause as Error)
+      return 0
+    }
+  }
+  #queue(chunks: Chunks, sent: (() => void) | undefined): void {
     if (chunks.length === 1) {
       this.#socket.write(chunks[0] as Uint8Array, sent)
       return

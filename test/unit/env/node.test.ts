@@ -70,6 +70,29 @@ describe('network', () => {
     await listener.close()
   })
 
+  test('what a socket does not take at once follows in order, and is not called sent before', async () => {
+    const received: Uint8Array[] = []
+    const accepted = Promise.withResolvers<Connection>()
+    const listener = await env.network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
+      connection.onData = (chunk) => received.push(chunk)
+      accepted.resolve(connection)
+    })
+    const connection = await env.network.connect(listener.endpoint)
+    const server = await accepted.promise
+    const closed = new Promise((resolve) => {
+      server.onClose = resolve
+    })
+    const chunks = [5, 20 << 20, 1, 70_000].map((length) => env.random.bytes(length))
+    const whole = Buffer.concat(chunks)
+    for (const some of [chunks.slice(0, 2), chunks.slice(2)]) connection.write(some, () => some.map((chunk) => chunk.fill(0)))
+    expect(connection.bufferedBytes).toBeGreaterThan(70_001)
+    connection.end()
+    await closed
+    expect(Buffer.concat(received).equals(whole)).toBe(true)
+    expect(chunks[3]).toEqual(new Uint8Array(70_000))
+    await listener.close()
+  })
+
   test('nobody listening is ECONNREFUSED, a taken port EBUSY', async () => {
     const listener = await env.network.listen({ host: '127.0.0.1', port: 0 }, () => {})
     await expect(env.network.listen(listener.endpoint, () => {})).rejects.toMatchObject({ code: 'EBUSY' })

@@ -101,30 +101,36 @@ describe('frames', () => {
     ])
     const [small, large] = parseAll(stream, () => stream.length) as [InFrame, InFrame]
     expect(small.data.buffer.byteLength).toBe(100)
-    expect(large.data.buffer.byteLength).toBe(stream.length) // a view: no copy
+    expect(large.data.buffer.byteLength).toBe(60_000)
   })
 
-  it('that are large are read where they belong', () => {
+  it('are read where the parser wants them, though others read there in between and frames wait to be taken', () => {
     const frames = [outFrame(16, 1, new Uint8Array(40), [seededRandom(3).bytes(300_000)]), ...sample()]
     const stream = join([BANNER, ...encodeFrames(frames, 0)])
     const random = seededRandom(6)
+    const shared = new FrameParser(MAX).place()
+    let placed = 0
     for (let run = 0; run < 30; run++) {
       const parser = new FrameParser(MAX)
       const parsed: InFrame[] = []
-      let placed = 0
+      const take = (most: number): void => {
+        for (let f = most > 0 && parser.next(); f; f = --most > 0 && parser.next()) parsed.push(f)
+      }
       for (let at = 0; at < stream.length; ) {
         const place = parser.place()
-        const n = Math.min(1 + random.below(100_000), stream.length - at, place?.length ?? stream.length)
-        const bytes = stream.subarray(at, at + n)
-        place?.set(bytes)
-        if (place) placed += n
-        parser.push(place ? place.subarray(0, n) : bytes.slice())
+        const n = Math.min(1 + random.below(random.below(2) ? 100_000 : 100), stream.length - at, place.length)
+        place.set(stream.subarray(at, at + n))
+        if (place !== shared) placed += n
+        parser.push(place.subarray(0, n))
         at += n
-        for (let f = parser.next(); f; f = parser.next()) parsed.push(f)
+        take(random.below(4))
+        parser.keep()
+        shared.fill(0xee)
       }
+      take(frames.length)
       expect(flat(parsed)).toEqual(flat(frames))
-      expect(placed).toBeGreaterThan(0)
     }
+    expect(placed).toBeGreaterThan(0)
   })
 
   it('with any byte altered are refused, or wait for more, and never come out different', () => {
