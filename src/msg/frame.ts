@@ -6,7 +6,6 @@ import {
   allocateBytes,
   type Chunks,
   chunksLength,
-  createXxh64,
   EMPTY_BYTES,
   hashPiecesInto,
   PIECE_BYTES,
@@ -66,16 +65,8 @@ export const outFrame = (type: number, seq: number, header: Uint8Array, data?: C
   message: encoded(type, header, data),
 })
 
-/** WASM memory never shrinks: no more than this goes in at a time. */
-const HASH_PIECE_BYTES = 256 << 10
 const noBytesSum = xxh64(EMPTY_BYTES)
-
-function sumOf(bytes: Uint8Array): bigint {
-  if (bytes.length <= HASH_PIECE_BYTES) return bytes.length === 0 ? noBytesSum : xxh64(bytes)
-  const hash = createXxh64()
-  for (let at = 0; at < bytes.length; at += HASH_PIECE_BYTES) hash.update(bytes.subarray(at, at + HASH_PIECE_BYTES))
-  return hash.digest()
-}
+const sumOf = (bytes: Uint8Array): bigint => (bytes.length === 0 ? noBytesSum : xxh64(bytes))
 
 /** Data over this size is summed by pieces, as stores keep their blocks: who has those sums need not read the data for them. */
 const LARGE_BYTES = 32 << 10
@@ -164,7 +155,7 @@ export function encodeFrames(frames: readonly OutFrame[], ack: number, room?: Fr
         bytes.set(piece, at)
         at += piece.byteLength
       }
-      message.sum ??= at === preamble + PREAMBLE_BYTES ? noBytesSum : xxh64(bytes.subarray(preamble + PREAMBLE_BYTES, at))
+      message.sum ??= sumOf(bytes.subarray(preamble + PREAMBLE_BYTES, at))
     } else {
       message.sum ??= sumOfLarge(header, pieceSums(data))
       chunks.push(bytes.subarray(start, at))

@@ -14,6 +14,8 @@ interface Exports {
 const { mem, xxh32: hash32, xxh64: hash64, init64, update64, digest64 } = instantiate<Exports>(xxhashWasm)
 const STATE_BYTES = 88
 const PAGE_BYTES = 65_536
+/** XXH64 copies so much in at a time: it is still in the processor's cache when it is read, and WebAssembly's memory never shrinks. */
+const BATCH_BYTES = 64 << 10
 let memory = new Uint8Array(mem.buffer)
 
 /** Copies the bytes to where the functions can read them. */
@@ -33,6 +35,11 @@ export function xxh32(bytes: Uint8Array, seed = 0): number {
 }
 /** XXH64 of the bytes. */
 export function xxh64(bytes: Uint8Array, seed = 0n): bigint {
+  if (bytes.length > BATCH_BYTES) {
+    const hash = createXxh64(seed)
+    hash.update(bytes)
+    return hash.digest()
+  }
   place(bytes)
   return BigInt.asUintN(64, hash64(0, bytes.length, seed))
 }
@@ -43,9 +50,12 @@ export function createXxh64(seed = 0n): { update(chunk: Uint8Array): void; diges
   const state = memory.slice(0, STATE_BYTES)
   return {
     update(chunk) {
-      place(chunk, STATE_BYTES)
       memory.set(state)
-      update64(0, STATE_BYTES, chunk.length)
+      for (let at = 0; at < chunk.length; at += BATCH_BYTES) {
+        const batch = chunk.length <= BATCH_BYTES ? chunk : chunk.subarray(at, at + BATCH_BYTES)
+        place(batch, STATE_BYTES)
+        update64(0, STATE_BYTES, batch.length)
+      }
       state.set(memory.subarray(0, STATE_BYTES))
     },
     digest() {
