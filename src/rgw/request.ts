@@ -1,9 +1,13 @@
 // An HTTP request as S3 sees it: headers in UTF-8, the query decoded, bucket and key out of path or host name. No sockets here.
+import type { Random } from '../env/mod.ts'
 import { S3Error } from './errors.ts'
+import { toHex } from './hex.ts'
 import { isPlainPath, percentDecode, type SignedHead } from './sigv4/canonical.ts'
 
 export const KEY_MAX_BYTES = 1024
 const QUERY_PARAMETERS_MAX = 200
+
+export const newRequestId = (random: Random): string => toHex(random.bytes(8)).toUpperCase()
 
 /** What the HTTP shell hands in. */
 export interface WireRequest {
@@ -30,7 +34,6 @@ export interface RequestNotes {
   bucket: string
   key: string
   error: S3Error | undefined
-  receivedBytes: number
   sentBytes: number
 }
 export interface Peer {

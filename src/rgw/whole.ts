@@ -1,7 +1,7 @@
 // A request and its answer, each in one piece: the gateway without HTTP, for a simulation, where there are no sockets.
 import type { Random } from '../env/mod.ts'
 import { errorResponse, type Handler } from './gateway.ts'
-import type { WireRequest } from './request.ts'
+import { newRequestId, type WireRequest } from './request.ts'
 import type { S3Response } from './s3/operation.ts'
 
 /** A body is handed in by such pieces, as from a socket. */
@@ -21,7 +21,7 @@ export interface WholeAnswer {
 }
 
 export async function answerWhole(gateway: Handler, random: Random, request: WholeRequest): Promise<WholeAnswer> {
-  const id = Buffer.from(random.bytes(8)).toString('hex').toUpperCase()
+  const id = newRequestId(random)
   const headers: Record<string, string> = { 'x-amz-request-id': id, 'x-amz-id-2': id, server: 'Sepiola' }
   const addHeaders = (more: S3Response['headers'] = {}): void => {
     for (const [name, value] of Object.entries(more)) if (value !== undefined) headers[name.toLowerCase()] = String(value)
@@ -39,7 +39,7 @@ export async function answerWhole(gateway: Handler, random: Random, request: Who
     body: { next },
     addHeaders,
     peer: { address: '127.0.0.1', secure: false },
-    notes: { operation: '', bucket: '', key: '', error: undefined, receivedBytes: 0, sentBytes: 0 },
+    notes: { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0 },
   }
   let answer: S3Response
   try {

@@ -1,6 +1,7 @@
 // The context that every part of the bucket layer is given: pools, time, randomness and limits.
 import type { Logger, Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import { toHex } from '../hex.ts'
 import type { Pools } from '../rados.ts'
 
 export interface StoreContext {
@@ -45,6 +46,6 @@ export const defaultLimits: StoreLimits = {
 }
 
 /** 96 random bits as text without '_' or NUL: a tag of a PUT, a part, an upload. */
-export const newTag = (context: Pick<StoreContext, 'env'>): string => Buffer.from(context.env.random.bytes(12)).toString('hex')
+export const newTag = (context: Pick<StoreContext, 'env'>): string => toHex(context.env.random.bytes(12))
 
 export const sleep = (timers: Env['timers'], ms: number): Promise<void> => new Promise((resolve) => timers.after(ms, resolve))

@@ -1,9 +1,10 @@
 // Counts and traces one request, from its head until its answer has been handed to the socket.
-import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Env } from '../../env/mod.ts'
-import type { Tracer } from '../../trace/mod.ts'
+import type { Span, Tracer } from '../../trace/mod.ts'
 import type { RgwCounters } from '../counters.ts'
 import type { RequestNotes } from '../request.ts'
+import type { Exchange } from './connection.ts'
+import { headerOf } from './request-head.ts'
 
 /** Nginx's status for an answer that never went out whole. */
 const CUT_OFF = 499
@@ -14,35 +15,48 @@ export interface Observers {
   readonly tracer?: Tracer | undefined
 }
 
-export async function observe(
-  { env, counters, tracer }: Observers,
-  request: IncomingMessage,
-  response: ServerResponse,
-  serve: (notes: RequestNotes) => Promise<void>,
-): Promise<void> {
-  const startMs = env.clock.monotonic()
-  const notes: RequestNotes = { operation: '', bucket: '', key: '', error: undefined, receivedBytes: 0, sentBytes: 0 }
-  const span = tracer?.isOn ? tracer.begin('server', String(request.headers['traceparent'] ?? '')) : undefined
-  counters.begun()
-  try {
-    await (tracer && span ? tracer.serve(span, () => serve(notes)) : serve(notes))
-  } finally {
-    const { error, receivedBytes, sentBytes } = notes
-    const operation = notes.operation || 'Other'
+export class Observation {
+  readonly notes: RequestNotes = { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0 }
+  readonly #observers: Observers
+  readonly #exchange: Exchange
+  readonly #startMs: number
+  readonly #span: Span | undefined
+
+  constructor(observers: Observers, exchange: Exchange) {
+    const { env, counters, tracer } = observers
+    this.#observers = observers
+    this.#exchange = exchange
+    this.#startMs = env.clock.monotonic()
+    this.#span = tracer?.isOn ? tracer.begin('server', headerOf(exchange.head, 'traceparent') ?? '') : undefined
+    counters.begun()
+  }
+
+  /** What `serve` asks of the cluster is part of the trace. */
+  around(serve: () => Promise<void>): Promise<void> {
+    const { tracer } = this.#observers
+    return tracer && this.#span ? tracer.serve(this.#span, serve) : serve()
+  }
+
+  end(): void {
+    const { env, counters } = this.#observers
+    const { head, body, reply } = this.#exchange
+    const { error, sentBytes, bucket, key } = this.notes
+    const { receivedBytes } = body
+    const operation = this.notes.operation || 'Other'
     // A failure of the gateway counts as one even where a 200 had gone out before it.
-    const status = response.writableEnded || (error && error.status >= 500) ? (error?.status ?? response.statusCode) : CUT_OFF
-    counters.ended({ operation, status, tookMs: env.clock.monotonic() - startMs, receivedBytes, sentBytes })
+    const status = reply.isEnded || (error && error.status >= 500) ? (error?.status ?? reply.status) : CUT_OFF
+    counters.ended({ operation, status, tookMs: env.clock.monotonic() - this.#startMs, receivedBytes, sentBytes })
     // Neither the query nor a header: they hold signatures and keys.
-    span?.describe(operation, {
-      'http.request.method': request.method,
+    this.#span?.describe(operation, {
+      'http.request.method': head.method,
       'http.response.status_code': status,
       'http.request.body.size': receivedBytes,
       'http.response.body.size': sentBytes,
-      'aws.request_id': String(response.getHeader('x-amz-request-id')),
-      'aws.s3.bucket': notes.bucket,
-      'aws.s3.key': notes.key,
+      'aws.request_id': reply.id,
+      'aws.s3.bucket': bucket,
+      'aws.s3.key': key,
       's3.error_code': error?.code,
     })
-    span?.end(status >= 500 ? (error?.code ?? String(status)) : undefined)
+    this.#span?.end(status >= 500 ? (error?.code ?? String(status)) : undefined)
   }
 }

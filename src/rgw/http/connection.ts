@@ -1,0 +1,302 @@
+// One client's connection. Its requests are served one after the other (RFC 9112, 9.3.2):
+//
+//   idle -> serving -+------------------------------------------> idle, once the client has taken the answer
+//                    +- the body was not wanted -> draining ---+
+//
+// Bytes that come before their turn are held, and the socket is not read while too many wait.
+import type { OnReadOpts, Socket } from 'node:net'
+import { allocateBytes } from '../../base/mod.ts'
+import type { Env, TimerHandle, Timers } from '../../env/mod.ts'
+import { S3Error } from '../errors.ts'
+import { newRequestId, type Peer } from '../request.ts'
+import { xmlDocument } from '../xml.ts'
+import { type BodySource, IncomingBody } from './incoming-body.ts'
+import type { HttpLimits } from './limits.ts'
+import { KEEP_ALIVE_S, Reply } from './reply.ts'
+import { BadMessage, type RequestHead } from './request-head.ts'
+import { RequestReader, type RequestSink } from './request-reader.ts'
+
+/** A request, and the means to answer it. */
+export interface Exchange {
+  readonly head: RequestHead
+  readonly body: IncomingBody
+  readonly reply: Reply
+  readonly connection: HttpConnection
+}
+
+export interface ConnectionHost {
+  readonly env: Pick<Env, 'timers' | 'random'>
+  readonly limits: HttpLimits
+  /** Resolves when it has answered, or cut the connection; never rejects. */
+  serve(exchange: Exchange): Promise<void>
+  /** How many bytes of a body may be read ahead. */
+  share(): number
+  /** One more, or one fewer, body is wanted and has yet to come to its end. */
+  countBody(change: 1 | -1): void
+}
+
+/** A second more than clients are told, so that they are the ones who close. */
+const KEEP_ALIVE_MS = (KEEP_ALIVE_S + 1) * 1000
+/** A client is given so long to take the last answer before its connection is cut. */
+const LINGER_MS = 1000
+const HELD_BYTES_MAX = 64 << 10
+const HELD_PIECES_MAX = 64
+
+/** All connections read here, unless a body has a place of its own. What is kept of it is copied out at once. */
+const landing = Buffer.allocUnsafeSlow(64 << 10)
+/** A body's next place is at most so many times what its client has sent: to announce much must cost no memory. */
+const PLACE_GROWTH = 16
+
+export class HttpConnection implements RequestSink, BodySource {
+  readonly timers: Timers
+  readonly idleMs: number
+  readonly peer: Peer
+  readonly #host: ConnectionHost
+  readonly #socket: Socket
+  readonly #reader: RequestReader
+  readonly #gone = new AbortController()
+  #state: 'idle' | 'serving' | 'draining' | 'sending' | 'closing' = 'idle'
+  #exchange: Exchange | undefined
+  /** Whether the host counts the body. */
+  #receives = false
+  #bodyBytes = 0
+  #drainLeft = 0
+  /** For a head to come, or a body to go by. */
+  #deadline: TimerHandle | undefined
+  #held: Buffer[] = []
+  #heldBytes = 0
+  #isPaused = false
+  /** The rest of the buffer into which a body is being read. */
+  #place: Buffer | undefined
+
+  /** @param open gives the socket, which reads in this way if it can, and else has `data` events. */
+  constructor(host: ConnectionHost, open: (onread: OnReadOpts) => Socket) {
+    this.#host = host
+    this.timers = host.env.timers
+    this.idleMs = host.limits.idleMs
+    this.#reader = new RequestReader(this, host.limits.maxHeaderBytes)
+    const socket = open({
+      buffer: () => this.#nextPlace(),
+      callback: (length, buffer) => {
+        this.#place = buffer !== landing && length < buffer.byteLength ? (buffer as Buffer).subarray(length) : undefined
+        this.#onBytes(buffer as Buffer, length)
+        return true
+      },
+    })
+    this.#socket = socket
+    this.peer = { address: socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, ''), secure: 'encrypted' in socket }
+    socket.on('data', (bytes: Buffer) => this.#onBytes(bytes, bytes.byteLength))
+    socket.on('error', () => {})
+    // Who sends no more is taken to be gone, as by other servers.
+    socket.on('end', () => this.#close())
+    socket.on('close', () => this.#leave())
+    socket.on('timeout', () => {
+      if (this.#state !== 'serving' || socket.writableLength > 0) this.cut()
+    })
+    socket.setTimeout(KEEP_ALIVE_MS)
+    this.#awaitHead()
+  }
+
+  /** The client has gone in the middle of a request. */
+  get gone(): AbortSignal {
+    return this.#gone.signal
+  }
+  get isIdle(): boolean {
+    return this.#state === 'idle' && !this.#reader.isInHead
+  }
+
+  cut(): void {
+    this.#leave()
+    this.#socket.destroy()
+  }
+
+  /** Resolves when the socket takes more, or is closed. Its own time-out sees each part of a chunk that leaves: a slow client is not taken for one that is gone. */
+  drained(): Promise<void> {
+    const socket = this.#socket
+    if (socket.destroyed || !socket.writableNeedDrain) return Promise.resolve()
+    socket.setTimeout(this.idleMs)
+    return new Promise((resolve) => {
+      const done = (): void => {
+        socket.setTimeout(KEEP_ALIVE_MS)
+        socket.off('drain', done)
+        socket.off('close', done)
+        resolve()
+      }
+      socket.on('drain', done)
+      socket.on('close', done)
+    })
+  }
+
+  // --- bytes in ---
+
+  #nextPlace(): Buffer {
+    if (this.#place) return this.#place
+    if (this.#state !== 'serving') return landing
+    const length = Math.min(this.#reader.dataLeft, this.#host.share(), PLACE_GROWTH * this.#bodyBytes)
+    return length < landing.byteLength ? landing : Buffer.allocUnsafeSlow(length)
+  }
+
+  #onBytes(bytes: Buffer, length: number): void {
+    const at = this.#held.length === 0 ? this.#read(bytes, length) : 0
+    if (at < length && this.#state !== 'closing') {
+      this.#held.push(Buffer.from(bytes.subarray(at, length)))
+      this.#heldBytes += length - at
+    }
+    this.#pace()
+  }
+
+  /** @returns how many bytes were not before their turn. */
+  #read(bytes: Buffer, length: number): number {
+    const reader = this.#reader
+    let at = 0
+    try {
+      while (at < length && (this.#state === 'idle' || (reader.isInBody && this.#state !== 'closing'))) at = reader.read(bytes, at, length)
+    } catch (error) {
+      if (!(error instanceof BadMessage)) throw error
+      this.#refuse(error)
+    }
+    if (reader.isInHead && this.#state === 'idle') this.#awaitHead()
+    return at
+  }
+
+  #pace(): void {
+    const isFull =
+      this.#heldBytes >= HELD_BYTES_MAX ||
+      this.#held.length >= HELD_PIECES_MAX ||
+      (this.#state === 'serving' && this.#reader.isInBody && (this.#exchange?.body.waitingBytes ?? 0) >= this.#host.share())
+    if (isFull === this.#isPaused) return
+    this.#isPaused = isFull
+    if (isFull) this.#socket.pause()
+    else this.#socket.resume()
+  }
+
+  head(head: RequestHead): void {
+    this.#endDeadline()
+    const reply = new Reply(this.#socket, head, newRequestId(this.#host.env.random))
+    this.#exchange = { head, body: new IncomingBody(this), reply, connection: this }
+    this.#state = 'serving'
+    this.#bodyBytes = 0
+    void this.#host.serve(this.#exchange).then(this.#served)
+  }
+
+  data(bytes: Buffer, from: number, to: number): void {
+    const length = to - from
+    if (this.#state === 'draining') {
+      this.#drainLeft -= length
+      if (this.#drainLeft < 0) this.cut()
+      return
+    }
+    let chunk: Uint8Array = bytes.subarray(from, to)
+    if (bytes === landing) {
+      // A slow client's few bytes must not keep a shared buffer.
+      const copy = length === this.#exchange?.head.length ? allocateBytes(length) : Buffer.allocUnsafeSlow(length)
+      copy.set(chunk)
+      chunk = copy
+    }
+    this.#bodyBytes += length
+    this.#exchange?.body.push(chunk)
+  }
+
+  end(): void {
+    this.#stopReceiving()
+    this.#exchange?.body.end()
+    if (this.#state === 'draining') this.#finish()
+  }
+
+  bodyWanted(): void {
+    if (this.#state !== 'serving') return
+    if (this.#exchange?.head.expectsContinue && this.#exchange.reply.status === 0) this.#socket.write('HTTP/1.1 100 Continue\r\n\r\n')
+    if (!this.#reader.isInBody) return
+    this.#receives = true
+    this.#host.countBody(1)
+  }
+  bodyTaken(): void {
+    if (this.#isPaused) this.#pace()
+  }
+  #stopReceiving(): void {
+    if (this.#receives) this.#host.countBody(-1)
+    this.#receives = false
+  }
+
+  // --- between requests ---
+
+  readonly #served = (): void => {
+    const exchange = this.#exchange
+    this.#stopReceiving()
+    if (!exchange || this.#state !== 'serving') return
+    const { head, body } = exchange
+    if (this.#reader.isInBody && (body.isWanted || !head.expectsContinue)) {
+      // The rest of an unwanted body goes by, within bounds: to close at once could cost the client the answer.
+      const { drainBytes, drainMs } = this.#host.limits
+      this.#state = 'draining'
+      this.#drainLeft = drainBytes
+      this.#deadline = this.timers.after(drainMs, () => this.cut())
+      this.#pace()
+    } else this.#finish()
+  }
+
+  #finish(): void {
+    const closes = this.#exchange?.reply.closes || this.#reader.isInBody
+    this.#endDeadline()
+    this.#exchange = undefined
+    this.#state = 'sending'
+    if (closes) this.#close()
+    // A client that sends requests and takes no answers must not fill the memory with them.
+    else if (this.#socket.writableLength > 0) this.#socket.write('', () => this.#next())
+    else this.#next()
+  }
+
+  #next(): void {
+    if (this.#state !== 'sending') return
+    this.#state = 'idle'
+    for (let bytes = this.#held[0]; bytes; bytes = this.#held[0]) {
+      const at = this.#read(bytes, bytes.byteLength)
+      this.#heldBytes -= at
+      if (at < bytes.byteLength) {
+        this.#held[0] = bytes.subarray(at)
+        break
+      }
+      this.#held.shift()
+    }
+    this.#pace()
+  }
+
+  #awaitHead(): void {
+    this.#deadline ??= this.timers.after(this.#host.limits.headMs, () => this.#refuse(new BadMessage()))
+  }
+  #endDeadline(): void {
+    this.#deadline?.cancel()
+    this.#deadline = undefined
+  }
+
+  // --- the end ---
+
+  #refuse({ isTooLarge }: BadMessage): void {
+    if (!this.#exchange?.reply.status && this.#socket.writable) {
+      const Code = isTooLarge ? 'RequestHeaderSectionTooLarge' : 'BadRequest'
+      const body = xmlDocument('Error', { Code, Message: 'An error occurred when parsing the HTTP request.' }, '')
+      const headers = `Connection: close\r\nContent-Type: application/xml\r\nContent-Length: ${Buffer.byteLength(body)}`
+      this.#socket.write(`HTTP/1.1 400 Bad Request\r\n${headers}\r\n\r\n${body}`)
+    }
+    this.#close()
+  }
+
+  /** What has been written still leaves. */
+  #close(): void {
+    if (this.#state === 'closing') return
+    this.#leave()
+    this.#socket.end(() => this.timers.after(LINGER_MS, () => this.cut()))
+  }
+
+  #leave(): void {
+    if (this.#state === 'closing') return
+    const exchange = this.#state === 'serving' ? this.#exchange : undefined
+    this.#state = 'closing'
+    this.#endDeadline()
+    this.#stopReceiving()
+    if (!exchange) return
+    const error = new S3Error('IncompleteBody', 'The client closed the connection.')
+    exchange.body.fail(error)
+    this.#gone.abort(error)
+  }
+}

@@ -1,0 +1,80 @@
+// The body of one request, between the connection that brings it and the operation that pulls it.
+import type { Timers } from '../../env/mod.ts'
+import { S3Error } from '../errors.ts'
+import type { RawBody } from '../request.ts'
+
+export interface BodySource {
+  readonly timers: Timers
+  readonly idleMs: number
+  /** Called at the first pull. */
+  bodyWanted(): void
+  /** Less waits here than before. */
+  bodyTaken(): void
+}
+
+export class IncomingBody implements RawBody {
+  readonly #source: BodySource
+  readonly #chunks: Uint8Array[] = []
+  /** Bytes that have come and were not pulled yet. */
+  waitingBytes = 0
+  isWanted = false
+  #bytes = 0
+  #ended = false
+  #error: S3Error | undefined
+  #wake: (() => void) | undefined
+
+  constructor(source: BodySource) {
+    this.#source = source
+  }
+
+  /** Nothing counts of a body that nobody has asked for. */
+  get receivedBytes(): number {
+    return this.isWanted ? this.#bytes : 0
+  }
+
+  push(chunk: Uint8Array): void {
+    this.#chunks.push(chunk)
+    this.waitingBytes += chunk.byteLength
+    this.#bytes += chunk.byteLength
+    this.#wake?.()
+  }
+  end(): void {
+    this.#ended = true
+    this.#wake?.()
+  }
+  /** Of no effect on a body that has come to its end. */
+  fail(error: S3Error): void {
+    this.#error ??= error
+    this.#wake?.()
+  }
+
+  async next(): Promise<Uint8Array | undefined> {
+    if (!this.isWanted) {
+      this.isWanted = true
+      this.#source.bodyWanted()
+    }
+    for (;;) {
+      const chunk = this.#chunks.shift()
+      if (chunk) {
+        this.waitingBytes -= chunk.byteLength
+        this.#source.bodyTaken()
+        return chunk
+      }
+      if (this.#ended) return undefined
+      if (this.#error) throw this.#error
+      await this.#change()
+    }
+  }
+
+  #change(): Promise<void> {
+    const { timers, idleMs } = this.#source
+    return new Promise((resolve) => {
+      const timer = timers.after(idleMs, () => this.fail(new S3Error('RequestTimeout')))
+      this.#wake = () => {
+        this.#wake = undefined
+        timer.cancel()
+        resolve()
+      }
+    })
+  }
+}

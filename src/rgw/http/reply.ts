@@ -1,0 +1,114 @@
+// The answer to one request, as the bytes of HTTP/1.1.
+import { STATUS_CODES } from 'node:http'
+import type { Socket } from 'node:net'
+import { httpTime, type S3Response } from '../s3/operation.ts'
+import { FIELD_NAME, FIELD_VALUE, type RequestHead } from './request-head.ts'
+
+type Headers = NonNullable<S3Response['headers']>
+
+export const KEEP_ALIVE_S = 75
+const KEEP_ALIVE = `Connection: keep-alive\r\nKeep-Alive: timeout=${KEEP_ALIVE_S}\r\n\r\n`
+const CLOSE = 'Connection: close\r\n\r\n'
+
+/** A small answer is put together here and leaves in one piece. It is used again unless a socket still has it. */
+const SMALL_BYTES = 16 << 10
+let small: Buffer | undefined
+
+let date = { second: -1, line: '' }
+/** The machine's time, whatever a test has made of the cluster's: clients set the clock of their signatures by it. */
+function dateLine(): string {
+  const second = Math.floor(Date.now() / 1000)
+  if (second !== date.second) date = { second, line: `Date: ${httpTime(second * 1000)}\r\n` }
+  return date.line
+}
+
+/** @throws TypeError for what would end its line, or is no byte. */
+function linesOf(headers: Headers): string {
+  let lines = ''
+  for (const name in headers) {
+    const value = headers[name]
+    if (value === undefined) continue
+    if (!FIELD_NAME.test(name) || (typeof value === 'string' && !FIELD_VALUE.test(value)))
+      throw new TypeError(`the header ${JSON.stringify(name)} cannot be sent`)
+    lines += `${name}: ${value}\r\n`
+  }
+  return lines
+}
+
+export class Reply {
+  readonly id: string
+  /** 0 until the head has gone out. */
+  status = 0
+  isEnded = false
+  /** The connection ends behind it. */
+  closes: boolean
+  readonly #socket: Socket
+  readonly #request: RequestHead
+  #added: Headers | undefined
+  #isChunked = false
+
+  constructor(socket: Socket, request: RequestHead, id: string) {
+    this.id = id
+    this.closes = !request.keepsAlive
+    this.#socket = socket
+    this.#request = request
+  }
+
+  /** For whichever answer it will be; the answer's own of the same name go before them. */
+  addHeaders(headers: Headers): void {
+    this.#added = { ...this.#added, ...headers }
+  }
+
+  /** @param framing the line that tells where the body ends. */
+  #head(status: number, headers: Headers | undefined, framing: string): string {
+    const lines = linesOf(this.#added ? { ...this.#added, ...headers } : (headers ?? {}))
+    const first = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\nx-amz-request-id: ${this.id}\r\nx-amz-id-2: ${this.id}\r\n`
+    this.status = status
+    return `${first}server: Sepiola\r\n${lines}${framing}${dateLine()}${this.closes ? CLOSE : KEEP_ALIVE}`
+  }
+
+  /** All of it at once. @param length undefined: none is told. @param sent called once the socket has done with the body. */
+  send(status: number, headers: Headers | undefined, length: number | undefined, body?: Uint8Array, sent?: () => void): void {
+    const socket = this.#socket
+    const head = this.#head(status, headers, length === undefined ? '' : `content-length: ${length}\r\n`)
+    this.isEnded = true
+    if (!body || body.byteLength === 0) socket.write(head, 'latin1')
+    else if (head.length + body.byteLength <= SMALL_BYTES) {
+      const bytes = small ?? Buffer.allocUnsafeSlow(SMALL_BYTES)
+      bytes.write(head, 'latin1')
+      bytes.set(body, head.length)
+      socket.write(bytes.subarray(0, head.length + body.byteLength))
+      small = socket.writableLength === 0 ? bytes : undefined
+    } else {
+      socket.cork()
+      socket.write(head, 'latin1')
+      socket.write(body, sent)
+      socket.uncork()
+    }
+  }
+
+  /** The head of an answer whose body follows by `write` and `end`. @param length undefined: it is not known. */
+  begin(status: number, headers: Headers | undefined, length: number | undefined): void {
+    this.#isChunked = length === undefined && !this.#request.isOld
+    if (length === undefined && this.#request.isOld) this.closes = true
+    const framing = this.#isChunked ? 'Transfer-Encoding: chunked\r\n' : length === undefined ? '' : `content-length: ${length}\r\n`
+    this.#socket.write(this.#head(status, headers, framing), 'latin1')
+  }
+
+  /** @returns false when the socket has enough for now. @param sent called once it has done with the bytes. */
+  write(bytes: Uint8Array, sent?: () => void): boolean {
+    const socket = this.#socket
+    if (!this.#isChunked || bytes.byteLength === 0) return socket.write(bytes, sent)
+    socket.cork()
+    socket.write(`${bytes.byteLength.toString(16)}\r\n`)
+    socket.write(bytes, sent)
+    socket.write('\r\n')
+    socket.uncork()
+    return !socket.writableNeedDrain
+  }
+
+  end(): void {
+    if (this.#isChunked) this.#socket.write('0\r\n\r\n')
+    this.isEnded = true
+  }
+}

@@ -1,0 +1,132 @@
+// Cuts the bytes of a connection into requests: a head, then a body by its length or in chunks (RFC 9112, 6 and 7.1). No sockets here.
+//
+//   head -+- a length --> data ------------------------------------+-> head
+//         +- chunked ---> size -+-> data -> end of chunk -> size   |
+//                               +-> trailer ... -> an empty line --+
+import { BadMessage, FIELD_LINE, parseHead, type RequestHead } from './request-head.ts'
+
+export interface RequestSink {
+  head(head: RequestHead): void
+  /** Bytes [from, to) are of the body. */
+  data(bytes: Buffer, from: number, to: number): void
+  /** The request is complete. */
+  end(): void
+}
+
+const CR = 0x0d
+const LF = 0x0a
+const HEAD_END = Buffer.from('\r\n\r\n')
+const LINE_END = Buffer.from('\r\n')
+const SIZE_LINE = /^0*([0-9a-fA-F]{1,13})(?:;[\t\x20-\x7e\x80-\xff]*)?\r\n$/
+/** In no head or line, however it may go on. */
+const FORBIDDEN = /[^\t\r\n\x20-\x7e\x80-\xff]|[^\r]\n|\r[^\n]/
+
+export class RequestReader {
+  readonly #sink: RequestSink
+  readonly #maxBytes: number
+  #state: 'head' | 'data' | 'size' | 'end of chunk' | 'trailer' = 'head'
+  #isChunked = false
+  #dataLeft = 0
+  /** How many bytes the head, the line of a chunk's size or the trailers may yet have. */
+  #room: number
+  /** A head or line that is not complete, and its last characters, in which its end may have begun. */
+  #partial = ''
+  #tail = ''
+
+  /** @param maxBytes of a head. */
+  constructor(sink: RequestSink, maxBytes: number) {
+    this.#sink = sink
+    this.#maxBytes = maxBytes
+    this.#room = maxBytes
+  }
+
+  get isInBody(): boolean {
+    return this.#state !== 'head'
+  }
+  get isInHead(): boolean {
+    return this.#state === 'head' && this.#partial !== ''
+  }
+  /** So many of the next bytes are known to be the body's. */
+  get dataLeft(): number {
+    return this.#dataLeft
+  }
+
+  /** Reads bytes [from, to), but not beyond the end of a request. @returns where it stopped. @throws BadMessage. */
+  read(bytes: Buffer, from: number, to: number): number {
+    let at = from
+    do at = this.#state === 'data' ? this.#readData(bytes, at, to) : this.#readText(bytes, at, to)
+    while (at < to && this.#state !== 'head')
+    return at
+  }
+
+  #readData(bytes: Buffer, from: number, to: number): number {
+    const end = Math.min(to, from + this.#dataLeft)
+    this.#dataLeft -= end - from
+    this.#sink.data(bytes, from, end)
+    if (this.#dataLeft > 0) return end
+    if (this.#isChunked) this.#state = 'end of chunk'
+    else this.#end()
+    return end
+  }
+
+  #readText(bytes: Buffer, from: number, to: number): number {
+    const isHead = this.#state === 'head'
+    if (isHead && this.#partial === '' && (bytes[from] === CR || bytes[from] === LF)) {
+      // Some clients end a body with a line that is not counted.
+      if (--this.#room < 0) throw new BadMessage(true)
+      return from + 1
+    }
+    const mark = isHead ? HEAD_END : LINE_END
+    const limit = Math.min(to, from + this.#room)
+    const found =
+      this.#partial === ''
+        ? bytes.subarray(from, limit).indexOf(mark)
+        : (this.#tail + bytes.toString('latin1', from, limit)).indexOf(mark.toString())
+    const end = found < 0 ? limit : from + found + mark.length - this.#tail.length
+    const text = bytes.toString('latin1', from, end)
+    this.#room -= end - from
+    if (found < 0) {
+      if (this.#room === 0) throw new BadMessage(true)
+      if (FORBIDDEN.test(this.#tail + text)) throw new BadMessage()
+      this.#partial += text
+      this.#tail = (this.#tail + text).slice(1 - mark.length)
+      return end
+    }
+    const whole = this.#partial + text
+    this.#partial = ''
+    this.#tail = ''
+    if (isHead) this.#onHead(parseHead(whole))
+    else this.#onLine(whole)
+    return end
+  }
+
+  #onHead(head: RequestHead): void {
+    this.#room = this.#maxBytes
+    this.#isChunked = head.length === 'chunked'
+    this.#dataLeft = head.length === 'chunked' ? 0 : head.length
+    this.#state = this.#isChunked ? 'size' : 'data'
+    this.#sink.head(head)
+    if (head.length === 0) this.#end()
+  }
+
+  #onLine(line: string): void {
+    const isEmpty = line.length === LINE_END.length
+    if (this.#state === 'size') {
+      const size = SIZE_LINE.exec(line)?.[1]
+      if (size === undefined) throw new BadMessage()
+      this.#room = this.#maxBytes
+      this.#dataLeft = Number.parseInt(size, 16)
+      this.#state = this.#dataLeft > 0 ? 'data' : 'trailer'
+    } else if (this.#state === 'end of chunk') {
+      if (!isEmpty) throw new BadMessage()
+      this.#state = 'size'
+    } else if (isEmpty) this.#end()
+    else if (!FIELD_LINE.test(line)) throw new BadMessage()
+  }
+
+  #end(): void {
+    this.#state = 'head'
+    this.#room = this.#maxBytes
+    this.#sink.end()
+  }
+}
