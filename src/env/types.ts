@@ -25,8 +25,29 @@ export interface Env {
   readonly processes?: Processes
   /** Undefined where no collector of traces can be reached. */
   readonly tracing?: Tracing
+  /** Undefined where there are no threads. */
+  readonly digests?: Digests
   /** Those in force, for what `disk` cannot show: a store in memory, and an OSD's free space. Undefined where none can be injected. */
   diskFaults?(): DiskFaults
+}
+
+/** MD5 and SHA-256 of long messages, worked out beside the caller's thread. */
+export interface Digests {
+  /** Undefined, now or later: the caller is to hash this one by itself. @param length how long the message will be, about. */
+  begin(length: number, withSha256: boolean): Promise<RunningDigests | undefined> | undefined
+}
+/** One call at a time, and `end` or `drop` as the last. Calls reject with SepiolaError EIO when the thread has failed. */
+export interface RunningDigests {
+  /** Resolves when the bytes have been taken over, which is before they are hashed. */
+  update(bytes: Uint8Array): Promise<void>
+  end(): Promise<Digested>
+  /** May come at any time, also after `end`. */
+  drop(): void
+}
+/** In hexadecimal. */
+export interface Digested {
+  readonly md5: string
+  readonly sha256: string | undefined
 }
 
 /** Faults on purpose in a daemon's disk. */

@@ -1,7 +1,9 @@
 // A request's body on its way in: unwrapped from aws-chunked, counted, and checked against every hash that the client has sent.
-import { createHash, type Hash } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { joinChunks } from '../base/mod.ts'
+import type { Digested, Digests } from '../env/mod.ts'
 import type { StoredChecksum, Upload } from './bucket/objects.ts'
+import { BodyDigests } from './checksum/body-digests.ts'
 import {
   type ChecksumAlgorithm,
   checksumHeader,
@@ -110,14 +112,20 @@ function expectationsOf(headers: ReadonlyMap<string, string>, verified: Verified
   return { wireSize, size, decoder, sha256, md5, checksum: declaredChecksum(headers, mode?.trailers ?? false) }
 }
 
-class CheckedBody implements Upload {
+interface UploadOptions {
+  readonly maxBytes: number
+  /** The only checksum that it may have, computed when the client brings none. */
+  readonly algorithm?: ChecksumAlgorithm | undefined
+  readonly digests?: Digests | undefined
+}
+
+class CheckedBody implements Upload, Disposable {
   readonly size: number
   readonly mayBeShorter: boolean
   readonly #raw: RawBody
   readonly #expect: Expectations
   readonly #queue: Uint8Array[] = []
-  readonly #md5: Hash | undefined
-  readonly #sha256: Hash | undefined
+  readonly #digests: BodyDigests
   readonly #checksum: RunningChecksum | undefined
   readonly #algorithm: ChecksumAlgorithm | undefined
   #wireBytes = 0
@@ -125,15 +133,18 @@ class CheckedBody implements Upload {
   #ended = false
   #result: { md5: string; checksum: StoredChecksum | undefined } | undefined
 
-  constructor(raw: RawBody, expect: Expectations, options: { md5: boolean; algorithm: ChecksumAlgorithm | undefined }) {
+  constructor(raw: RawBody, expect: Expectations, options: Omit<UploadOptions, 'maxBytes'>) {
     this.#raw = raw
     this.#expect = expect
     this.size = expect.size
     this.mayBeShorter = raw.isPart ?? false
     this.#algorithm = expect.checksum?.algorithm ?? options.algorithm
     this.#checksum = this.#algorithm && startChecksum(this.#algorithm)
-    this.#md5 = options.md5 || expect.md5 !== undefined ? createHash('md5') : undefined
-    this.#sha256 = expect.sha256 === undefined ? undefined : createHash('sha256')
+    this.#digests = new BodyDigests(expect.size, expect.sha256 !== undefined, options.digests)
+  }
+
+  [Symbol.dispose](): void {
+    this.#digests.drop()
   }
 
   async next(): Promise<Uint8Array | undefined> {
@@ -141,13 +152,17 @@ class CheckedBody implements Upload {
       const ready = this.#queue.shift()
       if (ready) {
         this.#take(ready)
+        const taken = this.#digests.update(ready)
+        if (taken) await taken
         return ready
       }
       if (this.#ended) return undefined
       const chunk = await this.#raw.next()
       if (!chunk) {
         this.#ended = true
-        this.#finish()
+        this.#checkLength()
+        const digested = this.#digests.end()
+        this.#checkDigests(digested instanceof Promise ? await digested : digested)
         return undefined
       }
       this.#wireBytes += chunk.byteLength
@@ -159,24 +174,24 @@ class CheckedBody implements Upload {
   #take(chunk: Uint8Array): void {
     this.#bytes += chunk.byteLength
     if (this.#bytes > this.size) throw new S3Error('IncompleteBody', 'The request body is longer than its declared length.')
-    this.#md5?.update(chunk)
-    this.#sha256?.update(chunk)
     this.#checksum?.update(chunk)
   }
 
-  #finish(): void {
-    const { decoder, wireSize, sha256, md5, checksum } = this.#expect
+  #checkLength(): void {
+    const { decoder, wireSize } = this.#expect
     decoder?.end()
     if (!this.mayBeShorter && ((wireSize !== undefined && this.#wireBytes !== wireSize) || this.#bytes !== this.size))
       throw new S3Error('IncompleteBody')
-    const computed = this.#sha256?.digest('hex')
+  }
+
+  #checkDigests({ md5: digest, sha256: computed }: Digested): void {
+    const { sha256, md5, checksum } = this.#expect
     if (sha256 !== undefined && computed !== sha256) {
       throw new S3Error('XAmzContentSHA256Mismatch', undefined, {
         ClientComputedContentSHA256: sha256,
         S3ComputedContentSHA256: computed ?? '',
       })
     }
-    const digest = this.#md5?.digest('hex') ?? ''
     const calculated = md5 && Buffer.from(digest, 'hex').toString('base64')
     if (calculated !== md5) {
       throw new S3Error('BadDigest', 'The Content-MD5 you specified did not match what we received.', {
@@ -206,13 +221,13 @@ class CheckedBody implements Upload {
   }
 }
 
-/** Object data. @param algorithm the only checksum that it may have, computed when the client brings none. @throws S3Error. */
+/** Object data; to be disposed of, for a thread may be hashing it. @throws S3Error. */
 export function openUpload(
   raw: RawBody,
   headers: ReadonlyMap<string, string>,
   verified: Verified,
-  options: { maxBytes: number; algorithm?: ChecksumAlgorithm | undefined },
-): Upload {
+  options: UploadOptions,
+): Upload & Disposable {
   const expect = expectationsOf(headers, verified)
   if (expect.size > options.maxBytes) {
     throw new S3Error('EntityTooLarge', undefined, { ProposedSize: String(expect.size), MaxSizeAllowed: String(options.maxBytes) })
@@ -220,7 +235,7 @@ export function openUpload(
   if (options.algorithm && expect.checksum && expect.checksum.algorithm !== options.algorithm) {
     throw checksumMismatch(options.algorithm, expect.checksum.algorithm)
   }
-  return new CheckedBody(raw, expect, { md5: true, algorithm: options.algorithm })
+  return new CheckedBody(raw, expect, options)
 }
 
 /** Bytes that are at hand, as an upload. */
@@ -246,7 +261,7 @@ export async function readDocument(
       ? expectationsOf(headers, verified)
       : expectationsOf(new Map([...headers, ['content-length', '0']]), verified)
   if (expect.size > maxBytes) throw new S3Error('MaxMessageLengthExceeded', undefined, { MaxMessageLengthBytes: String(maxBytes) })
-  const body = new CheckedBody(raw, expect, { md5: false, algorithm: undefined })
+  const body = new CheckedBody(raw, expect, {})
   const chunks: Uint8Array[] = []
   for (let chunk = await body.next(); chunk; chunk = await body.next()) chunks.push(chunk)
   const verifiedBy = expect.md5 !== undefined ? 'md5' : expect.checksum ? 'checksum' : expect.sha256 !== undefined ? 'sha256' : undefined

@@ -30,7 +30,7 @@ export interface InitialUser {
 }
 
 export interface RgwOptions {
-  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground'>
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground' | 'digests'>
   readonly rados: RgwRados
   readonly host: string
   /** 0: a free one. 'none': it does not listen, and is asked by `answer` alone. */

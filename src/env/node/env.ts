@@ -18,6 +18,7 @@ import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } fr
 import type { Logger } from '../../base/mod.ts'
 import { silentLogger } from '../../base/mod.ts'
 import type { Clock, Env, LoadPerCpu, Random, Timers } from '../types.ts'
+import { DigestThreads } from './digests/threads.ts'
 import { nodeDisk } from './disk.ts'
 import { nodeKv } from './kv.ts'
 import { inBackground, nodeNetwork } from './network.ts'
@@ -107,6 +108,9 @@ function loadPerCpu(): LoadPerCpu {
   return [one / cpuCount, five / cpuCount, fifteen / cpuCount]
 }
 
+/** All daemons of a process share them. */
+const digests = new DigestThreads()
+
 interface NodeEnvOptions {
   logger?: Logger
   /** Every connection is TLS. */
@@ -128,6 +132,7 @@ export function createNodeEnv({ logger = silentLogger, tls, isBackground = false
     kv: nodeKv,
     log: logger,
     rare: () => false,
+    digests,
     machine: machine(),
     loadPerCpu,
     processes: nodeProcesses,

@@ -5,7 +5,7 @@ import { toHex } from '../hex.ts'
 import type { Pools } from '../rados.ts'
 
 export interface StoreContext {
-  readonly env: Pick<Env, 'clock' | 'timers' | 'random'>
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'digests'>
   readonly pools: Pools
   readonly options: Options
   readonly log: Logger

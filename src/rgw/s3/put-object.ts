@@ -1,4 +1,5 @@
 // PUT /bucket/key
+import { EMPTY_BYTES } from '../../base/mod.ts'
 import { openUpload } from '../body.ts'
 import { checksumHeader } from '../checksum/mod.ts'
 import { writeCondition } from './conditions.ts'
@@ -15,7 +16,8 @@ export const putObject: Operation = async (call) => {
   refuseHeaders(headers, { locks: true })
   const metadata = call.metadata ?? metadataOf(headers)
   const condition = writeCondition(headers)
-  const upload = openUpload(call.body, headers, call.verified, { maxBytes: call.options.get('rgw_max_put_size_bytes') })
+  const maxBytes = call.options.get('rgw_max_put_size_bytes')
+  using upload = openUpload(call.body, headers, call.verified, { maxBytes, digests: store.context.env.digests })
   const bucket = await ownBucket(call)
   const { owner, acl, lock, placement } = await newObject(call, bucket)
   const crypt = await newCrypt(call, bucket)
@@ -36,6 +38,6 @@ export const putObject: Operation = async (call) => {
       ...expirationHeader(bucket, call.key, head),
       ...(checksum ? { [checksumHeader(checksum.algorithm)]: checksum.value, 'x-amz-checksum-type': checksum.type } : {}),
     },
-    body: new Uint8Array(0),
+    body: EMPTY_BYTES,
   }
 }

@@ -28,9 +28,10 @@ export const uploadPart: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const { checksumAlgorithm, crypt, pool } = await store.multipart.get(bucket, key, uploadId)
   const cryptKey = await objectKey(call, crypt)
-  const body = openUpload(call.body, headers, call.verified, {
+  using body = openUpload(call.body, headers, call.verified, {
     maxBytes: call.options.get('rgw_max_put_size_bytes'),
     algorithm: (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined,
+    digests: store.context.env.digests,
   })
   const { etag, checksum } = await store.multipart.putPart(bucket, key, uploadId, number, body, signal, cryptKey, pool)
   return {

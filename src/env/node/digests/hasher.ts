@@ -1,0 +1,153 @@
+// One thread that hashes, as the main thread sees it. Bytes are copied into one half of a shared memory while the thread works on the other: so the more
+// there is to do, the more messages a batch has, which the thread hashes side by side. A message whose sender is slow holds none of that memory for long.
+import { setImmediate } from 'node:timers'
+import { Worker } from 'node:worker_threads'
+import { md5Wasm, SepiolaError } from '../../../base/mod.ts'
+import type { Digested, RunningDigests } from '../../types.ts'
+import { type Ended, hashInThread, type Step, type ThreadData } from './thread.ts'
+
+const HALF_BYTES = 8 << 20
+/** Unless a digest is waited for, a batch leaves when it has so much for each message that is open. */
+const BATCH_BYTES_EACH = 512 << 10
+/** And at the latest with so many steps, however few bytes they bring. */
+const BATCH_STEPS = 1024
+
+export class Hasher {
+  /** False: the thread could not be started. */
+  readonly ready: Promise<boolean>
+  /** Messages that have begun and are neither hashed nor dropped. */
+  open = 0
+  /** Set once the thread has ended. */
+  failure: Error | undefined
+  readonly #worker: Worker
+  readonly #shared = new Uint8Array(new SharedArrayBuffer(2 * HALF_BYTES))
+  readonly #onIdle: () => void
+  readonly #digests = new Map<number, PromiseWithResolvers<Digested>>()
+  #lastId = 0
+  /** The batch that gathers, and the part of the memory that it has filled. */
+  #steps: Step[] = []
+  #from = 0
+  #to = 0
+  #isAwaited = false
+  #isDue = false
+  #isBusy = true
+  /** For those who wait for room in the next batch. */
+  #room: PromiseWithResolvers<void> | undefined
+
+  /** @param onIdle called whenever no message is open any more. @throws where threads are not to be had. */
+  constructor(onIdle: () => void) {
+    this.#onIdle = onIdle
+    const workerData: ThreadData = { wasm: md5Wasm, shared: this.#shared.buffer }
+    // Without what the program was told to load first, or how to read its own text.
+    const worker = new Worker(`(${hashInThread})()`, { eval: true, workerData, execArgv: [], env: {} })
+    this.#worker = worker
+    this.ready = new Promise((resolve) => {
+      const fail = (cause?: unknown): void => {
+        this.#fail(cause)
+        resolve(false)
+      }
+      worker.on('error', fail).on('exit', fail)
+      worker.on('message', (ended: readonly Ended[]) => {
+        resolve(true)
+        this.#onAnswer(ended)
+      })
+    })
+  }
+
+  begin(withSha256: boolean): RunningDigests {
+    const id = ++this.#lastId
+    let isOpen = true
+    this.open++
+    this.#steps.push(['begin', id, withSha256])
+    return {
+      update: async (bytes) => {
+        for (let at = 0; isOpen && at < bytes.length; ) {
+          if (this.failure) throw this.failure
+          at += this.#add(id, bytes.subarray(at))
+          if (at < bytes.length) await this.#nextRoom()
+        }
+      },
+      end: () => {
+        if (this.failure) return Promise.reject(this.failure)
+        isOpen = false
+        const digest = Promise.withResolvers<Digested>()
+        this.#digests.set(id, digest)
+        this.#steps.push(['end', id])
+        this.#isAwaited = true
+        this.#consider()
+        return digest.promise
+      },
+      drop: () => {
+        if (!isOpen) return
+        isOpen = false
+        this.#steps.push(['drop', id])
+        this.#consider()
+        this.#closed()
+      },
+    }
+  }
+
+  stop(): void {
+    void this.#worker.terminate()
+  }
+
+  /** @returns how many of the bytes found room. */
+  #add(id: number, bytes: Uint8Array): number {
+    const part = bytes.subarray(0, this.#from + HALF_BYTES - this.#to)
+    if (part.length === 0) return 0
+    this.#shared.set(part, this.#to)
+    this.#steps.push(['bytes', id, this.#to, this.#to + part.length])
+    this.#to += part.length
+    this.#consider()
+    return part.length
+  }
+  #nextRoom(): Promise<void> {
+    this.#room ??= Promise.withResolvers()
+    return this.#room.promise
+  }
+
+  /** Sends the batch if its time has come, with what else this turn brings. */
+  #consider(): void {
+    if (this.#isBusy || this.#isDue) return
+    const enough = Math.min(HALF_BYTES, this.open * BATCH_BYTES_EACH)
+    if (!this.#isAwaited && this.#to - this.#from < enough && this.#steps.length < BATCH_STEPS) return
+    this.#isDue = true
+    setImmediate(() => this.#send())
+  }
+
+  #send(): void {
+    this.#isDue = false
+    if (this.failure) return
+    this.#isBusy = true
+    // Somebody may wait for the answer and for nothing else.
+    this.#worker.ref()
+    this.#worker.postMessage(this.#steps)
+    this.#steps = []
+    this.#from = HALF_BYTES - this.#from
+    this.#to = this.#from
+    this.#isAwaited = false
+    this.#room?.resolve()
+    this.#room = undefined
+  }
+
+  #onAnswer(ended: readonly Ended[]): void {
+    this.#isBusy = false
+    this.#worker.unref()
+    for (const [id, md5, sha256] of ended) {
+      this.#digests.get(id)?.resolve({ md5, sha256 })
+      this.#digests.delete(id)
+      this.#closed()
+    }
+    if (this.#steps.length > 0) this.#consider()
+  }
+  #closed(): void {
+    if (--this.open === 0) this.#onIdle()
+  }
+
+  #fail(cause: unknown): void {
+    this.failure ??= new SepiolaError('EIO', 'the thread that hashes has ended', { cause })
+    for (const { reject } of this.#digests.values()) reject(this.failure)
+    this.#digests.clear()
+    this.#room?.resolve()
+  }
+}

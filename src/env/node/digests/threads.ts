@@ -1,0 +1,87 @@
+// The Digests port on worker threads. They start when much is being hashed, end when nothing has been for a while, and keep no program alive.
+import { availableParallelism } from 'node:os'
+import { performance } from 'node:perf_hooks'
+import { clearTimeout, setTimeout } from 'node:timers'
+import type { Digests, RunningDigests } from '../../types.ts'
+import { Hasher } from './hasher.ts'
+
+export interface ThreadLimits {
+  /** A shorter message is hashed sooner than it is handed over. */
+  readonly lengthMin: number
+  /** A thread starts once so many bytes have come without a rest: its start costs about as much as hashing them. */
+  readonly startBytes: number
+  readonly restMs: number
+  /** Another thread starts when each has so many messages. */
+  readonly messagesEach: number
+  /** Undefined: one for each core but the first, up to four. */
+  readonly threadsMax?: number
+}
+const defaultLimits: ThreadLimits = { lengthMin: 256 << 10, startBytes: 16 << 20, restMs: 10_000, messagesEach: 8 }
+
+export class DigestThreads implements Digests {
+  readonly #limits: ThreadLimits
+  /** With the timer that ends each. */
+  readonly #hashers = new Map<Hasher, NodeJS.Timeout | undefined>()
+  /** What callers were left to hash since the last rest, and when last. */
+  #recent = { bytes: 0, atMs: 0 }
+  #isRefused = false
+
+  constructor(limits: Partial<ThreadLimits> = {}) {
+    this.#limits = { ...defaultLimits, ...limits }
+  }
+
+  get threads(): number {
+    return this.#hashers.size
+  }
+
+  begin(length: number, withSha256: boolean): Promise<RunningDigests | undefined> | undefined {
+    const hasher = length < this.#limits.lengthMin ? undefined : this.#hasherFor(length)
+    if (!hasher) return undefined
+    clearTimeout(this.#hashers.get(hasher))
+    const running = hasher.begin(withSha256)
+    return hasher.ready.then((isReady) => (isReady ? running : undefined))
+  }
+
+  #hasherFor(length: number): Hasher | undefined {
+    let least: Hasher | undefined
+    for (const hasher of this.#hashers.keys()) {
+      if (hasher.failure) this.#hashers.delete(hasher)
+      else if (!least || hasher.open < least.open) least = hasher
+    }
+    if (this.#isRefused) return least
+    if (!least) return this.#isWorthAThread(length) ? this.#start() : undefined
+    if (least.open < this.#limits.messagesEach) return least
+    const { threadsMax = Math.min(4, availableParallelism() - 1) } = this.#limits
+    return (this.#hashers.size < threadsMax && this.#start()) || least
+  }
+
+  #isWorthAThread(length: number): boolean {
+    const atMs = performance.now()
+    const before = atMs - this.#recent.atMs < this.#limits.restMs ? this.#recent.bytes : 0
+    this.#recent = { bytes: before + length, atMs }
+    return this.#recent.bytes >= this.#limits.startBytes
+  }
+
+  #start(): Hasher | undefined {
+    try {
+      const hasher: Hasher = new Hasher(() => this.#rest(hasher))
+      this.#hashers.set(hasher, undefined)
+      void hasher.ready.then((isReady) => {
+        if (!isReady) this.#isRefused = true
+      })
+      return hasher
+    } catch {
+      // As under Node's permission model.
+      this.#isRefused = true
+      return undefined
+    }
+  }
+
+  #rest(hasher: Hasher): void {
+    const end = (): void => {
+      this.#hashers.delete(hasher)
+      hasher.stop()
+    }
+    if (this.#hashers.has(hasher)) this.#hashers.set(hasher, setTimeout(end, this.#limits.restMs).unref())
+  }
+}

@@ -1,0 +1,62 @@
+// MD5 and SHA-256 of a request's body. A long one is hashed by another thread, where there is one, while the gateway receives and sends on.
+import { createHash, type Hash, hash } from 'node:crypto'
+import type { Later } from '../../base/mod.ts'
+import type { Digested, Digests, RunningDigests } from '../../env/mod.ts'
+
+export class BodyDigests {
+  readonly #length: number
+  readonly #withSha256: boolean
+  readonly #threads: Digests | undefined
+  #isBegun = false
+  #isDropped = false
+  /** In one of these three ways: by a thread, piece by piece here, or at once, which spares a short body the objects that hash. */
+  #running: RunningDigests | undefined
+  #hashes: { readonly md5: Hash; readonly sha256: Hash | undefined } | undefined
+  #digested: Digested | undefined
+
+  /** @param length no more bytes will come. */
+  constructor(length: number, withSha256: boolean, threads: Digests | undefined) {
+    this.#length = length
+    this.#withSha256 = withSha256
+    this.#threads = threads
+  }
+
+  /** What it returns must be awaited before the next call. */
+  update(bytes: Uint8Array): Later<void> {
+    if (this.#running) return this.#running.update(bytes)
+    if (bytes.byteLength === 0) return
+    if (!this.#isBegun) {
+      this.#isBegun = true
+      const begun = this.#threads?.begin(this.#length, this.#withSha256)
+      if (begun) return this.#handOver(begun, bytes)
+    }
+    if (bytes.byteLength === this.#length) this.#digested = this.#atOnce(bytes)
+    else {
+      this.#hashes ??= { md5: createHash('md5'), sha256: this.#withSha256 ? createHash('sha256') : undefined }
+      this.#hashes.md5.update(bytes)
+      this.#hashes.sha256?.update(bytes)
+    }
+  }
+
+  async #handOver(begun: Promise<RunningDigests | undefined>, bytes: Uint8Array): Promise<void> {
+    this.#running = await begun
+    if (this.#isDropped) this.drop()
+    else await this.update(bytes)
+  }
+
+  #atOnce(bytes: Uint8Array | string): Digested {
+    return { md5: hash('md5', bytes, 'hex'), sha256: this.#withSha256 ? hash('sha256', bytes, 'hex') : undefined }
+  }
+
+  end(): Later<Digested> {
+    if (this.#running) return this.#running.end()
+    if (this.#hashes) return { md5: this.#hashes.md5.digest('hex'), sha256: this.#hashes.sha256?.digest('hex') }
+    return this.#digested ?? this.#atOnce('')
+  }
+
+  /** Lets a thread forget a body that has not come to its end. */
+  drop(): void {
+    this.#isDropped = true
+    this.#running?.drop()
+  }
+}
