@@ -20,7 +20,13 @@ function wordOf(n: usize, round: i32): usize {
 function step(n: usize, a: u32, b: u32, c: u32, d: u32, block: usize, shift: u32, round: i32): u32 {
   const early = a + load<u32>(SINES + 16 * n) + load<u32>(block + 4 * inline.always(wordOf(n, round)))
   const sum =
-    round === 0 ? early + (d ^ (b & (c ^ d))) : round === 1 ? early + (c & ~d) + (b & d) : round === 2 ? early + (c ^ d ^ b) : early + (c ^ (b | ~d))
+    round === 0
+      ? early + (d ^ (b & (c ^ d)))
+      : round === 1
+        ? early + (c & ~d) + (b & d)
+        : round === 2
+          ? early + (c ^ d ^ b)
+          : early + (c ^ (b | ~d))
   return b + rotl<u32>(sum, shift)
 }
 

@@ -57,10 +57,15 @@ export interface ParsedRequest extends SignedHead {
   readonly signersNowMs?: number | undefined
 }
 
+const NO_VALUES: ReadonlyMap<string, string> = new Map()
+
 export class Query {
-  readonly #values = new Map<string, string>()
+  readonly #values = NO_VALUES
   constructor(pairs: SignedHead['query']) {
-    for (const [name, value] of pairs) if (!this.#values.has(name)) this.#values.set(name, value)
+    if (pairs.length === 0) return
+    const values = new Map<string, string>()
+    for (const [name, value] of pairs) if (!values.has(name)) values.set(name, value)
+    this.#values = values
   }
   has(name: string): boolean {
     return this.#values.has(name)
@@ -84,7 +89,7 @@ export function strictText(bytes: Uint8Array): string | undefined {
 }
 // Header bytes are UTF-8; what is not can only be latin1, as some clients send (and sign as if it were UTF-8).
 function headerText(name: string, raw: string): string {
-  if (/^\p{ASCII}*$/u.test(raw)) return raw
+  if (!/[\x80-\uffff]/.test(raw)) return raw
   const text = strictText(Buffer.from(raw, 'latin1'))
   // This one names an object: with other letters it would be another.
   if (text === undefined && name === 'x-amz-copy-source') {
@@ -126,8 +131,14 @@ function parseQuery(text: string): (readonly [string, string])[] {
   return pairs
 }
 
-/** The bucket that a Host header names below one of the domains; undefined for path addressing. */
+let lastHost: { readonly host: string; readonly domains: readonly string[]; readonly bucket: string | undefined } | undefined
+
+/** The bucket that a Host header names below one of the domains; undefined for path addressing. The last answer is remembered. */
 export function bucketOfHost(host: string, domains: readonly string[]): string | undefined {
+  if (lastHost?.host !== host || lastHost.domains !== domains) lastHost = { host, domains, bucket: readHost(host, domains) }
+  return lastHost.bucket
+}
+function readHost(host: string, domains: readonly string[]): string | undefined {
   const name = host.replace(/\.?(:\d+)?$/, '').toLowerCase()
   let found: string | undefined
   for (const domain of domains) {
@@ -155,7 +166,8 @@ export function parseRequest(
   const path = decodeText(rawPath).slice(1)
   const hosted = bucketOfHost(headers.get('host') ?? '', domains)
   const slash = path.indexOf('/')
-  const [bucket, key] = hosted !== undefined ? [hosted, path] : slash < 0 ? [path, ''] : [path.slice(0, slash), path.slice(slash + 1)]
+  const bucket = hosted ?? (slash < 0 ? path : path.slice(0, slash))
+  const key = hosted === undefined ? path.slice(bucket.length + 1) : path
   return { method: wire.method, rawPath, query, headers, bucket, key, signersNowMs: wire.signersNowMs }
 }
 
@@ -178,8 +190,7 @@ export const claimsSignature = ({ headers, query }: SignedHead): boolean =>
 export const isBucketName = (name: string): boolean =>
   /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) &&
   !name.includes('..') &&
-  !/^\d{1,3}(\.\d{1,3}){3}$/.test(name) &&
-  !/^(xn--|sthree-|amzn-s3-demo-)/.test(name) &&
+  !/^(\d{1,3}(\.\d{1,3}){3}$|xn--|sthree-|amzn-s3-demo-)/.test(name) &&
   !/(-s3alias|--ol-s3|\.mrap|--x-s3|--table-s3)$/.test(name)
 
 export const CONTAINER_NAME_MAX_BYTES = 255

@@ -37,30 +37,35 @@ const entryNames = (key: string, version: number): string[] => [
 const RETRIES = 20
 /** Idle for so many times the linger, a shard is rid of tombstones. */
 const SWEEP_LINGERS = 50
+/** While its bucket is being written, a shard's completions gather for up to so many times the linger. */
+const GATHER_LINGERS = 10
+
+/** What a shard needs of its bucket's pending entries. */
+export interface Pendings {
+  /** Called for each once its change is durable. */
+  end(pending: Pending): void
+  /** Reads the keys for which anything is pending. */
+  keys(): Promise<Set<string>>
+  /** Changes whenever this gateway begins another. */
+  begun(): number
+}
 
 export class EntryWriter {
   readonly #context: StoreContext
   readonly #oid: string
-  readonly #end: (pending: Pending) => void
-  readonly #pendingKeys: () => Promise<Set<string>>
+  readonly #pendings: Pendings
   #completes: Complete[] = []
   readonly #progress = new Progress()
   #flying = false
   #timer: { cancel(): void } | undefined
+  /** The timer is that of waiting completions, not of a sweep. */
+  #gathers = false
   #tombstones = false
 
-  /** @param end called for each pending entry once its change is durable. @param pendingKeys reads the keys for which anything is pending. */
-  constructor(
-    context: StoreContext,
-    bucketId: string,
-    shard: number,
-    end: (pending: Pending) => void,
-    pendingKeys: () => Promise<Set<string>>,
-  ) {
+  constructor(context: StoreContext, bucketId: string, shard: number, pendings: Pendings) {
     this.#context = context
     this.#oid = shardName(bucketId, shard)
-    this.#end = end
-    this.#pendingKeys = pendingKeys
+    this.#pendings = pendings
   }
 
   /** Completions that are not durable yet. */
@@ -88,12 +93,19 @@ export class EntryWriter {
     if (this.#flying) return
     const { completeLingerMs } = this.#context.limits
     if (this.#completes.length === 0) {
-      if (this.#tombstones) this.#later(SWEEP_LINGERS * completeLingerMs, () => void this.#sweep())
+      if (this.#tombstones && !this.#timer) this.#later(SWEEP_LINGERS * completeLingerMs, () => void this.#sweep())
     } else if (this.#progress.awaited || this.#completes.length >= BATCH_MAX) void this.#send()
-    else this.#later(completeLingerMs, () => void this.#send())
+    else if (!this.#gathers) this.#gather(GATHER_LINGERS)
+  }
+  #gather(lingers: number): void {
+    const begun = this.#pendings.begun()
+    this.#gathers = true
+    this.#later(this.#context.limits.completeLingerMs, () => {
+      if (lingers > 1 && this.#pendings.begun() !== begun) this.#gather(lingers - 1)
+      else void this.#send()
+    })
   }
   #later(delayMs: number, act: () => void): void {
-    if (this.#timer && delayMs > this.#context.limits.completeLingerMs) return
     this.#timer?.cancel()
     this.#timer = this.#context.env.timers.after(delayMs, () => {
       this.#timer = undefined
@@ -103,6 +115,7 @@ export class EntryWriter {
 
   async #send(): Promise<void> {
     this.#flying = true
+    this.#gathers = false
     this.#timer?.cancel()
     this.#timer = undefined
     const batch = this.#completes.splice(0, BATCH_MAX)
@@ -112,7 +125,7 @@ export class EntryWriter {
     }
     try {
       await this.apply([...newest.values()])
-      for (const { pending } of batch) this.#end(pending)
+      for (const { pending } of batch) this.#pendings.end(pending)
     } catch (error) {
       // They stay pending: listing looks at their heads, and repairs the entries once they are stale.
       this.#context.log.warn({ shard: this.#oid, entries: batch.length, err: String(error) }, 'index entries stay pending')
@@ -182,7 +195,7 @@ export class EntryWriter {
       const [stat, tombs, abandoned] = await this.#context.pools.index.operateRead(this.#oid, (op) =>
         op.stat().omapGet({ prefix: 'd', max: 500 }).omapGet({ prefix: 'x', max: 10_000 }),
       )
-      const pending = await this.#pendingKeys()
+      const pending = await this.#pendings.keys()
       const held = new Set(abandoned.entries.map(([name]) => splitTagged(name).key))
       const names = abandoned.more ? [] : tombs.entries.map(([name]) => name)
       const dead = names.filter((name) => !held.has(name.slice(1)) && !pending.has(name.slice(1)))
@@ -202,6 +215,7 @@ export class EntryWriter {
   stop(): void {
     this.#timer?.cancel()
     this.#timer = undefined
+    this.#gathers = false
     this.#tombstones = false
   }
 }

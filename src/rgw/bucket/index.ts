@@ -97,8 +97,12 @@ export class BucketIndex {
     let writer = this.#entries.get(name)
     if (!writer) {
       forgetIdle(this.#entries)
-      const end = ({ key: ended, tag }: Pending): void => this.#pendingsOf(bucket.id).end(ended, tag)
-      writer = new EntryWriter(this.#context, bucket.id, shard, end, () => this.#pendingKeys(bucket.id))
+      const { id } = bucket
+      writer = new EntryWriter(this.#context, id, shard, {
+        end: (pending) => this.#pendingsOf(id).end(pending.key, pending.tag),
+        keys: () => this.#pendingKeys(id),
+        begun: () => this.#pendings.get(id)?.begun ?? 0,
+      })
       this.#entries.set(name, writer)
     }
     return writer

@@ -18,7 +18,8 @@ export const pendingName = (bucketId: string): string => `.dir.${bucketId}.pendi
 /** FNV-1a over UTF-8, spread by a final mix: which index shard a key belongs to. */
 export function shardOf(key: string, shards: number): number {
   let h = 0x811c9dc5
-  for (const byte of Buffer.from(key, 'utf8')) h = Math.imul(h ^ byte, 0x01000193)
+  const bytes = /[\x80-\uffff]/.test(key) ? Buffer.from(key, 'utf8').toString('latin1') : key
+  for (let at = 0; at < bytes.length; at++) h = Math.imul(h ^ bytes.charCodeAt(at), 0x01000193)
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b)
   h ^= h >>> 13
   return (h >>> 0) % shards
@@ -58,8 +59,8 @@ export const partKey = (number: number): string => `part.${String(number).padSta
 
 export function versionBytes(version: number): Uint8Array {
   assert(Number.isSafeInteger(version) && version >= 0, 'an object version is a whole number')
-  const bytes = Buffer.alloc(8)
-  bytes.writeBigUInt64BE(BigInt(version))
+  const bytes = new Uint8Array(8)
+  for (let at = 7, rest = version; rest > 0; at--, rest = Math.floor(rest / 256)) bytes[at] = rest % 256
   return bytes
 }
 export const versionOf = (bytes: Uint8Array): number => Number(Buffer.from(bytes.buffer, bytes.byteOffset, 8).readBigUInt64BE())

@@ -57,6 +57,8 @@ export class PendingWriter {
   #ended: string[] = []
   readonly #ends = new Progress()
   #flying = false
+  /** How many operations have begun: while it grows, the bucket is being written. */
+  begun = 0
   #timer: { cancel(): void } | undefined
 
   constructor(context: StoreContext, bucketId: string) {
@@ -73,6 +75,7 @@ export class PendingWriter {
     if (this.#prepares.length >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
     const pending = { key, tag, startedMs: this.#context.env.clock.now() }
     return new Promise((resolve, reject) => {
+      this.begun++
       this.#prepares.push({ pending, kind, resolve, reject })
       this.#pump()
     })
@@ -94,8 +97,11 @@ export class PendingWriter {
 
   #pump(): void {
     if (this.#flying) return
-    if (this.#prepares.length > 0 || (this.#ended.length > 0 && (this.#ends.awaited || this.#ended.length >= BATCH_MAX))) void this.#send()
-    else if (this.#ended.length > 0) {
+    if (this.#prepares.length > 0 || (this.#ended.length > 0 && (this.#ends.awaited || this.#ended.length >= BATCH_MAX))) {
+      // With what else this turn brings: requests come in bursts, as their answers left.
+      this.#flying = true
+      this.#context.env.timers.soon(() => void this.#send())
+    } else if (this.#ended.length > 0) {
       this.#timer ??= this.#context.env.timers.after(this.#context.limits.completeLingerMs, () => {
         this.#timer = undefined
         if (!this.#flying && this.#ended.length > 0) void this.#send()

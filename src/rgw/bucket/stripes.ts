@@ -208,8 +208,8 @@ export class StripeWriter {
     this.#keepsHead = false
     this.#options.slow.hold(-this.#held)
     this.#held = 0
-    await Promise.all(this.#sending)
-    await Promise.all(this.#flying)
+    if (this.#sending.size > 0) await Promise.all(this.#sending)
+    if (this.#flying.size > 0) await Promise.all(this.#flying)
   }
 }
 

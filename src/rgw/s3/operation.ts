@@ -13,6 +13,8 @@ import type { CallAccess } from './access.ts'
 
 export { ownBucket, sourceBucket } from './access.ts'
 
+const DAY_MS = 86_400_000
+
 export interface S3Call {
   readonly id: string
   readonly method: string
@@ -58,7 +60,15 @@ export const protocolOf = (headers: ReadonlyMap<string, string>, { secure }: Pee
 export const ownerNode = (uid: string, displayName: string): { ID: string; DisplayName: string } => ({ ID: uid, DisplayName: displayName })
 /** In whole seconds, as HTTP's dates are: a listing and a HEAD tell the same. */
 export const isoTime = (ms: number): string => new Date(Math.floor(ms / 1000) * 1000).toISOString()
-export const httpTime = (ms: number): string => new Date(ms).toUTCString()
+let lastDay = { day: Number.NaN, text: '' }
+const twoDigits = (n: number): string => (n < 10 ? `0${n}` : `${n}`)
+/** As `toUTCString`, which takes as long as a signature. The last day is remembered. */
+export function httpTime(ms: number): string {
+  const day = Math.floor(ms / DAY_MS)
+  if (day !== lastDay.day) lastDay = { day, text: new Date(day * DAY_MS).toUTCString().slice(0, -'00:00:00 GMT'.length) }
+  const s = Math.floor((ms - day * DAY_MS) / 1000)
+  return `${lastDay.text}${twoDigits(Math.floor(s / 3600))}:${twoDigits(Math.floor(s / 60) % 60)}:${twoDigits(s % 60)} GMT`
+}
 export const quoted = (etag: string): string => `"${etag}"`
 export const unquoted = (etag: string): string => etag.trim().replace(/^"(.*)"$/, '$1')
 

@@ -1,5 +1,4 @@
 // Authenticates requests: Signature Version 4 in the Authorization header or in the query (presigned).
-import { timingSafeEqual } from 'node:crypto'
 import { S3Error } from '../errors.ts'
 import { canonicalRequest, formatAmzDate, parseAmzDate, type Scope, type SignedHead, sign, signingKey, stringToSign } from './canonical.ts'
 
@@ -63,8 +62,12 @@ const SIGNATURE_LENGTH = 64
 let last: { readonly before: string; readonly fields: HeaderFields } | undefined
 
 function readS3Fields(authorization: string): HeaderFields {
-  const [before, signature] = [authorization.slice(0, -SIGNATURE_LENGTH), authorization.slice(-SIGNATURE_LENGTH)]
-  if (last?.before === before && /^[0-9a-f]+$/.test(signature)) return { ...last.fields, signature }
+  const before = authorization.slice(0, -SIGNATURE_LENGTH)
+  const signature = authorization.slice(-SIGNATURE_LENGTH)
+  if (last?.before === before && /^[0-9a-f]+$/.test(signature)) {
+    const { accessKey, scope, signedHeaders } = last.fields
+    return { accessKey, scope, signedHeaders, signature }
+  }
   const fields = readFields(authorization)
   if (/, ?Signature=$/.test(before) && fields.signature === signature) last = { before, fields }
   return fields
@@ -181,8 +184,11 @@ export function parseClaim(head: SignedHead, nowMs: number, formHash?: string, s
   return claim
 }
 
+let lastSigned = { list: [] as readonly string[], set: new Set<string>() }
+
 function checkSignedHeaders(head: SignedHead, claim: Claim): void {
-  const signed = new Set(claim.signedHeaders)
+  if (lastSigned.list !== claim.signedHeaders) lastSigned = { list: claim.signedHeaders, set: new Set(claim.signedHeaders) }
+  const signed = lastSigned.set
   const missing: string[] = signed.has('host') ? [] : ['host']
   for (const name of head.headers.keys()) {
     if (name.startsWith('x-amz-') && name !== 'x-amz-user-agent' && !signed.has(name)) {
@@ -200,8 +206,15 @@ function checkSignedHeaders(head: SignedHead, claim: Claim): void {
 /** Derived keys live for a day and cost four HMACs: the last ones used are kept. */
 export class SigningKeys {
   readonly #keys = new Map<string, { secret: string; key: Buffer }>()
+  #last: { readonly secret: string; readonly scope: Scope; readonly key: Buffer } | undefined
 
   get(accessKey: string, secret: string, scope: Scope): Buffer {
+    if (this.#last?.scope !== scope || this.#last.secret !== secret)
+      this.#last = { secret, scope, key: this.#find(accessKey, secret, scope) }
+    return this.#last.key
+  }
+
+  #find(accessKey: string, secret: string, scope: Scope): Buffer {
     const name = `${accessKey}/${scope.date}/${scope.region}/${scope.service}`
     const cached = this.#keys.get(name)
     if (cached && cached.secret === secret) return cached.key
@@ -212,10 +225,12 @@ export class SigningKeys {
   }
 }
 
+/** Takes as long wherever they differ. */
 export function equalSignatures(a: string, b: string): boolean {
-  const x = Buffer.from(a, 'latin1')
-  const y = Buffer.from(b, 'latin1')
-  return x.byteLength === y.byteLength && timingSafeEqual(x, y)
+  if (a.length !== b.length) return false
+  let difference = 0
+  for (let i = 0; i < a.length; i++) difference |= a.charCodeAt(i) ^ b.charCodeAt(i)
+  return difference === 0
 }
 
 /** @throws S3Error SignatureDoesNotMatch. */

@@ -54,6 +54,7 @@ export function percentDecode(text: string): Buffer | undefined {
 const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 export function canonicalQuery(query: SignedHead['query'], except?: string): string {
+  if (query.length === 0) return ''
   return query
     .filter(([name]) => name !== except)
     .map(([name, value]) => [uriEncode(name), uriEncode(value)] as const)
@@ -62,15 +63,19 @@ export function canonicalQuery(query: SignedHead['query'], except?: string): str
     .join('&')
 }
 
-const canonicalValue = (value: string): string => value.trim().replace(/ {2,}/g, ' ')
+const canonicalValue = (value: string): string => (value.includes('  ') ? value.replace(/ {2,}/g, ' ') : value).trim()
 
 /** @param except a query parameter that is not signed (X-Amz-Signature). */
 export function canonicalRequest(head: SignedHead, signedHeaders: readonly string[], payloadHash: string, except?: string): string {
   const { rawPath } = head
   const path = isPlainPath(rawPath) ? rawPath : uriEncode(percentDecode(rawPath) ?? Buffer.from(rawPath, 'latin1'), true)
   let headers = ''
-  for (const name of signedHeaders) headers += `${name}:${canonicalValue(head.headers.get(name) ?? '')}\n`
-  return `${head.method}\n${path}\n${canonicalQuery(head.query, except)}\n${headers}\n${signedHeaders.join(';')}\n${payloadHash}`
+  let names: string | undefined
+  for (const name of signedHeaders) {
+    headers += `${name}:${canonicalValue(head.headers.get(name) ?? '')}\n`
+    names = names === undefined ? name : `${names};${name}`
+  }
+  return `${head.method}\n${path}\n${canonicalQuery(head.query, except)}\n${headers}\n${names ?? ''}\n${payloadHash}`
 }
 
 export interface Scope {
@@ -89,22 +94,24 @@ export const stringToSign = (amzDate: string, scope: Scope, canonical: string): 
   `AWS4-HMAC-SHA256\n${amzDate}\n${scopeText(scope)}\n${sha256Hex(canonical)}`
 
 const HMAC_BLOCK = 64
+/** What the two hashes take, for all but long texts. */
+const INNER = Buffer.alloc(1024)
+const OUTER = Buffer.alloc(HMAC_BLOCK + 32)
 /**
  * HMAC-SHA256 (RFC 2104) in hexadecimal, of two plain hashes: node:crypto's own takes ten times as long, nearly all of it to make a key object. Digests are
  * taken as text, which spares each a buffer of its own.
  */
 export function sign(key: Uint8Array, text: string): string {
   const short = key.byteLength > HMAC_BLOCK ? hash('sha256', key, 'buffer') : key
-  const inner = Buffer.allocUnsafe(HMAC_BLOCK + Buffer.byteLength(text))
-  const outer = Buffer.allocUnsafe(HMAC_BLOCK + 32)
+  const inner = HMAC_BLOCK + 3 * text.length <= INNER.length ? INNER : Buffer.allocUnsafe(HMAC_BLOCK + Buffer.byteLength(text))
   for (let i = 0; i < HMAC_BLOCK; i++) {
-    const byte = short[i] ?? 0
+    const byte = i < short.length ? (short[i] as number) : 0
     inner[i] = byte ^ 0x36
-    outer[i] = byte ^ 0x5c
+    OUTER[i] = byte ^ 0x5c
   }
-  inner.write(text, HMAC_BLOCK)
-  outer.write(sha256Hex(inner), HMAC_BLOCK, 'hex')
-  return sha256Hex(outer)
+  const digest = hash('sha256', new Uint8Array(inner.buffer, inner.byteOffset, HMAC_BLOCK + inner.write(text, HMAC_BLOCK)), 'binary')
+  for (let i = 0; i < digest.length; i++) OUTER[HMAC_BLOCK + i] = digest.charCodeAt(i)
+  return sha256Hex(OUTER)
 }
 const hmac = (key: Uint8Array, text: string): Buffer => Buffer.from(sign(key, text), 'hex')
 

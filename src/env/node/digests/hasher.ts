@@ -1,12 +1,12 @@
-// One thread that hashes, as the main thread sees it. Bytes are copied into one half of a shared memory while the thread works on the other: so the more
-// there is to do, the more messages a batch has, which the thread hashes side by side. A message whose sender is slow holds none of that memory for long.
+// One thread that hashes, as the main thread sees it. Bytes are copied into one batch while the thread works on the one before: so the more
+// there is to do, the more messages a batch has, which the thread hashes side by side. A message whose sender is slow holds up no other.
 import { setImmediate } from 'node:timers'
 import { Worker } from 'node:worker_threads'
 import { md5Wasm, SepiolaError } from '../../../base/mod.ts'
 import type { Digested, RunningDigests } from '../../types.ts'
-import { type Ended, hashInThread, type Step, type ThreadData } from './thread.ts'
+import { type Answer, type Batch, hashInThread, type Step } from './thread.ts'
 
-const HALF_BYTES = 8 << 20
+const BATCH_BYTES_MAX = 8 << 20
 /** Unless a digest is waited for, a batch leaves when it has so much for each message that is open. */
 const BATCH_BYTES_EACH = 512 << 10
 /** And at the latest with so many steps, however few bytes they bring. */
@@ -20,26 +20,25 @@ export class Hasher {
   /** Set once the thread has ended. */
   failure: Error | undefined
   readonly #worker: Worker
-  readonly #shared = new Uint8Array(new SharedArrayBuffer(2 * HALF_BYTES))
   readonly #onIdle: () => void
   readonly #digests = new Map<number, PromiseWithResolvers<Digested>>()
   #lastId = 0
   /** The batch that gathers, and the part of the memory that it has filled. */
   #steps: Step[] = []
-  #from = 0
-  #to = 0
+  #memory = new Uint8Array(BATCH_BYTES_MAX)
+  #filled = 0
+  /** The other batch's memory; undefined while the thread has it. */
+  #spare: ArrayBuffer | undefined
   #isAwaited = false
   #isDue = false
-  #isBusy = true
   /** For those who wait for room in the next batch. */
   #room: PromiseWithResolvers<void> | undefined
 
   /** @param onIdle called whenever no message is open any more. @throws where threads are not to be had. */
   constructor(onIdle: () => void) {
     this.#onIdle = onIdle
-    const workerData: ThreadData = { wasm: md5Wasm, shared: this.#shared.buffer }
     // Without what the program was told to load first, or how to read its own text.
-    const worker = new Worker(`(${hashInThread})()`, { eval: true, workerData, execArgv: [], env: {} })
+    const worker = new Worker(`(${hashInThread})()`, { eval: true, workerData: md5Wasm, execArgv: [], env: {} })
     this.#worker = worker
     this.ready = new Promise((resolve) => {
       const fail = (cause?: unknown): void => {
@@ -47,11 +46,13 @@ export class Hasher {
         resolve(false)
       }
       worker.on('error', fail).on('exit', fail)
-      worker.on('message', (ended: readonly Ended[]) => {
+      worker.on('message', (answer: Answer) => {
         resolve(true)
-        this.#onAnswer(ended)
+        this.#onAnswer(answer)
       })
     })
+    // The answer to this empty batch says that the thread is ready.
+    this.#post({ steps: [], memory: new ArrayBuffer(BATCH_BYTES_MAX) })
   }
 
   begin(withSha256: boolean): RunningDigests {
@@ -93,11 +94,11 @@ export class Hasher {
 
   /** @returns how many of the bytes found room. */
   #add(id: number, bytes: Uint8Array): number {
-    const part = bytes.subarray(0, this.#from + HALF_BYTES - this.#to)
+    const part = bytes.subarray(0, BATCH_BYTES_MAX - this.#filled)
     if (part.length === 0) return 0
-    this.#shared.set(part, this.#to)
-    this.#steps.push(['bytes', id, this.#to, this.#to + part.length])
-    this.#to += part.length
+    this.#memory.set(part, this.#filled)
+    this.#steps.push(['bytes', id, this.#filled, this.#filled + part.length])
+    this.#filled += part.length
     this.#consider()
     return part.length
   }
@@ -108,30 +109,35 @@ export class Hasher {
 
   /** Sends the batch if its time has come, with what else this turn brings. */
   #consider(): void {
-    if (this.#isBusy || this.#isDue) return
-    const enough = Math.min(HALF_BYTES, this.open * BATCH_BYTES_EACH)
-    if (!this.#isAwaited && this.#to - this.#from < enough && this.#steps.length < BATCH_STEPS) return
+    const spare = this.#spare
+    if (!spare || this.#isDue) return
+    const enough = Math.min(BATCH_BYTES_MAX, this.open * BATCH_BYTES_EACH)
+    if (!this.#isAwaited && this.#filled < enough && this.#steps.length < BATCH_STEPS) return
     this.#isDue = true
-    setImmediate(() => this.#send())
+    setImmediate(() => this.#send(spare))
   }
 
-  #send(): void {
+  #send(spare: ArrayBuffer): void {
     this.#isDue = false
     if (this.failure) return
-    this.#isBusy = true
-    // Somebody may wait for the answer and for nothing else.
-    this.#worker.ref()
-    this.#worker.postMessage(this.#steps)
+    this.#post({ steps: this.#steps, memory: this.#memory.buffer })
     this.#steps = []
-    this.#from = HALF_BYTES - this.#from
-    this.#to = this.#from
+    this.#memory = new Uint8Array(spare)
+    this.#filled = 0
+    this.#spare = undefined
     this.#isAwaited = false
     this.#room?.resolve()
     this.#room = undefined
   }
 
-  #onAnswer(ended: readonly Ended[]): void {
-    this.#isBusy = false
+  #post(batch: Batch): void {
+    // Somebody may wait for the answer and for nothing else.
+    this.#worker.ref()
+    this.#worker.postMessage(batch, [batch.memory])
+  }
+
+  #onAnswer({ ended, memory }: Answer): void {
+    this.#spare = memory
     this.#worker.unref()
     for (const [id, md5, sha256] of ended) {
       this.#digests.get(id)?.resolve({ md5, sha256 })

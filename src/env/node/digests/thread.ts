@@ -1,11 +1,15 @@
-// The program of a thread that hashes: it takes batches of bytes from shared memory, and answers each with the digests of the messages that ended in it.
+// The program of a thread that hashes: it takes batches of bytes, and answers each with the digests of the messages that ended in it.
 
-export interface ThreadData {
-  /** `assembly/md5.ts`, in base64. */
-  readonly wasm: string
-  readonly shared: SharedArrayBuffer
+/** Its memory moves to the thread, and comes back with the answer. Shared memory would not do: V8 copies into it and out of it five times as slowly. */
+export interface Batch {
+  readonly steps: readonly Step[]
+  readonly memory: ArrayBuffer
 }
-/** What happens to one message, in order. `bytes`: the next are at [from, to) of the shared memory. */
+export interface Answer {
+  readonly ended: readonly Ended[]
+  readonly memory: ArrayBuffer
+}
+/** What happens to one message, in order. `bytes`: the next are at [from, to) of the batch's memory. */
 export type Step =
   | readonly [what: 'begin', id: number, withSha256: boolean]
   | readonly [what: 'bytes', id: number, from: number, to: number]
@@ -14,7 +18,7 @@ export type Step =
 export type Ended = readonly [id: number, md5: string, sha256: string | undefined]
 
 /**
- * Runs from its own text, so that no bundle has to carry a file for it: it uses nothing of this module. Its first answer, to no batch, says that it is ready.
+ * Runs from its own text, so that no bundle has to carry a file for it: it uses nothing of this module. Its `workerData` is `assembly/md5.ts` in base64.
  */
 export function hashInThread(): void {
   interface Md5Module {
@@ -42,9 +46,8 @@ export function hashInThread(): void {
 
   const { createHash } = globalThis.process.getBuiltinModule('node:crypto')
   const { parentPort, workerData } = globalThis.process.getBuiltinModule('node:worker_threads')
-  const { wasm, shared } = workerData as ThreadData
   const { Module, Instance } = (globalThis as unknown as { WebAssembly: Wasm }).WebAssembly
-  const md5 = new Instance(new Module(Uint8Array.from(atob(wasm), (letter) => letter.charCodeAt(0)))).exports
+  const md5 = new Instance(new Module(Uint8Array.from(atob(workerData), (letter) => letter.charCodeAt(0)))).exports
   const memory = new Uint8Array(md5.memory.buffer)
   const states = new Uint32Array(memory.buffer, md5.STATE.value, 4 * LANES)
   const sines = new Uint32Array(memory.buffer, md5.SINES.value, 4 * 64)
@@ -99,7 +102,7 @@ export function hashInThread(): void {
       if (left.length === 0) break
       hashSome(left.slice(0, LANES))
     }
-    // The shared memory is about to be filled anew.
+    // The batch's memory is about to leave.
     for (const message of touched) message.queue = message.queue.map((bytes) => bytes.slice())
   }
 
@@ -110,7 +113,7 @@ export function hashInThread(): void {
     return [id, hex.join(''), sha256?.digest('hex')]
   }
 
-  parentPort?.on('message', (steps: readonly Step[]) => {
+  parentPort?.on('message', ({ steps, memory: brought }: Batch) => {
     const touched = new Set<Message>()
     for (const step of steps) {
       const message = messages.get(step[1]) as Message
@@ -123,13 +126,13 @@ export function hashInThread(): void {
       } else {
         touched.add(message)
         if (step[0] === 'bytes') {
-          add(message, new Uint8Array(shared, step[2], step[3] - step[2]))
+          add(message, new Uint8Array(brought, step[2], step[3] - step[2]))
           message.length += step[3] - step[2]
         } else pad(message)
       }
     }
     hashAll([...touched])
-    parentPort.postMessage(steps.filter(([what]) => what === 'end').map(([, id]) => ended(id)))
+    const answer: Answer = { ended: steps.filter(([what]) => what === 'end').map(([, id]) => ended(id)), memory: brought }
+    parentPort.postMessage(answer, [brought])
   })
-  parentPort?.postMessage([])
 }
