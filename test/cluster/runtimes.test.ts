@@ -1,4 +1,5 @@
 // The shipped program on Bun and Deno, briefly. `npm run platforms -- bun deno` takes the whole tour.
+import { hash, randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -21,6 +22,11 @@ for (const name of ['bun', 'deno'] as const) {
     const { s3 } = JSON.parse(await ok(`up --detach ${small} --s3-anonymous open --format json`))
     expect((await fetch(`${s3.endpoint}/open/a`, { method: 'PUT', body: name })).status).toBe(200)
     expect(await (await fetch(`${s3.endpoint}/open/a`)).text()).toBe(name)
+    // Enough for a thread to hash it.
+    const body = randomBytes(17 << 20)
+    const large = await fetch(`${s3.endpoint}/open/b`, { method: 'PUT', body, headers: { 'x-amz-content-sha256': hash('sha256', body) } })
+    expect(large.headers.get('etag')).toBe(`"${hash('md5', body)}"`)
+    expect(body.equals(await (await fetch(`${s3.endpoint}/open/b`)).bytes())).toBe(true)
     const { pid } = JSON.parse(readFileSync(join(dir, 'run', 'rgw.a.json'), 'utf8'))
     expect((await run('ps', ['-o', 'args=', '-p', String(pid)])).stdout.split(' ')[0]).toContain(name)
     await ok('cluster kill rgw.a')

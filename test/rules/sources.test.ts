@@ -177,11 +177,6 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
     reason: "the gateway's client signs and parses as the gateway does, which is nothing for those who start one",
   },
   {
-    from: /^src\/rgw\/http\/shell\.ts$/,
-    to: /^src\/env\/node\/network\.ts$/,
-    reason: 'the gateway reads its sockets as daemons do, and needs nothing else of the real environment',
-  },
-  {
     from: /^src\/rbd\/streams\//,
     to: /^src\/librados\/pool\/stream-reader\.ts$/,
     reason: 'exports of images and of pools are read alike, which is nothing for those who use librados',

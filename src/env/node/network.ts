@@ -47,7 +47,7 @@ class Reader {
  * An accepted socket again, with a reader. Node offers that to sockets that connect alone, so this takes the handle over, as Node does when it passes
  * sockets between processes; undefined where that is not to be had.
  */
-export function withReader(accepted: Socket, { onread }: Pick<Reader, 'onread'>): Socket | undefined {
+function withReader(accepted: Socket, { onread }: Reader): Socket | undefined {
   const from = accepted as unknown as { _handle: { useUserBuffer?: unknown } | null }
   const handle = from._handle
   if (typeof handle?.useUserBuffer !== 'function') return undefined

@@ -2,11 +2,10 @@
 // means is decided in gateway.ts.
 //
 // It reads sockets by itself. Node's server makes two streams for each request, a third of what a small one costs, and a buffer for each 64 KiB of a body.
-import { createServer, type OnReadOpts, type Server, type Socket } from 'node:net'
+import { createServer, type OnReadOpts, type Server, Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import { EMPTY_BYTES, giveBack, type Logger, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { withReader } from '../../env/node/network.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
 import { errorResponse, type Handler } from '../gateway.ts'
 import type { RequestNotes, WireRequest } from '../request.ts'
@@ -58,7 +57,7 @@ export class HttpShell implements ConnectionHost {
       this.#server.on('tlsClientError', (_error, socket: Socket) => socket.destroy())
     } else {
       this.#server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
-        if (this.#admits(socket)) this.#connect((onread) => this.#keep(withReader(socket, { onread }) ?? socket.resume()))
+        if (this.#admits(socket)) this.#connect((onread) => this.#keep(readingInto(socket, onread)))
       })
     }
     if (options.env.isBackground) this.#server.unref()
@@ -253,6 +252,19 @@ export class HttpShell implements ConnectionHost {
       beat.cancel()
     }
   }
+}
+
+/**
+ * An accepted socket again, which reads into the buffers that it is given. Node offers that to sockets that connect alone, so this takes the handle over, as
+ * the messenger's sockets do. Where that is not to be had, it is the same socket, with `data` events.
+ */
+function readingInto(accepted: Socket, onread: OnReadOpts): Socket {
+  const from = accepted as unknown as { _handle: { useUserBuffer?: unknown } | null }
+  const handle = from._handle
+  if (typeof handle?.useUserBuffer !== 'function') return accepted.resume()
+  from._handle = null
+  accepted.destroy()
+  return new Socket({ handle, onread, readable: true, writable: true } as never)
 }
 
 /** A fault on purpose: the connection ends when these bytes have left. */

@@ -31,8 +31,9 @@ test('messages of any length, in any pieces, alone and side by side, have the di
   // The first is longer than two batches.
   const long = [(19 << 20) + 1, 16_383, 16_384, 16_385, ...Array.from({ length: 20 }, (_, n) => 100_003 * n)]
   for (const [n, length] of [...short, ...long].entries()) await check(length, n)
-  await Promise.all([...long, ...short].map(check))
+  const all = Promise.all([...long, ...short].map(check))
   expect(threads.threads).toBe(2)
+  await all
 })
 
 test('a thread starts when much has come, stays while a message is open, and ends after a rest', async () => {

@@ -127,6 +127,8 @@ test("with any one byte changed, added or left out, no request is found that Nod
         const { requests, code } = await readByNode(text)
         // Node knows a list of methods, and looks into targets and the extensions of chunks: none of them tells where a request ends.
         if (code === 'HPE_INVALID_METHOD' || code === 'HPE_INVALID_URL' || /;(?!a=b\r)/.test(text)) continue
+        // It takes a tab behind these two values for a part of them; RFC 9110 does not.
+        if (/(Chunked|: 7)\t\r/.test(text)) continue
         // Behind a request of HTTP/1.0 the connection reads no more.
         const ours = read(text).requests.slice(0, code === 'HPE_CLOSED_CONNECTION' ? requests.length : undefined)
         expect(requests, JSON.stringify(text)).toEqual(expect.arrayContaining(ours))
