@@ -87,6 +87,8 @@ test('a slow upload does not look abandoned to the index', async () => {
   const store = await openTestStore(new MemoryRados(), { now: () => now })
   const bucket = await store.buckets.create('b', 'o', 0)
   const pending = async (): Promise<string[]> => {
+    // A pending entry leaves at the end of its turn.
+    await new Promise(setImmediate)
     await store.index.flush(bucket)
     return Array.fromAsync(pendingEntries(store.context, bucket.id), ({ key }) => key)
   }
