@@ -49,29 +49,29 @@ const parse = (hex: string): number[] =>
 const TWO_48 = 2 ** 48
 const TWO_24 = 2 ** 24
 
-/**
- * 2^48 - crush_ln(u) for every 16-bit u: the (positive) exponent of straw2's draw, exact in a double since it is at most 2^48.
- * Built with doubles alone: the one product that needs 66 bits is split in two of at most 42.
- */
-export const negLn: Float64Array = (() => {
-  const lh = parse(LH_HEX)
-  const ll = parse(LL_HEX)
-  const rh = lh.map((_, k) => Number((2n ** 55n + BigInt(128 + k) - 1n) / BigInt(128 + k)))
-  const table = new Float64Array(65536)
-  for (let u = 0; u < 65536; u++) {
-    let x = u + 1
-    let exponent = 15
-    if ((x & 0x18000) === 0) {
-      const shift = Math.clz32(x) - 16
-      x <<= shift
-      exponent -= shift
-    }
-    const k = (x >> 8) - 128
-    const r = rh[k] as number
-    const high = Math.floor(r / TWO_24)
-    const scaled = Math.floor((x * high + Math.floor((x * (r - high * TWO_24)) / TWO_24)) / TWO_24)
-    const fraction = Math.floor(((lh[k] as number) + (ll[scaled % 256] as number)) / 16)
-    table[u] = TWO_48 - (exponent * 2 ** 44 + fraction)
+const lh = parse(LH_HEX)
+const ll = parse(LL_HEX)
+const rh = lh.map((_, k) => Number((2n ** 55n + BigInt(128 + k) - 1n) / BigInt(128 + k)))
+/** Filled as it is used, with 0 for what is not known yet: to fill it all would take each program 4 ms at its start. */
+const known = new Float64Array(65536)
+
+/** With doubles alone: the one product that needs 66 bits is split in two of at most 42. */
+function learn(u: number): number {
+  let x = u + 1
+  let exponent = 15
+  if ((x & 0x18000) === 0) {
+    const shift = Math.clz32(x) - 16
+    x <<= shift
+    exponent -= shift
   }
-  return table
-})()
+  const k = (x >> 8) - 128
+  const r = rh[k] as number
+  const high = Math.floor(r / TWO_24)
+  const scaled = Math.floor((x * high + Math.floor((x * (r - high * TWO_24)) / TWO_24)) / TWO_24)
+  const fraction = Math.floor(((lh[k] as number) + (ll[scaled % 256] as number)) / 16)
+  known[u] = TWO_48 - (exponent * 2 ** 44 + fraction)
+  return known[u]
+}
+
+/** 2^48 - crush_ln(u) for a 16-bit u: the (positive) exponent of straw2's draw, exact in a double since it is at most 2^48. */
+export const negLn = (u: number): number => known[u] || learn(u)

@@ -379,7 +379,7 @@ function chooseStraw2(bucket: Bucket, x: number, r: number, position: number): n
   for (let i = 0; i < items.length; i++) {
     const weight = itemWeights[i] as number
     if (weight === 0) continue
-    const q = (negLn[hash32_3(x, ids[i] as number, r) & 0xffff] as number) / weight
+    const q = negLn(hash32_3(x, ids[i] as number, r) & 0xffff) / weight
     if (q < best) {
       best = Math.floor(q)
       high = i

@@ -58,7 +58,7 @@ function strawsOf(bucket: Bucket, x: number, r: number, position: number | undef
   const weights = weightSet[position] ?? weightSet.at(-1) ?? bucket.weights
   const mean = weights.reduce((sum, weight) => sum + weight, 0) / weights.length
   return Array.from(weights, (weight, i) => {
-    const log = (negLn[hash32_3(x, ids[i] as number, r) & 0xffff] as number) / LOG_ONE
+    const log = negLn(hash32_3(x, ids[i] as number, r) & 0xffff) / LOG_ONE
     return weight === 0 ? 0 : 2 ** ((-log * mean) / weight)
   })
 }

@@ -39,7 +39,7 @@ test('straw2 draws are exact for weights of every size', () => {
       let best: bigint | undefined
       let high = 0
       weights.forEach((weight, i) => {
-        const ln = -BigInt(negLn[hash32_3(x, i, 0) & 0xffff] as number)
+        const ln = -BigInt(negLn(hash32_3(x, i, 0) & 0xffff))
         const draw = weight === 0 ? -(2n ** 63n) : ln / BigInt(weight)
         if (best !== undefined && draw <= best) return
         best = draw
@@ -82,11 +82,11 @@ test('tree and list buckets agree with 64-bit arithmetic', () => {
 })
 
 test('the logarithm falls steadily but for its known irregularities', () => {
-  expect(negLn[65535]).toBe(2 ** 28)
-  expect(negLn[0]).toBe(2 ** 48)
+  expect(negLn(65535)).toBe(2 ** 28)
+  expect(negLn(0)).toBe(2 ** 48)
   for (let u = 1; u < 65536; u++) {
     const exact = 2 ** 48 - 2 ** 44 * Math.log2(u + 1)
-    expect(Math.abs((negLn[u] as number) - exact)).toBeLessThan(2 ** 44 * 2 ** -11)
+    expect(Math.abs(negLn(u) - exact)).toBeLessThan(2 ** 44 * 2 ** -11)
   }
 })
 
