@@ -4,11 +4,22 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { freePorts } from '../../cluster/setup/ports.ts'
+import { freePorts, isFree, portSeries } from '../../cluster/setup/ports.ts'
 import { processIdentity } from '../../src/env/node/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { commandsInside } from '../support/commands-inside.ts'
 import { exited, hasProgram, program, root, run, sepiola, spawn, UpCluster } from '../support/program.ts'
+
+/** A --port-base behind which that many ports of each kind are free. */
+async function freePortBase(counts: ReturnType<typeof portSeries>): Promise<number> {
+  for (;;) {
+    const [base = 0] = await freePorts('127.0.0.1', 1)
+    const ports = Object.entries(portSeries(base)).flatMap(([kind, first]) =>
+      Array.from({ length: counts[kind as keyof typeof counts] }, (_, i) => first + i),
+    )
+    if ((await Promise.all(ports.map((port) => isFree('127.0.0.1', port)))).every(Boolean)) return base
+  }
+}
 
 describe('a cluster of processes', () => {
   let cluster: UpCluster
@@ -171,8 +182,7 @@ describe('a cluster of processes', () => {
     expect(await refused('--size', '2')).toMatch(/made with pools of size 3, not 2/)
     expect(await refused('--mds', '0')).toMatch(/needs a metadata server/)
     const before = readFileSync(join(cluster.dir, 'cluster.json'), 'utf8')
-    const ports = await freePorts('127.0.0.1', 1)
-    const base = (ports[0] as number) + 1000
+    const base = await freePortBase({ mon: 3, grpc: 3, osd: 4, mds: 2 })
     const keys = ['--access-key', 'ANOTHER', '--secret-key', 'another-secret']
     const more = ['--osds', '4', '--mds', '2', '--rgw', '2', '--option', 'osd_max_scrubs=5', ...keys]
     expect(readFileSync(join(cluster.dir, 'cluster.json'), 'utf8')).toBe(before)
