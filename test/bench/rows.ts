@@ -60,6 +60,7 @@ export const rows: readonly Row[] = [
   lower('stall-stop', 'longest write after SIGSTOP of an OSD', 's', 28, { value: 3 }),
   higher('recovery', 'recovery of 1,000 objects of 1 MiB after an OSD is lost', 'MiB/s', 77, 1),
 
+  { name: 'memory-idle-shared', what: "memory of all daemons, idle, with Node's program counted once", unit: 'MiB', better: 'lower' },
   { name: 'stall-partition', what: 'longest write after an OSD is cut off from all others', unit: 's', better: 'lower' },
   { name: 'stall-leader', what: 'longest write after SIGKILL of the leading monitor', unit: 's', better: 'lower' },
   { name: 'stall-leader-and-osd', what: 'longest write after SIGKILL of both it and an OSD', unit: 's', better: 'lower' },
