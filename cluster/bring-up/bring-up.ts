@@ -40,11 +40,14 @@ export interface Risen {
 }
 
 const LOOK_EVERY_MS = 100
-const QUICK_LOOKS = 25
 /** For how long nothing may change before a cluster counts as being as well as it will get. */
 const SETTLED_MS = 2000
 /** For how long monitors may take to answer where most of the directory's are missing: those may have been removed. */
 const QUORUM_MS = 5000
+
+const QUICK_LOOKS = 25
+/** Between two looks at the cluster. Most starts are over within a few, and somebody waits for each. */
+const pause = (looks: number): Promise<void> => sleep(looks < QUICK_LOOKS ? 4 : 25)
 
 /**
  * Resolves at HEALTH_OK. A cluster that there was is also up when data is served and waiting changes nothing more: without daemons that cannot start, or with
@@ -182,8 +185,21 @@ class Start {
     }
     const there = new Set(daemonsOf(rising.layout).map(({ name }) => name))
     const others = all.filter(({ name, kind }) => kind !== 'mon' && there.has(name))
-    const told = [makeFileSystem(rising.layout, rising.command), announce(rising.dir, rising.layout, rising.command)]
-    await Promise.all([...mons, ...others.map(({ name }) => this.#start(name)), ...told])
+    const started = new Map(others.map(({ name }) => [name, this.#start(name)]))
+    const osds = rising.layout.osds.map(({ id }) => started.get(`osd.${id}`))
+    const forPools = before ? Promise.resolve() : Promise.all(osds).then(() => this.#osdsUp())
+    const told = [forPools.then(() => makeFileSystem(rising.layout, rising.command)), announce(rising.dir, rising.layout, rising.command)]
+    await Promise.all([...mons, ...started.values(), ...told])
+  }
+
+  /** The first pools wait for this, those of a gateway too (daemons/start.ts): their PGs would peer again with each OSD that comes. */
+  async #osdsUp(): Promise<void> {
+    const { command, layout } = this.#rising
+    const upNow = async (): Promise<number> => (await askMonitors<{ num_up_osds: number }>(command, { prefix: 'osd stat' })).num_up_osds
+    for (let looks = 0; performance.now() < this.#deadline && !this.#isOver; looks++) {
+      if ((await upNow()) >= layout.osds.length) return
+      await pause(looks)
+    }
   }
 
   /** Resolves when the cluster is as well as it will get, and of use. */
@@ -204,8 +220,7 @@ class Start {
         if (outlook === 'useless') throw cannotServe(rising, absent, 'no data can be served')
       }
       this.#given.onProgress?.(describe(last))
-      // Daemons inside this process are well within a few looks, and a program waits for each.
-      await sleep(rising.isInline && looks++ < QUICK_LOOKS ? 4 : 25)
+      await pause(looks++)
     }
     if (last && this.#prepared.before && isServing(last)) return last
     const absent = this.#absent()

@@ -67,8 +67,7 @@ export function withAdvice(ways: Ways, name: string, error: Error, faults: reado
   return new SepiolaError(code, [error.message, ...faults.map((line) => `  ${line}`), ...advice].join('\n'), { cause: error })
 }
 
-const listed = new Intl.ListFormat('en', { type: 'conjunction' })
-export const namesOf = (missing: readonly Missing[]): string => listed.format(missing.map(({ name }) => name))
+export const namesOf = (missing: readonly Missing[]): string => new Intl.ListFormat('en').format(missing.map(({ name }) => name))
 
 /** Why a start is given up that enough daemons are missing from. */
 export function cannotServe(ways: Ways, missing: readonly Missing[], what: string): SepiolaError {

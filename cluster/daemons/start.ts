@@ -1,9 +1,12 @@
 // Starts one daemon of a cluster directory in this process, on whatever Env it is given. A process loads what its kind of daemon needs, and no more.
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { performance } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
+import type { Rados } from '../../src/librados/mod.ts'
 import type { Mds } from '../../src/mds/mod.ts'
 import type { Rewinder } from '../../src/osd/mod.ts'
 import type { Rgw, RgwOptions } from '../../src/rgw/mod.ts'
@@ -59,6 +62,13 @@ async function diskOf(dir: string, osd: string, image: DiskImage | undefined): P
   const { MemoryDisk } = await import('../../src/store/mod.ts')
   if (image) return MemoryDisk.from(image)
   return existsSync(paths.memory(dir, osd)) ? (await memoryFiles()).takeMemoryFile(dir, osd) : new MemoryDisk()
+}
+
+const OSDS_WAIT_MS = 3000
+/** A new cluster's first pools wait for its OSDs, though not for long: their PGs would peer again with each one that comes. */
+async function osdsFirst(rados: Rados, { osds }: ClusterLayout): Promise<void> {
+  const isEarly = (): boolean => rados.osdMap.pools.size === 0 && !osds.every(({ id }) => rados.osdMap.isUp(id))
+  for (const until = performance.now() + OSDS_WAIT_MS; isEarly() && performance.now() < until; ) await sleep(4)
 }
 
 /** @param onFatal the daemon cannot go on (a failed store, a broken invariant); its process must end. */
@@ -166,6 +176,7 @@ async function startOne(
       rados.monClient.subscribe('config', 0)
       const initialUser = { uid: 'admin', displayName: 'Admin', accessKey: layout.s3.accessKeyId, secretKey: layout.s3.secretAccessKey }
       const { region, domains, anonymous, buckets, users } = layout.s3
+      await osdsFirst(rados, layout)
       const rgw = await startRgw({
         env,
         rados,

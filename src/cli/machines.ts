@@ -13,12 +13,10 @@ export interface Machines {
   readonly notes: readonly string[]
 }
 
-const listed = new Intl.ListFormat('en', { type: 'conjunction' })
-
 function adviceOn(rows: readonly MachineRow[]): string[] {
   if (rows.length < 2 || rows.some(({ down }) => down.length > 0)) return []
   const names = (is: (without: MachineRow['without_it']) => boolean): string =>
-    listed.format(rows.filter(({ without_it }) => is(without_it)).map(({ name }) => name))
+    new Intl.ListFormat('en').format(rows.filter(({ without_it }) => is(without_it)).map(({ name }) => name))
   const forQuorum = names(({ quorum }) => !quorum)
   const hosts = rows.filter(({ daemons }) => daemons.some((name) => name.startsWith('osd.'))).length
   const forData = hosts < 3 ? names(({ pgs_stopped }) => pgs_stopped > 0) : ''
