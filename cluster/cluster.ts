@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { SepiolaError, silentLogger } from '../src/base/mod.ts'
-import { anchor, createNodeEnv, removeTreeAtEnd, removeTreeSync } from '../src/env/node/mod.ts'
+import { anchor, createNodeEnv, keepCompiledCode, removeTreeAtEnd, removeTreeSync } from '../src/env/node/mod.ts'
 import { Awaited, type Rados } from '../src/librados/mod.ts'
 import { bringUp, type Risen } from './bring-up/bring-up.ts'
 import { describeMissing, namesOf } from './bring-up/missing-daemons.ts'
@@ -161,6 +161,7 @@ export class Cluster implements AsyncDisposable {
     let prepared: Prepared | undefined
     let cluster: Cluster | undefined
     let origin: Origin | undefined
+    let dashboard: Promise<void> | undefined
     let ran = false
     // Neither the daemons' processes nor an Env's timers keep a program alive that waits for the cluster.
     anchor.hold()
@@ -171,10 +172,13 @@ export class Cluster implements AsyncDisposable {
       cluster = new Cluster(dir, prepared, options)
       if (origin?.osds && isInlineRunner(cluster.#runner)) cluster.#runner.startFrom(origin.osds)
       if (origin && cluster.#clock) cluster.#clock.offsetMs = origin.source.head.clockOffsetMs
-      await cluster.#startDashboard(options)
+      dashboard = cluster.#startDashboard(options)
+      // One with settings of its own may refuse them, which no daemon has to start for.
+      if (options.dashboard !== true) await dashboard
       const risen = await bringUp(cluster.#rising(), prepared, options, () => {
         ran = true
       })
+      await dashboard
       await shareImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
       if (risen.status) await cluster.#states.started(origin?.source, risen.status.health.status === 'HEALTH_OK')
@@ -182,8 +186,10 @@ export class Cluster implements AsyncDisposable {
       cluster.startedInMs = performance.now() - startedAt
       cluster.startedHealth = risen.status?.health.status ?? 'NO_QUORUM'
       cluster.#warn(risen, options.onWarning ?? emitWarning)
+      keepCompiledCode()
       return cluster
     } catch (error) {
+      await dashboard?.catch(() => {})
       await cluster?.stop().catch(() => {})
       if (options.dir === undefined) removeTreeSync(dir)
       else if (origin) abandonCreation(dir)

@@ -5,11 +5,12 @@ import { join } from 'node:path'
 /**
  * Node requires an ES module as it is, so a program that both imports and requires the package has it once. Jest has a loader of its own, which
  * takes no ES modules, and a `process` and `createRequire` that lead back to it: the main context still has the real ones. The fixture for
- * Jest is given the context that the test file runs in.
+ * Jest is given the context that the test file runs in. Bun and Deno get the chunk itself, as package.json has it for their imports.
  */
 const loader = (name: string): string => `// Loads ${name}.js with Node's own loader, also where a test runner has put another in its place.
-const { getBuiltinModule } = require('node:vm').runInThisContext('process')
-module.exports = getBuiltinModule('node:module').createRequire(__filename)('./${name}.js')${name === 'jest' ? '.inContext(globalThis)' : ''}
+const { getBuiltinModule, versions } = require('node:vm').runInThisContext('process')
+const entry = versions.bun || versions.deno ? './chunks/${name}.js' : './${name}.js'
+module.exports = getBuiltinModule('node:module').createRequire(__filename)(entry)${name === 'jest' ? '.inContext(globalThis)' : ''}
 `
 
 /** With `module: node16` TypeScript objects to an ES module's types in CommonJS, but takes them. */

@@ -5,6 +5,9 @@ import { minifySync } from 'rolldown/utils'
 /** The minifier renames private members whenever it renames variables. It is shown them as plain ones. */
 const PRIVATE = '$private$'
 
+const BEYOND_ASCII = /[\u0080-\uffff]/g
+const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+
 /** `var X = class _X` is what esbuild makes of a class that speaks of itself; people would see `_X` in errors and in the console. */
 function withClassNames(code: string): string {
   const renamed = new Set([...code.matchAll(/\b([A-Za-z]\w*) = class _\1\b/g)].map(([, name]) => `_${name}`))
@@ -25,5 +28,7 @@ export function compact(file: string, bundle: string): string {
   )
   if (errors.length > 0) throw new Error(`${file}: ${errors[0]?.message}`)
   // esbuild indents by blanks and the minifier by tabs: a tab that began a line before is text of a template.
-  return (/^\t/m.test(bundle) ? code : code.replace(/^\t+/gm, '')).replaceAll(PRIVATE, '#')
+  const compacted = (/^\t/m.test(bundle) ? code : code.replace(/^\t+/gm, '')).replaceAll(PRIVATE, '#')
+  // V8 keeps each source, with two bytes for every character if one needs them. What esbuild has not escaped cannot be.
+  return bundle.match(BEYOND_ASCII) ? compacted : compacted.replace(BEYOND_ASCII, escaped)
 }

@@ -1,11 +1,14 @@
 // Bundles the program for shipping into dist/: the `sepiola` command, one entry per public room, and their type declarations.
 // Does nothing when dist/ is of the sources as they are. Loading a hundred source files one by one would cost each daemon half a second; shared code goes into chunks loaded when needed.
 
-import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { build, type Plugin } from 'esbuild'
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
+import { basename, join } from 'node:path'
+import { type BuildOptions, build, type Plugin } from 'esbuild'
+import { FIRST_LINE } from '../src/env/node/chunks/script.ts'
 import { writeCommonJs } from './build-commonjs.ts'
 import { compact } from './build-compact.ts'
+import { buildEntries, programEntry } from './build-entries.ts'
 import { labEntry } from './build-lab.ts'
 import { buildPage } from './build-page.ts'
 import { buildSsh, SSH_FILE } from './build-ssh.ts'
@@ -19,7 +22,6 @@ const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 /** Package export -> source. package.json's "exports" names the same; a test compares them. */
 export const entryPoints: Readonly<Record<string, string>> = {
-  sepiola: 'src/cli/main.ts',
   cluster: 'cluster/mod.ts',
   librados: 'src/librados/mod.ts',
   rbd: 'src/rbd/mod.ts',
@@ -41,8 +43,8 @@ export const entryPoints: Readonly<Record<string, string>> = {
   'global-teardown': 'cluster/fixtures/global-teardown.ts',
 }
 
-/** Native, or heavy and needed by few: these stay packages of their own. */
-const packages = ['classic-level', '@grpc/grpc-js', 'pino']
+/** Heavy, and needed by few: gRPC stays a package of its own, and SSH is a bundle of its own. */
+const packages = ['@grpc/grpc-js', 'ssh2']
 /**
  * What is not in the bundles is required, not imported. To import CommonJS, Node parses each of its files for exports first. To import a module of its
  * own, it reads all its exports, and some load as they are read: `node:http` brings fetch and WebSocket, 50 ms and 14 MiB for every process.
@@ -50,12 +52,12 @@ const packages = ['classic-level', '@grpc/grpc-js', 'pino']
 const requireOutside: Plugin = {
   name: 'require-outside',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^[^.]/ }, ({ path, namespace }) => {
-      if (path === 'ssh2') return { path: `./${SSH_FILE}`, external: true }
+    onResolve({ filter: /^[^.]/ }, ({ path, namespace, kind }) => {
       // The user's own, which cannot be required.
       if (path === 'vitest') return { path, external: true }
-      if (!path.startsWith('node:') && !packages.includes(path)) return undefined
-      return namespace === 'required' ? { path, external: true } : { path, namespace: 'required', sideEffects: false }
+      if (!isBuiltin(path) && !packages.includes(path)) return undefined
+      if (namespace === 'required' || kind === 'require-call') return { path: path === 'ssh2' ? `./${SSH_FILE}` : path, external: true }
+      return { path, namespace: 'required', sideEffects: false }
     })
     onLoad({ filter: /./, namespace: 'required' }, async ({ path }) => {
       const names = Object.keys((await import(path)) as object).filter((name) => /^(?!default$)[\w$]+$/.test(name))
@@ -68,33 +70,53 @@ const requireOutside: Plugin = {
   },
 }
 
+/** Its JavaScript is bundled, its native part is not, so package.json names one version of it. To find and read its 30 files took each daemon 15 ms. */
+const bundleLevel: Plugin = {
+  name: 'bundle-level',
+  setup({ onResolve, onLoad }) {
+    // A chunk of CommonJS alone would export no names.
+    onResolve({ filter: /^classic-level$/ }, ({ path }) => ({ path, namespace: 'named' }))
+    onLoad({ filter: /./, namespace: 'named' }, () => ({
+      contents: "export { ClassicLevel } from 'classic-level/index.js'",
+      resolveDir: root,
+    }))
+    onResolve({ filter: /^\.\/binding$/ }, ({ resolveDir }) =>
+      basename(resolveDir) === 'classic-level' ? { path: 'classic-level/binding.js', external: true } : undefined,
+    )
+  },
+}
+
+const FOR_NODE: BuildOptions = {
+  absWorkingDir: root,
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  target: 'node22',
+  legalComments: 'none',
+  plugins: [bundleLevel, requireOutside],
+  banner: { js: FIRST_LINE },
+  define: { SEPIOLA_VERSION: JSON.stringify(version) },
+  logLevel: 'warning',
+}
+
 const withTypes = !process.argv.includes('--no-types')
 const sources = import.meta.main ? `${hashSources(root)}${withTypes ? '' : ' without types'}` : ''
 if (import.meta.main && !isFresh(dist, sources)) {
   rmSync(dist, { recursive: true, force: true })
+  const exported = Object.entries(entryPoints)
+  const inChunks = [...exported, [programEntry.name, programEntry.source]].map(([name, source]) => [`chunks/${name}`, source])
   const { metafile } = await build({
+    ...FOR_NODE,
     metafile: true,
-    absWorkingDir: root,
-    entryPoints: { ...entryPoints, [labEntry.name]: labEntry.source },
+    entryPoints: { ...Object.fromEntries(inChunks), [labEntry.name]: labEntry.source },
     outdir: dist,
-    bundle: true,
     splitting: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'node22',
-    legalComments: 'none',
     chunkNames: 'chunks/[name]-[hash]',
-    plugins: [requireOutside],
-    // No import, which a browser could not follow: in the laboratory `process` is a stand-in.
-    banner: { js: "const require = globalThis.process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
-    define: { SEPIOLA_VERSION: JSON.stringify(version) },
-    logLevel: 'warning',
   })
   for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }))
     if (file.endsWith('.js')) writeFileSync(join(dist, file), compact(file, readFileSync(join(dist, file), 'utf8')))
-  const exported = Object.entries(entryPoints).filter(([name]) => name !== 'sepiola')
-  for (const [name, source] of exported) writeCommonJs(dist, name, source, metafile.outputs[`dist/${name}.js`]?.exports ?? [])
-  chmodSync(join(dist, 'sepiola.js'), 0o755)
+  for (const [name, source] of exported) writeCommonJs(dist, name, source, metafile.outputs[`dist/chunks/${name}.js`]?.exports ?? [])
+  await buildEntries(root, exported, metafile.outputs, FOR_NODE)
   writeFileSync(join(dist, 'NOTICES.txt'), noticesOf([metafile, await buildSsh(join(dist, 'chunks')), ...(await buildPage())]))
   if (withTypes)
     buildTypes(

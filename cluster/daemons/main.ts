@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { countBuffers, createNodeEnv, createPinoLogger, receiveSignals, removeTreeAtEnd, shrinkAfterStart } from '../../src/env/node/mod.ts'
+import { countBuffers, createJsonLogger, createNodeEnv, receiveSignals, removeTreeAtEnd, shrinkAfterStart } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { replaceFile } from '../directory/files.ts'
 import {
@@ -28,6 +28,8 @@ import { type RunningDaemon, startDaemon } from './start.ts'
 
 /** What OSDs have in memory is mostly buffers. With 200 one under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
 const OSD_HEAP_GROWING_PERCENT = 125
+/** So long after it is ready a daemon has run what a start needs: V8's flags end the loading and keeping of compiled code. */
+const STARTED_AFTER_MS = 1500
 
 /**
  * Each use is on disk before the request is answered: whoever has seen a fault finds it counted, after a restart too. The same file tells whoever
@@ -71,7 +73,7 @@ async function othersFirst(dir: string, layout: ClusterLayout, { kind }: DaemonI
 
 /** Runs until told to stop; the returned promise is for the start only. Exit codes: 0 stopped in order, 1 failed. */
 export async function daemonMain(dir: string, name: string): Promise<void> {
-  const log = createPinoLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' })
+  const log = createJsonLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' })
   let isRunning = false
   const fail = async (what: string, cause: unknown): Promise<never> => {
     const error = isRunning && isMoved(dir) ? new Error(movedText(dir), { cause }) : cause
@@ -149,7 +151,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     writePidFile(dir, name, true, logFrom)
     await tellParent({ ready: true })
     if (process.connected) process.disconnect()
-    countBuffers(daemon.kind === 'osd' ? OSD_HEAP_GROWING_PERCENT : undefined)
+    setTimeout(() => countBuffers(daemon.kind === 'osd' ? OSD_HEAP_GROWING_PERCENT : undefined), STARTED_AFTER_MS)
     shrinkAfterStart()
   } catch (error) {
     await fail('could not start', error)

@@ -13,8 +13,7 @@ import { daemonState, logBytes, processOf, removePidFile } from '../directory/st
 /** What to run for a daemon: this program as it was shipped (this file is then bundled into a chunk of dist/), or its sources. */
 function entryPoint(): string {
   const here = import.meta.url
-  const program = here.endsWith('.ts') ? '../../src/cli/main.ts' : here.includes('/chunks/') ? '../sepiola.js' : './sepiola.js'
-  return fileURLToPath(new URL(program, here))
+  return fileURLToPath(new URL(here.endsWith('.ts') ? '../../src/cli/main.ts' : '../sepiola.js', here))
 }
 
 /**

@@ -1,16 +1,13 @@
-#!/usr/bin/env node
 // The `sepiola` program: hands the process's arguments, files and terminal to the command. Exit codes: common/exit-code.ts.
 import { writeSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
-import module from 'node:module'
 import { addAbortSignal } from 'node:stream'
 import { setTimeout } from 'node:timers'
 import { textOrBytes } from '../base/byte-names.ts'
 import { onInterrupt, typedArguments } from '../env/node/program.ts'
+import { main } from './command.ts'
 import { FAILED } from './common/exit-code.ts'
 import type { CliIo } from './common/io.ts'
-
-module.enableCompileCache?.()
 
 const interrupted = new AbortController()
 const { stdin, stdout, stderr } = process
@@ -52,7 +49,6 @@ function cannotAnswer(error: NodeJS.ErrnoException): void {
 }
 stdout.on('error', cannotAnswer)
 stderr.on('error', () => {})
-const { main } = await import('./command.ts')
 const isDaemon = process.argv[2] === 'daemon'
 if (!isDaemon) {
   onInterrupt(() => interrupted.abort())
@@ -61,10 +57,11 @@ if (!isDaemon) {
 }
 // Whatever a command waits for, be it only a timer, which keeps no process alive by itself: it ends when it has answered.
 const alive = setInterval(() => {}, 2 ** 30)
-const code = await main(typedArguments(process.argv.slice(2)), process.env, makeIo)
-clearInterval(alive)
-process.exitCode = code
-stdout.write('', (error) => {
-  if (error) cannotAnswer(error)
-  process.exit(code)
+void main(typedArguments(process.argv.slice(2)), process.env, makeIo).then((code) => {
+  clearInterval(alive)
+  process.exitCode = code
+  stdout.write('', (error) => {
+    if (error) cannotAnswer(error)
+    process.exit(code)
+  })
 })

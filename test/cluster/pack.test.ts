@@ -1,9 +1,10 @@
 // The package that `npm pack` makes, installed into an empty folder: the command, the library and its types work.
 // PACK_NODE names the Node that runs it (scripts/test-nodes.ts).
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
+import { build } from 'esbuild'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
 import { exited, root, run, spawn } from '../support/program.ts'
@@ -60,7 +61,7 @@ test('npx sepiola up reaches HEALTH_OK, serves its page and SFTP, and down ends 
   }
 }, 120_000)
 
-test('a program embeds a cluster', async () => {
+test('a program embeds a cluster, and its next run has the code that this one has compiled', async () => {
   writeFileSync(
     join(app, 'embed.mjs'),
     `import { Cluster } from 'sepiola'
@@ -73,7 +74,23 @@ test('a program embeds a cluster', async () => {
      await rados.close()
      await cluster.stop()`,
   )
-  expect(await must(node, ['embed.mjs'], app)).toBe('hello true\n')
+  const kept = join(dir, 'compiled')
+  const embed = async (): Promise<number[]> => {
+    const { stdout, stderr } = await run(node, ['embed.mjs'], { cwd: app, env: { NODE_COMPILE_CACHE: kept } })
+    expect(stdout, stderr).toBe('hello true\n')
+    return globSync(join(kept, 'compiled-sepiola-*', 'embedded-*')).map((file) => statSync(file).ino)
+  }
+  const first = await embed()
+  expect(first).toHaveLength(1)
+  // The second run could use all that the first has left.
+  expect(await embed()).toEqual(first)
+}, 60_000)
+
+test('a bundle of a program works without the files of the package', async () => {
+  const outfile = join(dir, 'bundle.mjs')
+  const contents = "import { Rados } from 'sepiola/librados'\nconsole.log(typeof Rados.connect)"
+  await build({ stdin: { contents, resolveDir: app }, outfile, bundle: true, platform: 'node', format: 'esm', logLevel: 'silent' })
+  expect(await must(node, [outfile], dir)).toBe('function\n')
 }, 60_000)
 
 test('CommonJS programs load it with require()', async () => {
@@ -121,7 +138,6 @@ test('every export resolves, with its types', async () => {
   const rooms = Object.entries(manifest.exports).filter((e): e is [string, { default: string; types: string }] => typeof e[1] !== 'string')
   expect(rooms.map(([, e]) => e.default).sort()).toEqual(
     Object.keys(entryPoints)
-      .filter((name) => name !== 'sepiola')
       .map((name) => `./dist/${name}.js`)
       .sort(),
   )

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
+import { LOADER_ENTRY, programEntry } from '../../scripts/build-entries.ts'
 import { labEntry, RUNTIME_ENTRY } from '../../scripts/build-lab.ts'
 import { PAGE_ENTRY } from '../../scripts/build-page.ts'
 
@@ -259,7 +260,6 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   'classic-level': ['src/env/node/'],
   '@opentelemetry/exporter-trace-otlp-proto': ['src/env/node/otlp.ts'],
   '@opentelemetry/resources': ['src/env/node/otlp.ts'],
-  pino: ['src/env/node/'],
   vitest: ['cluster/fixtures/vitest.ts'],
   '@grpc/grpc-js': ['src/mon/grpc/'],
   'fast-xml-parser': ['src/rgw/'],
@@ -614,7 +614,8 @@ describe('files', () => {
       reached.add(file)
       for (const i of file.startsWith('proto/generated/') ? importsOf(file) : local) if (i.from === file) visit(target(i))
     }
-    for (const entry of [...Object.values(entryPoints), PAGE_ENTRY, labEntry.source, RUNTIME_ENTRY]) visit(entry)
+    for (const entry of [...Object.values(entryPoints), LOADER_ENTRY, programEntry.source, PAGE_ENTRY, labEntry.source, RUNTIME_ENTRY])
+      visit(entry)
     expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
   })
   test(`none is longer than ${LINES_MAX} lines`, () => {
@@ -627,12 +628,16 @@ describe('files', () => {
   })
   test('package.json exports what the build makes', () => {
     const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
-      exports: Record<string, { require: string; default: string } | string>
+      exports: Record<string, Record<string, string> | string>
     }
-    const exported = Object.values(exports).flatMap((e) => (typeof e === 'string' ? [] : [e.require, e.default]))
-    const built = Object.keys(entryPoints)
-      .filter((name) => name !== 'sepiola')
-      .flatMap((name) => [`./dist/${name}.cjs`, `./dist/${name}.js`])
+    const exported = Object.values(exports).flatMap((e) =>
+      typeof e === 'string' ? [] : ['require', 'bun', 'deno', 'module', 'default'].map((condition) => e[condition]),
+    )
+    const built = Object.keys(entryPoints).flatMap((name) => [
+      `./dist/${name}.cjs`,
+      ...Array(3).fill(`./dist/chunks/${name}.js`),
+      `./dist/${name}.js`,
+    ])
     expect(exported.sort()).toEqual(built.sort())
   })
 })

@@ -2,7 +2,11 @@
 // same, and Node's own modules come compiled for the usual ones. Without them each process takes 60 ms longer to start.
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { KEEP_CODE } from './chunks/script.ts'
 import { thisRuntime } from './runtime.ts'
+
+/** For the next process, if this one found none kept. It counts once, and has to come before any flag is set. */
+export const keepCompiledCode = (): void => void (process as NodeJS.EventEmitter).emit(KEEP_CODE)
 
 /** The versions of V8 that are known to have the flags. V8 tells of one that it does not know on standard error, and has no way to ask. */
 const KNOWN_V8 = { from: 13.6, to: 14.6 }
@@ -12,6 +16,7 @@ const KNOWN_V8 = { from: 13.6, to: 14.6 }
  * versions may not be able to). With `growingPercent` heap and buffers may grow by so much of what was left of them, before it does.
  */
 export function countBuffers(growingPercent?: number): void {
+  keepCompiledCode()
   const v8 = Number.parseFloat(process.versions.v8)
   if (thisRuntime.name !== 'Node' || !(v8 >= KNOWN_V8.from && v8 <= KNOWN_V8.to)) return
   setFlagsFromString('--external-memory-accounted-in-global-limit')

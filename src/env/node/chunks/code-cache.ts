@@ -1,0 +1,92 @@
+// Keeps the code that V8 has compiled of chunks, for the next process of the same kind. Node's own cache is made as a file is loaded, when hardly a
+// function has been compiled; this one when they have run. A cache that is missing, damaged, or of other sources or settings only costs time.
+//
+// The file:  CRC-32 of the rest, length of the index (4 bytes each) | index, JSON: [chunk, CRC-32 of its source, length of its code][] | the codes
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { Script } from 'node:vm'
+import { crc32 } from 'node:zlib'
+import { removeOld } from './cache-folder.ts'
+import { asScript } from './script.ts'
+
+interface Code {
+  /** V8 itself compares only the length of the source, and does not check the code at all. */
+  readonly sourceSum: number
+  readonly bytes: Buffer
+}
+type Index = readonly (readonly [chunk: string, sourceSum: number, length: number])[]
+const HEAD_BYTES = 8
+
+function readCodes(path: string): Map<string, Code> {
+  const codes = new Map<string, Code>()
+  try {
+    const file = readFileSync(path)
+    if (file.readUInt32LE(0) !== crc32(file.subarray(4))) return codes
+    let at = HEAD_BYTES + file.readUInt32LE(4)
+    for (const [chunk, sourceSum, length] of JSON.parse(file.toString('utf8', HEAD_BYTES, at)) as Index) {
+      codes.set(chunk, { sourceSum, bytes: file.subarray(at, at + length) })
+      at += length
+    }
+  } catch {
+    // There is none yet.
+  }
+  return codes
+}
+
+function writeCodes(path: string, codes: readonly (readonly [string, Code])[]): void {
+  const index = Buffer.from(JSON.stringify(codes.map(([chunk, { sourceSum, bytes }]) => [chunk, sourceSum, bytes.length]) satisfies Index))
+  const file = Buffer.concat([Buffer.alloc(HEAD_BYTES), index, ...codes.map(([, { bytes }]) => bytes)])
+  file.writeUInt32LE(index.length, 4)
+  file.writeUInt32LE(crc32(file.subarray(4)), 0)
+  // Others of the kind write it at the same time.
+  const own = `${path}.${process.pid}.${process.hrtime.bigint()}`
+  try {
+    try {
+      writeFileSync(own, file, { mode: 0o600, flag: 'wx' })
+      renameSync(own, path)
+    } finally {
+      rmSync(own, { force: true })
+    }
+    removeOld(dirname(path))
+  } catch {
+    // The disk is full or read-only: the next process compiles again.
+  }
+}
+
+export class CodeCache {
+  /** undefined: it is not open, and chunks are compiled from their sources. */
+  #path: string | undefined
+  #codes = new Map<string, Code>()
+  readonly #compiled = new Map<string, { readonly sourceSum: number; readonly script: Script }>()
+  #hasMissed = false
+
+  open(path: string): void {
+    this.#path = path
+    this.#codes = readCodes(path)
+  }
+
+  /** @param url names it in stack traces. */
+  compile(chunk: string, url: string): Script {
+    const source = readFileSync(chunk)
+    const sourceSum = crc32(source)
+    const code = this.#codes.get(chunk)
+    const cachedData = code?.sourceSum === sourceSum ? code.bytes : undefined
+    const script = new Script(asScript(source.toString()), { filename: url, ...(cachedData && { cachedData }) })
+    if (this.#path === undefined) return script
+    if (!cachedData || script.cachedDataRejected) this.#hasMissed = true
+    this.#compiled.set(chunk, { sourceSum, script })
+    return script
+  }
+
+  /** Writes the file anew if it lacked a chunk, with all that has been compiled by now. */
+  close(): void {
+    if (this.#path !== undefined && this.#hasMissed) {
+      for (const [chunk, { sourceSum, script }] of this.#compiled) this.#codes.set(chunk, { sourceSum, bytes: script.createCachedData() })
+      const ofThisBuild = [...this.#codes].filter(([chunk]) => existsSync(chunk))
+      writeCodes(this.#path, ofThisBuild)
+    }
+    this.#path = undefined
+    this.#codes.clear()
+    this.#compiled.clear()
+  }
+}
