@@ -43,7 +43,7 @@ function serverArguments(dir: string, ports: Ports): string[] {
   ]
 }
 
-/** Watches one PUT with strace, for some versions take the setting `fsync` and sync nothing. */
+/** Watches one PUT with strace, for the S3 gateway of 4.18 ignores the setting `fsync`, which its filer obeys. */
 async function whatIsSynced(pid: number, s3: S3Keys): Promise<string> {
   const unknown = 'whether it does cannot be seen without strace'
   if (!(await hasProgram('strace'))) return unknown
@@ -62,7 +62,7 @@ async function whatIsSynced(pid: number, s3: S3Keys): Promise<string> {
     strace.kill('SIGINT')
     await closed
   }
-  const files = new Set([...seen.matchAll(/\(\d+<[^>]*(\.\w+)>/g)].map(([, kind]) => kind))
+  const files = new Set([...seen.matchAll(/\(\d+<[^>]*(\.dat|\.idx|\.log)>/g)].map(([, kind]) => kind))
   return files.size > 0
     ? `for a PUT it syncs its ${[...files].join(' and ')} (.dat holds the data, .idx its place, .log its name)`
     : 'for a PUT it syncs nothing all the same, and acknowledges what it has in memory'
