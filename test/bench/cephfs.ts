@@ -26,6 +26,7 @@ function fileWork(part: 'files' | 'large', rows: readonly string[]): Work {
   let turn = 0
   return {
     rows,
+    isHeavy: part === 'large',
     async run(side) {
       const program = await client(side)
       if (!program) return {}

@@ -46,10 +46,10 @@ async function besideCeph(peer: CephOptions | undefined): Promise<Figures> {
   if (warmUp.seconds > 0 && [...osdWorks, ...s3Works, ...stockWorks].some(isWanted)) {
     await rounds.onEach('warms up', async (side) => {
       const [own, stock] = [osdWorks.some(isWanted), stockWorks.some(isWanted)]
+      await warmGateway(side, warmUp)
       if (own) await warmOsds(side, warmUp)
       // Ceph's programs reach our OSDs through code of their own, which is all that is still cold after ours.
       if (stock && !(own && side === ceph)) await warmOsds(byCephPrograms(side), { ...warmUp, seconds: warmUp.seconds / (own ? 2 : 1) })
-      await warmGateway(side, warmUp)
     })
   }
   await rounds.measure([...osdWorks, ...s3Works, ...stockWorks].filter(isWanted))

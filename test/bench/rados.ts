@@ -41,6 +41,7 @@ function radosWork(size: '4k' | '64k' | '4m', inFlight: 1 | 16, client: 'rados' 
     inFlight === 1 ? latencyMs : size === '4m' ? mibPerSecond : opsPerSecond
   return {
     rows: [row('write'), ...(tellsCpu ? [cpuRow] : []), row('read')],
+    isHeavy: size === '4m',
     async run(cluster, { seconds, wanted, keepSmall }) {
       const side = client === 'stock' ? byCephPrograms(cluster) : cluster
       const duration = size === '4m' ? Math.min(seconds, LARGE_SECONDS_MAX) : seconds

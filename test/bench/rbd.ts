@@ -39,6 +39,7 @@ async function measure(side: Side, image: string, { row, type, bytes, total }: L
 
 export const rbdWork: Work = {
   rows: [writeAll, ...others].map(({ row }) => row),
+  isHeavy: true,
   async run(side, { seconds, wanted }) {
     const pools = JSON.parse(await tool(side, 'ceph', 'osd', 'pool', 'ls', '--format', 'json')) as string[]
     if (!pools.includes('rbd')) await tool(side, 'ceph', 'osd', 'pool', 'create', 'rbd', '32')

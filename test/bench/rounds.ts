@@ -37,7 +37,7 @@ export class Rounds<S extends Server> {
   /** What fails is told, and the rest goes on. */
   async measure(works: readonly Work<S>[], sides = this.#sides): Promise<void> {
     const { rounds, note } = this.#options
-    for (const work of works)
+    for (const work of works.toSorted((a, b) => Number(a.isHeavy ?? false) - Number(b.isHeavy ?? false)))
       for (let round = 1; round <= Math.min(rounds, work.roundsMax ?? rounds); round++)
         for (const side of this.#inOrder(sides))
           await this.#turn(work, side, round).catch((error) => note(`${side.name} ${work.rows[0]}: ${error}`))

@@ -73,6 +73,7 @@ function s3Work(size: '4k' | '1m' | '8m', keysMax: number): Work<Server> {
   let turn = 0
   return {
     rows: [...rowsOf('put'), ...rowsOf('get')],
+    isHeavy: size !== '4k',
     async run(side, { seconds, wanted, keepSmall }) {
       if (!side.s3) return {}
       const target = side.s3

@@ -12,10 +12,10 @@ export async function warmOsds(side: Side, { seconds, keepSmall }: WorkOptions):
   if (!keepSmall) await cleanUp(side)
 }
 
-/** PUTs and GETs of the sizes that are wanted. Small objects get most of the time, for their cost is code. */
+/** PUTs and GETs of the sizes that are wanted. Small objects come last and get most of the time, for their cost is code. */
 export async function warmGateway(side: Server, options: WorkOptions): Promise<void> {
-  const works = s3Works.filter(({ rows }) => rows.some(options.wanted))
-  const shares = works.map((work) => (work === s3Works[0] ? 4 : 1))
+  const works = s3Works.filter(({ rows }) => rows.some(options.wanted)).toReversed()
+  const shares = works.map(({ isHeavy }) => (isHeavy ? 1 : 4))
   const all = shares.reduce((sum, share) => sum + share, 0)
   for (const [i, work] of works.entries()) {
     const loads = work.rows.some((row) => row.includes('-get') && options.wanted(row)) ? 2 : 1

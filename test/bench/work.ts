@@ -15,6 +15,8 @@ export interface Figure {
 export interface Work<S extends Server = Side> {
   /** Names of rows. */
   readonly rows: readonly string[]
+  /** Writes gigabytes. A disk may be slow for a while afterwards, so it is done after all that does not. */
+  readonly isHeavy?: boolean
   /** For what takes minutes. */
   readonly roundsMax?: number
   /** Figures by row, of those that are `wanted`; others may come too. None where it cannot be measured on that side. */

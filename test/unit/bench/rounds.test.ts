@@ -29,6 +29,13 @@ test('the side that worked last begins the next round, and only wanted rows are 
   expect([...rounds.figures]).toEqual([['a', { sepiola: [{ value: 2 }, { value: 7 }], peer: [{ value: 4 }, { value: 5 }] }]])
 })
 
+test('work that writes gigabytes comes last', async () => {
+  const { events, ours, work, rounds } = twoSides(1)
+  const heavy: Work<Server> = { rows: ['a'], isHeavy: true, run: async () => ({ a: { value: events.push('heavy') } }) }
+  await rounds.measure([heavy, work], [ours])
+  expect(events).toEqual(['wake sepiola', 'sepiola', 'heavy'])
+})
+
 test('a peer is not woken for work that is ours alone', async () => {
   const { events, ours, work, rounds } = twoSides(2)
   await rounds.measure([work], [ours])
