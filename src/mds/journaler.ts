@@ -18,6 +18,8 @@ import { Corrupt } from './core/records.ts'
 /** Events of one append, in bytes, unless one alone is larger. */
 const BATCH_BYTES = 1 << 20
 const RETRY_MS = 500
+/** Appends begin on a block of the OSDs' stores, which then need not read its old bytes. */
+const BLOCK_BYTES = 4096
 
 interface Batch {
   readonly firstSeq: number
@@ -44,6 +46,8 @@ export class Journaler {
   #header: JournalHeader
   #queue: { seq: number; event: Uint8Array }[] = []
   #writing = false
+  /** The journal's last bytes, back to where their block begins, or to where this holder began. They are written again with the next append. */
+  #tail: Uint8Array = new Uint8Array(0)
   #stopped = false
   /** Batches that are not expired, oldest first. */
   #batches: Batch[] = []
@@ -183,7 +187,11 @@ export class Journaler {
       const position = writePos + done
       const offset = position % objectSize
       const length = Math.min(frame.byteLength - done, objectSize - offset)
-      await this.#persist(() => this.#io.write(journalOid(Math.floor(position / objectSize)), frame.subarray(done, done + length), offset))
+      const bytes = joinChunks([this.#tail, frame.subarray(done, done + length)])
+      const from = offset - this.#tail.byteLength
+      await this.#persist(() => this.#io.write(journalOid(Math.floor(position / objectSize)), bytes, from))
+      const inBlock = ((offset + length) % objectSize) % BLOCK_BYTES
+      this.#tail = bytes.subarray(Math.max(0, bytes.byteLength - inBlock))
       done += length
     }
   }

@@ -114,6 +114,8 @@ export class ObjectMap {
       try {
         await this.#io.operate(this.#oid, (op) => {
           op.assertExists()
+          // A map of one block goes whole: so an OSD need not read the old bytes around it and around its checksum.
+          if (states.blocks === 1) return void op.write(encode(storedObjectMap, states), 0)
           for (const block of blocks) {
             const bytes = states.block(block).slice()
             op.write(bytes, HEADER_BYTES + block * BLOCK_BYTES)

@@ -1,7 +1,9 @@
 // Images as their users see them, on pools in memory.
+
 import { expect, test } from 'vitest'
 import { mapExtent, objectBytes, objectCount, objectToFile } from '../../../src/librados/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
+import { loadStates } from '../../../src/rbd/records/object-map.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 
 const MiB = 1 << 20
@@ -115,6 +117,15 @@ test('a fresh image of 10 TiB takes next to nothing and opens at once', async ()
   await image.discard(0, image.size)
   expect(await image.read(5 * 2 ** 40, 100)).toEqual(new Uint8Array(100))
   expect(rados.reads + rados.writes - before).toBeLessThan(60)
+})
+
+test.each([64, 70_000])('the object map of an image of %i objects is stored as it was changed', async (objects) => {
+  const { io } = await pool()
+  await RBD.create(io, 'image', objects * 2 ** 22)
+  await using image = await Image.open(io, 'image')
+  const written = [0, 5, objects - 1]
+  await Promise.all(written.map((objectNo) => image.write(objectNo * 2 ** 22, bytes(10, 1))))
+  expect([...(await loadStates(io, `rbd_object_map.${image.id}`)).existing()]).toEqual(written)
 })
 
 test('flattening a clone changes nothing that a diff would tell', async () => {
