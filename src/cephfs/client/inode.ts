@@ -78,6 +78,8 @@ export class Inode {
   rdev = 0
   size = 0
   maxSize = 0
+  /** The `maxSize` beyond which room was last asked for ahead of need. */
+  askedBeyond = 0
   mtime: Time = ZERO_TIME
   ctime: Time = ZERO_TIME
   atime: Time = ZERO_TIME

@@ -19,6 +19,8 @@ const MORTALS = 2
 const MORTAL_NAMES = 6
 const MORTAL_MS_MAX = 3000
 const MORTAL_PAUSE_MS_MAX = 60
+/** The first has a writer ask for more room ahead; the second lies in that room. */
+const FAR_OFFSETS = [40 << 20, 100 << 20]
 const SUCCESSION_MS_MAX = 400
 /** In some runs the first metadata server lives until it has written back what it had journaled. */
 const FIRST_LIFE_MS = 12_000
@@ -83,6 +85,7 @@ export async function runFileSystemSeed(
     await hammering.verify(await mount(`client.fs${CLIENTS}`))
     await lockers.verify(first)
     for (const [path, data] of synced) if (!(await first.readFile(path)).equals(data)) throw new Error(`${path} is not what was synced`)
+    for (const [path, size] of syncedSizes) if ((await first.stat(path)).size < size) throw new Error(`${path} is shorter than was synced`)
     for (const name of await first.readdir('/')) await first.rm(`/${name}`, { recursive: true })
     verified = true
     const io = await (connections.get('client.fs0') as Rados).openPool(DATA_POOL)
@@ -96,6 +99,16 @@ export async function runFileSystemSeed(
   const firstDeathMs = new SimRandom(seed, 'first life').below(4) === 0 ? world.nowMs + FIRST_LIFE_MS : 0
   /** Clients that die in the middle of their work, some of them with the metadata server: what they had synced stays. */
   const synced = new Map<string, Buffer>()
+  const syncedSizes = new Map<string, number>()
+  const writeFar = async (fs: FileSystem, path: string): Promise<void> => {
+    const handle = await fs.open(path, 'w')
+    for (const offset of FAR_OFFSETS) {
+      await handle.write('x', offset)
+      await handle.sync()
+      syncedSizes.set(path, offset + 1)
+    }
+    // It stays open, so that its size dies with the client.
+  }
   const mortals = async (): Promise<void> => {
     const fate = new SimRandom(seed, 'mortals')
     for (let n = 0; n < MORTALS && !lanes.over; n++) {
@@ -103,7 +116,9 @@ export async function runFileSystemSeed(
       const work = async (): Promise<void> => {
         const fs = await mount(process)
         const names = new SimRandom(seed, process)
+        const far = new SimRandom(seed, `far ${process}`)
         for (let i = 0; ; i++) {
+          if (far.below(16) === 0) await writeFar(fs, `/mortal${n}.far${i}`)
           await world.sleep(fate.float() * MORTAL_PAUSE_MS_MAX)
           // Most of the names have been others' before, and some are in a directory that is as new.
           const dir = names.below(4) === 0 ? `/mortal${n}.dir${i}` : ''

@@ -8,8 +8,10 @@ import { timeOfMs } from '../time.ts'
 
 /** Changes of size and times reach the MDS within this time anyway. */
 const FLUSH_MS = 5000
-/** Closed files are told of together. */
-const CLOSE_MS = 10
+/** Closed files are told of together, about once for each append to the MDS's journal. Whoever needs one sooner has its caps revoked. */
+const CLOSE_MS = 50
+/** A writer so near the end of its room, and in its second half, asks for more: the MDS journals that behind all the data that is under way. */
+const ROOM_AHEAD_BYTES = 128 << 20
 /** Who may change data loses only together with these. */
 const FILE_CAPS = READER_CAPS | WRITER_CAPS
 export const WRITE_CAPS = Cap.fileWr | Cap.fileExcl | Cap.fileBuffer
@@ -41,6 +43,13 @@ export class CapUpdates {
     inode.ctime = laterTime(inode.ctime, now)
     inode.dirty |= Cap.fileWr
     this.#dirty.add(inode)
+    const { maxSize } = inode
+    const isNear = maxSize - end < Math.min(maxSize / 2, ROOM_AHEAD_BYTES)
+    // Under a quota room is given by need.
+    if (isNear && inode.askedBeyond !== maxSize && inode.quotaIno === 0 && !inode.revoke) {
+      inode.askedBeyond = maxSize
+      this.update(inode, false, maxSize + 1)
+    }
   }
 
   /** Sends what is dirty, unless a revoke is about to carry it. */
@@ -83,8 +92,8 @@ export class CapUpdates {
 
   // --- telling ---
 
-  /** Tells the MDS what is held, wanted and dirty. False: there is no session to tell it in; a reconnect will. */
-  update(inode: Inode, isAwaited = false): boolean {
+  /** Tells the MDS what is held, wanted and dirty, and how far it is to let us write. False: there is no session to tell it in; a reconnect will. */
+  update(inode: Inode, isAwaited = false, room = 0): boolean {
     const session = this.#session()
     if (inode.capId === 0 || !session.isOpen) return false
     const { revoke, dirty, size, mtime, atime, truncateSeq, timeWarpSeq } = inode
@@ -112,7 +121,7 @@ export class CapUpdates {
       truncateSeq,
       timeWarpSeq,
       sync: isAwaited,
-      maxSize: inode.waiters.reduce((most, { maxSize }) => Math.max(most, maxSize), 0),
+      maxSize: inode.waiters.reduce((most, { maxSize }) => Math.max(most, maxSize), room),
     } satisfies pb.ClientCaps.$Properties)
     return true
   }

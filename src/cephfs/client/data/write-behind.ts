@@ -7,7 +7,7 @@ import type { Inode } from '../inode.ts'
 const WRITE_BYTES_MIN = 64 << 10
 const WRITE_BYTES_MAX = 4 << 20
 /** Bytes of a mount that are under way behind their calls, and so are held in memory twice. */
-const BEHIND_BYTES_MAX = 32 << 20
+const BEHIND_BYTES_MAX = 64 << 20
 const SPARE_MAX = BEHIND_BYTES_MAX / WRITE_BYTES_MAX
 
 interface Write {

@@ -43,6 +43,26 @@ test.each([1, 2, 3])('two clients and a model agree on every byte: seed %i', asy
   await mds.stop()
 })
 
+test('a writer near the end of its room gets more before it needs it, and then does not wait for the journal', async () => {
+  const mds = await MdsHarness.create()
+  const fs = await FileSystem.mountOn(mds.port())
+  const handle = await fs.open('/f', 'w')
+  const { ino } = await handle.stat()
+  await handle.write('near', 40 << 20)
+  await mds.until(() => (mds.core.cache.peek(ino)?.data.maxSize ?? 0) > 100 << 20)
+  await mds.safe()
+  const { memory } = mds.life as NonNullable<MdsHarness['life']>
+  memory.delay = () => new Promise(() => {})
+  await handle.write('beyond', 80 << 20)
+  // Neither the client nor the MDS lives to tell the size: it is found within the room that was journaled.
+  mds.end('client.admin', 'seen')
+  await mds.restart()
+  await using other = await FileSystem.mountOn(mds.port('client.b'))
+  expect((await other.stat('/f')).size).toBe((80 << 20) + 6)
+  expect(mds.failures).toEqual([])
+  await mds.stop()
+})
+
 test('a write that fails behind its call fails the next sync, or the close', async () => {
   const mds = await MdsHarness.create()
   const port = mds.port()
