@@ -7,7 +7,7 @@ import { type Mds, startMds } from '../../src/mds/mod.ts'
 import { type Monitor, mkfsMonitor, startMonitor } from '../../src/mon/mod.ts'
 import { formatKeyring, generateKey, type KeyringEntry } from '../../src/msg/mod.ts'
 import { mkfsOsd, type Osd, startOsd } from '../../src/osd/mod.ts'
-import { MemoryDisk } from '../../src/store/mod.ts'
+import { logPlace, MemoryDisk } from '../../src/store/mod.ts'
 
 export interface SimClusterOptions {
   readonly seed: number
@@ -198,6 +198,10 @@ export class SimCluster {
     this.#disks[id] = new MemoryDisk()
     const uuid = `5e91a000-0000-4000-8000-${String(++this.#replaced).padStart(11, '0')}${id}`
     return uuid
+  }
+  /** Where block stores have their logs. */
+  get logPlace(): { from: number; to: number } {
+    return logPlace(this.#options.logBytes)
   }
   /** Makes the data of an OSD whose disk is empty, while the others run. */
   async mkfsOsd(id: number, uuid: string): Promise<void> {

@@ -4113,6 +4113,7 @@ export namespace sepiola {
     logTail?: Eversion.$Properties | null
     rolledTo?: Eversion.$Properties | null
     logKeys: number
+    answersFrom?: Eversion.$Properties | null
     constructor(properties?: PgFastInfo.$Properties)
     static encode(message: PgFastInfo.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -4128,6 +4129,7 @@ export namespace sepiola {
       logTail?: Eversion.$Properties | null
       rolledTo?: Eversion.$Properties | null
       logKeys?: number | null
+      answersFrom?: Eversion.$Properties | null
     }
   }
   class PgLogEntry {
@@ -4180,6 +4182,20 @@ export namespace sepiola {
       userVersion?: number | null
       returnCode?: number | null
       outputs?: Uint8Array | null
+    }
+  }
+  class PgLogSegment {
+    entries: PgLogEntry.$Properties[]
+    dups: PgLogDup.$Properties[]
+    constructor(properties?: PgLogSegment.$Properties)
+    static encode(message: PgLogSegment.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): PgLogSegment
+  }
+  namespace PgLogSegment {
+    interface $Properties {
+      entries?: PgLogEntry.$Properties[] | null
+      dups?: PgLogDup.$Properties[] | null
     }
   }
   class PgMissingItem {
@@ -4446,6 +4462,9 @@ export namespace sepiola {
     value: Uint8Array
     oid?: ObjectId.$Properties | null
     to?: ObjectId.$Properties | null
+    cid?: string | null
+    toCid: string
+    toOffset: number
     constructor(properties?: StoreChange.$Properties)
     static encode(message: StoreChange.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -4464,6 +4483,9 @@ export namespace sepiola {
       value?: Uint8Array | null
       oid?: ObjectId.$Properties | null
       to?: ObjectId.$Properties | null
+      cid?: string | null
+      toCid?: string | null
+      toOffset?: number | null
     }
   }
   class RepOp {
@@ -4478,6 +4500,7 @@ export namespace sepiola {
     before: PgLogEntry.$Properties[]
     purgedSnaps: number[]
     traceparent: string
+    replyWithOthers: boolean
     logOnly: boolean
     constructor(properties?: RepOp.$Properties)
     static encode(message: RepOp.$Properties): Uint8Array
@@ -4497,6 +4520,7 @@ export namespace sepiola {
       before?: PgLogEntry.$Properties[] | null
       purgedSnaps?: number[] | null
       traceparent?: string | null
+      replyWithOthers?: boolean | null
       logOnly?: boolean | null
     }
   }
@@ -4570,6 +4594,7 @@ export namespace sepiola {
     version?: Eversion.$Properties | null
     result: number
     roomBytes?: number | null
+    more: RepOpReply.$Properties[]
     constructor(properties?: RepOpReply.$Properties)
     static encode(message: RepOpReply.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -4582,6 +4607,7 @@ export namespace sepiola {
       version?: Eversion.$Properties | null
       result?: number | null
       roomBytes?: number | null
+      more?: RepOpReply.$Properties[] | null
     }
   }
   class PgPull {
@@ -5683,6 +5709,7 @@ export namespace sepiola {
     blockBytes: number
     sizeBytes: number
     logBytes: number
+    logStart: number
     constructor(properties?: StoreSuperblock.$Properties)
     static encode(message: StoreSuperblock.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5696,6 +5723,7 @@ export namespace sepiola {
       blockBytes?: number | null
       sizeBytes?: number | null
       logBytes?: number | null
+      logStart?: number | null
     }
   }
   class StoreStats {
@@ -5716,6 +5744,9 @@ export namespace sepiola {
   }
   class StoreCheckpoint {
     seq: number
+    ranges: Uint8Array[]
+    whole: number
+    oldLogDone: boolean
     constructor(properties?: StoreCheckpoint.$Properties)
     static encode(message: StoreCheckpoint.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5724,6 +5755,65 @@ export namespace sepiola {
   namespace StoreCheckpoint {
     interface $Properties {
       seq?: number | null
+      ranges?: Uint8Array[] | null
+      whole?: number | null
+      oldLogDone?: boolean | null
+    }
+  }
+  class StoreRecord {
+    cid: string
+    oid?: ObjectId.$Properties | null
+    travelled: Uint8Array
+    changes: StoreChange.$Properties[]
+    spans: StoreSpan.$Properties[]
+    spilled?: StoreSpan.$Properties | null
+    constructor(properties?: StoreRecord.$Properties)
+    static encode(message: StoreRecord.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): StoreRecord
+  }
+  namespace StoreRecord {
+    interface $Properties {
+      cid?: string | null
+      oid?: ObjectId.$Properties | null
+      travelled?: Uint8Array | null
+      changes?: StoreChange.$Properties[] | null
+      spans?: StoreSpan.$Properties[] | null
+      spilled?: StoreSpan.$Properties | null
+    }
+  }
+  class StoreTravelled {
+    changes: StoreChange.$Properties[]
+    constructor(properties?: StoreTravelled.$Properties)
+    static encode(message: StoreTravelled.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): StoreTravelled
+  }
+  namespace StoreTravelled {
+    interface $Properties {
+      changes?: StoreChange.$Properties[] | null
+    }
+  }
+  class StoreSpan {
+    op: number
+    first: number
+    end: number
+    sums: number[]
+    runs: number[]
+    damaged: number[]
+    constructor(properties?: StoreSpan.$Properties)
+    static encode(message: StoreSpan.$Properties): Uint8Array
+    /** @throws RangeError for what is no such message. */
+    static decode(bytes: Uint8Array): StoreSpan
+  }
+  namespace StoreSpan {
+    interface $Properties {
+      op?: number | null
+      first?: number | null
+      end?: number | null
+      sums?: number[] | null
+      runs?: number[] | null
+      damaged?: number[] | null
     }
   }
   class StoreCollection {
@@ -5774,7 +5864,7 @@ export namespace sepiola {
   }
   class StoreExtents {
     runs: number[]
-    checksums: Uint8Array
+    checksums: number[]
     constructor(properties?: StoreExtents.$Properties)
     static encode(message: StoreExtents.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5783,7 +5873,7 @@ export namespace sepiola {
   namespace StoreExtents {
     interface $Properties {
       runs?: number[] | null
-      checksums?: Uint8Array | null
+      checksums?: number[] | null
     }
   }
   class StoreOnode {

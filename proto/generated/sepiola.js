@@ -8934,6 +8934,7 @@ class PgFastInfo {
     this.objects = 0
     this.bytes = 0
     this.logTail = null
+    this.answersFrom = null
     this.rolledTo = null
     this.logKeys = 0
     if (m !== undefined) w.assign(this, m)
@@ -8955,6 +8956,8 @@ function writePgFastInfo(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
   v = m.logTail
   if (v != null) { b[p++] = 50; s = p++; p = writeEversion(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.answersFrom
+  if (v != null) { b[p++] = 58; s = p++; p = writeEversion(v, b, p); p = w.writeLength(b, s, p) }
   v = m.rolledTo
   if (v != null) { b[p++] = 114; s = p++; p = writeEversion(v, b, p); p = w.writeLength(b, s, p) }
   v = m.logKeys
@@ -8974,6 +8977,7 @@ function readPgFastInfo(b, p, to) {
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.objects = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.bytes = v; continue
       case 50: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.logTail = v; continue
+      case 58: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.answersFrom = v; continue
       case 114: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.rolledTo = v; continue
       case 120: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.logKeys = v; continue
     }
@@ -9088,6 +9092,36 @@ function readPgLogDup(b, p, to) {
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.userVersion = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.returnCode = v; continue
       case 42: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.outputs = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class PgLogSegment {
+  constructor(m) {
+    this.entries = w.NONE
+    this.dups = w.NONE
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writePgLogSegment, m) }
+  static decode(b) { return w.decode(readPgLogSegment, b) }
+}
+function writePgLogSegment(m, b, p) {
+  let v, s
+  { const list = m.entries; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 10; s = p++; p = writePgLogEntry(v, b, p); p = w.writeLength(b, s, p) } }
+  { const list = m.dups; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 18; s = p++; p = writePgLogDup(v, b, p); p = w.writeLength(b, s, p) } }
+  return p
+}
+function readPgLogSegment(b, p, to) {
+  const m = new PgLogSegment()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = readPgLogEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readPgLogDup(b, w.readTo, e); p = e; if (m.dups === w.NONE) m.dups = [v]; else m.dups.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9657,6 +9691,9 @@ class StoreChange {
     this.value = w.NO_BYTES
     this.oid = null
     this.to = null
+    this.cid = null
+    this.toCid = ''
+    this.toOffset = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeStoreChange, m) }
@@ -9684,6 +9721,12 @@ function writeStoreChange(m, b, p) {
   if (v != null) { b[p++] = 82; s = p++; p = writeObjectId(v, b, p); p = w.writeLength(b, s, p) }
   v = m.to
   if (v != null) { b[p++] = 90; s = p++; p = writeObjectId(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.cid
+  if (v != null) { b[p++] = 98; p = w.writeText(b, p, v) }
+  v = m.toCid
+  if (v != null && v !== '') { b[p++] = 106; p = w.writeText(b, p, v) }
+  v = m.toOffset
+  if (v != null && v !== 0) { b[p++] = 112; p = w.writeU64(b, p, v) }
   return p
 }
 function readStoreChange(b, p, to) {
@@ -9704,6 +9747,9 @@ function readStoreChange(b, p, to) {
       case 74: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.value = v; continue
       case 82: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.oid = v; continue
       case 90: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.to = v; continue
+      case 98: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.cid = v; continue
+      case 106: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.toCid = v; continue
+      case 112: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.toOffset = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9724,6 +9770,7 @@ class RepOp {
     this.purgedSnaps = w.NONE
     this.logOnly = false
     this.traceparent = ''
+    this.replyWithOthers = false
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRepOp, m) }
@@ -9752,6 +9799,8 @@ function writeRepOp(m, b, p) {
   if (v != null && v !== false) { b[p++] = 120; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.traceparent
   if (v != null && v !== '') { b[p++] = 130; b[p++] = 1; p = w.writeText(b, p, v) }
+  v = m.replyWithOthers
+  if (v != null && v !== false) { b[p++] = 136; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
 }
 function readRepOp(b, p, to) {
@@ -9774,6 +9823,7 @@ function readRepOp(b, p, to) {
       case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v) } w.checkEnd(p, end); continue }
       case 120: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.logOnly = v; continue
       case 130: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.traceparent = v; continue
+      case 136: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.replyWithOthers = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9926,6 +9976,7 @@ class RepOpReply {
     this.version = null
     this.result = 0
     this.roomBytes = null
+    this.more = w.NONE
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRepOpReply, m) }
@@ -9943,6 +9994,7 @@ function writeRepOpReply(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 32; p = w.writeS32(b, p, v) }
   v = m.roomBytes
   if (v != null) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  { const list = m.more; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 50; s = p++; p = writeRepOpReply(v, b, p); p = w.writeLength(b, s, p) } }
   return p
 }
 function readRepOpReply(b, p, to) {
@@ -9957,6 +10009,7 @@ function readRepOpReply(b, p, to) {
       case 26: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.version = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.roomBytes = v; continue
+      case 50: e = w.readEnd(b, p, to); v = readRepOpReply(b, w.readTo, e); p = e; if (m.more === w.NONE) m.more = [v]; else m.more.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12313,6 +12366,7 @@ class StoreSuperblock {
     this.blockBytes = 0
     this.sizeBytes = 0
     this.logBytes = 0
+    this.logStart = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeStoreSuperblock, m) }
@@ -12332,6 +12386,8 @@ function writeStoreSuperblock(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
   v = m.logBytes
   if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  v = m.logStart
+  if (v != null && v !== 0) { b[p++] = 56; p = w.writeU32(b, p, v) }
   return p
 }
 function readStoreSuperblock(b, p, to) {
@@ -12347,6 +12403,7 @@ function readStoreSuperblock(b, p, to) {
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.blockBytes = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.sizeBytes = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.logBytes = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.logStart = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12392,25 +12449,157 @@ function readStoreStats(b, p, to) {
 class StoreCheckpoint {
   constructor(m) {
     this.seq = 0
+    this.ranges = w.NONE
+    this.whole = 0
+    this.oldLogDone = false
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeStoreCheckpoint, m) }
   static decode(b) { return w.decode(readStoreCheckpoint, b) }
 }
 function writeStoreCheckpoint(m, b, p) {
-  let v
+  let v, s
   v = m.seq
   if (v != null && v !== 0) { b[p++] = 8; p = w.writeU64(b, p, v) }
+  { const list = m.ranges; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 18; p = w.writeBytes(b, p, v) } }
+  v = m.whole
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  v = m.oldLogDone
+  if (v != null && v !== false) { b[p++] = 32; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
 }
 function readStoreCheckpoint(b, p, to) {
   const m = new StoreCheckpoint()
-  let v
+  let v, e
   while (p < to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.seq = v; continue
+      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; if (m.ranges === w.NONE) m.ranges = [v]; else m.ranges.push(v); continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.whole = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.oldLogDone = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class StoreRecord {
+  constructor(m) {
+    this.cid = ''
+    this.oid = null
+    this.travelled = w.NO_BYTES
+    this.changes = w.NONE
+    this.spans = w.NONE
+    this.spilled = null
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeStoreRecord, m) }
+  static decode(b) { return w.decode(readStoreRecord, b) }
+}
+function writeStoreRecord(m, b, p) {
+  let v, s
+  v = m.cid
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.oid
+  if (v != null) { b[p++] = 18; s = p++; p = writeObjectId(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.travelled
+  if (v != null && v.length > 0) { b[p++] = 26; p = w.writeBytes(b, p, v) }
+  { const list = m.changes; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 34; s = p++; p = writeStoreChange(v, b, p); p = w.writeLength(b, s, p) } }
+  { const list = m.spans; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 42; s = p++; p = writeStoreSpan(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.spilled
+  if (v != null) { b[p++] = 50; s = p++; p = writeStoreSpan(v, b, p); p = w.writeLength(b, s, p) }
+  return p
+}
+function readStoreRecord(b, p, to) {
+  const m = new StoreRecord()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.cid = v; continue
+      case 18: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.oid = v; continue
+      case 26: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.travelled = v; continue
+      case 34: e = w.readEnd(b, p, to); v = readStoreChange(b, w.readTo, e); p = e; if (m.changes === w.NONE) m.changes = [v]; else m.changes.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = readStoreSpan(b, w.readTo, e); p = e; if (m.spans === w.NONE) m.spans = [v]; else m.spans.push(v); continue
+      case 50: e = w.readEnd(b, p, to); v = readStoreSpan(b, w.readTo, e); p = e; m.spilled = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class StoreTravelled {
+  constructor(m) {
+    this.changes = w.NONE
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeStoreTravelled, m) }
+  static decode(b) { return w.decode(readStoreTravelled, b) }
+}
+function writeStoreTravelled(m, b, p) {
+  let v, s
+  { const list = m.changes; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 34; s = p++; p = writeStoreChange(v, b, p); p = w.writeLength(b, s, p) } }
+  return p
+}
+function readStoreTravelled(b, p, to) {
+  const m = new StoreTravelled()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 34: e = w.readEnd(b, p, to); v = readStoreChange(b, w.readTo, e); p = e; if (m.changes === w.NONE) m.changes = [v]; else m.changes.push(v); continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class StoreSpan {
+  constructor(m) {
+    this.op = 0
+    this.first = 0
+    this.end = 0
+    this.sums = w.NONE
+    this.runs = w.NONE
+    this.damaged = w.NONE
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeStoreSpan, m) }
+  static decode(b) { return w.decode(readStoreSpan, b) }
+}
+function writeStoreSpan(m, b, p) {
+  let v, s
+  v = m.op
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.first
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.end
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  { const list = m.sums; if (list != null && list.length > 0) { b[p++] = 34; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeFixed32(b, p, v) } p = w.writeLength(b, s, p) } }
+  { const list = m.runs; if (list != null && list.length > 0) { b[p++] = 42; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU32(b, p, v) } p = w.writeLength(b, s, p) } }
+  { const list = m.damaged; if (list != null && list.length > 0) { b[p++] = 50; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU32(b, p, v) } p = w.writeLength(b, s, p) } }
+  return p
+}
+function readStoreSpan(b, p, to) {
+  const m = new StoreSpan()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.op = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.first = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.end = v; continue
+      case 37: v = w.readFixed32(b, p); p += 4; if (m.sums === w.NONE) m.sums = [v]; else m.sums.push(v); continue
+      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = w.readFixed32(b, p); p += 4; if (m.sums === w.NONE) m.sums = [v]; else m.sums.push(v) } w.checkEnd(p, end); continue }
+      case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v); continue
+      case 42: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v) } w.checkEnd(p, end); continue }
+      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v); continue
+      case 50: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -12523,7 +12712,7 @@ function readStoreAttr(b, p, to) {
 class StoreExtents {
   constructor(m) {
     this.runs = w.NONE
-    this.checksums = w.NO_BYTES
+    this.checksums = w.NONE
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeStoreExtents, m) }
@@ -12532,8 +12721,7 @@ class StoreExtents {
 function writeStoreExtents(m, b, p) {
   let v, s
   { const list = m.runs; if (list != null && list.length > 0) { b[p++] = 10; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU32(b, p, v) } p = w.writeLength(b, s, p) } }
-  v = m.checksums
-  if (v != null && v.length > 0) { b[p++] = 18; p = w.writeBytes(b, p, v) }
+  { const list = m.checksums; if (list != null && list.length > 0) { b[p++] = 18; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeFixed32(b, p, v) } p = w.writeLength(b, s, p) } }
   return p
 }
 function readStoreExtents(b, p, to) {
@@ -12545,7 +12733,8 @@ function readStoreExtents(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v); continue
       case 10: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v) } w.checkEnd(p, end); continue }
-      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.checksums = v; continue
+      case 21: v = w.readFixed32(b, p); p += 4; if (m.checksums === w.NONE) m.checksums = [v]; else m.checksums.push(v); continue
+      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = w.readFixed32(b, p); p += 4; if (m.checksums === w.NONE) m.checksums = [v]; else m.checksums.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -12653,4 +12842,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwSwiftItem, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwSwiftItem, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

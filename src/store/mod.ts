@@ -1,8 +1,9 @@
 // The object store: the contract (types.ts), MemoryStore for simulation and ephemeral clusters, BlockStore for disks.
 export { type FsckError, type FsckKind, type FsckReport, fsckBlockStore } from './block/fsck.ts'
-export type { StoreTunables } from './block/layout.ts'
+export { logPlace, type StoreTunables } from './block/layout.ts'
 export { type MkfsOptions, mkfsBlockStore } from './block/mkfs.ts'
 export { BlockStore, type BlockStoreOptions, openBlockStore } from './block/store.ts'
+export { type Change, changesFromPb, changesToPb, pairsFromPb, pairsToPb, toStoreOps } from './changes.ts'
 export { Damage, isLostCollection } from './damage.ts'
 export { type DiskImage, MemoryDisk } from './memory/disk.ts'
 export { MemoryStore, type MemoryStoreOptions } from './memory/store.ts'

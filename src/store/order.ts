@@ -61,8 +61,14 @@ function checkRange(offset: number, length: number): void {
     throw new SepiolaError('EFBIG', `an object may have ${maxObjectBytes} bytes, not ${offset + length}`)
 }
 
-function checkOp(op: StoreOp): void {
-  checkText(op.cid, maxCollectionIdBytes, 'collection id')
+function checkAttr(value: Uint8Array, name: string): void {
+  checkText(name, maxAttrNameBytes, 'attribute name')
+  if (value.byteLength > maxAttrValueBytes) throw new SepiolaError('E2BIG', `attribute ${name} is longer than ${maxAttrValueBytes} bytes`)
+}
+
+/** @param before the op before it, which mostly is about the same object. */
+function checkOp(op: StoreOp, before: StoreOp | undefined): void {
+  if (!before || op.cid !== before.cid) checkText(op.cid, maxCollectionIdBytes, 'collection id')
   if (op.op === 'createCollection' || op.op === 'removeCollection') return
   if (op.op === 'splitCollection' || op.op === 'mergeCollection') {
     checkText(op.to, maxCollectionIdBytes, 'collection id')
@@ -72,7 +78,7 @@ function checkOp(op: StoreOp): void {
     }
     return
   }
-  checkObject(op.oid)
+  if (!before || !('oid' in before) || op.oid !== before.oid) checkObject(op.oid)
   switch (op.op) {
     case 'write': {
       let length = 0
@@ -87,11 +93,7 @@ function checkOp(op: StoreOp): void {
       checkRange(op.size, 0)
       return
     case 'setAttrs':
-      for (const [name, value] of op.attrs) {
-        checkText(name, maxAttrNameBytes, 'attribute name')
-        if (value.byteLength > maxAttrValueBytes)
-          throw new SepiolaError('E2BIG', `attribute ${name} is longer than ${maxAttrValueBytes} bytes`)
-      }
+      op.attrs.forEach(checkAttr)
       return
     case 'omapSet':
       for (const pair of op.pairs) {
@@ -99,6 +101,11 @@ function checkOp(op: StoreOp): void {
         if (pair[1].byteLength > maxOmapValueBytes)
           throw new SepiolaError('E2BIG', `an omap value is longer than ${maxOmapValueBytes} bytes`)
       }
+      return
+    case 'omapAppend':
+      checkText(op.key, maxOmapKeyBytes, 'omap key')
+      if (op.value.byteLength > maxOmapValueBytes)
+        throw new SepiolaError('E2BIG', `an omap value is longer than ${maxOmapValueBytes} bytes`)
       return
     case 'omapSetHeader':
       if (op.header.byteLength > maxOmapValueBytes)
@@ -120,7 +127,7 @@ function checkOp(op: StoreOp): void {
 
 /** Checks all that can be known without looking at the store. @throws SepiolaError EINVAL, ENAMETOOLONG, EFBIG, E2BIG. */
 export function checkTransaction(transaction: Transaction): void {
-  for (const op of transaction) checkOp(op)
+  for (let i = 0; i < transaction.length; i++) checkOp(transaction[i] as StoreOp, i > 0 ? transaction[i - 1] : undefined)
 }
 
 /** The bounds [gte, lt) or (gt, lt) that an OmapRange comes to; undefined for one that holds nothing. lt undefined = to the end. */

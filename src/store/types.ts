@@ -7,12 +7,12 @@
 // - A read started after `queueTransaction` was called sees its effects, durable or not.
 // - Every data byte read was verified against its checksum: damage is SepiolaError EIO, never wrong bytes.
 // - A transaction that cannot apply (unknown collection, no space) rejects and changes nothing; nothing after it is lost.
-// - touch, write, zero, truncate, setAttrs, omapSet, omapSetHeader and the target of cloneRange create what is not there; removals of
+// - touch, write, zero, truncate, setAttrs, omapSet, omapAppend, omapSetHeader and the target of cloneRange create what is not there; removals of
 //   what is not there do nothing; clone, cloneRange and rename of what is not there reject with ENOENT, createCollection of what is with EEXIST,
 //   splitCollection into what is likewise, and mergeCollection into what is not with ENOENT.
 // - A write over a part of what is damaged applies; what it leaves of that stays damaged.
 // - Bytes handed in must not change until the store lets go of them; bytes handed out may be the store's own and must not be changed.
-import type { Chunks } from '../base/mod.ts'
+import type { Chunks, Later } from '../base/mod.ts'
 
 /** Name of a collection: a PG ("3.1f") or "meta". */
 export type CollectionId = string
@@ -54,6 +54,8 @@ export type StoreOp =
       readonly oid: ObjectKey
       readonly pairs: readonly (readonly [string, Uint8Array])[]
     }
+  /** Adds to the end of a key's value, or sets it. It costs as much as the whole value, which the caller keeps short. */
+  | { readonly op: 'omapAppend'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly key: string; readonly value: Uint8Array }
   | { readonly op: 'omapRm'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly keys: readonly string[] }
   | { readonly op: 'omapRmRange'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly gte: string; readonly lt: string } // lt '' = to the end
   | { readonly op: 'omapClear'; readonly cid: CollectionId; readonly oid: ObjectKey } // the header too
@@ -71,6 +73,16 @@ export type StoreOp =
   | { readonly op: 'rename'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly to: ObjectKey } // within the collection; replaces `to`
 
 export type Transaction = readonly StoreOp[]
+
+/** A message that says what a transaction begins with: a store that logs transactions logs these bytes in place of those ops. */
+export interface Travelled {
+  /** Its field 4 has them as StoreChanges (changes.ts); no other field is looked at. */
+  readonly header: Uint8Array
+  readonly ops: number
+  readonly cid: CollectionId
+  /** Of the changes that name no object. */
+  readonly oid: ObjectKey
+}
 
 /** Data that is on the disk before the transaction that writes it. */
 export interface StagedData {
@@ -111,9 +123,9 @@ export interface ObjectStore {
   close(): Promise<void>
 
   /** `letGo` is called once it is durable, but only where the store holds no part of its writes' data by then, and has handed out none. */
-  queueTransaction(transaction: Transaction, letGo?: () => void): Promise<void>
+  queueTransaction(transaction: Transaction, letGo?: () => void, travelled?: Travelled): Promise<void>
   /**
-   * Brings a large write's data to the disk before its transaction is queued, so that nothing queued behind that waits for the data. Resolves
+   * Writes a large write's data before its transaction is queued, so that nothing queued behind that waits for the writing. Resolves
    * with what one write op takes along, or gives back; undefined where there is nothing to be won. Changes nothing that can be read.
    */
   stage(data: Chunks): Promise<StagedData | undefined>
@@ -135,6 +147,8 @@ export interface ObjectStore {
   diskOffset?(cid: CollectionId, oid: ObjectKey, byte: number): Promise<number | undefined>
   /** undefined when the object or the attribute is not there. */
   getAttr(cid: CollectionId, oid: ObjectKey, name: string): Promise<Uint8Array | undefined>
+  /** The same, at once where that can be: every operation on an object begins with one. */
+  getAttrSoon?(cid: CollectionId, oid: ObjectKey, name: string): Later<Uint8Array | undefined>
   /** @throws SepiolaError ENOENT. */
   getAttrs(cid: CollectionId, oid: ObjectKey): Promise<Map<string, Uint8Array>>
   omapHeader(cid: CollectionId, oid: ObjectKey): Promise<Uint8Array | undefined>

@@ -105,6 +105,11 @@ function applyOp(model: Model, op: StoreOp): boolean {
       for (const [key, value] of op.pairs) omap.set(key, value)
       return true
     }
+    case 'omapAppend': {
+      const { omap } = ensure()
+      omap.set(op.key, joinChunks([omap.get(op.key) ?? new Uint8Array(0), op.value]))
+      return true
+    }
     case 'omapRm':
       for (const key of op.keys) found?.omap.delete(key)
       return true
@@ -254,7 +259,9 @@ export function randomOp(d: Dice, options: { large?: boolean } = {}): StoreOp {
     const bits = pick([0, 1, 1, 2, 3, 32])
     return { bits, seed: bits === 32 ? pick([1, 2, 0xffffffff]) : d.below(2 ** bits) }
   }
-  switch (d.below(26)) {
+  switch (d.below(27)) {
+    case 26:
+      return { op: 'omapAppend', cid, oid, key: pick(keys), value: bytes(d.below(50)) }
     case 24:
       return { op: 'splitCollection', cid, to: pick(['1.1', '1.2', '1.3']), ...among() }
     case 25: {

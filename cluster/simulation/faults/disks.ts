@@ -120,7 +120,12 @@ export const bitRot: Fault = async ({ cluster, random, sleep }) => {
   const { rotten } = cluster
   if (rotten === undefined) return
   const machine = cluster.world.machine(rotten)
-  for (let i = 1 + random.below(60); i > 0; i--) machine.corrupt(BLOCKS, ROT_FROM + random.below(ROT_BYTES))
+  // Not in the log: an OSD whose log is damaged does not start without a repair.
+  const { from, to } = cluster.logPlace
+  for (let i = 1 + random.below(60); i > 0; i--) {
+    const at = ROT_FROM + random.below(ROT_BYTES)
+    machine.corrupt(BLOCKS, at < from ? at : at - from + to)
+  }
   await sleep(random.float() * 3000)
 }
 

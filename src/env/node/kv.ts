@@ -1,6 +1,7 @@
 // The Kv port on LevelDB.
 import { open, readFile, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { ClassicLevel } from 'classic-level'
 import { SepiolaError } from '../../base/mod.ts'
 import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
@@ -28,10 +29,15 @@ async function guard<T>(what: string, action: Promise<T>): Promise<T> {
   }
 }
 
+/** A batch of more is put together over several turns of the event loop. */
+const OPS_IN_TURN = 4096
+
 /** Op by op: `db.batch(ops)` copies each into an object of its own first, and takes up to ten times as long. */
 async function write(db: Db, first: KvOp, ops: readonly KvOp[], sync: boolean): Promise<void> {
   const batch = db.batch().del(first.key)
-  for (const op of ops) {
+  for (let i = 0; i < ops.length; i++) {
+    const op = ops[i] as KvOp
+    if (i % OPS_IN_TURN === OPS_IN_TURN - 1) await nextTurn()
     if (op.type === 'put') batch.put(op.key, op.value)
     else batch.del(op.key)
   }

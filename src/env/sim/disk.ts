@@ -180,7 +180,10 @@ class SimFile implements DiskFile {
     const bytes = chunksLength(chunks)
     return this.#perform('write', bytes, () => {
       this.#mustBeWritable()
-      if (this.#storage.usedBytes + bytes > this.#storage.capacityBytes) throw new SepiolaError('ENOSPC', `no space for ${this.#path}`)
+      // As on ext4 and XFS, what is written over takes no new space.
+      const more = this.#inode.unallocatedBytes(offset, bytes)
+      if (more > 0 && this.#storage.usedBytes + more > this.#storage.capacityBytes)
+        throw new SepiolaError('ENOSPC', `no space for ${this.#path}`)
       this.#inode.write(offset, chunks)
       return () => {}
     })

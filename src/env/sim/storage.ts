@@ -106,6 +106,12 @@ export class Inode {
   get allocatedBytes(): number {
     return this.#current.pages.size * PAGE
   }
+  /** Of the pages that this range touches. */
+  unallocatedBytes(offset: number, length: number): number {
+    let bytes = 0
+    for (let index = Math.floor(offset / PAGE); index * PAGE < offset + length; index++) if (!this.#current.pages.has(index)) bytes += PAGE
+    return bytes
+  }
   get dirty(): boolean {
     return this.#unsynced.length > 0
   }
@@ -156,9 +162,9 @@ export class Inode {
     this.#current.size = this.#durable.size
   }
 
-  /** Bit rot: one bit of what lies behind `offset` turns over, wherever that may be. False: there is nothing. */
-  rot(offset: number, random: SimRandom): boolean {
-    const pages = this.#durable.used(offset)
+  /** Bit rot: one bit of what lies behind `offset` turns over, wherever that may be but in `spared`. False: there is nothing. */
+  rot(offset: number, random: SimRandom, spared = { from: 0, to: 0 }): boolean {
+    const pages = this.#durable.used(offset).filter((at) => at < spared.from || at >= spared.to)
     if (pages.length === 0) return false
     this.corrupt(random.pick(pages) + random.below(PAGE))
     return true

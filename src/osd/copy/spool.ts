@@ -2,8 +2,8 @@
 // object that nobody sees. The write then puts it in place, which takes no longer for many keys than for few. A new interval drops what is
 // kept aside.
 import { errno } from '../../base/mod.ts'
+import { type Change, pairsToPb } from '../../store/mod.ts'
 import { type ObjectKey, osdOf } from '../core/mod.ts'
-import { type Change, pairsToPb } from '../disk/changes.ts'
 import type { Need } from '../disk/disk-space.ts'
 import { PG_META, tempKey, tempOf } from '../disk/pg-store.ts'
 import type { KeptOmap, Pairs } from '../ops/copied.ts'

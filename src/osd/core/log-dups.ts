@@ -25,8 +25,6 @@ export class LogDups {
   readonly #outputs = new Map<string, Uint8Array>()
   #start = 0
   readonly #requesters = new Requesters()
-  #removed: Eversion[] = []
-  #added: LogDup[] = []
 
   #at(i: number): LogDup {
     const { client, incarnation } = this.#whose[i] as Requester
@@ -50,33 +48,39 @@ export class LogDups {
       if (this.#numbers[i * WIDTH] === reqid.tid && this.#whose[i] === requester) return this.#at(i)
     return undefined
   }
-  /** Takes over what is stored, or what a peer has; `dirty`: it is to be stored. */
-  replace(dups: readonly LogDup[], dirty: boolean): void {
-    if (dirty) for (let i = this.#start; i < this.#whose.length; i++) this.#removed.push(this.#versionAt(i))
+  get oldest(): Eversion | undefined {
+    return this.#start < this.#whose.length ? this.#versionAt(this.#start) : undefined
+  }
+  /** Takes over what is stored, or what a peer has. */
+  replace(dups: readonly LogDup[]): void {
     this.#whose = []
     this.#start = 0
-    this.#added = []
     this.#requesters.clear()
     this.#outputs.clear()
     for (const dup of [...dups].sort((a, b) => compareEversion(a.version, b.version))) this.#push(dup)
-    if (!dirty) this.#added = []
   }
   /** An entry leaves the log. */
   keep({ reqid, version, userVersion, returnCode, outputs }: LogEntry): void {
     if (reqid) this.#push({ reqid, version, userVersion, returnCode, outputs })
   }
-  /** A peer's, as far as they are not ours and lie at or before `tail`, where the log does not reach. */
-  merge(dups: readonly LogDup[], tail: Eversion): void {
+  /** A peer's, as far as they are not ours and lie at or before `tail`, where the log does not reach. @returns whether there were any. */
+  merge(dups: readonly LogDup[], tail: Eversion): boolean {
     const fresh = dups.filter((dup) => compareEversion(dup.version, tail) <= 0 && !this.find(dup.reqid))
-    if (fresh.length > 0) this.replace([...this.list, ...fresh], true)
+    if (fresh.length > 0) this.replace([...this.list, ...fresh])
+    return fresh.length > 0
   }
   #push(dup: LogDup): void {
     const { reqid, version, userVersion, returnCode } = dup
     if ((this.#whose.length + 1) * WIDTH > this.#numbers.length) this.#makeRoom()
-    this.#numbers.set([reqid.tid, version.epoch, version.version, userVersion, returnCode], this.#whose.length * WIDTH)
+    const numbers = this.#numbers
+    const at = this.#whose.length * WIDTH
+    numbers[at] = reqid.tid
+    numbers[at + 1] = version.epoch
+    numbers[at + 2] = version.version
+    numbers[at + 3] = userVersion
+    numbers[at + 4] = returnCode
     this.#whose.push(this.#requesters.add(reqid))
     if (dup.outputs) this.#outputs.set(eversionString(version), dup.outputs)
-    this.#added.push(dup)
   }
   #makeRoom(): void {
     const left = this.#whose.length - this.#start
@@ -91,19 +95,9 @@ export class LogDups {
     for (; this.#start < this.#whose.length; this.#start++) {
       const version = this.#versionAt(this.#start)
       if (version.version >= counter) break
-      this.#removed.push(version)
       if (this.#outputs.size > 0) this.#outputs.delete(eversionString(version))
       this.#requesters.drop(this.#whose[this.#start] as Requester)
     }
-  }
-
-  /** What must be written: removals first, then additions. */
-  takeDirty(): { removed: Eversion[]; added: LogDup[] } {
-    const first = this.#start < this.#whose.length ? this.#versionAt(this.#start) : undefined
-    const dirty = { removed: this.#removed, added: this.#added.filter((dup) => first && compareEversion(dup.version, first) >= 0) }
-    this.#removed = []
-    this.#added = []
-    return dirty
   }
 }
 

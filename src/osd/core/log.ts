@@ -54,9 +54,10 @@ export class PgLog {
   #requesters: Requesters | undefined
   /** Of what has been trimmed. */
   readonly #dups = new LogDups()
-  /** Versions whose stored entry must be removed, and entries to be written, since `takeDirty`. */
-  #removed: Eversion[] = []
+  // Since `takeDirty`.
   #added: LogEntry[] = []
+  #isReordered = false
+  #isTrimmed = false
 
   get size(): number {
     return this.#entries.length - this.#start
@@ -98,7 +99,7 @@ export class PgLog {
     assert(compareEversion(log.head, head) <= 0, 'a PG log has entries beyond its head')
     log.head = head
     log.#added = []
-    log.#dups.replace(dups, false)
+    log.#dups.replace(dups)
     return log
   }
 
@@ -115,12 +116,13 @@ export class PgLog {
   #prepend(older: readonly LogEntry[], tail: Eversion): void {
     const taken = older.map(received)
     this.#entries = [...taken, ...this.entries()]
-    this.#added.push(...taken)
     this.tail = tail
-    this.#forgetIndexes()
+    this.#reordered()
   }
 
-  #forgetIndexes(): void {
+  /** It has changed otherwise than at its ends. */
+  #reordered(): void {
+    this.#isReordered = true
     this.#byObject = undefined
     this.#requesters = undefined
   }
@@ -137,13 +139,13 @@ export class PgLog {
       const entry = this.#entries[this.#start] as LogEntry
       if (compareEversion(entry.version, to) > 0) break
       this.#start++
-      this.#removed.push(entry.version)
       this.#dups.keep(entry)
       this.#byObject = undefined
       if (entry.reqid) this.#requesters?.drop(entry.reqid)
     }
     if (compareEversion(to, this.tail) > 0) this.tail = to
     if (compareEversion(this.tail, this.head) > 0) this.head = this.tail
+    this.#isTrimmed = true
     this.#dups.trimBefore(this.head.version - dupsTracked)
     if (this.#start > 256 && this.#start * 2 > this.#entries.length) this.entries()
   }
@@ -178,10 +180,7 @@ export class PgLog {
     }
     this.#entries = this.#entries.slice(0, this.#entries.length - divergent.length)
     this.head = to
-    for (const entry of divergent) this.#removed.push(entry.version)
-    const dropped = new Set(divergent)
-    this.#added = this.#added.filter((entry) => !dropped.has(entry))
-    this.#forgetIndexes()
+    this.#reordered()
     return divergent
   }
 
@@ -194,18 +193,14 @@ export class PgLog {
     child.tail = child.head = this.tail
     const kept: LogEntry[] = []
     for (const entry of this.entries()) {
-      if (!moves(entry.oid)) {
-        kept.push(entry)
-        continue
-      }
-      child.append(entry)
-      this.#removed.push(entry.version)
+      if (moves(entry.oid)) child.append(entry)
+      else kept.push(entry)
     }
     child.head = this.head
-    child.#dups.replace(this.dups.slice(-dupsMax), true)
+    child.#dups.replace(this.dups.slice(-dupsMax))
+    child.#reordered()
     this.#entries = kept
-    this.#added = this.#added.filter((entry) => !moves(entry.oid))
-    this.#forgetIndexes()
+    this.#reordered()
     return child
   }
 
@@ -227,26 +222,30 @@ export class PgLog {
 
   /** Replaces everything by another log (a copy that will be backfilled). */
   claim(other: Other): void {
-    for (const entry of this.entries()) this.#removed.push(entry.version)
-    this.#added = []
     this.#entries = []
     this.#start = 0
     this.tail = other.tail
     this.head = other.tail
-    this.#forgetIndexes()
+    this.#reordered()
     for (const entry of other.entries) this.append(received(entry))
     this.head = other.head
-    this.#dups.replace(other.dups ?? [], true)
+    this.#dups.replace(other.dups ?? [])
   }
 
-  /** What must be written: removals first, then additions. */
-  takeDirty(): { removed: Eversion[]; added: LogEntry[]; dups: ReturnType<LogDups['takeDirty']> } {
-    // What has been trimmed before it was written is among the removed.
-    const trimmed = this.#removed.length > 0
-    const added = trimmed ? this.#added.filter((entry) => compareEversion(entry.version, this.tail) > 0) : this.#added
-    const dirty = { removed: this.#removed, added, dups: this.#dups.takeDirty() }
-    this.#removed = []
+  get oldestAnswer(): Eversion | undefined {
+    return this.#dups.oldest
+  }
+  /** Whether anything as old as this version is still in the log, or known as an answer. */
+  knows(version: Eversion): boolean {
+    const { oldest } = this.#dups
+    return compareEversion(version, this.tail) > 0 || (oldest !== undefined && compareEversion(version, oldest) >= 0)
+  }
+
+  /** What has happened to it since the last call. `added` may have been trimmed since, and says nothing where it is reordered. */
+  takeDirty(): { added: LogEntry[]; isReordered: boolean; isTrimmed: boolean } {
+    const dirty = { added: this.#added, isReordered: this.#isReordered, isTrimmed: this.#isTrimmed }
     this.#added = []
+    this.#isReordered = this.#isTrimmed = false
     return dirty
   }
 
@@ -260,7 +259,7 @@ export class PgLog {
       const older = other.entries.filter((e) => compareEversion(e.version, this.tail) <= 0)
       if (older.length > 0) this.#prepend(older, other.tail)
     }
-    this.#dups.merge(other.dups ?? [], this.tail)
+    if (this.#dups.merge(other.dups ?? [], this.tail)) this.#reordered()
     assert(compareEversion(other.tail, this.head) <= 0, 'an authoritative log does not reach back to ours')
     const shared = lastShared(this, other)
     const divergent = this.#rewind(shared)

@@ -136,6 +136,8 @@ export interface PgInfo {
   rolledTo?: Eversion | undefined
   /** Entries of the log as it is stored, and 1; 0: not counted. */
   logKeys: number
+  /** As it is stored: the oldest request that has left the log and is still known. */
+  answersFrom?: Eversion | undefined
 }
 
 export interface PastInterval {

@@ -5,7 +5,6 @@ import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import { assert, type Chunks, type Logger, type Options, type PgId, parseEntity, SepiolaError } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
-import { encodeMessage } from '../../msg/mod.ts'
 import type { Addr, Dispatcher, Message, Messenger, Session } from '../../msg/types.ts'
 import type { ObjectStore } from '../../store/types.ts'
 import { Tracer } from '../../trace/mod.ts'
@@ -21,7 +20,7 @@ import { ClientSessions } from '../clients/sessions.ts'
 import { SnapGate } from '../clients/snap-gate.ts'
 import { CopyFetcher } from '../copy/fetch.ts'
 import { serveCopyGet } from '../copy/serve.ts'
-import { addressed, infoToPb, type PastInterval, type PgHistory } from '../core/mod.ts'
+import { infoToPb, type PastInterval, type PgHistory } from '../core/mod.ts'
 import { CommitLatency } from '../disk/commit-latency.ts'
 import { DiskSpace, withoutRoom } from '../disk/disk-space.ts'
 import { MapStore, newerMaps } from '../disk/map-store.ts'
@@ -39,8 +38,8 @@ import { dumpOsd, type OsdDump } from './dump.ts'
 import { MapWaiters } from './map-waiters.ts'
 import type { MonLink } from './mon-link.ts'
 import { confirmLeases, leasesConfirmed, renewLeases } from './peers/leases.ts'
-import { localMessage } from './peers/local-message.ts'
 import { type PeerHost, peerMessage } from './peers/messages.ts'
+import { Outbox } from './peers/outbox.ts'
 import { osdOfSession, PeerSessions } from './peers/sessions.ts'
 import { PeerWatch, type PeerWatchHost } from './peers/watch.ts'
 import { advancePgs } from './pgs/advance.ts'
@@ -82,6 +81,11 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   readonly disk: DiskSpace
   readonly commits = new CommitLatency()
   readonly stopwatch = new Stopwatch(() => this.env.clock.monotonic())
+  readonly outbox: Outbox = new Outbox(
+    this,
+    (osd) => this.#sessionTo(osd),
+    (message) => this.isRunning && this.#onPgMessage(this.whoami, message),
+  )
   readonly history = new OpHistory()
   readonly counters = new OsdCounters()
   readonly objectStore: string
@@ -355,23 +359,12 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   }
 
   // --- peers ---
-  /** To a member of the PG that `body` is about, or to an OSD. */
-  send<N extends MessageName>(member: number, type: N, about: MessageBody<N> | object, data?: Chunks): void {
-    if (this.#boot.state === 'stopped' || !this.#map || !this.#messenger) return
-    const { osd, body } = addressed(member, about)
-    if (osd === this.whoami) {
-      // From one shard of a PG to another that this OSD has too.
-      const message = localMessage(type, body, data)
-      this.env.timers.soon(() => this.isRunning && this.#onPgMessage(osd, message))
-      return
-    }
-    this.#sessions.to(osd, this.#map, this.#messenger)?.send(type, body, data)
+  send<N extends MessageName>(member: number, type: N, body: MessageBody<N> | object, data?: Chunks): void {
+    this.outbox.send(member, type, body, data)
   }
-  /** The same to several OSDs, encoded once. */
-  sendAll<N extends MessageName>(osds: readonly number[], type: N, body: MessageBody<N> | object, data?: Chunks): void {
-    if (this.#boot.state === 'stopped' || !this.#map || !this.#messenger) return
-    const message = encodeMessage(type, body, data)
-    for (const osd of osds) this.#sessions.to(osd, this.#map, this.#messenger)?.sendEncoded(message)
+  #sessionTo(osd: number): Session | undefined {
+    if (this.#boot.state === 'stopped' || !this.#map || !this.#messenger) return undefined
+    return this.#sessions.to(osd, this.#map, this.#messenger)
   }
 
   // --- reports ---
@@ -467,7 +460,9 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
     // Decoding a peer's bad message throws and closes its session; what follows from a good one must not fail.
     const handle = peerMessage(this, from, message)
     if (message.type === 'PgPush') this.counters.received(from, message.body.last ? 1 : 0, message.data.length)
-    if (handle) this.#mapWaiters.at(epoch, () => this.guard(handle))
+    this.#mapWaiters.at(epoch, () => this.guard(handle))
+    if (message.type === 'RepOpReply')
+      for (const body of message.body.more) this.#onPgMessage(from, { ...message, body: body as typeof message.body })
   }
 
   sayAbsent(osd: number, pg: PgId): void {

@@ -39,6 +39,8 @@ function opBytes(op: StoreOp): number {
       for (const pair of op.pairs) bytes += pair[0].length + pair[1].length + 64
       return bytes
     }
+    case 'omapAppend':
+      return op.value.length
     case 'setAttrs': {
       let bytes = 0
       for (const value of op.attrs.values()) bytes += value.length + 64

@@ -1,13 +1,14 @@
 // Records of a PG on disk, in the omap of its meta object:
-//   l/VERSION   an entry of the log
-//   d/VERSION   the answer to a request that has left the log
+//   s/NUMBER    a segment of the log (log-segments.ts)
 //   m/OBJECT    a missing object
 //   t/OBJECT    a half-received object
 //   record      the PG's record
 //   fast        the part of it that every write changes
+// A record of version 1 has `l/VERSION` for each entry and `d/VERSION` for each answer that has left the log. The first change of such a PG puts
+// segments in their place, in one transaction.
 import { createHash } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
-import { compareEversion, type Eversion, eversionString, type PgId, parsePgId, pgIdString, SepiolaError } from '../../base/mod.ts'
+import { compareEversion, eversionString, type PgId, parsePgId, pgIdString, SepiolaError } from '../../base/mod.ts'
 import { Damage } from '../../store/mod.ts'
 import type { ObjectStore, StoreOp } from '../../store/types.ts'
 import {
@@ -29,6 +30,7 @@ import {
   PgLog,
   versionFromPb,
 } from '../core/mod.ts'
+import { LogSegments, readSegment, SEGMENTS, type Segment } from './log-segments.ts'
 
 export const PG_META: ObjectKey = { hash: 0, namespace: '', name: '', snap: 0 }
 /** Half-received objects carry a snap from here on, which no snapshot reaches. */
@@ -37,19 +39,16 @@ export const tempOf = (oid: ObjectKey): ObjectKey => ({ ...oid, snap: TEMP_SNAP 
 /** An object or a clone: what copies must agree on. */
 export const isMember = (oid: ObjectKey): boolean => oid.name !== '' && oid.snap < TEMP_SNAP
 
-const RECORD_VERSION = 1
-const hexByte = Array.from({ length: 256 }, (_, i) => i.toString(16).padStart(2, '0'))
-/** What a key begins with, of the last epoch and 256 versions that were asked for: those that come next have the same. */
-let lastStart = { epoch: 0, high: 0, text: '00000000000000000000' }
-function versionKey({ epoch, version }: Eversion): string {
-  const high = Math.floor(version / 256)
-  if (epoch !== lastStart.epoch || high !== lastStart.high) {
-    lastStart = { epoch, high, text: epoch.toString(16).padStart(8, '0') + high.toString(16).padStart(12, '0') }
-  }
-  return lastStart.text + (hexByte[version % 256] as string)
-}
-const logKey = (v: Eversion): string => `l/${versionKey(v)}`
-const dupKey = (v: Eversion): string => `d/${versionKey(v)}`
+const RECORD_VERSION = 2
+
+/** How a log lies on disk. `isStale`: otherwise than in segments that hold just what it has. */
+const onDisk = new WeakMap<PgLog, { readonly segments: LogSegments; isStale: boolean }>()
+/** Ranges of keys that version 1 had its log in. */
+const OLD_LOG = [
+  { gte: 'd/', lt: 'd0' },
+  { gte: 'l/', lt: 'l0' },
+] as const
+
 /** An object's name as part of an omap key, which is bounded: a long one by its digest (object keys begin with a digit). */
 export function shortKey(key: string): string {
   const isText = key.isWellFormed()
@@ -64,22 +63,22 @@ export const tempKey = (oid: ObjectKey): string => `t/${shortKey(keyOf(oid))}`
 /** Adds to a transaction what makes a PG's dirty log, missing set and (with `record`) its record durable. */
 export function addPersistOps(ops: StoreOp[], core: PgCore, mapEpoch: number, record: boolean): StoreOp[] {
   const cid = pgIdString(core.pg)
-  const log = core.log.takeDirty()
+  const stored = onDisk.get(core.log) ?? { segments: new LogSegments(), isStale: false }
+  onDisk.set(core.log, stored)
+  const { isStale } = stored
+  stored.isStale = false
+  if (isStale) for (const range of OLD_LOG) ops.push({ op: 'omapRmRange', cid, oid: PG_META, ...range })
+  const { removed, pairs, appended } = stored.segments.changes(core.log, isStale)
   const missing = core.missing.takeDirty()
   const { info } = core
-  const pairs: [string, Uint8Array][] = []
-  const removed: string[] = []
-  for (const entry of log.added) pairs.push([logKey(entry.version), pb.PgLogEntry.encode(entry as pb.PgLogEntry.$Properties)])
-  for (const version of log.removed) removed.push(logKey(version))
-  for (const version of log.dups.removed) removed.push(dupKey(version))
-  for (const dup of log.dups.added) pairs.push([dupKey(dup.version), pb.PgLogDup.encode(dup)])
   for (const [key, item] of missing) {
     if (item) pairs.push([`m/${shortKey(key)}`, pb.PgMissingItem.encode(item)])
     else removed.push(`m/${shortKey(key)}`)
   }
   info.logKeys = core.log.size + 1
+  info.answersFrom = core.log.oldestAnswer
   pairs.push(['fast', pb.PgFastInfo.encode(info)])
-  if (record) {
+  if (record || isStale) {
     const value = {
       version: RECORD_VERSION,
       compat: RECORD_VERSION,
@@ -91,8 +90,9 @@ export function addPersistOps(ops: StoreOp[], core: PgCore, mapEpoch: number, re
     }
     pairs.push(['record', pb.PgRecord.encode(value)])
   }
-  if (removed.length > 0) ops.push({ op: 'omapRm', cid, oid: PG_META, keys: removed })
+  if (appended) ops.push({ op: 'omapAppend', cid, oid: PG_META, key: appended.key, value: appended.value })
   ops.push({ op: 'omapSet', cid, oid: PG_META, pairs })
+  if (removed.length > 0) ops.push({ op: 'omapRm', cid, oid: PG_META, keys: removed })
   return ops
 }
 
@@ -158,6 +158,7 @@ interface Records {
 const kinds = [
   ['record', 'its record'],
   ['fast', 'what it did last'],
+  [SEGMENTS, 'its log'],
   ['l/', 'its log'],
   ['m/', 'what it lacks'],
   ['d/', 'what it answered'],
@@ -213,11 +214,17 @@ function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Re
   const missing = new MissingSet()
   const temps: ObjectKey[] = []
   const dups: LogDup[] = []
+  const segments: Segment[] = []
   const stale: string[] = []
   let unread = 0
   for (const [key, value] of values) {
     const understood = readable(() => {
-      if (key.startsWith('l/')) entries.push(entryFromPb(pb.PgLogEntry.decode(value)))
+      if (key.startsWith(SEGMENTS)) {
+        const read = readSegment(key, value)
+        segments.push(read.segment)
+        entries.push(...read.entries)
+        dups.push(...read.dups)
+      } else if (key.startsWith('l/')) entries.push(entryFromPb(pb.PgLogEntry.decode(value)))
       else if (key.startsWith('d/')) dups.push(dupFromPb(pb.PgLogDup.decode(value)))
       else if (key.startsWith('m/')) {
         const item = pb.PgMissingItem.decode(value)
@@ -233,7 +240,9 @@ function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Re
     })
     if (understood) continue
     unread++
-    stale.push(key)
+    // Its number is not given out again before it has gone.
+    if (key.startsWith(SEGMENTS)) segments.push({ key, bytes: value.length, last: info.logTail })
+    else stale.push(key)
   }
   if (unread > 0) flaws.push(`${unread} of its records cannot be read`)
   // What is stale is written anew.
@@ -241,10 +250,20 @@ function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Re
   const first = entries[0]?.version
   // How far the log had been trimmed was said there.
   if (!fast) info.logTail = first ? { epoch: first.epoch, version: first.version - 1 } : info.lastUpdate
+  const trimmed = entries.splice(0, entries.filter(({ version }) => compareEversion(version, info.logTail) <= 0).length)
+  const isOld = decoded.compat < RECORD_VERSION
+  if (isOld && trimmed.length > 0) flaws.push(`${trimmed.length} log entries are back that had been trimmed`)
+  for (const { reqid, version, userVersion, returnCode, outputs } of isOld ? [] : trimmed) {
+    if (reqid) dups.push({ reqid, version, userVersion, returnCode, outputs })
+  }
   flaws.push(...logFlaws(info, entries))
   const last = entries.at(-1)?.version
   if (last && compareEversion(last, info.lastUpdate) > 0) info.lastUpdate = last
-  const log = PgLog.from(info.logTail, info.lastUpdate, entries, dups)
+  // A segment stays whole while any of it is known.
+  const from = fast?.answersFrom
+  const known = isOld || !fast ? dups : dups.filter(({ version }) => from && compareEversion(version, versionFromPb(from)) >= 0)
+  const log = PgLog.from(info.logTail, info.lastUpdate, entries, known)
+  onDisk.set(log, { segments: new LogSegments(segments), isStale: isOld || flaws.length > 0 })
   return {
     pg,
     info,
@@ -261,12 +280,8 @@ function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Re
   }
 }
 
-/** Entries that had been trimmed are left out. */
-function logFlaws({ logTail, lastUpdate, logKeys }: PgInfo, entries: LogEntry[]): string[] {
+function logFlaws({ lastUpdate, logKeys }: PgInfo, entries: readonly LogEntry[]): string[] {
   const flaws: string[] = []
-  const trimmed = entries.filter(({ version }) => compareEversion(version, logTail) <= 0).length
-  if (trimmed > 0) flaws.push(`${trimmed} log entries are back that had been trimmed`)
-  entries.splice(0, trimmed)
   const last = entries.at(-1)?.version
   if (last && compareEversion(last, lastUpdate) > 0)
     flaws.push(`its log goes on to ${eversionString(last)}, its last update was ${eversionString(lastUpdate)}`)

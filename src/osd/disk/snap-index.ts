@@ -2,9 +2,9 @@
 // key per snapshot and clone. The transactions that make and trim clones write it, and recovery does. It never lacks a clone; one that it has
 // too much (a merged log dropped it) is taken off by whoever trims.
 import { pb } from '../../../proto/mod.ts'
+import type { Change } from '../../store/mod.ts'
 import type { ObjectStore, StoreOp } from '../../store/types.ts'
 import { keyOf, type ObjectKey, objectFromPb } from '../core/mod.ts'
-import type { Change } from './changes.ts'
 import { shortKey } from './pg-store.ts'
 
 /** Beside PG_META, in every PG. */

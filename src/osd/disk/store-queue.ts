@@ -1,6 +1,6 @@
 // Queue of a PG's transactions: the store gets them in order, and what waits for one runs when that is durable.
 import type { Env } from '../../env/mod.ts'
-import type { ObjectStore, StoreOp } from '../../store/types.ts'
+import type { ObjectStore, StoreOp, Travelled } from '../../store/types.ts'
 import type { CommitLatency } from './commit-latency.ts'
 import type { DiskSpace } from './disk-space.ts'
 
@@ -28,14 +28,14 @@ export class StoreQueue {
     this.#host = host
   }
 
-  /** Queues a transaction; `then` runs once it is durable. `letGo`: as the store's. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void): void {
+  /** Queues a transaction; `then` runs once it is durable. `letGo`, `travelled`: as the store's. */
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: Travelled): void {
     const { env, store, disk, commits } = this.#host
     const seq = ++this.#queued
     if (disk.note(ops)) this.#host.look()
     if (then) this.#waiting.push({ after: seq, run: then })
     const queuedMs = env.clock.monotonic()
-    store.queueTransaction(ops, letGo).then(
+    store.queueTransaction(ops, letGo, travelled).then(
       () => {
         commits.note(queuedMs, env.clock.monotonic())
         if (env.rare('osd.commit heard late')) env.timers.after(RARE_LATE_MS, () => this.#isDurable(seq))

@@ -2,8 +2,8 @@
 // cannot be had from k others. A shard that says that it is damaged, or has another version, is not asked again, and is named.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, errno, SepiolaError } from '../../base/mod.ts'
+import { pairsFromPb, pairsToPb } from '../../store/mod.ts'
 import { type ObjectKey, objectFromPb, osdOf, sameVersion, shardOf, versionFromPb } from '../core/mod.ts'
-import { pairsFromPb, pairsToPb } from '../disk/changes.ts'
 import type { ErasureCode } from './codec/reed-solomon.ts'
 import type { ShardsHost } from './host.ts'
 import type { Layout } from './stripes.ts'

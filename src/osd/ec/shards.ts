@@ -6,6 +6,7 @@
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
+import { type Change, changesToPb, toStoreOps } from '../../store/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
 import {
   hasKept,
@@ -19,7 +20,6 @@ import {
   soid,
   versionFromPb,
 } from '../core/mod.ts'
-import { type Change, changesToPb, toStoreOps } from '../disk/changes.ts'
 import { persistOps } from '../disk/pg-store.ts'
 import { indexed } from '../disk/snap-index.ts'
 import type { ObjectReader, OpOutcome } from '../ops/mod.ts'

@@ -4,8 +4,8 @@
 // own file has a stripe's unit at (number of the stripe) * (stripe unit). The last stripe is filled up with zeros; the object's record has
 // its true size. Whole stripes of zeros code to zeros: what was never written needs no coding.
 import { chunksLength } from '../../base/mod.ts'
+import type { Change } from '../../store/mod.ts'
 import type { ObjectKey } from '../core/mod.ts'
-import type { Change } from '../disk/changes.ts'
 import type { ErasureCode } from './codec/reed-solomon.ts'
 
 export class Layout {

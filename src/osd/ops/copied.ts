@@ -1,7 +1,7 @@
 // An object that has been brought here from another one's OSD, for the step that makes a copy of it (copy_from).
 import type { Chunks } from '../../base/mod.ts'
+import type { Change } from '../../store/mod.ts'
 import type { ObjectInfo, ObjectKey } from '../core/mod.ts'
-import type { Change } from '../disk/changes.ts'
 
 export type Pairs = readonly (readonly [string, Uint8Array])[]
 

@@ -2,9 +2,8 @@
 // the changes are handed back, to be applied all together or not at all. Result codes are librados'.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import { chunksLength, EMPTY_BYTES, errno, type Later, SepiolaError } from '../../base/mod.ts'
-import { checkTransaction } from '../../store/mod.ts'
+import { type Change, checkTransaction, toStoreOps } from '../../store/mod.ts'
 import type { ObjectContext, ObjectKey } from '../core/mod.ts'
-import { type Change, toStoreOps } from '../disk/changes.ts'
 import { attrSteps } from './attrs.ts'
 import { callMethod, isWriteStep, withoutOutput } from './classes/call.ts'
 import { copySteps } from './copy.ts'

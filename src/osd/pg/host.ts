@@ -1,6 +1,7 @@
 // Interface between a PG and its OSD.
-import type { MessageBody, MessageName } from '../../../proto/mod.ts'
-import type { Chunks, PgId } from '../../base/mod.ts'
+import type { MessageBody, MessageName, pb } from '../../../proto/mod.ts'
+import type { PgId } from '../../base/mod.ts'
+import type { EncodedMessage } from '../../msg/types.ts'
 import type { CopyFetcher } from '../copy/fetch.ts'
 import type { CommitLatency } from '../disk/commit-latency.ts'
 import type { OsdScrubs } from '../scrub/osd.ts'
@@ -30,7 +31,10 @@ export interface PgHost extends PgOsd {
   look(): void
   readonly scrubs: OsdScrubs
   readonly copies: CopyFetcher
-  sendAll<N extends MessageName>(osds: readonly number[], type: N, body: MessageBody<N> | object, data?: Chunks): void
+  readonly outbox: {
+    sendAll(osds: readonly number[], message: EncodedMessage): void
+    reply(member: number, about: pb.RepOpReply.$Properties, withOthers: boolean): void
+  }
   wantUpThru(epoch: number): void
   wantPgTemp(pg: PgId, osds: readonly number[]): void
   /** To the monitors. */

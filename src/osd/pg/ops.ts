@@ -13,10 +13,10 @@ import {
   ZERO_VERSION,
 } from '../../base/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
+import type { Change } from '../../store/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
 import { bringSources, type CopiedSources, type CopyingPg, copiesFrom } from '../copy/sources.ts'
 import { keyOf, type LogDup, type ObjectContext, type ObjectInfo, type ObjectKey, type SnapContext } from '../core/mod.ts'
-import type { Change } from '../disk/changes.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
 import type { PgShards } from '../ec/shards.ts'
 import type { OpOutcome } from '../ops/mod.ts'

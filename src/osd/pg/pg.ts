@@ -4,9 +4,9 @@
 // Order of things: everything that a PG writes goes through its store queue in order; a peering message leaves only when all that was
 // queued before it is durable. A client's write is one transaction on every member (object, log entry, info) and is acknowledged, in
 // log order, when all of them have it durable.
-import { eversionString, intervalsHave, type Later, pgIdString } from '../../base/mod.ts'
+import { eversionString, intervalsHave, type Later, pgIdString, whenThere } from '../../base/mod.ts'
 import { PoolFlag } from '../../maps/mod.ts'
-import type { StoreOp } from '../../store/types.ts'
+import type { StoreOp, Travelled } from '../../store/types.ts'
 import {
   decodeObjectInfo,
   type Effect,
@@ -92,9 +92,9 @@ export class Pg {
   }
 
   // --- the store ---
-  /** Queues a transaction; `then` runs once it is durable. `letGo`: as the store's. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void): void {
-    this.#store.queue(ops, then, letGo)
+  /** Queues a transaction; `then` runs once it is durable. `letGo`, `travelled`: as the store's. */
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: Travelled): void {
+    this.#store.queue(ops, then, letGo, travelled)
   }
   /** Runs once everything queued so far is durable, after everything that was so deferred before. */
   whenDurable(run: () => void): void {
@@ -251,12 +251,14 @@ export class Pg {
   /** The object as the next write will find it. */
   contextOf(state: ObjectState): Later<ObjectContext> {
     if (state.context && !this.host.env.rare('osd.context read anew')) return state.context
-    return this.#readContext(state)
-  }
-  async #readContext(state: ObjectState): Promise<ObjectContext> {
-    const info = await this.readObjectInfo(state.oid)
-    state.context = { exists: info !== undefined && !info.whiteout, info }
-    return state.context
+    const { store } = this.host
+    const { cid } = this
+    const stored = store.getAttrSoon ? store.getAttrSoon(cid, state.oid, OBJECT_INFO_ATTR) : store.getAttr(cid, state.oid, OBJECT_INFO_ATTR)
+    return whenThere(stored, (bytes) => {
+      const info = bytes && decodeObjectInfo(bytes)
+      state.context = { exists: info !== undefined && !info.whiteout, info }
+      return state.context
+    })
   }
   async readObjectInfo(oid: ObjectKey): Promise<ObjectInfo | undefined> {
     const bytes = await this.host.store.getAttr(this.cid, oid, OBJECT_INFO_ATTR)

@@ -1,10 +1,11 @@
 // Sends an ordered write to the other members, and takes one as a member. In a replicated pool all get the same, in an erasure-coded one each
 // its own shard. A member that a backfill has yet to bring the object to, or that lacks it, only logs the write.
-import type { MessageBody } from '../../../proto/mod.ts'
+import type { MessageBody, pb } from '../../../proto/mod.ts'
 import { compareEversion, GIVE_BACK_MIN, giveBackReceived, isIntervals, unionOf } from '../../base/mod.ts'
-import type { StoreOp } from '../../store/types.ts'
+import { encodeMessage } from '../../msg/mod.ts'
+import { type Change, changesFromPb, changesToPb, toStoreOps } from '../../store/mod.ts'
+import type { StoreOp, Travelled } from '../../store/types.ts'
 import { entryFromPb, type LogEntry, LogOp, osdOf, versionFromPb } from '../core/mod.ts'
-import { type Change, changesFromPb, changesToPb, toStoreOps } from '../disk/changes.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
 import { addPersistOps } from '../disk/pg-store.ts'
 import type { PgShards } from '../ec/shards.ts'
@@ -19,13 +20,13 @@ export interface ReplicatingPg extends Pick<RunningPg, 'cid' | 'core' | 'interva
   readonly shards: PgShards | undefined
 }
 
-/** `head`: the fields that are every member's. */
+/** `head`: the fields that are every member's. @returns the message that has its changes, where all who apply them get the same. */
 export function sendWrite(
-  { core, host, shards }: ReplicatingPg,
+  { cid, core, host, shards }: ReplicatingPg,
   plan: WritePlan,
   shardData: readonly (readonly Change[])[],
-  head: object,
-): void {
+  head: pb.RepOp,
+): Travelled | undefined {
   const { oid, before, entry, changes } = plan
   if (shards) {
     for (const member of core.actingBackfill) {
@@ -54,11 +55,16 @@ export function sendWrite(
   }
   if (applying.length === 0) return
   const encoded = changesToPb(changes)
-  host.sendAll(applying, 'RepOp', { ...head, entry, before, changes: encoded.changes, logOnly: false }, encoded.data)
+  head.entry = entry as pb.PgLogEntry.$Properties
+  head.before = before as pb.PgLogEntry.$Properties[]
+  head.changes = encoded.changes
+  const message = encodeMessage('RepOp', head, encoded.data)
+  host.outbox.sendAll(applying, message)
+  return { header: message.header, ops: changes.length, cid, oid }
 }
 
 /** As a member: a write that the primary has ordered. */
-export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'RepOp'>, data: Uint8Array): void {
+export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'RepOp'>, header: Uint8Array, data: Uint8Array): void {
   const { core, host, cid, shards } = pg
   if (body.epoch < core.intervalSince || core.phase !== 'replica' || from !== core.now.actingPrimary) return
   const entry = entryFromPb(body.entry)
@@ -78,7 +84,7 @@ export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'Re
   const committedTo = versionFromPb(body.committedTo)
   const ops = shards ? shards.storeOps({ before, entry, changes }, committedTo) : toStoreOps(cid, entry.oid, changes)
   core.trimLog(versionFromPb(body.trimTo))
-  const { purgedSnaps } = body
+  const { purgedSnaps, replyWithOthers } = body
   if (purgedSnaps.length > 0 && isIntervals(purgedSnaps)) core.info.purgedSnaps = unionOf(core.info.purgedSnaps, purgedSnaps)
   if (entry.op === LogOp.counted) core.info.statsInvalid = false
   const aside = entry.op === LogOp.purged || entry.op === LogOp.counted
@@ -87,10 +93,10 @@ export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'Re
     span?.end()
     if (interval !== pg.interval) return
     mark?.('commit_sent')
-    const { left } = host.disk
-    host.send(from, 'RepOpReply', { epoch: core.map.epoch, pg: core.pg, version: entry.version, result: 0, roomBytes: left })
+    host.outbox.reply(from, { epoch: core.map.epoch, pg: core.pg, version: entry.version }, replyWithOthers)
   }
   // The store alone has the data, for a member sends it nowhere.
   const letGo = !shards && data.length >= GIVE_BACK_MIN ? () => giveBackReceived(data) : undefined
-  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, letGo)
+  const travelled = shards ? undefined : { header, ops: changes.length, cid, oid: entry.oid }
+  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, letGo, travelled)
 }

@@ -1,8 +1,8 @@
 // Orders a PG's writes. Each is one transaction on every member (object, log entry, info), and is done when all of them have it durable.
-import type { MessageBody } from '../../../proto/mod.ts'
+import { type MessageBody, pb } from '../../../proto/mod.ts'
 import { assert, type Eversion, type Intervals, unionOf } from '../../base/mod.ts'
+import { type Change, toStoreOps } from '../../store/mod.ts'
 import { LogOp, minVersion, type ObjectKey, osdOf, versionFromPb } from '../core/mod.ts'
-import { type Change, toStoreOps } from '../disk/changes.ts'
 import { addPersistOps } from '../disk/pg-store.ts'
 import type { ObjectState } from '../work/objects.ts'
 import type { WritePlan } from '../work/write-plan.ts'
@@ -73,14 +73,24 @@ export class PgWrites {
     if (!aside && entry.op !== LogOp.unchanged) pg.recovery.noteWrite(oid)
     pg.scrubber.noteWrite(oid, plan.objects, plan.bytes)
 
-    const head = { epoch: core.map.epoch, pg: core.pg, trimTo, objects, bytes, purgedSnaps: purged, traceparent }
-    sendWrite(pg, plan, shardData, shards ? { ...head, committedTo } : head)
+    const head = new pb.RepOp()
+    head.epoch = core.map.epoch
+    head.pg = core.pg
+    head.trimTo = trimTo
+    head.objects = objects
+    head.bytes = bytes
+    head.purgedSnaps = purged as number[]
+    head.traceparent = traceparent
+    head.replyWithOthers = true
+    if (shards) head.committedTo = committedTo
+    const travelled = sendWrite(pg, plan, shardData, head)
     const { interval } = pg
     const span = pg.host.tracer.follow('internal', traceparent)?.describe('commit', { 'rados.pg': pg.cid, 'rados.osd': pg.host.whoami })
-    pg.queue(addPersistOps(ownOps, core, core.map.epoch, aside), () => {
+    const durable = (): void => {
       span?.end()
       if (interval === pg.interval) this.inFlight.committed(version, core.whoami)
-    })
+    }
+    pg.queue(addPersistOps(ownOps, core, core.map.epoch, aside), durable, undefined, travelled)
   }
 
   /** Every member has the writes up to here. */

@@ -2,9 +2,9 @@
 // put together on the other.
 import { type MessageBody, pb } from '../../../proto/mod.ts'
 import { compareEversion, type Eversion } from '../../base/mod.ts'
+import { pairsFromPb, pairsToPb, toStoreOps } from '../../store/mod.ts'
 import type { StagedData, StoreOp } from '../../store/types.ts'
 import { decodeObjectInfo, OBJECT_INFO_ATTR, type ObjectKey, sameVersion, versionFromPb } from '../core/mod.ts'
-import { pairsFromPb, pairsToPb, toStoreOps } from '../disk/changes.ts'
 import { PG_META, persistOps, tempKey, tempOf } from '../disk/pg-store.ts'
 import { indexed } from '../disk/snap-index.ts'
 import type { RecoveryHost } from './host.ts'

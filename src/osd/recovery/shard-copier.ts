@@ -1,8 +1,8 @@
 // Copies an object of an erasure-coded PG to a member: the member's shard is made from k others, piece by piece.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, SepiolaError } from '../../base/mod.ts'
+import { pairsToPb } from '../../store/mod.ts'
 import { decodeObjectInfo, keyOf, OBJECT_INFO_ATTR, type ObjectKey, shardOf } from '../core/mod.ts'
-import { pairsToPb } from '../disk/changes.ts'
 import type { PgShards } from '../ec/shards.ts'
 import type { ObjectCopier } from './copier.ts'
 import type { Exchange } from './exchange.ts'

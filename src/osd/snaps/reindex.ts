@@ -1,8 +1,9 @@
 // Completes the index of snapshots after a split or a merge, when it may lack clones that are here by now: their records say what belongs
 // into it. They are read page by page, beside all that goes on; an entry too much is taken off by whoever trims. Until this is done nothing
 // is trimmed.
+
+import { toStoreOps } from '../../store/mod.ts'
 import { decodeObjectInfo, OBJECT_INFO_ATTR, type ObjectKey } from '../core/mod.ts'
-import { toStoreOps } from '../disk/changes.ts'
 import { isMember } from '../disk/pg-store.ts'
 import { indexed } from '../disk/snap-index.ts'
 import type { ReindexHost } from './host.ts'

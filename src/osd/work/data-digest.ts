@@ -1,8 +1,8 @@
 // Digest of an object's data after a write, as far as the write knows it without reading. The object's record keeps it, and later deep scrubs
 // are held against it.
 import { chunksLength } from '../../base/mod.ts'
+import type { Change } from '../../store/mod.ts'
 import { Digest, digestOf, type ObjectInfo } from '../core/mod.ts'
-import type { Change } from '../disk/changes.ts'
 
 /** Of the head's data once the changes are made; undefined: not known. */
 export function digestAfter(changes: readonly Change[], size: number, before: ObjectInfo | undefined): number | undefined {

@@ -5,7 +5,7 @@ import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import type { Chunks, Later, Logger, Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
-import type { ObjectStore, StoreOp } from '../../store/types.ts'
+import type { ObjectStore, StoreOp, Travelled } from '../../store/types.ts'
 import type { Tracer } from '../../trace/mod.ts'
 import type { Effect, ObjectContext, ObjectInfo, ObjectKey, PgCore } from '../core/mod.ts'
 import type { DiskSpace } from '../disk/disk-space.ts'
@@ -47,7 +47,7 @@ export interface RunningPg {
   contextOf(state: ObjectState): Later<ObjectContext>
   readObjectInfo(oid: ObjectKey): Promise<ObjectInfo | undefined>
   /** Queues a transaction; `then` runs once it is durable. `letGo`: as the store's. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void): void
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: Travelled): void
   /** Runs once everything queued so far is durable. */
   whenDurable(run: () => void): void
   /** Writes the PG's record, without these objects. */

@@ -1,6 +1,7 @@
 // Plans one logged, replicated transaction on an object and its clones: log entries, changes, the head's new record, and the PG's new counts.
 // It is made on the primary, and all of it takes effect together.
 import { assert, type Eversion, type Intervals, ZERO_VERSION } from '../../base/mod.ts'
+import type { Change } from '../../store/mod.ts'
 import { maxAttrValueBytes } from '../../store/mod.ts'
 import {
   type Clone,
@@ -24,7 +25,6 @@ import {
   type WatchRecord,
   withoutSnaps,
 } from '../core/mod.ts'
-import type { Change } from '../disk/changes.ts'
 import { PG_META } from '../disk/pg-store.ts'
 import { indexed, unindexed } from '../disk/snap-index.ts'
 import type { OpOutcome } from '../ops/mod.ts'

@@ -8,23 +8,34 @@ export interface Run {
   readonly count: number
 }
 
+export const numbersOf = (runs: readonly Run[]): number[] =>
+  runs.flatMap(({ start, count }) => Array.from({ length: count }, (_, i) => start + i))
+
 /** Blocks per summary counter: full ones are skipped in one step. */
 const groupBlocks = 1024
+/** A write of so many blocks makes the file grow by itself: to write zeros first would cost more than it saves. */
+export const largeBlocks = 128
 
 export class Allocator {
   readonly totalBlocks: number
+  readonly #log: Run
+  /** The file has been written up to here. */
+  written = 0
   #used: Uint32Array<ArrayBuffer>
   #groupFree: Uint16Array<ArrayBuffer>
   #free: number
   #highWater = firstDataBlock // everything from here on is free
   #cursor = firstDataBlock
 
-  constructor(totalBlocks: number) {
+  /** @param log blocks that are never free. */
+  constructor(totalBlocks: number, log: Run = { start: 0, count: 0 }) {
     assert(totalBlocks > firstDataBlock, 'a store has room for data')
     this.totalBlocks = totalBlocks
     this.#used = new Uint32Array(0)
     this.#groupFree = new Uint16Array(0)
     this.#free = totalBlocks - firstDataBlock
+    this.#log = log
+    if (log.count > 0) this.#take([], log.start, log.count)
   }
 
   get freeBlocks(): number {
@@ -35,11 +46,24 @@ export class Allocator {
     return this.#highWater
   }
 
+  /** Free blocks that the file system has given already. */
+  get readyBlocks(): number {
+    return this.#free - Math.max(0, this.totalBlocks - Math.max(this.written, this.#highWater))
+  }
+  get #freeBelow(): number {
+    return this.#free - (this.totalBlocks - this.#highWater)
+  }
+  /** Whether `count` blocks are better taken behind the high water than from between others. */
+  prefersEnd(count: number): boolean {
+    return this.#freeBelow < Math.max(count * 4, (this.#highWater - this.#log.count) >>> 2)
+  }
+
   isUsed(block: number): boolean {
     return block < this.#highWater && ((this.#used[block >>> 5] as number) & (1 << (block & 31))) !== 0
   }
   isValid(block: number): boolean {
-    return block >= firstDataBlock && block < this.totalBlocks
+    const { start, count } = this.#log
+    return block >= firstDataBlock && block < this.totalBlocks && (block < start || block >= start + count)
   }
 
   /** `count` blocks in as few runs as can be found; undefined, and nothing taken, when there are not so many. */
@@ -47,11 +71,9 @@ export class Allocator {
     if (count > this.#free) return undefined
     const runs: Run[] = []
     let left = count
-    const freeBelow = this.#free - (this.totalBlocks - this.#highWater)
-    const room = this.totalBlocks - this.#highWater
-    if (room >= left && freeBelow < Math.max(left * 4, this.#highWater >>> 2)) {
-      left -= this.#take(runs, this.#highWater, left)
-    }
+    const end = this.#highWater + count
+    const mayGrow = end <= this.written || count >= largeBlocks || this.readyBlocks < count
+    if (end <= this.totalBlocks && mayGrow && this.prefersEnd(count)) left -= this.#take(runs, this.#highWater, left)
     if (left > 0) left = this.#scan(runs, this.#cursor, this.#highWater, left)
     if (left > 0) left = this.#scan(runs, firstDataBlock, Math.min(this.#cursor, this.#highWater), left)
     if (left > 0) left -= this.#take(runs, this.#highWater, left)

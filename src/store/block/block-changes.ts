@@ -1,16 +1,18 @@
-// The data blocks of one transaction: those that it takes, frees and shares, and its writes, through the log or beside it. Works on the transaction's
-// own copies of onodes; of the state only the allocator is changed, and given back by `abort`.
+// The data blocks of one execution: those that it takes, frees and shares. A write becomes a span (span.ts), which is then mapped; of a record
+// that is done again the spans are there already. Works on the execution's own copies of onodes; of the state only the allocator is changed,
+// and given back by `abort`.
 import { assert, type Chunks, type Later, SepiolaError, whenThere } from '../../base/mod.ts'
-import type { Run } from './allocator.ts'
-import { blockChecksum, blockChecksums, blocksOf, splitBlocks } from './checksum.ts'
-import type { DeferredBlock } from './frame.ts'
+import { numbersOf, type Run } from './allocator.ts'
+import { blocksOf, splitBlocks } from './checksum.ts'
 import { blockBytes, shardBlocks } from './layout.ts'
 import { type Onode, reserveMap } from './onode.ts'
+import { endOfRuns, loggedSpan, padded, placedSpan, type Span, zeroBlock as zeros } from './span.ts'
 import type { Staged } from './staged.ts'
-import { DamagedBlock, type StoreState } from './state.ts'
+import { DamagedBlock, type DeferredBlock, type StoreState } from './state.ts'
 
-interface DirectRun extends Run {
-  readonly chunks: Chunks
+interface Placed {
+  readonly runs: readonly Run[]
+  readonly whole: Chunks
 }
 /** A mapped part of an object's data, by its distance from where reading began. */
 export interface Part {
@@ -18,34 +20,37 @@ export interface Part {
   readonly bytes: Uint8Array
 }
 
-const zeros = new Uint8Array(blockBytes)
 const noShards: readonly number[] = []
+const noRuns: readonly Run[] = []
 
 export class BlockChanges {
   readonly #state: StoreState
   /** Makes the space of earlier transactions' freed blocks usable; false when there was none. */
-  readonly #reclaim: () => Promise<boolean>
+  readonly #reclaim: (() => Promise<boolean>) | undefined
   readonly #nameOf: (onode: Onode) => string
+  /** Made by the ops that have been run. */
+  readonly spans: Span[] = []
+  /** Which op is being run. */
+  op = 0
+  loggedBlocks = 0
+  readonly #deferred = new Map<number, DeferredBlock>()
+  /** To be written when this is accepted. */
+  readonly #placed: Placed[] = []
+  readonly #allocated: Run[] = []
+  readonly #freed: number[] = []
+  #taken = 0
   // Most transactions need none of these: they are made when something goes in.
   #dirty: Map<number, Set<number>> | undefined // onode id -> shards
-  readonly #blocks = new Map<number, DeferredBlock>()
-  readonly #direct: DirectRun[] = []
-  readonly #allocated: Run[] = []
   #refs: Map<number, number> | undefined
   /** Blocks that this transaction changes in part and that were damaged. */
   #damaged: Set<number> | undefined
-  #deferredBytes = 0
 
-  constructor(state: StoreState, reclaim: () => Promise<boolean>, nameOf: (onode: Onode) => string) {
+  constructor(state: StoreState, reclaim: (() => Promise<boolean>) | undefined, nameOf: (onode: Onode) => string) {
     this.#state = state
     this.#reclaim = reclaim
     this.#nameOf = nameOf
   }
 
-  /** What goes through the log. */
-  get deferred(): ReadonlyMap<number, DeferredBlock> {
-    return this.#blocks
-  }
   /** Shards of this onode, beside the first, whose records must be written anew. */
   dirtyShards(onode: Onode): Iterable<number> {
     return this.#dirty?.get(onode.id) ?? noShards
@@ -55,25 +60,41 @@ export class BlockChanges {
     for (const { start, count } of this.#allocated) this.#state.allocator.free(start, count)
   }
 
-  /** Takes the changes over into the state and starts the writes beside the log. */
-  accept(transaction: number): { freed: number[]; written: Promise<unknown> | undefined } {
+  /** Takes the changes over into the state, and starts writing what is placed. @returns when that has ended. */
+  accept(): Promise<unknown> | undefined {
     const state = this.#state
-    let taken = 0
-    for (const { count } of this.#allocated) taken += count
-    const freed: number[] = []
+    const { blocks, freed } = state.open
     this.#refs?.forEach((refs, block) => {
       if (refs > 1) state.shared.set(block, refs)
       else state.shared.delete(block)
-      if (refs === 0) freed.push(block)
     })
-    state.totals.blocks += taken - freed.length
-    this.#blocks.forEach((block, number) => {
-      state.deferred.set(number, { block, transaction })
+    this.#dirty?.forEach((shards, id) => {
+      state.cache.changeShards(id, shards)
     })
-    const writes = this.#direct.map(({ start, count, chunks }) => state.writeDirect(start, count, chunks))
-    const written = writes.length > 0 ? Promise.all(writes) : undefined
-    written?.catch(() => {}) // whoever commits this looks at it
-    return { freed, written }
+    this.#deferred.forEach((block, number) => {
+      blocks.set(number, block)
+    })
+    for (const block of this.#freed) {
+      blocks.delete(block)
+      freed.push(block)
+    }
+    state.totals.blocks += this.#taken - this.#freed.length
+    if (this.#placed.length === 0) return undefined
+    const written = Promise.all(this.#placed.map(({ runs, whole }) => state.writeRuns(runs, whole)))
+    written.catch(() => {}) // whoever commits this looks at it
+    return written
+  }
+
+  /** Puts a record that is too large for the log into blocks of its own, which are free again with the next checkpoint. */
+  async spill(record: Uint8Array): Promise<Span> {
+    const whole = padded([record], record.length)
+    const runs = await this.#allocate(Math.ceil(record.length / blockBytes))
+    this.#placed.push({ runs, whole })
+    for (const block of numbersOf(runs)) {
+      this.#freed.push(block)
+      this.#taken++
+    }
+    return placedSpan(0, 0, record.length, whole, runs)
   }
 
   /** The copy of an onode maps the same blocks as the original. */
@@ -130,8 +151,8 @@ export class BlockChanges {
     if (block === 0) return
     const refs = this.#refsOf(block) - 1
     assert(refs >= 0, 'a block has users to lose')
-    this.#setRefs(block, refs)
-    if (refs === 0) this.#blocks.delete(block)
+    if (refs > 0 || this.#refs?.has(block)) this.#setRefs(block, refs)
+    if (refs === 0) this.#freed.push(block)
   }
   #touch(onode: Onode, block: number): void {
     const shard = (block / shardBlocks) | 0
@@ -151,19 +172,20 @@ export class BlockChanges {
   #allocate(count: number): Later<readonly Run[]> {
     const runs = this.#state.allocator.allocate(count)
     if (!runs) return this.#allocateReclaimed(count)
-    this.#allocated.push(...runs)
-    let end = 0
-    for (const run of runs) end = Math.max(end, run.start + run.count)
-    return whenThere(this.#state.hasRoom(end), (room) => {
+    for (const run of runs) this.#allocated.push(run)
+    this.#state.keepZerosAhead(count)
+    return whenThere(this.#state.file.hasRoom(endOfRuns(runs)), (room) => {
       if (!room) throw new SepiolaError('ENOSPC', 'the file system that holds the store is full')
       return runs
     })
   }
   async #allocateReclaimed(count: number): Promise<readonly Run[]> {
     const { allocator } = this.#state
-    if (!(await this.#reclaim()) || allocator.freeBlocks < count)
-      throw new SepiolaError('ENOSPC', `the store is full: ${count} blocks wanted, ${allocator.freeBlocks} free`)
+    if (!(await this.#reclaim?.()) || allocator.freeBlocks < count) throw this.#full(count)
     return this.#allocate(count)
+  }
+  #full(count: number): SepiolaError {
+    return new SepiolaError('ENOSPC', `the store is full: ${count} blocks wanted, ${this.#state.allocator.freeBlocks} free`)
   }
 
   write(onode: Onode, offset: number, data: Chunks, length: number, staged?: Staged): Later<void> {
@@ -171,9 +193,7 @@ export class BlockChanges {
     const end = offset + length
     const whole = offset % blockBytes === 0 && (end % blockBytes === 0 || end >= onode.size)
     if (!whole) return this.#writeParted(onode, offset, data, length, staged)
-    const tail = (blockBytes - (end % blockBytes)) % blockBytes
-    const span = tail > 0 ? [...data, zeros.subarray(blockBytes - tail)] : data
-    return this.#writeSpan(onode, offset / blockBytes, (length + tail) / blockBytes, span, end, staged)
+    return this.#writeWhole(onode, offset / blockBytes, Math.ceil(length / blockBytes), padded(data, length), end, undefined, staged)
   }
 
   /** Keeps parts of the first or the last block. */
@@ -198,27 +218,77 @@ export class BlockChanges {
     }
     // What was staged fits only where it would be written as it is.
     staged?.release()
-    await this.#writeSpan(onode, first, count, span, end)
-    for (const block of damaged) this.#keepDamaged(onode, block)
+    await this.#writeWhole(onode, first, count, span, end, damaged.size > 0 ? [...damaged].map((block) => block - first) : undefined)
   }
 
-  /** Whole blocks. */
-  #writeSpan(onode: Onode, first: number, count: number, span: Chunks, end: number, staged?: Staged): Later<void> {
-    reserveMap(onode, first + count)
+  /** Whole blocks: through the log where they are few, else to free ones. */
+  #writeWhole(onode: Onode, first: number, count: number, whole: Chunks, end: number, damaged?: number[], staged?: Staged): Later<void> {
     const { deferredMaxBytes, deferredMaxTransactionBytes } = this.#state.tunables
-    const bytes = count * blockBytes
+    const map = (span: Span, fresh: readonly Run[]): void => {
+      span.damaged = damaged
+      this.spans.push(span)
+      this.#mapSpan(onode, span, fresh)
+    }
     const there = staged?.take()
-    if (there) this.#allocated.push(...there)
-    const isDeferred = bytes <= deferredMaxBytes && this.#deferredBytes + bytes <= deferredMaxTransactionBytes
-    const written = there
-      ? this.#mapRuns(onode, first, there, blockChecksums(span))
-      : isDeferred
-        ? this.#writeDeferred(onode, first, splitBlocks(span))
-        : this.#writeDirect(onode, first, count, span)
-    return whenThere(written, () => {
-      onode.mapped = Math.max(onode.mapped, first + count)
-      onode.size = Math.max(onode.size, end)
+    if (there) {
+      for (const run of there) this.#allocated.push(run)
+      return map(placedSpan(this.op, first, end, whole, there), noRuns)
+    }
+    if (count * blockBytes <= deferredMaxBytes && (this.loggedBlocks + count) * blockBytes <= deferredMaxTransactionBytes) {
+      this.loggedBlocks += count
+      const fresh = this.#freshFor(onode, first, count)
+      return whenThere(fresh === 0 ? noRuns : this.#allocate(fresh), (runs) => map(loggedSpan(this.op, first, end, whole), runs))
+    }
+    return whenThere(this.#allocate(count), (runs) => {
+      this.#placed.push({ runs, whole })
+      map(placedSpan(this.op, first, end, whole, runs), noRuns)
     })
+  }
+
+  /** Of a record that is in the log already, and has had its room kept. */
+  redo(onode: Onode, span: Span): void {
+    const fresh = span.blocks ? this.#freshFor(onode, span.first, span.blocks.length) : 0
+    const runs = fresh === 0 ? noRuns : this.#state.allocator.allocate(fresh)
+    if (!runs) throw this.#full(fresh)
+    this.#mapSpan(onode, span, runs)
+  }
+
+  /** Logged blocks go over the old ones where those are this object's alone. @returns how many do not. */
+  #freshFor(onode: Onode, first: number, count: number): number {
+    let fresh = 0
+    for (let i = 0; i < count; i++) if (!this.#isOwn(onode, first + i)) fresh++
+    return fresh
+  }
+  #isOwn(onode: Onode, block: number): boolean {
+    const number = block < onode.mapped ? (onode.map[block] as number) : 0
+    return number !== 0 && this.#refsOf(number) === 1
+  }
+
+  /** @param fresh for the logged blocks that need a place. */
+  #mapSpan(onode: Onode, { first, end, sums, runs: placed, blocks, damaged }: Span, fresh: readonly Run[]): void {
+    const runs = placed ?? fresh
+    reserveMap(onode, first + sums.length)
+    let run = 0
+    let used = 0
+    for (let i = 0; i < sums.length; i++) {
+      let number = onode.map[first + i] as number
+      if (placed || !this.#isOwn(onode, first + i)) {
+        this.#drop(number)
+        if (used === (runs[run] as Run).count) {
+          run++
+          used = 0
+        }
+        number = (runs[run] as Run).start + used++
+        this.#taken++
+      }
+      const checksum = sums[i] as number
+      this.#damaged?.delete(number)
+      if (blocks) this.#deferred.set(number, { bytes: blocks[i] as Uint8Array, checksum })
+      this.#map(onode, first + i, number, checksum)
+    }
+    onode.mapped = Math.max(onode.mapped, first + sums.length)
+    onode.size = Math.max(onode.size, end)
+    if (damaged) for (const i of damaged) this.#keepDamaged(onode, first + i)
   }
 
   /** A block of which a part is kept. When it is damaged, `damaged` has it: the transaction goes on, and the block stays so. */
@@ -238,70 +308,19 @@ export class BlockChanges {
     onode.checksums[block] = ~(onode.checksums[block] as number) >>> 0
   }
 
-  /** Through the log; over the old blocks where they are this object's alone. */
-  #writeDeferred(onode: Onode, first: number, blocks: readonly Uint8Array[]): Later<void> {
-    let fresh = 0
-    for (let i = 0; i < blocks.length; i++) if (!this.#isOwn(onode, first + i)) fresh++
-    if (fresh === 0) return this.#mapDeferred(onode, first, blocks, [])
-    return whenThere(this.#allocate(fresh), (runs) => this.#mapDeferred(onode, first, blocks, runs))
-  }
-  #isOwn(onode: Onode, block: number): boolean {
-    const number = onode.map[block] as number
-    return number !== 0 && this.#refsOf(number) === 1
-  }
-  #mapDeferred(onode: Onode, first: number, blocks: readonly Uint8Array[], runs: readonly Run[]): void {
-    let run = 0
-    let taken = 0
-    for (let i = 0; i < blocks.length; i++) {
-      const bytes = blocks[i] as Uint8Array
-      const block = first + i
-      let number = onode.map[block] as number
-      if (!this.#isOwn(onode, block)) {
-        this.#drop(number)
-        if (taken === (runs[run] as Run).count) {
-          run++
-          taken = 0
-        }
-        number = (runs[run] as Run).start + taken++
-      }
-      const checksum = blockChecksum(bytes)
-      this.#damaged?.delete(number)
-      this.#blocks.set(number, { bytes, checksum })
-      this.#map(onode, block, number, checksum)
-    }
-    this.#deferredBytes += blocks.length * blockBytes
-  }
-
-  /** To new blocks, which the log may speak of once they are durable. */
-  #writeDirect(onode: Onode, first: number, count: number, span: Chunks): Later<void> {
-    return whenThere(this.#allocate(count), (runs) => {
-      let at = 0
-      for (const { start, count: length } of runs) {
-        this.#direct.push({ start, count: length, chunks: blocksOf(span, at, length) })
-        at += length
-      }
-      this.#mapRuns(onode, first, runs, blockChecksums(span))
-    })
-  }
-  #mapRuns(onode: Onode, first: number, runs: readonly Run[], checksums: Uint32Array): void {
-    let at = 0
-    for (const { start, count } of runs) {
-      for (let i = 0; i < count; i++, at++) {
-        this.#drop(onode.map[first + at] as number)
-        this.#map(onode, first + at, start + i, checksums[at] as number)
-      }
-    }
-  }
-
   /** One block of the object as this transaction sees it; a hole is zeros. */
   async #readBlock(onode: Onode, block: number): Promise<Uint8Array> {
     const number = block < onode.mapped ? (onode.map[block] as number) : 0
     if (number === 0) return zeros
     if (this.#damaged?.has(number)) throw new DamagedBlock(`block ${block} of ${this.#nameOf(onode)} is damaged`)
-    const mine = this.#blocks.get(number)
+    const mine = this.#deferred.get(number)
     if (mine) return mine.bytes
-    for (const { start, count, chunks } of this.#direct) {
-      if (number >= start && number < start + count) return splitBlocks(blocksOf(chunks, number - start, 1))[0] as Uint8Array
+    for (const { runs, whole } of this.#placed) {
+      let at = 0
+      for (const { start, count } of runs) {
+        if (number >= start && number < start + count) return splitBlocks(blocksOf(whole, at + number - start, 1))[0] as Uint8Array
+        at += count
+      }
     }
     return this.#state.readBlocks(onode, block, 1, () => this.#nameOf(onode))
   }
@@ -314,6 +333,17 @@ export class BlockChanges {
       this.#map(onode, block, 0, 0)
     }
     while (onode.mapped > 0 && onode.map[onode.mapped - 1] === 0) onode.mapped--
+  }
+
+  /** `zero` and `truncate` again, without the blocks that they change in part: the record has spans for those. */
+  redoZero(onode: Onode, offset: number, length: number): void {
+    if (length === 0) return
+    this.#punch(onode, Math.ceil(offset / blockBytes), Math.floor((offset + length) / blockBytes))
+    onode.size = Math.max(onode.size, offset + length)
+  }
+  redoTruncate(onode: Onode, size: number): void {
+    this.#punch(onode, Math.ceil(size / blockBytes), onode.mapped)
+    onode.size = size
   }
 
   /** Zeros a part of one block, if it is mapped. */

@@ -1,14 +1,14 @@
-// Onodes in memory: for one key the newest state. Anything may be dropped at any time, because what is not in the KV store yet lies over it
-// (kv-view.ts).
+// Onodes in memory: for one key the newest state. One that has changed is kept until its records are made, once for all its changes before a
+// checkpoint; any other may be dropped at any time.
 import { SepiolaError } from '../../base/mod.ts'
+import { Damage } from '../damage.ts'
 import { KeyFilter } from './key-filter.ts'
-import { type BinaryKey, parseOnodeKey } from './keys.ts'
+import { type BinaryKey, parseOnodeKey, shardKey } from './keys.ts'
 import type { KvView } from './kv-view.ts'
-import { loadShards, type Onode, onodeWeight } from './onode.ts'
+import { encodeOnode, encodeShard, loadShards, type Onode, onodeWeight } from './onode.ts'
 import { printable } from './seal.ts'
 
 export interface Slot {
-  readonly key: BinaryKey
   /** null: there is no such object, or `damage` says why it cannot be read. */
   readonly onode: Onode | null
   readonly damage: SepiolaError | undefined
@@ -17,6 +17,8 @@ export interface Slot {
   readonly weight: number
 }
 
+const noShards: readonly number[] = []
+const absent: Slot = { onode: null, damage: undefined, used: true, weight: 0 }
 const slotWeight = 256
 /** What a sweep leaves of the room there is: sweeping for every new slot would cost each of them a search. */
 const SWEEP_TO = 0.9
@@ -25,7 +27,8 @@ export function loadOnode(view: KvView, key: BinaryKey): Onode | null {
   const record = view.get(key)
   if (!record) return null
   return loadShards(
-    record,
+    // Attributes are views of it, and are handed out as plain arrays wherever it lay.
+    new Uint8Array(record.buffer, record.byteOffset, record.length),
     (shard) => view.get(shard),
     () => `object ${objectName(key)}`,
   )
@@ -42,7 +45,13 @@ export class OnodeCache {
   readonly #slots = new Map<BinaryKey, Slot>()
   /** All that the KV store has, or is to have. */
   readonly #there = new KeyFilter()
+  /** Changed, and without records yet. */
+  readonly #changed = new Map<BinaryKey, Onode | null>()
+  /** By onode id, the shards beside the first that have changed. */
+  readonly #changedShards = new Map<number, Set<number>>()
   #bytes = 0
+  /** Whether the records of some object are known to be damaged. */
+  hasSeenDamage = false
 
   constructor(view: KvView, maxBytes: number) {
     this.#view = view
@@ -68,18 +77,58 @@ export class OnodeCache {
       found.used = true
       return found
     }
+    const changed = this.#changed.get(key)
+    if (changed !== undefined) return this.#put(key, changed)
+    if (!this.#there.mayHave(key)) return absent
     try {
-      return this.put(key, this.#there.mayHave(key) ? loadOnode(this.#view, key) : null)
+      return this.#put(key, loadOnode(this.#view, key))
     } catch (error) {
       if (!(error instanceof SepiolaError)) throw error
-      return { key, onode: null, damage: error, used: false, weight: 0 }
+      if (error instanceof Damage) this.hasSeenDamage = true
+      return { onode: null, damage: error, used: false, weight: 0 }
     }
   }
 
-  put(key: BinaryKey, onode: Onode | null): Slot {
+  /** @returns the bytes of memory that this holds from now on. */
+  change(key: BinaryKey, onode: Onode | null): number {
+    const before = this.#changed.size
+    this.#changed.set(key, onode)
+    if (onode && !this.#slots.get(key)?.onode) this.#there.add(key)
+    const { weight } = this.#put(key, onode)
+    return this.#changed.size > before ? weight : 0
+  }
+  /** For an object that is not expected to be used again soon, and has no shards: its record alone is kept. @returns as `change`. */
+  changeCold(key: BinaryKey, onode: Onode): number {
+    const record = encodeOnode(onode)
+    this.#bytes -= this.#slots.get(key)?.weight ?? 0
+    this.#slots.delete(key)
+    this.#changed.delete(key)
+    this.#there.add(key)
+    this.#view.put(key, record)
+    return slotWeight + key.length + record.length
+  }
+  changeShards(id: number, shards: Set<number>): void {
+    const known = this.#changedShards.get(id)
+    if (known) for (const shard of shards) known.add(shard)
+    else this.#changedShards.set(id, shards)
+  }
+  changedShards(id: number): Iterable<number> {
+    return this.#changedShards.get(id) ?? noShards
+  }
+
+  /** Makes the records of all that has changed, in the view. Whoever reads ranges of onodes' keys there does this first. */
+  makeRecords(): void {
+    this.#changed.forEach((onode, key) => {
+      this.#view.put(key, onode ? encodeOnode(onode) : undefined)
+      if (onode) for (const shard of this.changedShards(onode.id)) this.#view.put(shardKey(onode.id, shard), encodeShard(onode, shard))
+    })
+    this.#changed.clear()
+    this.#changedShards.clear()
+  }
+
+  #put(key: BinaryKey, onode: Onode | null): Slot {
     const before = this.#slots.get(key)
-    if (onode && !before?.onode) this.#there.add(key)
-    const slot = { key, onode, damage: undefined, used: before !== undefined, weight: slotWeight + key.length + onodeWeight(onode) }
+    const slot = { onode, damage: undefined, used: before !== undefined, weight: slotWeight + key.length + onodeWeight(onode) }
     this.#bytes += slot.weight - (before?.weight ?? 0)
     this.#slots.set(key, slot)
     if (this.#bytes > this.#maxBytes) this.#sweep(key)

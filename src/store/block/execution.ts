@@ -1,16 +1,15 @@
-// Carries one transaction out against the state in memory: works on copies, then either all of it is taken over at once (`accept`) or
-// nothing (`abort`). Only the allocator is changed before, and given back.
+// Works transactions out against the state in memory: a new one (`run`), or any number that are in the log already (`redo`). Works on copies,
+// then either all of it is taken over at once (`accept`) or nothing (`abort`). Only the allocator is changed before, and given back.
 
 import { assert, chunksLength, type Later, SepiolaError } from '../../base/mod.ts'
 import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp } from '../types.ts'
 import { BlockChanges } from './block-changes.ts'
 import { objectName } from './cache.ts'
-import { type DeferredBlock, frameAlign, frameHeaderBytes, type KeyRange, metaBytes } from './frame.ts'
 import { type BinaryKey, binary, collectionKey, garbageKey, metaKey, shardKey } from './keys.ts'
-import { blockBytes } from './layout.ts'
+import { blockBytes, shardBlocks } from './layout.ts'
 import { OmapChanges } from './omap-changes.ts'
-import { copyOnode, encodeOnode, encodeShard, newOnode, type Onode, shardCount } from './onode.ts'
+import { copyOnode, NO_ATTRS, newOnode, type Onode, shardCount } from './onode.ts'
 import {
   type Collection,
   encodeCollection,
@@ -23,150 +22,163 @@ import {
   wholePart,
   within,
 } from './parts.ts'
+import type { AnyOp, LogRecord } from './record.ts'
+import type { Span } from './span.ts'
 import { Staged } from './staged.ts'
-import type { StoreState, StoreTotals } from './state.ts'
-
-/** What the store itself queues beside the contract's ops. */
-export type InternalOp =
-  | { readonly op: 'setMeta'; readonly key: string; readonly value: string }
-  /** Takes a slice of the objects of a range that no collection has any more away; `purged` tells whether that was the last. */
-  | { readonly op: 'purge'; readonly range: PartRange }
-  /** Carries a slice of an omap's layers up, of the object with this key. */
-  | { readonly op: 'carryUp'; readonly key: BinaryKey }
-
-/** An accepted transaction on its way to the log. */
-export interface Accepted {
-  readonly transaction: number
-  readonly changes: ReadonlyMap<BinaryKey, Uint8Array | undefined>
-  /** What all records add up to with it. */
-  readonly totals: StoreTotals
-  readonly ranges: readonly KeyRange[]
-  readonly blocks: ReadonlyMap<number, DeferredBlock>
-  /** Blocks that no object maps any more; free once this is checkpointed. */
-  readonly freed: readonly number[]
-  /** Blocks being written beside the log; undefined when there are none. */
-  readonly written: Promise<unknown> | undefined
-  readonly logBytes: number
-}
+import type { StoreState } from './state.ts'
 
 interface Work {
   /** Why the object cannot be read. */
   readonly damage: SepiolaError | undefined
   onode: Onode | null
   changed: boolean
+  /** It has been made or replaced here, and its attributes may be views of its callers' memory. */
+  isNew: boolean
 }
+interface Found {
+  readonly cid: CollectionId
+  readonly oid: ObjectKey
+  readonly work: Work
+}
+const noSpans: readonly Span[] = []
 const purgeSlice = 64
+/** What a change takes in memory beside its key and value. */
+const changeBytes = 128
 /** A copy of its own for the cache: a caller's bytes are often a view of a whole receive buffer, which would be kept alive with them. */
 const owned = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes)
 
+function usable(work: Work, evenDamaged: boolean): Work {
+  if (work.damage && !work.changed && !evenDamaged) throw work.damage
+  return work
+}
+
 export class Execution {
   readonly #state: StoreState
-  readonly #maxLogBytes: number
   readonly #works = new Map<BinaryKey, Work>()
-  #last: { readonly cid: CollectionId; readonly oid: ObjectKey; readonly key: BinaryKey } | undefined
+  /** Ops about one object follow one another, and those of a PG's own object come between. */
+  #last: Found | undefined
+  #beforeLast: Found | undefined
   /** Made when the first changes. */
   #collections: Map<CollectionId, Collection | null> | undefined
+  /** Of all records but the onodes'. */
   readonly #changes = new Map<BinaryKey, Uint8Array | undefined>()
-  readonly #blocks: BlockChanges
+  readonly blocks: BlockChanges
   readonly #omaps: OmapChanges
   #objects = 0
-  #logBytes = 0
   /** Ranges to purge once this is accepted: no collection has them any more. */
-  readonly garbage: PartRange[] = []
+  readonly #garbage: PartRange[] = []
+  /** A purge has taken the last slice of its range. */
   purged = false
-  /** Objects with keys in layers beneath their own. */
-  readonly layered: BinaryKey[] = []
+  /** Once accepted: it has left garbage, or omaps in layers. */
+  isUntidy = false
 
   /** @param reclaim makes the space of earlier transactions' freed blocks usable; false when there was none. */
-  constructor(state: StoreState, maxLogBytes: number, reclaim: () => Promise<boolean>) {
+  constructor(state: StoreState, reclaim?: () => Promise<boolean>) {
     this.#state = state
-    this.#maxLogBytes = maxLogBytes
-    this.#blocks = new BlockChanges(state, reclaim, (onode) => this.#name(onode))
+    this.blocks = new BlockChanges(state, reclaim, (onode) => this.#name(onode))
     this.#omaps = new OmapChanges(state, this.#changes)
   }
 
   /** @throws SepiolaError when the transaction cannot be applied: then call `abort`. */
-  run(ops: readonly (StoreOp | InternalOp)[]): Later<void> {
+  run(ops: readonly AnyOp[]): Later<void> {
     for (let i = 0; i < ops.length; i++) {
-      const waits = this.#apply(ops[i] as StoreOp | InternalOp)
-      if (waits) return this.#runOn(waits, ops.slice(i + 1))
+      this.blocks.op = i
+      const waits = this.#apply(ops[i] as AnyOp)
+      if (waits) return this.#runOn(waits, ops, i + 1)
     }
-    this.#finish()
+    this.#checkSize()
   }
-  async #runOn(first: Promise<void>, rest: readonly (StoreOp | InternalOp)[]): Promise<void> {
+  async #runOn(first: Promise<void>, ops: readonly AnyOp[], from: number): Promise<void> {
     await first
-    for (const op of rest) await this.#apply(op)
-    this.#finish()
-  }
-  #finish(): void {
-    this.#emit()
-    this.#logBytes = this.#countLogBytes()
-    if (this.#logBytes > this.#maxLogBytes) {
-      throw new SepiolaError('E2BIG', `the transaction's metadata takes ${this.#logBytes} bytes of ${this.#maxLogBytes}`)
+    for (let i = from; i < ops.length; i++) {
+      this.blocks.op = i
+      await this.#apply(ops[i] as AnyOp)
     }
+    this.#checkSize()
+  }
+  #checkSize(): void {
+    const { maxTransactionBytes } = this.#state.tunables
+    let bytes = this.blocks.loggedBlocks * blockBytes
+    for (const [key, value] of this.#changes) bytes += key.length + (value?.length ?? 0)
+    if (bytes > maxTransactionBytes)
+      throw new SepiolaError('E2BIG', `the transaction's metadata takes ${bytes} bytes of ${maxTransactionBytes}`)
+  }
+
+  /** One whose ops wait for nothing, with one span at most (waiting.ts). */
+  redoPlain({ ops, spans }: LogRecord): void {
+    for (let i = 0; i < ops.length; i++) {
+      const op = ops[i] as AnyOp
+      void this.#redo(op, op.op === 'write' ? spans : noSpans)
+    }
+  }
+  /** @param onError told of an op that cannot be done; the others are. */
+  async redo({ ops, spans }: LogRecord, onError: (error: unknown) => void): Promise<void> {
+    const byOp = Map.groupBy(spans, ({ op }) => op)
+    for (const [i, op] of ops.entries()) {
+      try {
+        await this.#redo(op, byOp.get(i) ?? noSpans)
+      } catch (error) {
+        onError(error)
+      }
+    }
+  }
+  /** An op about data is done by its spans, without a look at any data. */
+  #redo(op: AnyOp, spans: readonly Span[]): Promise<void> | void {
+    if (op.op !== 'write' && op.op !== 'zero' && op.op !== 'truncate' && op.op !== 'cloneRange') return this.#apply(op)
+    const length = op.op === 'cloneRange' ? this.#clonedLength(op) : 0
+    const onode = this.#ensure(op.cid, op.op === 'cloneRange' ? op.to : op.oid)
+    if (op.op === 'zero') this.blocks.redoZero(onode, op.offset, op.length)
+    if (op.op === 'cloneRange') this.blocks.redoZero(onode, op.toOffset, length)
+    for (const span of spans) this.blocks.redo(onode, span)
+    if (op.op === 'truncate') this.blocks.redoTruncate(onode, op.size)
   }
 
   abort(): void {
-    this.#blocks.abort()
+    this.blocks.abort()
   }
 
-  accept(transaction: number): Accepted {
+  /** @returns when the blocks that it places have been written. */
+  accept(): Promise<unknown> | undefined {
     const state = this.#state
-    const { freed, written } = this.#blocks.accept(transaction)
+    const { open } = state
+    const written = this.blocks.accept()
     this.#collections?.forEach((collection, cid) => {
       if (collection) state.collections.set(cid, collection)
       else state.collections.delete(cid)
     })
     state.totals.objects += this.#objects
     this.#omaps.accept()
-    this.#works.forEach(({ onode, changed }, key) => {
-      if (changed) state.cache.put(key, onode)
+    this.#works.forEach(({ onode, changed, isNew }, key) => {
+      if (!changed) return
+      if (onode && isNew) {
+        // Most new objects are not touched again for long: kept as objects, each would cost the collector more than it costs to write.
+        if (onode.map.length <= shardBlocks && onode.omapId === 0) {
+          open.bytes += state.cache.changeCold(key, onode)
+          return
+        }
+        onode.attrs = new Map([...onode.attrs].map(([name, value]) => [name, owned(value)]))
+      }
+      open.bytes += state.cache.change(key, onode)
+      if (!onode?.omapId || onode.omapLayers.length === 0) return
+      state.layered.add(key)
+      this.isUntidy = true
     })
-    state.view.stage(this.#changes, transaction)
-    return {
-      transaction,
-      changes: this.#changes,
-      totals: { ...state.totals },
-      ranges: this.#omaps.ranges,
-      blocks: this.#blocks.deferred,
-      freed,
-      written,
-      logBytes: this.#logBytes,
-    }
-  }
-
-  #countLogBytes(): number {
-    const blocks = this.#blocks.deferred
-    return (
-      frameHeaderBytes + frameAlign + blocks.size * blockBytes + metaBytes({ changes: this.#changes, ranges: this.#omaps.ranges, blocks })
-    )
+    this.#changes.forEach((value, key) => {
+      state.view.put(key, value)
+      open.bytes += changeBytes + key.length + (value?.length ?? 0)
+    })
+    for (const range of this.#omaps.ranges) open.ranges.push(range)
+    for (const range of this.#garbage) state.garbage.push(range)
+    this.isUntidy ||= this.#garbage.length > 0
+    return written
   }
 
   #put(key: BinaryKey, value: Uint8Array): void {
     this.#changes.set(key, value)
   }
 
-  /** Turns changed onodes into records. */
-  #emit(): void {
-    this.#works.forEach(({ onode, changed }, key) => {
-      if (!changed) return
-      if (!onode) {
-        this.#changes.set(key, undefined)
-        return
-      }
-      this.#put(key, encodeOnode(onode))
-      if (onode.omapId !== 0 && onode.omapLayers.length > 0) this.layered.push(key)
-      for (const shard of this.#blocks.dirtyShards(onode)) {
-        const record = encodeShard(onode, shard)
-        const at = shardKey(onode.id, shard)
-        if (record) this.#put(at, record)
-        else this.#changes.set(at, undefined)
-      }
-    })
-  }
-
   /** @returns what is to be waited for. */
-  #apply(op: StoreOp | InternalOp): Promise<void> | void {
+  #apply(op: AnyOp): Promise<void> | void {
     if (op.op === 'setMeta') return this.#put(metaKey(op.key), Buffer.from(op.value))
     if (op.op === 'purge') return this.#purge(op.range)
     if (op.op === 'carryUp') return this.#carryUp(op.key)
@@ -184,21 +196,16 @@ export class Execution {
         return
       case 'write': {
         const staged = op.staged instanceof Staged ? op.staged : undefined
-        return this.#blocks.write(this.#ensure(op.cid, op.oid), op.offset, op.data, chunksLength(op.data), staged)
+        return this.blocks.write(this.#ensure(op.cid, op.oid), op.offset, op.data, chunksLength(op.data), staged)
       }
       case 'zero':
-        return this.#blocks.zero(this.#ensure(op.cid, op.oid), op.offset, op.length)
+        return this.blocks.zero(this.#ensure(op.cid, op.oid), op.offset, op.length)
       case 'truncate':
-        return this.#blocks.truncate(this.#ensure(op.cid, op.oid), op.size)
+        return this.blocks.truncate(this.#ensure(op.cid, op.oid), op.size)
       case 'remove':
         return this.#remove(this.#work(op.cid, op.oid, true))
-      case 'setAttrs': {
-        const onode = this.#ensure(op.cid, op.oid)
-        const attrs = new Map(onode.attrs)
-        for (const [name, value] of op.attrs) attrs.set(name, owned(value))
-        onode.attrs = attrs
-        return
-      }
+      case 'setAttrs':
+        return this.#setAttrs(op.cid, op.oid, op.attrs)
       case 'rmAttrs': {
         const onode = this.#existing(op.cid, op.oid)
         if (!onode) return
@@ -209,11 +216,13 @@ export class Execution {
       }
       case 'clearAttrs': {
         const onode = this.#existing(op.cid, op.oid)
-        if (onode) onode.attrs = new Map()
+        if (onode) onode.attrs = NO_ATTRS
         return
       }
       case 'omapSet':
         return this.#omaps.set(this.#withOmap(op.cid, op.oid), op.pairs)
+      case 'omapAppend':
+        return this.#omaps.append(this.#withOmap(op.cid, op.oid), op.key, op.value)
       case 'omapRm':
         if (this.#hasOmap(op.cid, op.oid)) this.#omaps.remove(this.#withOmap(op.cid, op.oid), op.keys)
         return
@@ -259,7 +268,7 @@ export class Execution {
     this.#putCollection({ cid, parts: wholePart(this.#state.newId()) })
   }
   #changeCollection(cid: CollectionId, collection: Collection | null): void {
-    this.#last = undefined
+    this.#last = this.#beforeLast = undefined
     this.#collections ??= new Map()
     this.#collections.set(cid, collection)
   }
@@ -275,7 +284,7 @@ export class Execution {
   #discard(cid: CollectionId, ranges: readonly PartRange[]): void {
     for (const range of ranges) {
       this.#put(garbageKey(range), Buffer.from(cid))
-      this.garbage.push(range)
+      this.#garbage.push(range)
     }
   }
   #splitCollection({ cid, parts }: Collection, { to: other, bits, seed }: StoreOp & { op: 'splitCollection' }): void {
@@ -296,6 +305,7 @@ export class Execution {
   }
   async #purge(range: PartRange): Promise<void> {
     const { gte, lt } = keysOf(range)
+    this.#state.cache.makeRecords()
     const { keys, more } = await this.#state.view.rangeKeys({ from: gte, lt, max: purgeSlice })
     for (const key of keys) this.#remove(this.#workOf(key, true))
     if (more) return
@@ -309,16 +319,20 @@ export class Execution {
     let work = this.#works.get(key)
     if (!work) {
       const { onode, damage } = this.#state.cache.slot(key)
-      work = { damage, onode, changed: false }
+      work = { damage, onode, changed: false, isNew: false }
       this.#works.set(key, work)
     }
-    if (work.damage && !work.changed && !evenDamaged) throw work.damage
-    return work
+    return usable(work, evenDamaged)
   }
   #work(cid: CollectionId, oid: ObjectKey, evenDamaged = false): Work {
-    // Ops about one object follow one another.
-    if (this.#last?.oid !== oid || this.#last.cid !== cid) this.#last = { cid, oid, key: keyIn(this.#collection(cid), oid) }
-    return this.#workOf(this.#last.key, evenDamaged)
+    let found = this.#last
+    if (found?.oid !== oid || found.cid !== cid) {
+      found = this.#beforeLast
+      if (found?.oid !== oid || found.cid !== cid) found = { cid, oid, work: this.#workOf(keyIn(this.#collection(cid), oid), true) }
+      this.#beforeLast = this.#last
+      this.#last = found
+    }
+    return usable(found.work, evenDamaged)
   }
   /** The object to change, if it is there. */
   #existing(cid: CollectionId, oid: ObjectKey): Onode | undefined {
@@ -343,7 +357,7 @@ export class Execution {
   }
   #replace(work: Work, onode: Onode | null): void {
     work.onode = onode
-    work.changed = true
+    work.changed = work.isNew = true
   }
   #source(cid: CollectionId, oid: ObjectKey): Work & { onode: Onode } {
     const work = this.#work(cid, oid)
@@ -354,15 +368,29 @@ export class Execution {
   #remove(work: Work): void {
     const { onode } = work
     if (onode) {
-      this.#blocks.dropAll(onode)
+      this.blocks.dropAll(onode)
       for (let shard = 1; shard < shardCount(onode); shard++) this.#changes.set(shardKey(onode.id, shard), undefined)
-      for (const shard of this.#blocks.dirtyShards(onode)) this.#changes.set(shardKey(onode.id, shard), undefined)
+      for (const shard of this.blocks.dirtyShards(onode)) this.#changes.set(shardKey(onode.id, shard), undefined)
+      for (const shard of this.#state.cache.changedShards(onode.id)) this.#changes.set(shardKey(onode.id, shard), undefined)
       this.#omaps.drop(onode)
     }
     if (onode || (work.damage && !work.changed)) {
       this.#objects--
       this.#replace(work, null)
     }
+  }
+
+  #setAttrs(cid: CollectionId, oid: ObjectKey, more: Onode['attrs']): void {
+    const onode = this.#ensure(cid, oid)
+    const { isNew } = this.#work(cid, oid)
+    const attrs = new Map<string, Uint8Array>()
+    onode.attrs.forEach((value, name) => {
+      attrs.set(name, value)
+    })
+    more.forEach((value, name) => {
+      attrs.set(name, isNew ? value : owned(value))
+    })
+    onode.attrs = attrs
   }
 
   #rename(cid: CollectionId, from: ObjectKey, to: ObjectKey): void {
@@ -383,7 +411,7 @@ export class Execution {
     if (onode.mapped > 0) onode.shareGroup ||= this.#state.newId()
     const copy = copyOnode(onode)
     copy.id = this.#state.newId()
-    this.#blocks.share(copy)
+    this.blocks.share(copy)
     await this.#omaps.clone(onode, copy)
     this.#objects++
     this.#replace(target, copy)
@@ -391,10 +419,14 @@ export class Execution {
 
   async #cloneRange(op: StoreOp & { op: 'cloneRange' }): Promise<void> {
     const source = this.#source(op.cid, op.oid).onode
-    const length = Math.max(0, Math.min(op.length, source.size - op.offset))
+    const length = this.#clonedLength(op)
     // Read before the target changes: it may be the same object.
-    const parts = await this.#blocks.readParts(source, op.offset, length)
-    await this.#blocks.writeParts(this.#ensure(op.cid, op.to), op.toOffset, length, parts)
+    const parts = await this.blocks.readParts(source, op.offset, length)
+    await this.blocks.writeParts(this.#ensure(op.cid, op.to), op.toOffset, length, parts)
+  }
+
+  #clonedLength({ cid, oid, offset, length }: StoreOp & { op: 'cloneRange' }): number {
+    return Math.max(0, Math.min(length, this.#source(cid, oid).onode.size - offset))
   }
 
   #name(onode: Onode): string {

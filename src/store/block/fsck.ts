@@ -3,12 +3,12 @@
 
 import { pb } from '../../../proto/mod.ts'
 import { type Logger, SepiolaError, silentLogger, xxh32 } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import type { Disk, Env } from '../../env/mod.ts'
 import { describeObject, reverseBits } from '../order.ts'
 import type { ObjectKey } from '../types.ts'
 import { Allocator } from './allocator.ts'
-import { merge } from './committer.ts'
-import type { FrameBody } from './frame.ts'
+import { openFiles, readTotals, type StoreFiles } from './files.ts'
+import { type LaidOver, layLogOver, nothingOver } from './fsck-log.ts'
 import {
   type BinaryKey,
   checkpointKey,
@@ -27,15 +27,12 @@ import {
   unbinary,
   uuidKey,
 } from './keys.ts'
-import { KvView } from './kv-view.ts'
 import { blockBytes, firstDataBlock } from './layout.ts'
-import { type LogScan, scanLog } from './log.ts'
-import { applyFrames, openFiles, readCheckpoint, readTotals, type StoreFiles } from './mount.ts'
 import { decodeOnode, loadShards, type Onode } from './onode.ts'
 import { decodeCollection, type PartRange, rangesOf } from './parts.ts'
 import { printable, seal } from './seal.ts'
 import { encodeTotals, type StoreTotals } from './state.ts'
-import { encodeSuperblock } from './superblock.ts'
+import { encodeSuperblock, logRun, totalBlocks } from './superblock.ts'
 
 export type FsckKind =
   | 'superblock' // a copy is damaged, or the files do not belong together
@@ -93,7 +90,7 @@ export async function fsckBlockStore(
     return { errors, collections: 0, objects: 0, bytes: 0, blocks: 0, omapKeys: 0, logFrames: 0 }
   }
   try {
-    return await new Fsck(opened, repair, options.log ?? silentLogger).run(lost)
+    return await new Fsck(opened, repair, options.log ?? silentLogger).run(env.disk, lost)
   } finally {
     await opened.close()
   }
@@ -103,7 +100,7 @@ class Fsck {
   readonly #files: StoreFiles
   readonly #repair: boolean
   readonly #log: Logger
-  readonly #view: KvView
+  #over: LaidOver
   readonly #allocator: Allocator
   readonly #errors: FsckError[] = []
   /** By part, who has which range of it; '' = nobody any more. */
@@ -115,8 +112,6 @@ class Fsck {
   /** Layers of omaps, and an object that has each. */
   readonly #layers = new Map<number, string>()
   readonly #sharedBlocks = new Set<number>()
-  #deferred: FrameBody['blocks'] = new Map()
-  #ranges: FrameBody['ranges'] = []
   #objects = 0
   #bytes = 0
   #blocks = 0
@@ -128,8 +123,8 @@ class Fsck {
     this.#files = files
     this.#repair = repair
     this.#log = log
-    this.#view = new KvView(files.kv)
-    this.#allocator = new Allocator(files.superblock.sizeBytes / blockBytes)
+    this.#over = nothingOver(files)
+    this.#allocator = new Allocator(totalBlocks(files.superblock), logRun(files.superblock))
   }
 
   #error(kind: FsckKind, detail: string, object?: string, repaired = false): void {
@@ -139,10 +134,10 @@ class Fsck {
   }
 
   /** @param lost what the KV store has lost. */
-  async run(lost: readonly string[]): Promise<FsckReport> {
+  async run(disk: Disk, lost: readonly string[]): Promise<FsckReport> {
     for (const detail of lost) this.#error('log', detail, undefined, this.#repair)
     await this.#superblocks()
-    const logFrames = await this.#readLog()
+    await this.#readLog(disk)
     await this.#records()
     await this.#onodeRecords()
     if (this.#sharedBlocks.size > 0) await this.#sharing()
@@ -156,7 +151,7 @@ class Fsck {
       blocks: this.#blocks,
       omapKeys: this.#omapKeys,
     }
-    return { errors: this.#errors, collections: this.#collections, objects, bytes, blocks, omapKeys, logFrames }
+    return { errors: this.#errors, collections: this.#collections, objects, bytes, blocks, omapKeys, logFrames: this.#over.frames }
   }
 
   async #superblocks(): Promise<void> {
@@ -168,35 +163,20 @@ class Fsck {
     if (this.#repair && damagedCopies.length > 0) await blockFile.sync()
   }
 
-  async #readLog(): Promise<number> {
-    const { superblock, logFile, kv } = this.#files
-    let scan: LogScan
+  async #readLog(disk: Disk): Promise<void> {
     try {
-      scan = await scanLog(logFile, superblock.logBytes, superblock.uuid, await readCheckpoint(kv))
+      this.#over = await layLogOver(disk, this.#files, this.#repair)
     } catch (error) {
-      this.#error('record', (error as Error).message)
-      return 0
+      if (!(error instanceof SepiolaError)) throw error
+      this.#error('record', error.message)
     }
-    if (scan.missing !== undefined) {
-      const last = scan.beyond[scan.beyond.length - 1]?.seq
-      this.#error('log', `frame ${scan.missing} cannot be read, though frame ${last} can`, undefined, this.#repair)
-    }
-    const frames = [...scan.frames, ...scan.beyond]
-    if (this.#repair) {
-      if (frames.length > 0) await applyFrames(this.#files, frames, scan.lastSeq)
-      return 0
-    }
-    const body = merge(frames)
-    this.#view.stage(body.changes, 1)
-    this.#deferred = body.blocks
-    this.#ranges = body.ranges
-    return frames.length
+    for (const detail of this.#over.lost) this.#error('log', detail, undefined, this.#repair)
   }
 
   /** Records under a prefix with their values; a damaged value is reported and left out. */
   async *#under(prefix: BinaryKey, name: (key: BinaryKey) => string | undefined): AsyncGenerator<[BinaryKey, Uint8Array | undefined]> {
-    for await (const { key, value: read } of this.#view.under(prefix)) {
-      if (this.#ranges.some(({ gte, lt }) => key >= gte && key < lt)) continue
+    for await (const { key, value: read } of this.#over.view.under(prefix)) {
+      if (this.#over.ranges.some(({ gte, lt }) => key >= gte && key < lt)) continue
       let value: Uint8Array | undefined
       try {
         value = read()
@@ -283,7 +263,7 @@ class Fsck {
   #wholeOnode(value: Uint8Array, name: string): Onode {
     return loadShards(
       value,
-      (key) => this.#view.get(key),
+      (key) => this.#over.view.get(key),
       () => name,
     )
   }
@@ -338,7 +318,7 @@ class Fsck {
       return
     }
     for (let i = 0; i < count; i++) {
-      const block = this.#deferred.get(start + i)?.bytes ?? bytes.subarray(i * blockBytes, (i + 1) * blockBytes)
+      const block = this.#over.blocks.get(start + i)?.bytes ?? bytes.subarray(i * blockBytes, (i + 1) * blockBytes)
       if (block.length === blockBytes && xxh32(block) === onode.checksums[first + i]) continue
       this.#error('data', `offset ${(first + i) * blockBytes}: checksum mismatch in block ${start + i}`, name)
     }
@@ -348,7 +328,7 @@ class Fsck {
     const last = Math.floor(onode.size / blockBytes)
     const block = last < onode.mapped ? (onode.map[last] as number) : 0
     if (block === 0 || !this.#allocator.isValid(block)) return
-    const bytes = this.#deferred.get(block)?.bytes ?? (await this.#files.blockFile.read(block * blockBytes, blockBytes))
+    const bytes = this.#over.blocks.get(block)?.bytes ?? (await this.#files.blockFile.read(block * blockBytes, blockBytes))
     if (xxh32(bytes) === onode.checksums[last] && bytes.subarray(onode.size % blockBytes).some((byte) => byte !== 0)) {
       this.#error('data', 'the last block is not zero behind the end of the object', name)
     }
@@ -357,7 +337,7 @@ class Fsck {
   /** Blocks that several onodes map: they must be of one share group, and agree on the checksum. */
   async #sharing(): Promise<void> {
     const users = new Map<number, { key: BinaryKey; group: number; checksum: number; name: string }>()
-    for await (const { key, value } of this.#view.under(onodePrefix)) {
+    for await (const { key, value } of this.#over.view.under(onodePrefix)) {
       const name = this.#name(key)
       let onode: Onode
       try {
@@ -419,7 +399,7 @@ class Fsck {
   async #totals(): Promise<void> {
     let recorded: StoreTotals | undefined
     try {
-      const stored = this.#view.get(statsKey)
+      const stored = this.#over.view.get(statsKey)
       recorded = stored ? pb.StoreStats.decode(stored) : await readTotals(this.#files.kv)
     } catch (error) {
       this.#error('record', (error as Error).message, undefined, this.#repair)

@@ -28,7 +28,8 @@ export class KeyFilter {
     }
     this.#room--
     const words = this.#filters.at(-1) as Uint32Array
-    for (const bit of bitsOf(hash, words)) words[bit >>> 5] = (words[bit >>> 5] as number) | (1 << (bit & 31))
+    set(words, firstBit(hash))
+    set(words, secondBit(hash))
   }
 
   /** false: the key has not been added. */
@@ -36,11 +37,15 @@ export class KeyFilter {
     return this.#has(hashOf(key))
   }
   #has(hash: number): boolean {
-    return this.#filters.some((words) => bitsOf(hash, words).every((bit) => (words[bit >>> 5] as number) & (1 << (bit & 31))))
+    for (const words of this.#filters) if (isSet(words, firstBit(hash)) && isSet(words, secondBit(hash))) return true
+    return false
   }
 }
 
-function bitsOf(hash: number, words: Uint32Array): [number, number] {
-  const mask = words.length * 32 - 1
-  return [(hash ^ (hash >>> 15)) & mask, (Math.imul(hash, 0x9e3779b1) >>> 7) & mask]
+const firstBit = (hash: number): number => hash ^ (hash >>> 15)
+const secondBit = (hash: number): number => Math.imul(hash, 0x9e3779b1) >>> 7
+const isSet = (words: Uint32Array, bit: number): boolean => ((words[(bit >>> 5) & (words.length - 1)] as number) & (1 << (bit & 31))) !== 0
+function set(words: Uint32Array, bit: number): void {
+  const at = (bit >>> 5) & (words.length - 1)
+  words[at] = (words[at] as number) | (1 << (bit & 31))
 }

@@ -24,6 +24,11 @@ export const compareKeys = (a: BinaryKey, b: BinaryKey): number => (a === b ? 0 
 const char = String.fromCharCode
 export const u32 = (n: number): BinaryKey => char((n >>> 24) & 255, (n >>> 16) & 255, (n >>> 8) & 255, n & 255)
 export const u64 = (n: number): BinaryKey => u32(Math.floor(n / 2 ** 32)) + u32(n >>> 0)
+/** A prefix of one character and a u64, made in one piece: joined ones would have to be copied together when they are first compared. */
+function numbered(prefix: BinaryKey, n: number): BinaryKey {
+  if (n >= 2 ** 32) return prefix + u64(n)
+  return char(prefix.charCodeAt(0), 0, 0, 0, 0, n >>> 24, (n >>> 16) & 255, (n >>> 8) & 255, n & 255)
+}
 const readU32 = (key: BinaryKey, at: number): number =>
   ((key.charCodeAt(at) << 24) | (key.charCodeAt(at + 1) << 16) | (key.charCodeAt(at + 2) << 8) | key.charCodeAt(at + 3)) >>> 0
 export const readU64 = (key: BinaryKey, at: number): number => readU32(key, at) * 2 ** 32 + readU32(key, at + 4)
@@ -53,12 +58,12 @@ export function parseGarbageKey(key: BinaryKey): { id: number; from: number; to:
   return key.length === 9 ? { id, from: 0, to: 2 ** 32 } : { id, from: readU32(key, 9), to: readU32(key, 13) + 1 }
 }
 export const onodePrefix: BinaryKey = 'O'
-export const onodesOf = (collection: number): BinaryKey => onodePrefix + u64(collection)
+export const onodesOf = (collection: number): BinaryKey => numbered(onodePrefix, collection)
 export const shardPrefix: BinaryKey = 'X'
 export const shardsOf = (onode: number): BinaryKey => shardPrefix + u64(onode)
 export const shardKey = (onode: number, shard: number): BinaryKey => shardsOf(onode) + u32(shard)
 export const omapPrefix: BinaryKey = 'P'
-export const omapOf = (omap: number): BinaryKey => omapPrefix + u64(omap)
+export const omapOf = (omap: number): BinaryKey => numbered(omapPrefix, omap)
 export const omapKey = (omap: number, key: string): BinaryKey => omapOf(omap) + binary(key)
 /** Keys that a layer of an omap hides of those beneath it (omap-layers.ts). */
 export const gonePrefix: BinaryKey = 'Q'

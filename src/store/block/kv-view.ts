@@ -1,14 +1,21 @@
-// The KV store as queued transactions have made it: what is not applied yet lies over it in memory. Values are sealed (seal.ts) in the KV
-// store alone.
+// The KV store as queued transactions have made it: what has changed since the last checkpoint lies over it in memory. Values are sealed
+// (seal.ts) in the KV store alone.
 import type { Kv } from '../../env/mod.ts'
 import { SortedMap } from '../sorted-map.ts'
-import type { KvChanges } from './frame.ts'
 import { afterPrefix, type BinaryKey, compareKeys, fromKeyBytes, keyBytes } from './keys.ts'
 import { type Sealed, unseal } from './seal.ts'
 
-interface Pending {
+/** undefined: the key goes. */
+export type KvChanges = ReadonlyMap<BinaryKey, Uint8Array | undefined>
+export interface KeyRange {
+  readonly gte: BinaryKey
+  readonly lt: BinaryKey
+}
+export interface Pending {
+  readonly key: BinaryKey
   readonly value: Uint8Array | undefined
-  readonly transaction: number
+  /** How many checkpoints had begun before. */
+  readonly generation: number
 }
 
 interface KeyQuery {
@@ -32,21 +39,27 @@ const FEW = 16
 export class KvView {
   readonly kv: Kv
   readonly #pending = new SortedMap<BinaryKey, Pending>(compareKeys)
+  #generation = 0
 
   constructor(kv: Kv) {
     this.kv = kv
   }
 
-  /** Makes a transaction's changes visible. */
-  stage(changes: KvChanges, transaction: number): void {
-    changes.forEach((value, key) => {
-      this.#pending.set(key, { value, transaction })
-    })
+  /** Makes a change visible. */
+  put(key: BinaryKey, value: Uint8Array | undefined): void {
+    this.#pending.set(key, { key, value, generation: this.#generation })
   }
 
-  /** The KV store holds all changes up to this transaction now; what a later one changed again stays. */
-  applied(lastTransaction: number): void {
-    this.#pending.keep(({ transaction }) => transaction > lastTransaction)
+  /** All that lies over the KV store now, in order, for a checkpoint. One at a time. */
+  take(): Pending[] {
+    const taken: Pending[] = []
+    this.#pending.each((pending) => taken.push(pending))
+    this.#generation++
+    return taken
+  }
+  /** The KV store has what was taken; what has been changed again since stays. */
+  stored(): void {
+    this.#pending.keep(({ generation }) => generation === this.#generation)
   }
 
   /** @throws SepiolaError EIO for a damaged value. */

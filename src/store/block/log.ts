@@ -1,99 +1,185 @@
-// The write-ahead log: a preallocated file in two halves. Frames go into one half until it is full, then into the other, which by then
-// must be checkpointed. A frame larger than a half goes behind both: the file grows for it until it is checkpointed. Each append is one
-// write and one sync. A frame is begun only when the one before is durable: if any frame behind the checkpoint is missing while a later
-// one is there, the log was damaged, not torn.
-import { type Chunks, SepiolaError } from '../../base/mod.ts'
-import type { DiskFile } from '../../env/mod.ts'
-import { decodeFrame, type Frame, foreignFrame, frameAlign } from './frame.ts'
+// The write-ahead log: makes records durable, in order. Whatever is added while a sync runs goes together into the next frame, which costs one
+// write and one sync; that sync covers the blocks that its records have placed, too. A frame is begun only when the one before is durable.
+// Frames fill one half of the log, then the other, which by then must be checkpointed.
+import { assert, SepiolaError } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import type { Run } from './allocator.ts'
+import { encodeFrame, frameBlocks, lengthBytes } from './frame.ts'
+import { blockBytes } from './layout.ts'
+import type { Span } from './span.ts'
+import type { StoreState } from './state.ts'
 
-export interface LogScan {
-  /** The frames behind the checkpoint, in order, without a gap. */
-  readonly frames: Frame[]
-  /** Frames behind a gap: only a repair uses them. */
-  readonly beyond: Frame[]
-  /** A later frame is there but this one is not: acknowledged transactions are lost. */
-  readonly missing: number | undefined
-  /** The highest sequence number found anywhere, the checkpoint's included. */
-  readonly lastSeq: number
+/** Told once: without an error when the record is durable. */
+export type Settled = (error?: Error) => void
+
+export interface Entry {
+  readonly bytes: Uint8Array
+  readonly spans: readonly Span[]
+  /** Of its placed blocks; undefined when there is nothing to wait for. */
+  readonly written: Promise<unknown> | undefined
+  readonly settled: Settled
 }
 
-/** Reads both halves, and what is behind them. @throws SepiolaError EIO for transactions that another version has left there. */
-export async function scanLog(file: DiskFile, logBytes: number, uuid: Uint8Array, checkpoint: number): Promise<LogScan> {
-  const found = new Map<number, Frame>()
-  let lastSeq = checkpoint
-  const regions = [0, logBytes / 2, logBytes, await file.size()]
-  for (let region = 0; region < 3; region++) {
-    const from = regions[region] as number
-    const bytes = await file.read(from, Math.max(0, (regions[region + 1] as number) - from))
-    for (let at = 0; at < bytes.length; ) {
-      const frame = decodeFrame(bytes, at, uuid)
-      if (frame && frame.seq > checkpoint) {
-        found.set(frame.seq, frame)
-        lastSeq = Math.max(lastSeq, frame.seq)
-      }
-      // To take them for free space would lose what was acknowledged.
-      if (!frame && (foreignFrame(bytes, at, uuid) ?? 0) > checkpoint) {
-        throw new SepiolaError(
-          'EIO',
-          'the log holds transactions of another version of this program: start that once more, and end it in order',
-        )
-      }
-      at += frame?.bytes ?? frameAlign
-    }
+/** A frame that is not durable yet. */
+class Group {
+  readonly seq: number
+  readonly start: number
+  readonly records: Uint8Array[] = []
+  readonly blocks: Uint8Array[] = []
+  readonly written: Promise<unknown>[] = []
+  readonly placed: Run[] = []
+  readonly settled: Settled[] = []
+  bodyBytes = 0
+
+  constructor(seq: number, start: number) {
+    this.seq = seq
+    this.start = start
   }
-  const frames: Frame[] = []
-  for (let frame = found.get(checkpoint + 1); frame; frame = found.get(frame.seq + 1)) frames.push(frame)
-  const missing = checkpoint + frames.length < lastSeq ? checkpoint + frames.length + 1 : undefined
-  const beyond = [...found.values()].filter((frame) => missing !== undefined && frame.seq > missing).sort((a, b) => a.seq - b.seq)
-  return { frames, beyond, missing, lastSeq }
+  get count(): number {
+    return frameBlocks(this.bodyBytes, this.blocks.length)
+  }
 }
 
-/** Where a frame larger than a half goes. */
-const BEHIND = 2
+/** The log's end at some moment. */
+export interface Cut {
+  readonly seq: number
+  /** The blocks that this frame has placed. */
+  readonly placed: readonly Run[]
+  readonly durable: Promise<void>
+}
+
+/** Less of the log than this is written ahead only in a new store. */
+const aheadBlocks = 64
 
 export class Log {
-  readonly #file: DiskFile
-  /** Frames larger than this cost a growth of the file and a checkpoint each. */
-  readonly halfBytes: number
+  readonly #state: StoreState
+  readonly #env: Pick<Env, 'timers' | 'rare'>
+  readonly #onFailure: (error: SepiolaError) => void
+  readonly #start: number
+  readonly #halfBlocks: number
+  readonly #groupBlocks: number
+  /** Oldest first; the first may be being written. */
+  readonly #groups: Group[] = []
+  /** The last of them, while it takes more. */
+  #open: Group | undefined
+  #lastPlaced: readonly Run[] = []
+  #seq: number
   #half = 0
-  #at = 0
-  /** The last frame in each half and behind them; 0 = nothing that is still needed. */
-  readonly #lastSeq = [0, 0, 0]
+  /** Where the last frame ends. */
+  #at: number
+  /** The last frame in the other half. */
+  #otherSeq = 0
+  #checkpointed: number
+  #writing = false
+  #failure: SepiolaError | undefined
 
-  constructor(file: DiskFile, logBytes: number) {
-    this.#file = file
-    this.halfBytes = logBytes / 2
+  /** @param seq of the checkpoint: no frame is needed any more. */
+  constructor(state: StoreState, env: Pick<Env, 'timers' | 'rare'>, seq: number, onFailure: (error: SepiolaError) => void) {
+    this.#state = state
+    this.#env = env
+    this.#onFailure = onFailure
+    this.#at = this.#start = state.superblock.logStart
+    this.#halfBlocks = state.superblock.logBytes / blockBytes / 2
+    this.#groupBlocks = state.tunables.maxGroupBytes / blockBytes
+    this.#seq = this.#checkpointed = seq
   }
 
-  /** What must be checkpointed before a frame of this size can be written; 0 = nothing. */
-  needsCheckpointOf(bytes: number): number {
-    if (bytes > this.halfBytes) return this.#lastSeq[BEHIND] as number
-    return this.#at + bytes <= this.halfBytes ? 0 : (this.#lastSeq[1 - this.#half] as number)
+  get failure(): SepiolaError | undefined {
+    return this.#failure
+  }
+  /** Whether there are frames that no checkpoint has made needless. */
+  get isNeeded(): boolean {
+    return this.#seq > this.#checkpointed
+  }
+  /** Whether the other half waits for a checkpoint. */
+  get hasTurned(): boolean {
+    return this.#otherSeq > this.#checkpointed
+  }
+  checkpointed(seq: number): void {
+    this.#checkpointed = seq
   }
 
-  /** Writes and syncs. @returns whether it is time for a checkpoint: a half was filled, or the file has grown. */
-  async append(seq: number, chunks: Chunks, bytes: number): Promise<boolean> {
-    const large = bytes > this.halfBytes
-    const turned = !large && this.#at + bytes > this.halfBytes
-    if (turned) {
-      this.#half = 1 - this.#half
-      this.#at = 0
+  /** Whether a record of so many bytes, with so many logged blocks, can be added now. If not, it can after a checkpoint. */
+  hasRoom(bytes: number, blocks: number): boolean {
+    const count = frameBlocks(lengthBytes + bytes, blocks)
+    assert(count <= this.#halfBlocks, 'a record fits into half the log')
+    if (this.#at + count <= this.#start + (this.#half + 1) * this.#halfBlocks) return true
+    if (this.hasTurned) return false
+    this.#otherSeq = this.#seq
+    this.#half = 1 - this.#half
+    this.#at = this.#start + this.#half * this.#halfBlocks
+    this.#open = undefined
+    return true
+  }
+
+  /** In the turn in which `hasRoom` has said yes. */
+  add({ bytes, spans, written, settled }: Entry): void {
+    const group = this.#open ?? this.#begin()
+    group.records.push(bytes)
+    group.bodyBytes += lengthBytes + bytes.length
+    for (const { blocks, runs } of spans) {
+      if (blocks) for (const block of blocks) group.blocks.push(block)
+      else if (runs) for (const run of runs) group.placed.push(run)
     }
-    await this.#file.write(large ? 2 * this.halfBytes : this.#half * this.halfBytes + this.#at, chunks)
-    await this.#file.sync()
-    if (!large) this.#at += bytes
-    this.#lastSeq[large ? BEHIND : this.#half] = seq
-    return turned || large
+    if (written) group.written.push(written)
+    group.settled.push(settled)
+    this.#at = group.start + group.count
+    if (group.count >= this.#groupBlocks || this.#env.rare('store.group of one')) this.#open = undefined
+  }
+  #begin(): Group {
+    const group = new Group(++this.#seq, this.#at)
+    this.#groups.push(group)
+    this.#open = group
+    this.#lastPlaced = group.placed
+    if (this.#writing) return group
+    this.#writing = true
+    // What else is added in this turn goes into the same frame.
+    this.#env.timers.soon(() => void this.#write())
+    return group
   }
 
-  async checkpointed(seq: number): Promise<void> {
-    const behind = this.#lastSeq[BEHIND] as number
-    // The next large frame waits for this: it would be cut off.
-    if (behind !== 0 && behind <= seq) await this.shrink()
-    for (const [region, last] of this.#lastSeq.entries()) if (last <= seq) this.#lastSeq[region] = 0
+  /** Ends the last frame: what is added from now on is behind the cut. */
+  cut(): Cut {
+    this.#open = undefined
+    const durable = new Promise<void>((resolve, reject) => {
+      const last = this.#groups.at(-1)
+      if (this.#failure) reject(this.#failure)
+      else if (last) last.settled.push((error) => (error ? reject(error) : resolve()))
+      else resolve()
+    })
+    return { seq: this.#seq, placed: this.#lastPlaced, durable }
   }
-  /** Gives back what the file has grown by; no frame there may be needed any more. */
-  async shrink(): Promise<void> {
-    if ((await this.#file.size()) > 2 * this.halfBytes) await this.#file.truncate(2 * this.halfBytes)
+
+  async #write(): Promise<void> {
+    const { file, superblock } = this.#state
+    try {
+      for (let group = this.#groups[0]; group; group = this.#groups[0]) {
+        if (group === this.#open) this.#open = undefined
+        const { seq, start, count, records, blocks, written } = group
+        if (written.length > 0) await Promise.all(written)
+        await file.write(start, count, encodeFrame(superblock.uuid, seq, records, blocks))
+        await file.sync()
+        if (this.#failure) return
+        this.#groups.shift()
+        for (const settled of group.settled) settled()
+        const end = this.#start + 2 * this.#halfBlocks
+        file.keepAhead(Math.min(end, start + count + aheadBlocks), end)
+      }
+    } catch (error) {
+      this.fail(error)
+    }
+    this.#writing = false
+  }
+
+  /** Everything fails from here on; what is not durable yet is told so. */
+  fail(cause: unknown): SepiolaError {
+    if (this.#failure) return this.#failure
+    const message = cause instanceof Error ? cause.message : String(cause)
+    const failure = new SepiolaError('EIO', `the store failed: ${message}`, { cause })
+    this.#failure = failure
+    this.#open = undefined
+    for (const group of this.#groups.splice(0)) for (const settled of group.settled) settled(failure)
+    this.#onFailure(failure)
+    return failure
   }
 }

@@ -4,17 +4,20 @@ import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { DiskFile, Env } from '../../env/mod.ts'
 import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
-import { blockBytes, defaultLogBytes, files, firstDataBlock, maxLogBytes, maxStoreBytes, minLogBytes, minStoreBytes } from './layout.ts'
+import { blockBytes, defaultLogBytes, files, firstLogBlock, maxLogBytes, maxStoreBytes, minLogBytes, minStoreBytes } from './layout.ts'
 import { seal } from './seal.ts'
 import { encodeTotals } from './state.ts'
 import { encodeSuperblock, superblockCopies } from './superblock.ts'
 
 export interface MkfsOptions {
-  /** What the block file may grow to. Default: what the file system has free now. */
+  /** What the block file may grow to, beside the log. Default: what the file system has free now. */
   readonly sizeBytes?: number
-  /** Of the write-ahead log, preallocated; it bounds the metadata of one transaction to almost a half of it. */
+  /** Of the write-ahead log. */
   readonly logBytes?: number
 }
+
+/** Of the log so much is written at first; the rest when the store is used (block-file.ts). */
+const firstLogBytes = 1 << 20
 
 const roundDown = (bytes: number, unit: number): number => Math.floor(bytes / unit) * unit
 
@@ -43,25 +46,11 @@ export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, p
     if (await disk.stat(`${path}/${files.block}`)) throw new SepiolaError('EEXIST', `there is a store in ${path}`)
     await disk.removeTree(`${path}/${files.kv}`) // of a mkfs that did not end
     const uuid = env.random.bytes(16)
-    await makeLog(env, `${path}/${files.log}`, logBytes)
     await makeKv(env, `${path}/${files.kv}`, uuid)
-    await makeBlockFile(env, path, encodeSuperblock({ uuid, sizeBytes, logBytes }))
+    await makeBlockFile(env, path, encodeSuperblock({ uuid, sizeBytes, logBytes, logStart: firstLogBlock }), logBytes)
     await disk.syncDirectory(path)
   } finally {
     await lock.release()
-  }
-}
-
-/** Zeros, not a hole: a sync of the log must never have to record where its blocks are. */
-async function makeLog(env: Pick<Env, 'disk'>, path: string, logBytes: number): Promise<void> {
-  const file = await env.disk.open(path, 'create')
-  try {
-    await file.truncate(0)
-    const zeros = new Uint8Array(Math.min(logBytes, 1 << 20))
-    for (let at = 0; at < logBytes; at += zeros.length) await file.write(at, [zeros.subarray(0, Math.min(zeros.length, logBytes - at))])
-    await file.sync()
-  } finally {
-    await file.close()
   }
 }
 
@@ -77,13 +66,14 @@ async function makeKv(env: Pick<Env, 'kv'>, path: string, uuid: Uint8Array): Pro
   }
 }
 
-async function makeBlockFile(env: Pick<Env, 'disk'>, path: string, superblock: Uint8Array): Promise<void> {
+async function makeBlockFile(env: Pick<Env, 'disk'>, path: string, superblock: Uint8Array, logBytes: number): Promise<void> {
   const aside = `${path}/${files.block}.new`
   const file: DiskFile = await env.disk.open(aside, 'create')
   try {
     await file.truncate(0)
-    for (let copy = 0; copy < superblockCopies; copy++) await file.write(copy * blockBytes, [superblock])
-    await file.write(superblockCopies * blockBytes, [new Uint8Array((firstDataBlock - superblockCopies) * blockBytes)])
+    const start = new Uint8Array(firstLogBlock * blockBytes + Math.min(logBytes, firstLogBytes))
+    for (let copy = 0; copy < superblockCopies; copy++) start.set(superblock, copy * blockBytes)
+    await file.write(0, [start])
     await file.sync()
   } finally {
     await file.close()

@@ -1,8 +1,8 @@
 // The changes of one transaction to omaps. Works on its own copies of onodes and writes into its changes; `accept` takes over which layers are in use.
-import { SepiolaError } from '../../base/mod.ts'
-import type { KeyRange } from './frame.ts'
+import { allocateBytes, SepiolaError } from '../../base/mod.ts'
 import { afterPrefix, type BinaryKey, binary, endOf, goneKey, goneOf, omapOf } from './keys.ts'
-import { firstBeneath, hasKey, isWhole, type Layer, layeredPage, rangesWithout, WHOLE } from './omap-layers.ts'
+import type { KeyRange } from './kv-view.ts'
+import { firstBeneath, hasKey, isWhole, type Layer, layeredPage, layeredValue, rangesWithout, WHOLE } from './omap-layers.ts'
 import type { Onode } from './onode.ts'
 import type { StoreState } from './state.ts'
 
@@ -13,6 +13,9 @@ const COPIED_BYTES_MAX = 1 << 20
 const COPY_PAGE = 128
 const REMOVE_PAGE = 1024
 
+/** A value that is added to gets room for so many more additions of that size. */
+const APPEND_ROOM = 4
+
 const EMPTY = new Uint8Array(0)
 
 export class OmapChanges {
@@ -22,6 +25,8 @@ export class OmapChanges {
   readonly ranges: KeyRange[] = []
   /** How many objects have a layer, where this transaction changes that. */
   #users: Map<number, number> | undefined
+  /** The value that was added to last, at the start of a buffer with room for more. */
+  #grown: { value: Uint8Array; readonly bytes: Uint8Array } | undefined
   #writtenBytes = 0
   #loggedBytes = 0
 
@@ -87,6 +92,23 @@ export class OmapChanges {
       this.#put(prefix + key, pair[1])
       if (omapLayers.length > 0) this.#changes.set(goneKey(omapId, key), undefined)
     }
+  }
+  append(onode: Onode, text: string, more: Uint8Array): void {
+    const key = binary(text)
+    const at = omapOf(onode.omapId) + key
+    const before = this.#changes.get(at) ?? layeredValue(this.#state.view, onode, key, this.#changes) ?? EMPTY
+    const length = before.length + more.length
+    let room = this.#grown
+    if (room?.value !== before || length > room.bytes.length) {
+      room = { value: before, bytes: allocateBytes(length + APPEND_ROOM * more.length) }
+      room.bytes.set(before)
+    }
+    room.bytes.set(more, before.length)
+    room.value = room.bytes.subarray(0, length)
+    this.#grown = room
+    this.#changes.set(at, room.value)
+    this.#writtenBytes += more.length
+    if (onode.omapLayers.length > 0) this.#changes.set(goneKey(onode.omapId, key), undefined)
   }
   remove({ omapId, omapLayers }: Onode, keys: readonly string[]): void {
     for (const text of keys) {

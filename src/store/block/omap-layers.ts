@@ -2,9 +2,8 @@
 // writes since lies over them, with a note for each key of a layer that it has no more; and the layers' keys are carried up to its own, a slice at a
 // time, until it has no layers. Of keys that several layers have the uppermost counts. Keys here are those of the omap, as binary strings.
 
-import type { KvChanges } from './frame.ts'
 import { type BinaryKey, compareKeys, endOf, goneKey, goneOf, omapKeyOf, omapOf } from './keys.ts'
-import type { KvView } from './kv-view.ts'
+import type { KvChanges, KvView } from './kv-view.ts'
 
 export interface Layer {
   readonly id: number
@@ -146,4 +145,16 @@ export async function layeredValues(
     }
     return undefined
   })
+}
+
+/** One value, at once. @param own the caller's changes on top. */
+export function layeredValue(view: KvView, { omapId, omapLayers }: Layered, key: BinaryKey, own: KvChanges): Uint8Array | undefined {
+  const get = (at: BinaryKey): Uint8Array | undefined => (own.has(at) ? own.get(at) : view.get(at))
+  if (omapLayers.length === 0) return get(omapOf(omapId) + key)
+  for (const layer of [{ id: omapId, ranges: WHOLE }, ...omapLayers]) {
+    if (!hasKey(layer, key)) continue
+    const value = get(omapOf(layer.id) + key)
+    if (value || get(goneKey(layer.id, key))) return value
+  }
+  return undefined
 }

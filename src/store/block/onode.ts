@@ -2,11 +2,15 @@
 // on a copy and puts it in place when it is accepted, so that a reader may keep the one it began with.
 
 import { pb } from '../../../proto/mod.ts'
-import { assert, SepiolaError } from '../../base/mod.ts'
+import { assert, EMPTY_BYTES, SepiolaError } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type BinaryKey, fromKeyBytes, keyBytes, shardKey } from './keys.ts'
 import { blockBytes, onodeVersion, shardBlocks } from './layout.ts'
 import type { Layer } from './omap-layers.ts'
+
+/** A few in a plain array: a typed one takes 200 bytes beside its content, and long to make. */
+type Numbers = number[] | Uint32Array
+const FEW = 32
 
 export interface Onode {
   id: number
@@ -18,20 +22,21 @@ export interface Onode {
   omapHeader: Uint8Array | undefined
   shareGroup: number
   /** The block of the file that holds each block of the object; 0 = a hole. Longer than the object: capacity. */
-  map: Uint32Array<ArrayBuffer>
-  checksums: Uint32Array<ArrayBuffer>
+  map: Numbers
+  checksums: Numbers
   /** Every block from here on is a hole. */
   mapped: number
   /** Blocks that are no holes. */
   blocks: number
 }
 
-const none = new Uint32Array(0)
+const none: Numbers = []
+export const NO_ATTRS: Onode['attrs'] = new Map()
 const NO_LAYERS: readonly Layer[] = []
 export const newOnode = (id: number): Onode => ({
   id,
   size: 0,
-  attrs: new Map(),
+  attrs: NO_ATTRS,
   omapId: 0,
   omapLayers: NO_LAYERS,
   omapHeader: undefined,
@@ -42,18 +47,32 @@ export const newOnode = (id: number): Onode => ({
   blocks: 0,
 })
 
-export const copyOnode = (onode: Onode): Onode => ({ ...onode, map: onode.map.slice(), checksums: onode.checksums.slice() })
+export const copyOnode = (onode: Onode): Onode => ({
+  id: onode.id,
+  size: onode.size,
+  attrs: onode.attrs,
+  omapId: onode.omapId,
+  omapLayers: onode.omapLayers,
+  omapHeader: onode.omapHeader,
+  shareGroup: onode.shareGroup,
+  map: onode.map.slice(),
+  checksums: onode.checksums.slice(),
+  mapped: onode.mapped,
+  blocks: onode.blocks,
+})
+
+function grown(numbers: Numbers, capacity: number): Numbers {
+  const more = capacity <= FEW ? new Array<number>(capacity).fill(0) : new Uint32Array(capacity)
+  for (let i = 0; i < numbers.length; i++) more[i] = numbers[i] as number
+  return more
+}
 
 /** Makes room in the block map for `blocks` blocks. */
 export function reserveMap(onode: Onode, blocks: number): void {
   if (blocks <= onode.map.length) return
   const capacity = blocks <= 4 ? blocks : Math.max(blocks, onode.map.length * 2)
-  const map = new Uint32Array(capacity)
-  const checksums = new Uint32Array(capacity)
-  map.set(onode.map)
-  checksums.set(onode.checksums)
-  onode.map = map
-  onode.checksums = checksums
+  onode.map = grown(onode.map, capacity)
+  onode.checksums = grown(onode.checksums, capacity)
 }
 
 /** Bytes that an onode takes in memory, roughly. */
@@ -94,19 +113,16 @@ function encodeExtents(onode: Onode, shard: number): pb.StoreExtents.$Properties
     block += count
     after = block
   }
-  const checksums = Buffer.allocUnsafe(sums.length * 4)
-  for (let i = 0; i < sums.length; i++) checksums.writeUInt32LE(sums[i] as number, i * 4)
-  return { runs, checksums }
+  return { runs, checksums: sums }
 }
 
 function decodeExtents(extents: pb.StoreExtents.$Properties | null | undefined, shard: number, onode: Onode, what: () => string): void {
   const runs = extents?.runs ?? []
-  const sums = extents?.checksums ?? new Uint8Array(0)
+  const sums = extents?.checksums ?? []
   const bad = (): never => {
     throw new Damage(`the block map of ${what()} is damaged`)
   }
   if (runs.length % 3 !== 0) bad()
-  const view = new DataView(sums.buffer, sums.byteOffset, sums.byteLength)
   const limit = (shard + 1) * shardBlocks
   let block = shard * shardBlocks
   let sum = 0
@@ -114,23 +130,25 @@ function decodeExtents(extents: pb.StoreExtents.$Properties | null | undefined, 
     const start = runs[i + 1] as number
     const count = runs[i + 2] as number
     block += runs[i] as number
-    if (count < 1 || block + count > limit || (sum + count) * 4 > sums.byteLength || start < 1 || start + count > 2 ** 32) bad()
+    if (count < 1 || block + count > limit || sum + count > sums.length || start < 1 || start + count > 2 ** 32) bad()
     reserveMap(onode, block + count)
     for (let k = 0; k < count; k++) {
       onode.map[block + k] = start + k
-      onode.checksums[block + k] = view.getUint32(4 * sum++, true)
+      onode.checksums[block + k] = sums[sum++] as number
     }
     block += count
     onode.mapped = block
     onode.blocks += count
   }
-  if (sum * 4 !== sums.byteLength) bad()
+  if (sum !== sums.length) bad()
 }
 
 /** The onode's own record, its first shard included. */
 export function encodeOnode(onode: Onode): Uint8Array {
   const attrs: pb.StoreAttr.$Properties[] = []
-  for (const [name, value] of onode.attrs) attrs.push({ name, value })
+  onode.attrs.forEach((value, name) => {
+    attrs.push({ name, value })
+  })
   const isLayered = onode.omapLayers.length > 0
   return pb.StoreOnode.encode({
     // One without layers is written as it always was.
@@ -162,7 +180,9 @@ export function decodeOnode(record: Uint8Array, what: () => string): { onode: On
   if (decoded.compat > onodeVersion) throw new SepiolaError('EIO', `${what()} was written by a newer version (${decoded.version})`)
   const onode = newOnode(decoded.id)
   onode.size = decoded.size
-  onode.attrs = new Map(decoded.attrs.map((attr) => [attr.name ?? '', attr.value ?? new Uint8Array(0)]))
+  const attrs = new Map<string, Uint8Array>()
+  for (const { name, value } of decoded.attrs) attrs.set(name ?? '', value ?? EMPTY_BYTES)
+  onode.attrs = attrs
   onode.omapId = decoded.omapId
   if (decoded.omapLayers.length > 0) {
     onode.omapLayers = decoded.omapLayers.map(({ id, ranges }) => ({ id: id ?? 0, ranges: (ranges ?? []).map(fromKeyBytes) }))

@@ -1,4 +1,4 @@
-// Data written and synced ahead of its transaction, in blocks that no object maps yet. A crash before that transaction leaves them free:
+// Data written ahead of its transaction, in blocks that no object maps yet. A crash before that transaction leaves them free:
 // what is free follows from the block maps alone.
 import type { StagedData } from '../types.ts'
 import type { Allocator, Run } from './allocator.ts'

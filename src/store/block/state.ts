@@ -1,16 +1,17 @@
-// The state of a mounted block store, which its parts share: the block file with what is on its way to it, space, collections, totals.
+// The state of a mounted block store, which its parts share: space, collections, totals, and what has changed since the last checkpoint.
 
 import { pb } from '../../../proto/mod.ts'
 import { type Chunks, giveBack, hashPieces, type Later, type Logger, markSole, noteSums } from '../../base/mod.ts'
-import type { Disk, DiskFile } from '../../env/mod.ts'
 import { Damage } from '../damage.ts'
-import type { Allocator, Run } from './allocator.ts'
-import type { OnodeCache } from './cache.ts'
-import type { DeferredBlock } from './frame.ts'
-import type { KvView } from './kv-view.ts'
+import { type Allocator, largeBlocks, type Run } from './allocator.ts'
+import type { BlockFile } from './block-file.ts'
+import { OnodeCache } from './cache.ts'
+import { blocksOf } from './checksum.ts'
+import type { BinaryKey } from './keys.ts'
+import type { KeyRange, KvView } from './kv-view.ts'
 import { blockBytes, type StoreTunables } from './layout.ts'
 import type { Onode } from './onode.ts'
-import type { Collection } from './parts.ts'
+import type { Collection, PartRange } from './parts.ts'
 import type { Superblock } from './superblock.ts'
 
 export interface StoreTotals {
@@ -20,10 +21,21 @@ export interface StoreTotals {
 }
 export const encodeTotals = (totals: StoreTotals): Uint8Array => pb.StoreStats.encode(totals)
 
-interface DirectWrite {
-  readonly start: number
-  readonly count: number
-  readonly done: Promise<void>
+/** A block that is in the log, and not yet in its place. */
+export interface DeferredBlock {
+  readonly bytes: Uint8Array
+  readonly checksum: number
+}
+
+/** What the transactions between two checkpoints have done, beside their records (kv-view.ts, cache.ts). */
+export class Generation {
+  readonly blocks = new Map<number, DeferredBlock>()
+  /** Blocks that no object maps any more. Until the checkpoint a replay may need them. */
+  freed: number[] = []
+  /** Of keys that go: none within is used again. */
+  readonly ranges: KeyRange[] = []
+  /** Of its records in memory, roughly. */
+  bytes = 0
 }
 
 /** `at`: blocks from where reading began. */
@@ -32,55 +44,43 @@ interface PlacedRun {
   readonly run: Run
 }
 
-/** Free space of the file system that is never used up, and the step in which it is looked at. */
-export const spareBytes = 16 << 20
-const roomStepBytes = 64 << 20
+/** Zeros are kept ahead of the data for half of what there is of it, within these bounds. */
+const aheadBlocksMin = 512
+const aheadBlocksMax = 8192
 /** The messenger has no use for the sums of less. */
 const NOTED_BLOCKS_MIN = 8
 
 export class StoreState {
-  readonly path: string
   readonly superblock: Superblock
   readonly tunables: StoreTunables
   readonly log: Logger
-  readonly disk: Disk
-  readonly blockFile: DiskFile
+  readonly file: BlockFile
   readonly view: KvView
   readonly cache: OnodeCache
   readonly allocator: Allocator
+  readonly totals: StoreTotals
   /** Blocks that more than one object maps, and how many do. */
   readonly shared = new Map<number, number>()
   /** How many objects have each layer of an omap. */
   readonly omapUsers = new Map<number, number>()
   readonly collections = new Map<string, Collection>()
-  readonly totals: StoreTotals
+  /** What no collection has any more and is still there. */
+  readonly garbage: PartRange[] = []
+  /** Objects with keys in layers beneath their own. */
+  readonly layered = new Set<BinaryKey>()
   /** To omaps, since this store was opened. */
   omapWrittenBytes = 0
-  /** Blocks accepted and not yet in the block file. */
-  readonly deferred = new Map<number, { block: DeferredBlock; transaction: number }>()
-  readonly #direct = new Set<DirectWrite>()
-  #roomUpTo = 0
+  open = new Generation()
+  /** The one before, while its checkpoint is made. */
+  closed: Generation | undefined
 
-  constructor(parts: {
-    path: string
-    superblock: Superblock
-    tunables: StoreTunables
-    log: Logger
-    disk: Disk
-    blockFile: DiskFile
-    view: KvView
-    cache: OnodeCache
-    allocator: Allocator
-    totals: StoreTotals
-  }) {
-    this.path = parts.path
+  constructor(parts: Pick<StoreState, 'superblock' | 'tunables' | 'log' | 'file' | 'view' | 'allocator' | 'totals'>) {
     this.superblock = parts.superblock
     this.tunables = parts.tunables
     this.log = parts.log
-    this.disk = parts.disk
-    this.blockFile = parts.blockFile
+    this.file = parts.file
     this.view = parts.view
-    this.cache = parts.cache
+    this.cache = new OnodeCache(parts.view, parts.tunables.cacheBytes)
     this.allocator = parts.allocator
     this.totals = parts.totals
   }
@@ -89,14 +89,37 @@ export class StoreState {
     return this.totals.nextId++
   }
 
-  /** Starts writing new blocks; readers of them wait for it. */
-  writeDirect(start: number, count: number, chunks: Chunks): Promise<void> {
-    const done = this.blockFile.write(start * blockBytes, chunks)
-    const write: DirectWrite = { start, count, done }
-    this.#direct.add(write)
-    const forget = (): void => void this.#direct.delete(write)
-    done.then(forget, forget)
-    return done
+  closeGeneration(): Generation {
+    this.closed = this.open
+    this.open = new Generation()
+    return this.closed
+  }
+  /** Blocks that checkpoints are going to make free. */
+  get freedBlocks(): number {
+    return this.open.freed.length + (this.closed?.freed.length ?? 0)
+  }
+  deferred(block: number): DeferredBlock | undefined {
+    return this.open.blocks.get(block) ?? this.closed?.blocks.get(block)
+  }
+
+  /** So many blocks are being taken. */
+  keepZerosAhead(count: number): void {
+    const { allocator, totals, superblock } = this
+    if (count >= largeBlocks || !allocator.prefersEnd(Math.max(count, largeBlocks / 4))) return
+    const ahead = Math.min(Math.max(totals.blocks >> 1, aheadBlocksMin), aheadBlocksMax, (2 * superblock.logBytes) / blockBytes)
+    this.file.keepAhead(allocator.highWater + (ahead >> 1), allocator.highWater + ahead)
+  }
+
+  /** Starts writing whole blocks to free ones; readers of them wait for it. Whoever commits them looks at the outcome. */
+  writeRuns(runs: readonly Run[], whole: Chunks): Promise<unknown> {
+    let at = 0
+    const writes = runs.map(({ start, count }) => {
+      at += count
+      return this.file.write(start, count, runs.length === 1 ? whole : blocksOf(whole, at - count, count))
+    })
+    const written = writes.length === 1 ? (writes[0] as Promise<void>) : Promise.all(writes)
+    written.catch(() => {})
+    return written
   }
 
   /** @throws SepiolaError EIO naming the object and the offset when the bytes are not those that were written. */
@@ -110,12 +133,12 @@ export class StoreState {
         whole()
         continue
       }
-      const pending = this.deferred.get(block)
+      const pending = this.deferred(block)
       if (pending) {
         // Written in part over a damaged block.
-        if (pending.block.checksum !== onode.checksums[first + i]) throw mismatch(what(), first + i, block)
-        if (count === 1) return pending.block.bytes
-        whole().set(pending.block.bytes, i * blockBytes)
+        if (pending.checksum !== onode.checksums[first + i]) throw mismatch(what(), first + i, block)
+        if (count === 1) return pending.bytes
+        whole().set(pending.bytes, i * blockBytes)
         continue
       }
       const last = runs[runs.length - 1]
@@ -141,30 +164,13 @@ export class StoreState {
   }
 
   async #readRun(onode: Onode, first: number, { start, count }: Run, what: () => string): Promise<Uint8Array> {
-    for (const write of this.#direct) {
-      if (write.start < start + count && start < write.start + write.count) await write.done
-    }
-    const bytes = await this.blockFile.read(start * blockBytes, count * blockBytes)
+    const bytes = await this.file.read(start, count)
     const sums = hashPieces(bytes)
     for (let i = 0; i < count; i++) {
       if ((i + 1) * blockBytes > bytes.length || sums[i] !== onode.checksums[first + i]) throw mismatch(what(), first + i, start + i)
     }
     if (count >= NOTED_BLOCKS_MIN) noteSums(bytes, sums)
     return markSole(bytes)
-  }
-
-  /** Makes sure that the file system has room for the file up to this block. @returns false when it has not. */
-  hasRoom(endBlock: number): Later<boolean> {
-    const need = endBlock * blockBytes
-    return need <= this.#roomUpTo || this.#makeRoom(need)
-  }
-  async #makeRoom(need: number): Promise<boolean> {
-    const { freeBytes } = await this.disk.space(this.path)
-    const grows = Math.max(0, need - Math.max(this.#roomUpTo, await this.blockFile.size()))
-    const spare = freeBytes - grows - spareBytes
-    if (grows > 0 && spare < 0) return false
-    this.#roomUpTo = need + Math.max(0, Math.min(roomStepBytes, Math.floor(spare / 4)))
-    return true
   }
 }
 

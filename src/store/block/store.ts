@@ -1,21 +1,33 @@
-// BlockStore: the ObjectStore on a disk. One block file for data, LevelDB for metadata, a write-ahead log before both.
-// Transactions are carried out one after another in memory, where reads see them at once, and made durable in groups (committer.ts).
+// BlockStore: the ObjectStore on a disk. One block file for data and the write-ahead log, LevelDB for metadata. Transactions go to the log
+// (transactions.ts), and reads see them from then on.
 import { type Chunks, chunksLength, type Later, type Logger, type Options, SepiolaError, whenThere } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import type { Disk, Env } from '../../env/mod.ts'
 import { checkTransaction, describeObject, reverseBits } from '../order.ts'
 import { ReadErrors } from '../read-errors.ts'
-import type { CollectionId, ObjectKey, ObjectStat, ObjectStore, OmapRange, StagedData, StoreOp, StoreSpace, Transaction } from '../types.ts'
-import { blocksOf } from './checksum.ts'
-import { Committer } from './committer.ts'
-import { Execution, type InternalOp } from './execution.ts'
+import type {
+  CollectionId,
+  ObjectKey,
+  ObjectStat,
+  ObjectStore,
+  OmapRange,
+  StagedData,
+  StoreOp,
+  StoreSpace,
+  Transaction,
+  Travelled,
+} from '../types.ts'
+import { spareBytes } from './block-file.ts'
+import type { Execution } from './execution.ts'
+import { openFiles, type StoreFiles } from './files.ts'
 import { afterPrefix, type BinaryKey, binary, keyBytes, metaKey, omapPrefix, onodeKey, parseOnodeKey, unbinary } from './keys.ts'
-import { blockBytes, defaultTunables, firstDataBlock, type StoreTunables } from './layout.ts'
-import { type Mounted, mountState, openFiles, type StoreFiles } from './mount.ts'
+import { blockBytes, defaultTunables, type StoreTunables } from './layout.ts'
+import { type Mounted, mountState } from './mount.ts'
 import { omapPairs, omapValues } from './omap-reads.ts'
 import { mappedRanges, type Onode } from './onode.ts'
-import { keyIn, keysOf, type PartRange, within } from './parts.ts'
-import { Staged } from './staged.ts'
-import { spareBytes } from './state.ts'
+import { keyIn, keysOf, within } from './parts.ts'
+import type { InternalOp } from './record.ts'
+import type { StoreState } from './state.ts'
+import { type Queued, Transactions } from './transactions.ts'
 
 export interface BlockStoreOptions {
   readonly log?: Logger
@@ -28,33 +40,18 @@ export interface BlockStoreOptions {
   readonly failStop?: boolean
 }
 
-/** Prepared in order, one at a time. */
-interface Job {
-  /** @returns what is to be waited for. */
-  readonly prepare: () => Promise<void> | void
-  waiters: (() => void)[] | undefined
-}
-interface Queued {
-  readonly ops: readonly (StoreOp | InternalOp)[]
-  readonly bytes: number
-  readonly resolve: () => void
-  readonly reject: (error: unknown) => void
-  /** Told when it has taken effect. */
-  readonly then: ((execution: Execution) => void) | undefined
-  readonly letGo: (() => void) | undefined
-}
-
 const readTries = 8
 /** So much of what was written last may be in no file of the KV store yet (LevelDB's write buffer). */
 const kvMemoryBytes = 4 << 20
 
-/** Opens the store in the directory `path`, replaying what its log holds. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY. */
+/** Opens the store in the directory `path`, replaying what its log holds. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY, ENOSPC. */
 export async function openBlockStore(env: Env, path: string, options: BlockStoreOptions = {}): Promise<BlockStore> {
   const log = options.log ?? env.log
   const opened = await openFiles(env, path)
   try {
     const layers = env.rare('store.small omaps in layers') ? { omapCopiedKeys: 0, omapRemovedKeys: 0, omapSliceKeys: 2 } : {}
-    const mounted = await mountState(env, path, opened, { ...defaultTunables, ...layers, ...options.tunables }, log)
+    const slices = env.rare('store.small slices') ? { sliceRecords: 3 } : {}
+    const mounted = await mountState(env.disk, opened, { ...defaultTunables, ...layers, ...slices, ...options.tunables }, log)
     return new BlockStore(env, opened, mounted, options)
   } catch (error) {
     await opened.close()
@@ -65,47 +62,41 @@ export async function openBlockStore(env: Env, path: string, options: BlockStore
 export class BlockStore implements ObjectStore {
   readonly #readErrors = new ReadErrors()
   readonly #opened: StoreFiles
-  readonly #committer: Committer
-  readonly #mounted: Mounted
-  readonly #jobs: Job[] = []
-  readonly #garbage: PartRange[]
+  readonly #disk: Disk
+  readonly #state: StoreState
+  readonly #transactions: Transactions
   readonly #staging = new Set<Promise<unknown>>()
   #purging = false
-  /** Objects with keys in layers beneath their own. */
-  readonly #layered: Set<BinaryKey>
   #carrying = false
   #pendingBytes = 0
-  #preparedBytes = 0
   #throttled: (() => void)[] = []
-  #transaction = 0
   #closed: Promise<void> | undefined
   readonly #log: Logger
   readonly #failStop: boolean
   readonly flaws: readonly string[]
 
   /** @internal Use openBlockStore. */
-  constructor(env: Env, opened: StoreFiles, mounted: Mounted, options: BlockStoreOptions) {
+  constructor(env: Env, opened: StoreFiles, { state, seq, flaws }: Mounted, options: BlockStoreOptions) {
     this.#opened = opened
-    this.#mounted = mounted
-    this.#garbage = mounted.garbage
-    this.flaws = mounted.flaws
-    this.#layered = new Set(mounted.layered)
-    this.#log = mounted.state.log
+    this.#disk = env.disk
+    this.#state = state
+    this.flaws = flaws
+    this.#log = state.log
     this.#failStop = options.failStop ?? false
-    this.#committer = new Committer(mounted.state, mounted.log, env, mounted.lastSeq, (error) => {
-      this.#log.error({ error: error.message, path: mounted.state.path }, 'the object store failed: it refuses transactions from here on')
-      options.onFailure?.(error)
+    this.#transactions = new Transactions(state, env, seq, {
+      failStop: this.#failStop,
+      onUntidy: () => this.#tidy(),
+      onFailure: (error) => {
+        this.#log.error({ error: error.message, path: opened.path }, 'the object store failed: it refuses transactions from here on')
+        options.onFailure?.(error)
+      },
     })
-    void this.#purge()
-    void this.#carryUp()
+    this.#tidy()
   }
 
-  get #state(): Mounted['state'] {
-    return this.#mounted.state
-  }
   /** Why the store refuses transactions; undefined while it is well. */
   get failure(): SepiolaError | undefined {
-    return this.#committer.failure
+    return this.#transactions.failure
   }
   /** Bytes of queued transactions that are not durable yet. */
   get pendingBytes(): number {
@@ -124,45 +115,56 @@ export class BlockStore implements ObjectStore {
   async #close(): Promise<void> {
     try {
       await Promise.allSettled(this.#staging)
-      await this.#settled()
-      await this.#committer.close()
+      await this.#transactions.close()
     } finally {
       await this.#opened.close()
     }
   }
 
-  queueTransaction(transaction: Transaction, letGo?: () => void): Promise<void> {
+  queueTransaction(ops: Transaction, letGo?: () => void, travelled?: Travelled): Promise<void> {
     let bytes = 512
+    let dataBytes = 0
     try {
-      checkTransaction(transaction)
-      this.#readErrors.note(transaction)
-      for (const op of transaction) bytes += payloadBytes(op)
+      checkTransaction(ops)
+      this.#readErrors.note(ops)
+      for (const op of ops) {
+        bytes += metaBytes(op)
+        if (op.op === 'write') dataBytes += chunksLength(op.data)
+      }
     } catch (error) {
-      if (this.#failStop) this.#committer.fail(error)
+      if (this.#failStop) this.#transactions.fail(error)
       return Promise.reject(error)
     }
-    return this.#queue(transaction, bytes, undefined, letGo)
+    return this.#queue(ops, bytes + dataBytes, dataBytes, travelled, letGo, undefined)
   }
-
-  #queue(ops: readonly (StoreOp | InternalOp)[], bytes: number, then?: (execution: Execution) => void, letGo?: () => void): Promise<void> {
+  #queueOwn(op: InternalOp, onWorkedOut?: (execution: Execution) => void): Promise<void> {
+    return this.#queue([op], 512, 0, undefined, undefined, onWorkedOut)
+  }
+  #queue(
+    ops: Queued['ops'],
+    bytes: number,
+    dataBytes: number,
+    travelled: Queued['travelled'],
+    letGo: Queued['letGo'],
+    onWorkedOut: Queued['onWorkedOut'],
+  ): Promise<void> {
     if (this.#closed) return Promise.reject(new SepiolaError('ESHUTDOWN', 'the store is closed'))
-    if (this.#committer.failure) return Promise.reject(this.#committer.failure)
+    if (this.failure) return Promise.reject(this.failure)
     return new Promise((resolve, reject) => {
       this.#pendingBytes += bytes
-      const queued: Queued = { ops, bytes, resolve, reject, then, letGo }
-      this.#push(() => this.#prepare(queued))
+      const settled = (error?: Error): void => {
+        this.#pendingBytes -= bytes
+        if (this.#throttled.length > 0) for (const wake of this.#throttled.splice(0)) wake()
+        if (error) reject(error)
+        else resolve()
+      }
+      this.#transactions.queue({ ops, bytes, dataBytes, travelled, letGo, settled, onWorkedOut })
     })
-  }
-  #done(bytes: number): void {
-    this.#pendingBytes -= bytes
-    if (this.#throttled.length > 0 && this.#pendingBytes <= this.#state.tunables.maxPendingBytes) {
-      for (const wake of this.#throttled.splice(0)) wake()
-    }
   }
 
   async stage(data: Chunks): Promise<StagedData | undefined> {
     if (this.#closed) throw new SepiolaError('ESHUTDOWN', 'the store is closed')
-    const staging = this.#stage(data)
+    const staging = this.#transactions.stage(data)
     this.#staging.add(staging)
     try {
       return await staging
@@ -170,123 +172,10 @@ export class BlockStore implements ObjectStore {
       this.#staging.delete(staging)
     }
   }
-  async #stage(data: Chunks): Promise<StagedData | undefined> {
-    const state = this.#state
-    const bytes = chunksLength(data)
-    const runs = state.allocator.allocate(Math.ceil(bytes / blockBytes))
-    // With no room to be had at once, its transaction finds some or says that there is none.
-    if (!runs) return undefined
-    const staged = new Staged(state.allocator, runs)
-    if (!(await state.hasRoom(Math.max(...runs.map((run) => run.start + run.count))))) {
-      staged.release()
-      return undefined
-    }
-    const span = bytes % blockBytes === 0 ? data : [...data, new Uint8Array(blockBytes - (bytes % blockBytes))]
-    let at = 0
-    const writes = runs.map(({ start, count }) => {
-      const chunks = blocksOf(span, at, count)
-      at += count
-      return state.writeDirect(start, count, chunks)
-    })
-    const written = Promise.all(writes)
-    written.catch(() => {}) // the committer looks at it
-    await this.#committer.synced(written)
-    return staged
-  }
 
-  #push(prepare: Job['prepare']): void {
-    this.#jobs.push({ prepare, waiters: undefined })
-    if (this.#jobs.length === 1) this.#prepareJobs()
-  }
-
-  /** Stops at one that waits for something, and goes on behind it. */
-  #prepareJobs(): void {
-    for (let job = this.#jobs[0]; job; job = this.#jobs[0]) {
-      const waits = job.prepare()
-      if (waits) {
-        void waits.then(() => {
-          this.#prepared()
-          this.#prepareJobs()
-        })
-        return
-      }
-      this.#prepared()
-    }
-  }
-  #prepared(): void {
-    const { waiters } = this.#jobs.shift() as Job
-    if (waiters) for (const wake of waiters) wake()
-  }
-
-  #prepare(queued: Queued): Promise<void> | void {
-    // What is prepared and not durable is bounded; what waits here costs only what its caller holds anyway.
-    if (this.#preparedBytes > this.#state.tunables.maxPendingBytes) return this.#prepareLater(queued)
-    if (this.#committer.failure) return this.#refuse(queued, this.#committer.failure)
-    const execution = new Execution(this.#state, this.#state.tunables.maxTransactionBytes, () => this.#committer.reclaim())
-    const refuse = (error: unknown): void => {
-      execution.abort()
-      for (const op of queued.ops) if (op.op === 'write') op.staged?.release()
-      this.#refuse(queued, error)
-    }
-    try {
-      const waits = execution.run(queued.ops)
-      if (waits) return waits.then(() => this.#accept(queued, execution)).catch(refuse)
-    } catch (error) {
-      return refuse(error)
-    }
-    this.#accept(queued, execution)
-  }
-  async #prepareLater(queued: Queued): Promise<void> {
-    while (this.#preparedBytes > this.#state.tunables.maxPendingBytes && !this.#committer.failure) await this.#committer.progress()
-    await this.#prepare(queued)
-  }
-  #refuse({ ops, bytes, reject }: Queued, error: unknown): void {
-    if (this.#failStop && ops[0]?.op !== 'purge' && ops[0]?.op !== 'carryUp') this.#committer.fail(error)
-    this.#done(bytes)
-    reject(error)
-  }
-  #accept(queued: Queued, execution: Execution): void {
-    const { bytes } = queued
-    if (this.#committer.failure) {
-      execution.abort()
-      this.#refuse(queued, this.#committer.failure)
-      return
-    }
-    this.#preparedBytes += bytes
-    const accepted = execution.accept(++this.#transaction)
-    // Blocks that go through the log are read from the caller's memory until they are in their place.
-    const letGo = accepted.blocks.size === 0 ? queued.letGo : undefined
-    this.#committer.submit(accepted, (error) => {
-      this.#preparedBytes -= bytes
-      this.#done(bytes)
-      if (error) return queued.reject(error)
-      letGo?.()
-      queued.resolve()
-    })
-    queued.then?.(execution)
-    if (execution.layered.length > 0) {
-      for (const key of execution.layered) this.#layered.add(key)
-      void this.#carryUp()
-    }
-    if (execution.garbage.length === 0) return
-    this.#garbage.push(...execution.garbage)
+  #tidy(): void {
     void this.#purge()
-  }
-
-  /** Resolves once what is queued now is prepared, so that reads see it. */
-  #settled(): Promise<void> | undefined {
-    const last = this.#jobs[this.#jobs.length - 1]
-    if (!last) return undefined
-    return new Promise((resolve) => {
-      last.waiters ??= []
-      last.waiters.push(resolve)
-    })
-  }
-  /** Runs while no transaction is being prepared. */
-  #alone<T>(action: () => Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
-      this.#push(() => action().then(resolve, reject))
-    })
+    void this.#carryUp()
   }
 
   /** Takes the objects of removed collections away, a slice at a time. */
@@ -294,12 +183,12 @@ export class BlockStore implements ObjectStore {
     if (this.#purging) return
     this.#purging = true
     try {
-      for (let range = this.#garbage[0]; range !== undefined && !this.#closed; range = this.#garbage[0]) {
+      for (let range = this.#state.garbage[0]; range !== undefined && !this.#closed; range = this.#state.garbage[0]) {
         let last = false
-        await this.#queue([{ op: 'purge', range }], 512, (execution) => {
+        await this.#queueOwn({ op: 'purge', range }, (execution) => {
           last = execution.purged
         })
-        if (last) this.#garbage.shift()
+        if (last) this.#state.garbage.shift()
       }
     } catch (error) {
       this.#log.warn({ error: String(error) }, 'the objects of a removed collection stay until the next start')
@@ -312,12 +201,12 @@ export class BlockStore implements ObjectStore {
   async #carryUp(): Promise<void> {
     if (this.#carrying) return
     this.#carrying = true
-    for (const key of this.#layered) {
-      if (this.#closed || this.#committer.failure) break
+    for (const key of this.#state.layered) {
+      if (this.#closed || this.failure) break
       // Whose slice was not the last is put in again, behind the others.
-      this.#layered.delete(key)
+      this.#state.layered.delete(key)
       try {
-        await this.#queue([{ op: 'carryUp', key }], 512)
+        await this.#queueOwn({ op: 'carryUp', key })
       } catch (error) {
         if (!this.#closed) this.#log.warn({ error: String(error) }, 'an omap stays in layers until it is changed again')
       }
@@ -329,11 +218,12 @@ export class BlockStore implements ObjectStore {
 
   #ready(): Later<void> {
     if (this.#closed) throw new SepiolaError('ESHUTDOWN', 'the store is closed')
-    return this.#settled()
+    return this.#transactions.taken()
   }
   #findNow(cid: CollectionId, oid: ObjectKey): Onode | undefined {
     const collection = this.#state.collections.get(cid)
     if (!collection) return undefined
+    this.#transactions.waiting.applyFor(cid, oid)
     const { onode, damage } = this.#state.cache.slot(keyIn(collection, oid))
     if (damage) throw damage
     return onode ?? undefined
@@ -367,6 +257,8 @@ export class BlockStore implements ObjectStore {
     const objects: ObjectKey[] = []
     for (const [i, range] of ranges.entries()) {
       const { gte, lt } = keysOf(range)
+      this.#transactions.waiting.applyAll()
+      this.#state.cache.makeRecords()
       const from = after && i === 0 ? onodeKey(range.id, after) : gte
       const { keys, more } = await this.#state.view.rangeKeys({
         from,
@@ -404,7 +296,7 @@ export class BlockStore implements ObjectStore {
         if (!(error instanceof SepiolaError) || error.code !== 'EIO' || (await this.#find(cid, oid)) === onode) throw error
       }
       if (tries < readTries) continue
-      return this.#alone(async () => {
+      return this.#transactions.alone(async () => {
         const current = this.#findNow(cid, oid)
         if (!current) throw absent(cid, oid)
         return this.#readData(current, cid, oid, offset, length)
@@ -433,7 +325,11 @@ export class BlockStore implements ObjectStore {
   }
 
   async getAttr(cid: CollectionId, oid: ObjectKey, name: string): Promise<Uint8Array | undefined> {
-    return (await this.#find(cid, oid))?.attrs.get(name)
+    return this.getAttrSoon(cid, oid, name)
+  }
+  getAttrSoon(cid: CollectionId, oid: ObjectKey, name: string): Later<Uint8Array | undefined> {
+    const found = this.#find(cid, oid)
+    return found instanceof Promise ? found.then((onode) => onode?.attrs.get(name)) : found?.attrs.get(name)
   }
   async getAttrs(cid: CollectionId, oid: ObjectKey): Promise<Map<string, Uint8Array>> {
     const { attrs } = await this.#must(cid, oid)
@@ -453,16 +349,17 @@ export class BlockStore implements ObjectStore {
 
   async space(): Promise<StoreSpace> {
     await this.#ready()
-    const { superblock, allocator, totals, disk, path, blockFile } = this.#state
-    const { freeBytes, fileSystem } = await disk.space(path)
-    const dataBytes = totals.blocks * blockBytes
+    this.#transactions.waiting.applyAll()
+    const { superblock, allocator, totals } = this.#state
+    const { freeBytes, fileSystem } = await this.#disk.space(this.#opened.path)
     const omapBytes = await this.#omapBytes()
+    const dataBytes = totals.blocks * blockBytes
     const usedBytes = dataBytes + omapBytes + superblock.logBytes
     // Blocks freed in the file are taken again although the file system gets nothing back.
-    const inFile = Math.max(0, (await blockFile.size()) - dataBytes - firstDataBlock * blockBytes)
+    const inFile = (allocator.readyBlocks + this.#state.freedBlocks) * blockBytes
     const free = Math.max(0, freeBytes - spareBytes)
     const onDisk = free + inFile
-    const inStore = (allocator.freeBlocks + this.#committer.freedBlocks) * blockBytes
+    const inStore = (allocator.freeBlocks + this.#state.freedBlocks) * blockBytes
     // The metadata needs its file system too: without some of it left, nothing can be written.
     const sizeBytes = superblock.sizeBytes + superblock.logBytes
     const availBytes = freeBytes < spareBytes / 4 ? 0 : Math.max(0, Math.min(inStore, onDisk, sizeBytes - usedBytes))
@@ -483,17 +380,21 @@ export class BlockStore implements ObjectStore {
     return value && Buffer.from(value).toString('utf8')
   }
   setMeta(key: string, value: string): Promise<void> {
-    return this.#queue([{ op: 'setMeta', key, value }], 512 + key.length + value.length)
+    return this.#queueOwn({ op: 'setMeta', key, value })
   }
 }
 
 const absent = (cid: CollectionId, oid: ObjectKey): SepiolaError =>
   new SepiolaError('ENOENT', `object ${describeObject(cid, oid)} does not exist`)
 
-function payloadBytes(op: StoreOp): number {
-  let bytes = 128
-  if (op.op === 'write') for (const chunk of op.data) bytes += chunk.byteLength
-  else if (op.op === 'omapSet') for (const pair of op.pairs) bytes += pair[0].length + pair[1].byteLength + 32
-  else if (op.op === 'setAttrs') for (const [name, value] of op.attrs) bytes += name.length + value.byteLength
+/** What an op takes beside the data of a write, roughly; a text counts by its length. */
+function metaBytes(op: StoreOp): number {
+  let bytes = 128 + ('oid' in op ? op.oid.namespace.length + op.oid.name.length : 0)
+  if (op.op === 'omapSet') for (const pair of op.pairs) bytes += pair[0].length + pair[1].byteLength + 32
+  else if (op.op === 'setAttrs') for (const [name, value] of op.attrs) bytes += name.length + value.byteLength + 32
+  else if (op.op === 'omapAppend') bytes += op.key.length + op.value.byteLength
+  else if (op.op === 'omapSetHeader') bytes += op.header.byteLength
+  else if (op.op === 'omapRm') for (const key of op.keys) bytes += key.length + 32
+  else if (op.op === 'rmAttrs') for (const name of op.names) bytes += name.length + 32
   return bytes
 }

@@ -1,8 +1,9 @@
-// The superblock: what makes a file the block file of this store. Written once, by mkfs, after everything else is durable.
+// The superblock: what makes a file the block file of this store. Written by mkfs, after everything else is durable, and by an upgrade.
 
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError, xxh64 } from '../../base/mod.ts'
 import type { DiskFile } from '../../env/mod.ts'
+import type { Run } from './allocator.ts'
 import { blockBytes, firstDataBlock, maxLogBytes, maxStoreBytes, minLogBytes, superblockVersion } from './layout.ts'
 
 const magic = Buffer.from('SEPIOLA-STORE\n\0\0', 'latin1')
@@ -13,12 +14,17 @@ export interface Superblock {
   readonly uuid: Uint8Array
   readonly sizeBytes: number
   readonly logBytes: number
+  /** The log's first block. 0: the store is of format 1, and its log a file of its own (upgrade/). */
+  readonly logStart: number
 }
+export const totalBlocks = ({ sizeBytes, logBytes, logStart }: Superblock): number =>
+  (sizeBytes + (logStart > 0 ? logBytes : 0)) / blockBytes
+export const logRun = ({ logStart, logBytes }: Superblock): Run => ({ start: logStart, count: logStart > 0 ? logBytes / blockBytes : 0 })
 
 /** magic[16] length:u32 XXH64(record):u64 record, zeros to the end of the block. */
 export function encodeSuperblock(superblock: Superblock): Uint8Array {
-  const { uuid, sizeBytes, logBytes } = superblock
-  const record = pb.StoreSuperblock.encode({ version: superblockVersion, compat: 1, uuid, blockBytes, sizeBytes, logBytes })
+  const version = superblock.logStart > 0 ? superblockVersion : 1
+  const record = pb.StoreSuperblock.encode({ ...superblock, version, compat: version, blockBytes })
   const block = Buffer.alloc(blockBytes)
   magic.copy(block)
   block.writeUInt32LE(record.length, 16)
@@ -39,16 +45,17 @@ export function decodeSuperblock(bytes: Uint8Array): Superblock {
   const record = pb.StoreSuperblock.decode(block.subarray(28, 28 + length))
   if (record.compat > superblockVersion)
     throw new SepiolaError('EINVAL', `the store has format ${record.version}, too new for this program`)
-  const { uuid, sizeBytes, logBytes } = record
+  const { uuid, sizeBytes, logBytes, logStart } = record
   const sane =
     uuid.length === 16 &&
     record.blockBytes === blockBytes &&
     sizeBytes > firstDataBlock * blockBytes &&
     sizeBytes <= maxStoreBytes &&
     logBytes >= minLogBytes &&
-    logBytes <= maxLogBytes
+    logBytes <= maxLogBytes &&
+    (record.version === 1 ? logStart === 0 : logStart >= firstDataBlock && logStart * blockBytes <= sizeBytes)
   if (!sane) throw new SepiolaError('EIO', 'the superblock holds impossible values')
-  return { uuid, sizeBytes, logBytes }
+  return { uuid, sizeBytes, logBytes, logStart }
 }
 
 /** The first good copy, and what is wrong with the others. @throws what is wrong with the first when none is good. */

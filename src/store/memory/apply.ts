@@ -1,5 +1,5 @@
 // Applies one transaction to a MemoryDisk, noting how to take every step back. A failing op throws: the caller runs the undo list.
-import { chunksLength, compareUtf8, SepiolaError, sliceChunks } from '../../base/mod.ts'
+import { chunksLength, compareUtf8, joinChunks, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp, Transaction } from '../types.ts'
 import {
@@ -102,6 +102,12 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
     case 'omapSet': {
       const object = ensure(collection, op.oid, undo)
       for (const [key, value] of op.pairs) omapPut(disk, object, key, value, undo)
+      return
+    }
+    case 'omapAppend': {
+      const object = ensure(collection, op.oid, undo)
+      const before = object.omap.get(op.key)
+      omapPut(disk, object, op.key, before ? joinChunks([before, op.value]) : op.value, undo)
       return
     }
     case 'omapRm': {

@@ -1,6 +1,6 @@
 // `npm run mutants [-- --only PATTERN] [--skip COUNT] [--seeds 500] [--from 1] [--workers 1] [--list] [--out FILE]`: plants each bug of mutants.ts in a copy of the sources and runs
 // the campaign on it until it fails. Prints how many seeds that took. Exit 1 when a bug was missed within so many seeds.
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -33,7 +33,7 @@ if (values.list) {
 const folder = mkdtempSync(join(tmpdir(), 'sepiola-mutants-'))
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(1))
-for (const name of ['src', 'proto', 'cluster', 'dashboard', 'scripts', 'test', 'package.json'])
+for (const name of ['src', 'proto', 'cluster', 'dashboard', 'scripts', 'test', 'package.json', 'vitest.config.ts'])
   cpSync(join(root, name), join(folder, name), { recursive: true })
 symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
 
@@ -54,9 +54,10 @@ interface Found {
   readonly seed: number
   readonly what: string
 }
-type Kind = Pick<Mutant, 'workload' | 'where'>
+type Kind = Pick<Mutant, 'workload' | 'where' | 'tests'>
 /** What the campaign found first, or undefined. Seeds in which the bug cannot show are passed over; they count. */
-async function hunt(first: number, seeds: number, { workload = 'objects', where }: Kind): Promise<Found | undefined> {
+async function hunt(first: number, seeds: number, { workload = 'objects', where, tests }: Kind): Promise<Found | undefined> {
+  if (tests) return huntByTests(tests, first + seeds - 1)
   const jobs = Array.from({ length: seeds }, (_, i): Job => ({ workload, seed: first + i })).filter(
     ({ seed }) => !where || where(planOf(seed, new SimRandom(seed, 'plan'), AS_IN_A_CAMPAIGN)),
   )
@@ -71,6 +72,16 @@ async function hunt(first: number, seeds: number, { workload = 'objects', where 
     enough: () => failed !== undefined,
   })
   return failed && { seed: failed.seed, what: failed.report.split('\n')[0]?.slice(0, 160) ?? '' }
+}
+
+/** Tests that draw their runs take the seeds up to `last`. */
+function huntByTests(file: string, last: number): Found | undefined {
+  const args = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', file, '--bail=1', '--reporter=dot']
+  const env = { ...process.env, NO_COLOR: '1', SEPIOLA_SEEDS: String(last) }
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd: folder, env, encoding: 'utf8' })
+  if (status === 0) return undefined
+  const [, name = '', error = stderr] = /FAIL .*?> (.*)\n(.*)/.exec(stderr) ?? []
+  return { seed: Number(/^seed (\d+)/.exec(name)?.[1] ?? from), what: `${name}: ${error}`.slice(0, 160) }
 }
 
 async function tryOne(mutant: Mutant): Promise<string> {
@@ -88,7 +99,7 @@ async function tryOne(mutant: Mutant): Promise<string> {
   }
   if (/ReferenceError|SyntaxError/.test(found.what)) throw new Error(`'${mutant.name}' does not run as it is planted: ${found.what}`)
   // What fails without the bug too has not found it.
-  const anyway = await hunt(found.seed, 1, { workload: mutant.workload })
+  const anyway = await hunt(found.seed, 1, { workload: mutant.workload, tests: mutant.tests })
   if (!anyway) return line(String(found.seed - from + 1), found.what)
   missed++
   return line(`seed ${found.seed} FAILS WITHOUT IT`, anyway.what)

@@ -11,6 +11,7 @@ import { cephMutants } from './ceph.ts'
 import { membershipMutants } from './membership.ts'
 import { type Edit, type Mutant, where } from './plant.ts'
 import { statesMutants } from './states.ts'
+import { storeMutants } from './store.ts'
 
 const mutant = where({})
 const ofFiles = where({ workload: 'cephfs' })
@@ -147,12 +148,6 @@ export const mutants: readonly Mutant[] = [
     'src/osd/core/pg.ts',
     'minVersion(this.log.newestTo(info.lastUpdate), { epoch: info.lastEpochStarted, version: 0 })',
     '{ epoch: info.lastEpochStarted, version: 0 }',
-  ),
-  inTakeOvers(
-    'a replica acknowledges before its commit',
-    'src/osd/pg/replicate.ts',
-    'const { purgedSnaps } = body',
-    "const { purgedSnaps } = body\n  host.send(from, 'RepOpReply', { epoch: core.map.epoch, pg: core.pg, version: entry.version, result: 0, roomBytes: host.disk.left })",
   ),
   mutant(
     'no check for a request done before',
@@ -370,25 +365,7 @@ export const mutants: readonly Mutant[] = [
   ),
 
   // --- stores ---
-  onBlocks('the log of a block store is not synced', 'src/store/block/log.ts', '    await this.#file.sync()\n', ''),
-  onBlocks(
-    'new blocks are not synced before the log names them',
-    'src/store/block/committer.ts',
-    'await Promise.all(batch.map(({ written }) => written))\n        await this.#state.blockFile.sync()',
-    'await Promise.all(batch.map(({ written }) => written))',
-  ),
-  onBlocks(
-    'a checkpoint does not sync the blocks',
-    'src/store/block/committer.ts',
-    'this.#blocksDirty = false\n      await this.#state.blockFile.sync()',
-    'this.#blocksDirty = false',
-  ),
-  onBlocks(
-    'blocks are free before the checkpoint',
-    'src/store/block/committer.ts',
-    'if (accepted.freed.length > 0) this.#freed.push({ seq, blocks: accepted.freed })',
-    'for (const block of accepted.freed) this.#state.allocator.free(block, 1)',
-  ),
+  ...storeMutants,
   atMonitors(
     "the monitors' store is not synced",
     'src/mon/store.ts',

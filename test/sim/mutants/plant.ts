@@ -15,11 +15,13 @@ export interface Mutant extends Edit {
   readonly workload?: WorkloadName
   /** Runs in which the bug is likely to show; others are passed over, to save time. */
   readonly where?: (plan: Plan) => boolean
+  /** A file of simulated tests that must find it, in place of a campaign. */
+  readonly tests?: string
 }
 
 type Planting = (name: string, file: string, find: string, put: string, also?: Edit) => Mutant
 export const where =
-  (kind: Pick<Mutant, 'workload' | 'where'>): Planting =>
+  (kind: Pick<Mutant, 'workload' | 'where' | 'tests'>): Planting =>
   (name, file, find, put, also) => ({ name, file, find, put, ...(also ? { also } : {}), ...kind })
 
 /** The sources with the bug in them, by file. @throws Error when a place is not there exactly once: the sources have moved on, and the bug must follow. */

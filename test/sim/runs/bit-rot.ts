@@ -47,7 +47,7 @@ export class BitRot {
     const random = this.#random
     if (this.#store === 'block') {
       const inode = this.#cluster.world.machine(`osd.${this.#victim}`).storage.files.get(`${DATA}/block`)
-      if (inode?.rot(DATA_FROM, random)) this.done.rotted++
+      if (inode?.rot(DATA_FROM, random, this.#cluster.logPlace)) this.done.rotted++
       return
     }
     const disk = this.#cluster.memoryDisk(this.#victim)

@@ -1,14 +1,14 @@
 // Golden bytes of the object store (proto/FORMATS.md): what is on disks must stay readable.
 import { describe, expect, it } from 'vitest'
-import { xxh32 } from '../../../src/base/mod.ts'
-import type { DiskFile } from '../../../src/env/mod.ts'
-import { decodeFrame, encodeFrame, type FrameBody } from '../../../src/store/block/frame.ts'
+import { pb } from '../../../proto/mod.ts'
+import { encodeFrame, findFrames, recordsOf } from '../../../src/store/block/frame.ts'
 import { keyBytes, omapKey, onodeKey, parseOnodeKey } from '../../../src/store/block/keys.ts'
-import { scanLog } from '../../../src/store/block/log.ts'
 import { decodeOnode, encodeOnode, newOnode } from '../../../src/store/block/onode.ts'
+import { encodeRecord, recordFromPb } from '../../../src/store/block/record.ts'
 import { seal, unseal } from '../../../src/store/block/seal.ts'
+import { loggedSpan } from '../../../src/store/block/span.ts'
 import { decodeSuperblock, encodeSuperblock } from '../../../src/store/block/superblock.ts'
-import { compareObjectKeys, type ObjectKey } from '../../../src/store/mod.ts'
+import { compareObjectKeys, type ObjectKey, type StoreOp } from '../../../src/store/mod.ts'
 import { dice } from '../../contract/store-model.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('hex')
@@ -17,13 +17,16 @@ const uuid = Uint8Array.from({ length: 16 }, (_, i) => i)
 
 describe('formats', () => {
   it('superblock', () => {
-    const superblock = { uuid, sizeBytes: 1 << 30, logBytes: 16 << 20 }
+    const superblock = { uuid, sizeBytes: 1 << 30, logBytes: 16 << 20, logStart: 256 }
     const block = encodeSuperblock(superblock)
     expect(block.length).toBe(4096)
-    expect(hex(block.subarray(0, 64))).toBe(
+    expect(hex(block.subarray(0, 67))).toBe(
+      '534550494f4c412d53544f52450a000027000000e1b585887b9eac90080210021a10000102030405060708090a0b0c0d0e0f2080202880808080043080808008388002',
+    )
+    expect(hex(encodeSuperblock({ ...superblock, logStart: 0 }).subarray(0, 64))).toBe(
       '534550494f4c412d53544f52450a000024000000439f90dd736c1eb9080110011a10000102030405060708090a0b0c0d0e0f2080202880808080043080808008',
     )
-    expect(block.subarray(64).every((byte) => byte === 0)).toBe(true)
+    expect(block.subarray(67).every((byte) => byte === 0)).toBe(true)
     const decoded = decodeSuperblock(block)
     expect({ ...decoded, uuid: hex(decoded.uuid) }).toEqual({ ...superblock, uuid: hex(uuid) })
   })
@@ -49,8 +52,8 @@ describe('formats', () => {
     onode.size = 5000
     onode.attrs = new Map([['_', Uint8Array.of(1)]])
     onode.omapId = 7
-    onode.map = Uint32Array.of(16, 17)
-    onode.checksums = Uint32Array.of(0x11223344, 0x55667788)
+    onode.map = [16, 17]
+    onode.checksums = [0x11223344, 0x55667788]
     onode.mapped = onode.blocks = 2
     const record = encodeOnode(onode)
     expect(hex(record)).toBe('0801100118092088272a060a015f12010130074801520f0a03001002120844332211887766555802')
@@ -67,58 +70,42 @@ describe('formats', () => {
   })
 
   const ones = new Uint8Array(4096).fill(1)
-  const body: FrameBody = {
-    changes: new Map([
-      [omapKey(7, 'k'), Buffer.from('value')],
-      ['Mx', undefined],
-    ]),
-    ranges: [{ gte: 'P1', lt: 'P2' }],
-    blocks: new Map([[16, { bytes: ones, checksum: xxh32(ones) }]]),
-  }
-  const log = Buffer.concat(encodeFrame(uuid, 42, [body]).chunks)
+  const at = { cid: '1.0', oid: { hash: 7, namespace: '', name: 'a', snap: 0 } }
+  const meta = { cid: '1.0', oid: { hash: 0, namespace: '', name: '', snap: 0 } }
+  const ops: StoreOp[] = [
+    { op: 'write', ...at, offset: 4096, data: [ones] },
+    { op: 'omapAppend', ...meta, key: 's', value: Uint8Array.of(9) },
+  ]
+  const span = loggedSpan(0, 1, 8192, [ones])
+  const header = pb.RepOp.encode({ epoch: 3, changes: [{ op: 2, offset: 4096, dataLen: 4096 }] })
+  const log = Buffer.concat(encodeFrame(uuid, 42, [encodeRecord({ ops, spans: [span] }, { header, ops: 1, ...at })], [ones]))
+  const used = 48 + log.readUInt32LE(24)
 
   it('log frame', () => {
     expect(log.length).toBe(8192)
-    expect(hex(log.subarray(0, 93))).toBe(
-      '534c47310200020000010203040506072a000000000000002d000000010000005097b76fa184e18e00000000bb7f162e' +
-        '010a005000000000000000076b0500000076616c75650202004d780302005031020050320410000000c516c7c3',
+    expect(hex(log.subarray(0, used))).toBe(
+      '534c47310300030000010203040506072a000000000000003700000001000000127e75f7c57c1060000000003ead053a330000000a03312e3012050a016118071a0c080322080802108020208020220a080f3a01734a010952002a0b10011880402204c516c7c3',
     )
-    const frame = decodeFrame(log, 0, uuid)
-    expect(frame?.seq).toBe(42)
-    expect(frame?.bytes).toBe(8192)
-    expect([...(frame?.changes.keys() ?? [])].map(keyHex)).toEqual([...body.changes.keys()].map(keyHex))
-    expect(frame?.ranges).toEqual(body.ranges)
-    expect(hex(frame?.blocks.get(16)?.bytes ?? new Uint8Array())).toBe(hex(ones))
+    expect(log.includes(Buffer.from(header))).toBe(true)
+    const [frame] = findFrames(log, uuid, 41)
+    expect([frame?.seq, hex(frame?.blocks ?? new Uint8Array())]).toEqual([42, hex(ones)])
+    const record = recordFromPb(pb.StoreRecord.decode(Uint8Array.from(recordsOf(frame!)[0]!)), () => [ones])
+    expect(record).toEqual({ ops: [{ ...ops[0], data: [] }, ops[1]], spans: [{ ...span, damaged: [] }] })
   })
 
-  it('a log frame with any byte flipped, cut short, or of another store is void', () => {
-    const used = 93 + 4096
-    for (let at = 0; at < used; at += at < 100 ? 1 : 97) {
+  it('a log frame with any byte of header or body flipped, cut short, or of another store is not found', () => {
+    for (let byte = 0; byte < used; byte++) {
       const damaged = Buffer.from(log)
-      damaged[at] = (damaged[at] as number) ^ 0x10
-      expect(decodeFrame(damaged, 0, uuid), `byte ${at}`).toBeUndefined()
+      damaged[byte] = (damaged[byte] as number) ^ 0x10
+      expect(findFrames(damaged, uuid, 0), `byte ${byte}`).toEqual([])
     }
-    for (const length of [0, 10, 47, 48, 92, 93, 4096, used - 1]) expect(decodeFrame(log.subarray(0, length), 0, uuid)).toBeUndefined()
-    expect(decodeFrame(log, 0, Uint8Array.from(uuid).fill(9, 0, 1))).toBeUndefined()
-    const d = dice(3)
-    for (let i = 0; i < 300; i++) {
-      const noise = Buffer.from(log)
-      for (let k = 0; k < 40; k++) noise[d.below(93)] = d.below(256)
-      expect(decodeFrame(noise, 0, uuid)).toBeUndefined()
-    }
+    for (const length of [0, 10, 47, 48, used, 4096, used + 4095]) expect(findFrames(log.subarray(0, length), uuid, 0)).toEqual([])
+    expect(findFrames(log, Uint8Array.from(uuid).fill(9, 0, 1), 0)).toEqual([])
   })
 
-  it('a frame of another version behind the checkpoint is refused, not taken for free space', async () => {
-    const foreign = Buffer.from(log)
-    foreign.writeUInt16LE(1, 4)
-    foreign.writeUInt16LE(1, 6)
-    foreign.writeUInt32LE(xxh32(foreign.subarray(0, 44)), 44)
-    const file = {
-      size: async () => 8192,
-      read: async (at: number, length: number) => foreign.subarray(at, at + length),
-    } as unknown as DiskFile
-    expect((await scanLog(file, 16384, uuid, 42)).frames).toEqual([])
-    await expect(scanLog(file, 16384, uuid, 41)).rejects.toThrow('another version')
+  it('a frame of another version behind the checkpoint is refused, not taken for free space', () => {
+    expect(findFrames(log, uuid, 42, 4)).toEqual([])
+    expect(() => findFrames(log, uuid, 41, 4)).toThrow('another version')
   })
 
   it('the order of keys is the order of objects', () => {

@@ -8,7 +8,7 @@ import { dumpStore } from '../../contract/store-model.ts'
 
 const path = '/osd'
 const blockFile = `${path}/block`
-const logFile = `${path}/log`
+const logAt = 1 << 20
 const cid = '1.0'
 const oid = (name: string): ObjectKey => ({ hash: 1, namespace: '', name, snap: 0 })
 const write = (name: string, length: number, value: number): StoreOp => ({
@@ -232,10 +232,10 @@ describe('fsck', () => {
   })
 
   it('finds a damaged frame in the log, and mounting refuses to lose what follows', async () => {
-    for (const at of [0, 20, 46, 60, 90]) {
+    for (const at of [0, 20, 46, 50, 60]) {
       await on(
         crashed,
-        (world) => world.machine('osd').corrupt(logFile, at),
+        (world) => world.machine('osd').corrupt(blockFile, logAt + at),
         async (env) => {
           expect(await kindsOf(env)).toContain('log')
           await expect(openBlockStore(env, path)).rejects.toMatchObject({ code: 'EIO', message: expect.stringContaining('frame 1') })
@@ -250,7 +250,7 @@ describe('fsck', () => {
     for (const at of [0, 20, 200, 5000]) {
       await on(
         closed,
-        (world) => world.machine('osd').corrupt(logFile, at),
+        (world) => world.machine('osd').corrupt(blockFile, logAt + at),
         async (env) => expect(await kindsOf(env)).toEqual([]),
       )
     }

@@ -239,7 +239,7 @@ describe('BlockStore', () => {
       await expect(openBlockStore(env, '/osd')).rejects.toMatchObject({ code: 'ENOENT' })
     }))
 
-  it('a 4 KiB write costs one sync; a group of them, too', () =>
+  it('a write costs one sync, small or large; a group of them, too', () =>
     onSim(async (env) => {
       await mkfsBlockStore(env, '/osd', { ...sizes, logBytes: 1 << 20 })
       let syncs = 0
@@ -258,9 +258,9 @@ describe('BlockStore', () => {
       expect(syncs).toBeLessThanOrEqual(5 + 3)
       syncs = 6
       await store.queueTransaction([write('large', 1 << 20)])
-      expect(syncs).toBe(8)
+      expect(syncs).toBe(7)
       await Promise.all(Array.from({ length: 8 }, (_, i) => store.queueTransaction([write(`l${i}`, 1 << 20)])))
-      expect(syncs).toBeLessThanOrEqual(8 + 4)
+      expect(syncs).toBeLessThanOrEqual(7 + 2)
       await store.close()
     }))
 

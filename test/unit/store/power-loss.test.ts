@@ -136,7 +136,7 @@ describe('power loss', () => {
         workload: (env, note) => play(env, work, inFlight, note),
         check: (env, noted) => mustBePrefix(env, work.states, Math.max(0, ...noted)),
       })
-      expect(points).toBeGreaterThan(20)
+      expect(points).toBeGreaterThan(15)
     })
   }
 

@@ -49,7 +49,7 @@ export function peerMessage(host: PeerHost, fromOsd: number, message: Message): 
   }
   switch (type) {
     case 'RepOp':
-      return withPg((pg) => takeWrite(pg, from, body, data))
+      return withPg((pg) => takeWrite(pg, from, body, message.header, data))
     case 'EcRead':
       return () => {
         const pg = host.pgs.get(cid)

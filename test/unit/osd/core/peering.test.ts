@@ -119,13 +119,13 @@ describe('merging an authoritative log', () => {
     log.merge(part("1'1", `2'2 ${objects[0].name}`, `2'3 ${objects[2].name}`), info, missing)
     expect([...missing.values()].map((m) => m.oid.name)).toEqual([objects[0].name])
   })
-  test('dirty entries: what was added and rewound is not written', () => {
+  test('a log that was rewound is to be written anew, one that was added to is not', () => {
     const { log, info, missing } = logOf("1'0", "1'1 a")
     log.append(entry("2'2 x"))
+    expect(log.takeDirty()).toMatchObject({ added: [{ version: v("2'2") }], isReordered: false })
     log.merge(part("1'0", "1'1 a", "3'2 y"), info, missing)
-    const dirty = log.takeDirty()
-    expect(dirty.added.map((e) => eversionString(e.version))).toEqual(["3'2"])
-    expect(dirty.removed.map(eversionString)).toEqual(["2'2"])
+    expect(log.takeDirty().isReordered).toBe(true)
+    expect(log.entries().map((e) => eversionString(e.version))).toEqual(["1'1", "3'2"])
   })
 })
 
@@ -161,12 +161,12 @@ test('a log trims from its tail, and knows those requests for some versions more
   })
   expect(log.latest(oid('a'))?.version).toEqual(v("1'3"))
   expect(log.latest(oid('b'))).toBeUndefined()
-  const dirty = log.takeDirty()
-  expect([dirty.removed.length, dirty.dups.removed.length, dirty.dups.added.length]).toEqual([2, 0, 2])
+  expect(log.takeDirty()).toEqual({ added: [], isReordered: false, isTrimmed: true })
+  expect(log.knows(v("1'1"))).toBe(true)
   log.trim(v("1'3"), 1)
   expect(log.dups.map(({ version }) => version)).toEqual([v("1'2"), v("1'3")])
   expect(log.findRequest(first.reqid as never)).toBeUndefined()
-  expect(log.takeDirty().dups.removed).toEqual([v("1'1")])
+  expect([log.knows(v("1'1")), log.knows(v("1'2"))]).toEqual([false, true])
 })
 
 test('two logs merged at random end as the authoritative one says', () => {

@@ -13,9 +13,9 @@ import {
   type Snapshots,
   withoutSnaps,
 } from '../../../../src/osd/core/snapset.ts'
-import { type Change, changesFromPb, changesToPb, toStoreOps } from '../../../../src/osd/disk/changes.ts'
 import type { OpOutcome } from '../../../../src/osd/ops/mod.ts'
 import { planTrim, planWrite, type WritePlan } from '../../../../src/osd/work/write-plan.ts'
+import { type Change, changesFromPb, changesToPb, toStoreOps } from '../../../../src/store/mod.ts'
 
 const clone = (id: number, snaps: number[], size = 10, overlap: number[] = [0, size]): Clone => ({ id, snaps, size, overlap })
 

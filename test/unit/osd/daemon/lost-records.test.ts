@@ -1,5 +1,6 @@
 // An OSD whose store has lost records in silence: its copies do not lead while another is sound, what they lack comes back, and it says so.
 import { expect, test } from 'vitest'
+import { pb } from '../../../../proto/mod.ts'
 import { pgIdString } from '../../../../src/base/mod.ts'
 import { PG_META } from '../../../../src/osd/disk/pg-store.ts'
 import { MemoryStore, type ObjectKey, type StoreOp } from '../../../../src/store/mod.ts'
@@ -103,12 +104,13 @@ test('entries that are missing in the middle of a log are noticed when it is rea
   for (let i = 0; i < 9; i++) await write(cluster, `o${i}`, 'text')
   const osd = cluster.acting()[1] as number
   const cid = pgIdString(PG)
-  const keys = (await cluster.running.get(osd)!.store.omapRange(cid, PG_META, { prefix: 'l/', max: 100 })).pairs.map(([key]) => key)
+  const [key, segment] = (await cluster.running.get(osd)!.store.omapRange(cid, PG_META, { prefix: 's/', max: 1 })).pairs[0]!
+  const without = pb.PgLogSegment.encode({ entries: pb.PgLogSegment.decode(segment).entries.toSpliced(4, 1) })
   await cluster.stop(osd)
   await alter(
     cluster,
     osd,
-    (objects) => [{ op: 'omapRm', cid, oid: PG_META, keys: [keys[4]!] }, removal(cid)(objects.find(({ name }) => name === 'o4')!)],
+    (objects) => [{ op: 'omapSet', cid, oid: PG_META, pairs: [[key, without]] }, removal(cid)(objects.find(({ name }) => name === 'o4')!)],
     cid,
   )
   await cluster.start(osd)

@@ -1,9 +1,9 @@
 // Layout of objects on shards, against a model of plain bytes.
 import { describe, expect, test } from 'vitest'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
-import type { Change } from '../../../../src/osd/disk/changes.ts'
 import { ErasureCode } from '../../../../src/osd/ec/codec/reed-solomon.ts'
 import { Layout, StripeEdits } from '../../../../src/osd/ec/stripes.ts'
+import type { Change } from '../../../../src/store/mod.ts'
 
 const oid = { hash: 1, namespace: '', name: 'o', snap: 0 }
 

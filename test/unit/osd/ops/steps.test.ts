@@ -4,9 +4,8 @@ import { OpCode, type pb } from '../../../../proto/mod.ts'
 import { errno, fromUtf8, OsdCaps, utf8 } from '../../../../src/base/mod.ts'
 import type { ObjectInfo } from '../../../../src/osd/core/object-info.ts'
 import { Heartbeats } from '../../../../src/osd/daemon/peers/heartbeat.ts'
-import { changesFromPb, changesToPb, toStoreOps } from '../../../../src/osd/disk/changes.ts'
 import { checkObjectName, type OpOutcome, runSteps } from '../../../../src/osd/ops/mod.ts'
-import { MemoryStore } from '../../../../src/store/mod.ts'
+import { changesFromPb, changesToPb, MemoryStore, toStoreOps } from '../../../../src/store/mod.ts'
 
 const CID = '1.0'
 const OID = { hash: 1, namespace: '', name: 'x', snap: 0 }

@@ -2,10 +2,9 @@
 import { OpCode, type pb } from '../../../../../proto/mod.ts'
 import { clientOfGlobalId, EMPTY_BYTES, errorCodeOf } from '../../../../../src/base/mod.ts'
 import type { ObjectInfo } from '../../../../../src/osd/core/mod.ts'
-import { toStoreOps } from '../../../../../src/osd/disk/changes.ts'
 import type { Caller } from '../../../../../src/osd/ops/caller.ts'
 import { runSteps } from '../../../../../src/osd/ops/mod.ts'
-import { MemoryStore } from '../../../../../src/store/mod.ts'
+import { MemoryStore, toStoreOps } from '../../../../../src/store/mod.ts'
 
 const CID = '1.0'
 const OID = { hash: 1, namespace: '', name: 'x', snap: 0 }

@@ -1,0 +1,145 @@
+// A checkpoint takes the store from one state to the next in one step. Until then all changes are in memory and in the log. It writes the
+// logged blocks to their places and syncs them, then puts all changed records and its own number into the KV store in one synced batch.
+// So the KV store is always exactly at a checkpoint. Only then may the log up to there, and the blocks freed up to there, be used again.
+import { pb } from '../../../proto/mod.ts'
+import type { Env, Kv, KvOp, TimerHandle } from '../../env/mod.ts'
+import { numbersOf } from './allocator.ts'
+import { type BinaryKey, checkpointKey, fromKeyBytes, keyBytes, statsKey } from './keys.ts'
+import type { KeyRange, Pending } from './kv-view.ts'
+import type { Cut, Log } from './log.ts'
+import { seal } from './seal.ts'
+import { type DeferredBlock, encodeTotals, type StoreState } from './state.ts'
+
+/** Freed blocks waiting for a checkpoint: beyond this many, one is made for their sake. */
+const maxFreedBlocks = 16_384
+const maxRunBlocks = 1024
+/** What is done in one turn of the event loop. */
+const runsInTurn = 64
+const recordsInTurn = 4096
+/** With so many times `applyBytes` in memory, transactions wait for the checkpoint. */
+const overflowAt = 4
+
+export function kvOp(key: BinaryKey, value: Uint8Array | undefined): KvOp {
+  const bytes = keyBytes(key)
+  return value ? { type: 'put', key: bytes, value: seal(bytes, value) } : { type: 'del', key: bytes }
+}
+export const checkpointOp = (record: pb.StoreCheckpoint.$Properties): KvOp => kvOp(checkpointKey, pb.StoreCheckpoint.encode(record))
+
+export function rangesOfCheckpoint({ ranges }: pb.StoreCheckpoint): KeyRange[] {
+  const keys = ranges.map(fromKeyBytes)
+  return keys.flatMap((gte, i) => (i % 2 === 0 ? [{ gte, lt: keys[i + 1] as BinaryKey }] : []))
+}
+/** Unsynced: the checkpoint names them until the next one, whose sync covers this. */
+export async function deleteRanges(kv: Kv, ranges: readonly KeyRange[]): Promise<void> {
+  for (const { gte, lt } of ranges) await kv.deleteRange({ gte: keyBytes(gte), lt: keyBytes(lt) })
+}
+
+/** Blocks that follow one another in the file go out in one write. */
+export function blockRuns(blocks: ReadonlyMap<number, DeferredBlock>): { start: number; chunks: Uint8Array[] }[] {
+  const runs: { start: number; chunks: Uint8Array[] }[] = []
+  for (const number of Uint32Array.from(blocks.keys()).sort()) {
+    const { bytes } = blocks.get(number) as DeferredBlock
+    const last = runs[runs.length - 1]
+    if (last && last.start + last.chunks.length === number && last.chunks.length < maxRunBlocks) last.chunks.push(bytes)
+    else runs.push({ start: number, chunks: [bytes] })
+  }
+  return runs
+}
+
+/**
+ * Makes the state in memory, as it is at the call, the store's state at the cut. One at a time.
+ * @param from the checkpoint before. @param turn lets others have the event loop.
+ */
+export async function writeCheckpoint(state: StoreState, from: number, cut: Cut, turn: () => Promise<void>): Promise<void> {
+  const { file, view, allocator } = state
+  state.cache.makeRecords()
+  view.put(statsKey, encodeTotals(state.totals))
+  const records = view.take()
+  const { blocks, freed, ranges } = state.closeGeneration()
+  // Blocks are written over in place: not before the log has why.
+  await cut.durable
+  const isOverwritten = blocks.size > 0 && numbersOf(cut.placed).some((block) => blocks.has(block))
+  // Or a replay would take the last frame for one whose data never came.
+  if (isOverwritten) await view.kv.batch([checkpointOp({ seq: from, whole: cut.seq })], { sync: true })
+  const runs = blockRuns(blocks)
+  for (let i = 0; i < runs.length; i += runsInTurn) {
+    if (i > 0) await turn()
+    await Promise.all(runs.slice(i, i + runsInTurn).map(({ start, chunks }) => file.write(start, chunks.length, chunks)))
+  }
+  if (runs.length > 0) await file.sync()
+  const ops = [checkpointOp({ seq: cut.seq, ranges: ranges.flatMap(({ gte, lt }) => [keyBytes(gte), keyBytes(lt)]) })]
+  for (let i = 0; i < records.length; i++) {
+    if (i % recordsInTurn === recordsInTurn - 1) await turn()
+    const { key, value } = records[i] as Pending
+    ops.push(kvOp(key, value))
+  }
+  await view.kv.batch(ops, { sync: true })
+  view.stored()
+  state.closed = undefined
+  for (const block of freed) allocator.free(block, 1)
+  await deleteRanges(view.kv, ranges)
+}
+
+/** When checkpoints are made. */
+export class Checkpoints {
+  readonly #state: StoreState
+  readonly #log: Log
+  readonly #env: Pick<Env, 'timers' | 'rare'>
+  readonly #applyAll: () => void
+  #seq: number
+  #timer: TimerHandle | undefined
+  #running: Promise<void> | undefined
+  /** Begins when the one that runs has ended. */
+  #next: Promise<void> | undefined
+
+  /** @param applyAll works out all that is logged. */
+  constructor(state: StoreState, log: Log, env: Pick<Env, 'timers' | 'rare'>, seq: number, applyAll: () => void) {
+    this.#state = state
+    this.#log = log
+    this.#env = env
+    this.#seq = seq
+    this.#applyAll = applyAll
+  }
+
+  /** Whether transactions are to wait for `make`. */
+  get isOverdue(): boolean {
+    return this.#state.open.bytes > overflowAt * this.#state.tunables.applyBytes
+  }
+
+  /** A record has been added to the log. */
+  changed(): void {
+    if (this.#next) return
+    const { open, tunables } = this.#state
+    const isFull = open.bytes > tunables.applyBytes || open.freed.length > maxFreedBlocks || (this.#log.hasTurned && !this.#running)
+    if (isFull || this.#env.rare('store.checkpoint now')) void this.make()
+    else this.#timer ??= this.#env.timers.after(Math.min(tunables.applyDelayMs, tunables.checkpointIdleMs), () => void this.make())
+  }
+
+  /** Resolves when all that is in the log now is checkpointed, or the store has failed. */
+  make(): Promise<void> {
+    this.#next ??= (this.#running ?? Promise.resolve()).then(() => {
+      this.#next = undefined
+      const running = this.#run().then(() => {
+        if (this.#running === running) this.#running = undefined
+      })
+      this.#running = running
+      return running
+    })
+    return this.#next
+  }
+
+  async #run(): Promise<void> {
+    this.#timer?.cancel()
+    this.#timer = undefined
+    try {
+      if (this.#log.isNeeded) this.#applyAll()
+      if (!this.#log.isNeeded || this.#log.failure) return
+      const cut = this.#log.cut()
+      await writeCheckpoint(this.#state, this.#seq, cut, () => new Promise((resolve) => this.#env.timers.soon(resolve)))
+      this.#seq = cut.seq
+      this.#log.checkpointed(cut.seq)
+    } catch (error) {
+      this.#log.fail(error)
+    }
+  }
+}

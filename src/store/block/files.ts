@@ -1,0 +1,72 @@
+// Opens the files of a block store, and reads the records that say which store it is and where it stands.
+import { pb } from '../../../proto/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
+import type { DiskFile, Env, Kv, KvOpenOptions } from '../../env/mod.ts'
+import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
+import { files } from './layout.ts'
+import { decodeRecord } from './onode.ts'
+import { printable, unseal } from './seal.ts'
+import type { StoreTotals } from './state.ts'
+import { readSuperblock, type Superblock } from './superblock.ts'
+
+export interface StoreFiles {
+  readonly path: string
+  readonly superblock: Superblock
+  readonly damagedCopies: readonly { copy: number; error: Error }[]
+  readonly blockFile: DiskFile
+  readonly kv: Kv
+  close(): Promise<void>
+}
+
+/** Locks the directory and opens what is in it. @throws SepiolaError ENOENT, EINVAL (no store of ours), EIO (damaged), EBUSY (in use). */
+export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, options?: KvOpenOptions): Promise<StoreFiles> {
+  const { disk } = env
+  if (!(await disk.stat(`${path}/${files.block}`))) throw new SepiolaError('ENOENT', `there is no block store in ${path}`)
+  const undo: (() => Promise<void>)[] = []
+  const close = async (): Promise<void> => {
+    for (let step = undo.pop(); step; step = undo.pop()) await step()
+  }
+  try {
+    const lock = await disk.lock(`${path}/${files.lock}`)
+    undo.push(() => lock.release())
+    const blockFile = await disk.open(`${path}/${files.block}`, 'rw')
+    undo.push(() => blockFile.close())
+    const { superblock, damaged } = await readSuperblock(blockFile)
+    let lost = ''
+    const kv = await env.kv.open(`${path}/${files.kv}`, options ?? { onDamage: (what) => (lost = what) })
+    undo.push(() => kv.close())
+    const way = `'sepiola objectstore fsck ${path} --repair' lets it go on with what is left and what other OSDs have`
+    if (lost) throw new SepiolaError('EIO', `${lost}: ${way}`)
+    const uuid = await readSealed(kv, uuidKey)
+    if (!Buffer.from(uuid).equals(superblock.uuid)) throw new SepiolaError('EIO', 'block file and KV store belong to different stores')
+    return { path, superblock, damagedCopies: damaged, blockFile, kv, close }
+  } catch (error) {
+    await close()
+    const what = `opening the store in ${path}`
+    // The ordered store in it has said so itself.
+    if (!(error instanceof SepiolaError) || error.message.startsWith(what)) throw error
+    throw new SepiolaError(error.code, `${what}: ${error.message}`, { cause: error })
+  }
+}
+
+async function readSealed(kv: Kv, key: BinaryKey): Promise<Uint8Array> {
+  const value = kv.get(keyBytes(key))
+  if (!value) throw new SepiolaError('EIO', `the metadata record ${printable(key)} is missing`)
+  return unseal(key, value)
+}
+
+export async function readTotals(kv: Kv): Promise<StoreTotals> {
+  const record = await readSealed(kv, statsKey)
+  const { nextId, objects, blocks } = decodeRecord(
+    () => pb.StoreStats.decode(record),
+    () => 'the totals',
+  )
+  return { nextId, objects, blocks }
+}
+export async function readCheckpoint(kv: Kv): Promise<pb.StoreCheckpoint> {
+  const record = await readSealed(kv, checkpointKey)
+  return decodeRecord(
+    () => pb.StoreCheckpoint.decode(record),
+    () => 'the checkpoint',
+  )
+}

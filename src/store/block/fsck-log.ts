@@ -1,0 +1,62 @@
+// The log's part of the offline check: lays what the log holds over the KV store in memory, as a mount would; a repair makes a checkpoint of it.
+import { SepiolaError, silentLogger } from '../../base/mod.ts'
+import type { Disk } from '../../env/mod.ts'
+import { rangesOfCheckpoint } from './checkpoint.ts'
+import { readCheckpoint, type StoreFiles } from './files.ts'
+import { damagedLog, type Sequence } from './frame.ts'
+import { statsKey } from './keys.ts'
+import { type KeyRange, KvView } from './kv-view.ts'
+import { defaultTunables } from './layout.ts'
+import { loadState } from './load.ts'
+import { checkpointReplayed } from './mount.ts'
+import { readLog, replay } from './replay.ts'
+import { type DeferredBlock, encodeTotals } from './state.ts'
+import { applyOldLog, oldLogName, readOldLog } from './upgrade/old-log.ts'
+
+export interface LaidOver {
+  readonly view: KvView
+  readonly blocks: ReadonlyMap<number, DeferredBlock>
+  /** Of keys that count as gone. */
+  readonly ranges: readonly KeyRange[]
+  /** That the next mount replays. */
+  readonly frames: number
+  /** What was acknowledged and cannot be done again. */
+  readonly lost: readonly string[]
+}
+
+export const nothingOver = ({ kv }: StoreFiles): LaidOver => ({ view: new KvView(kv), blocks: new Map(), ranges: [], frames: 0, lost: [] })
+const gapIn = (log: Sequence<unknown>): string[] => (log.missing === undefined ? [] : [damagedLog(log)])
+
+/** What follows a gap is given up: it would be done on a state that never was. @throws SepiolaError EIO. */
+export async function layLogOver(disk: Disk, files: StoreFiles, repair: boolean): Promise<LaidOver> {
+  if (files.superblock.logStart === 0) return layOldLogOver(disk, files, repair)
+  const checkpoint = await readCheckpoint(files.kv)
+  const { state } = await loadState(disk, files, defaultTunables, silentLogger)
+  const log = await readLog(state, checkpoint)
+  const lost = [...gapIn(log), ...(await replay(state, log.frames)).map((why) => `a logged change cannot be done: ${why}`)]
+  if (repair) {
+    await checkpointReplayed(state, checkpoint, log)
+    return { ...nothingOver(files), lost }
+  }
+  state.cache.makeRecords()
+  state.view.put(statsKey, encodeTotals(state.totals))
+  const ranges = [...rangesOfCheckpoint(checkpoint), ...state.open.ranges]
+  return { view: state.view, blocks: state.open.blocks, ranges, frames: log.frames.length, lost }
+}
+
+async function layOldLogOver(disk: Disk, files: StoreFiles, repair: boolean): Promise<LaidOver> {
+  const { seq, oldLogDone } = await readCheckpoint(files.kv)
+  const nothing = nothingOver(files)
+  if (!(await disk.stat(`${files.path}/${oldLogName}`))) {
+    if (oldLogDone) return nothing
+    throw new SepiolaError('EIO', 'the log is gone')
+  }
+  const log = await readOldLog(disk, files, seq, repair ? 'rw' : 'r')
+  const lost = gapIn(log)
+  if (repair) {
+    await applyOldLog(files, log)
+    return { ...nothing, lost }
+  }
+  for (const [key, value] of log.all.changes) nothing.view.put(key, value)
+  return { view: nothing.view, blocks: log.all.blocks, ranges: log.all.ranges, frames: log.count, lost }
+}

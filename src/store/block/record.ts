@@ -1,0 +1,137 @@
+// A transaction as the log has it: its ops, the first of them as they travelled, and the spans that stand for their data.
+import { pb } from '../../../proto/mod.ts'
+import { keyFromPb, stepFromPb, stepToPb } from '../changes.ts'
+import type { CollectionId, ObjectKey, StoreOp, Travelled } from '../types.ts'
+import type { Run } from './allocator.ts'
+import type { BinaryKey } from './keys.ts'
+import type { PartRange } from './parts.ts'
+import type { Span } from './span.ts'
+
+/** What the store itself queues beside the contract's ops. */
+export type InternalOp = { readonly op: 'setMeta'; readonly key: string; readonly value: string } | Tidying
+type Tidying =
+  /** Takes a slice of the objects of a range that no collection has any more away. */
+  | { readonly op: 'purge'; readonly range: PartRange }
+  /** Carries a slice of an omap's layers up, of the object with this key. */
+  | { readonly op: 'carryUp'; readonly key: BinaryKey }
+export type AnyOp = StoreOp | InternalOp
+
+export interface LogRecord {
+  /** Of a record that was read, writes have no data. */
+  readonly ops: readonly AnyOp[]
+  /** In the order of their ops. */
+  readonly spans: readonly Span[]
+}
+
+const codes = {
+  cloneRange: 32,
+  rename: 33,
+  createCollection: 34,
+  removeCollection: 35,
+  splitCollection: 36,
+  mergeCollection: 37,
+  setMeta: 38,
+} as const
+
+/** Tidying changes nothing that can be read, and goes by numbers that a replay gives out anew: it is not logged, but begun again. */
+export const isTidying = (op: AnyOp): op is Tidying => op.op === 'purge' || op.op === 'carryUp'
+
+function opToPb(op: Exclude<AnyOp, Tidying>): pb.StoreChange {
+  switch (op.op) {
+    case 'setMeta':
+      return new pb.StoreChange({ op: codes.setMeta, gte: op.key, lt: op.value })
+    case 'createCollection':
+    case 'removeCollection':
+      return new pb.StoreChange({ op: codes[op.op] })
+    case 'splitCollection':
+    case 'mergeCollection':
+      return new pb.StoreChange({ op: codes[op.op], toCid: op.to, length: op.bits, offset: op.seed })
+    case 'cloneRange':
+      return new pb.StoreChange({ op: codes.cloneRange, to: op.to, offset: op.offset, length: op.length, toOffset: op.toOffset })
+    case 'rename':
+      return new pb.StoreChange({ op: codes.rename, to: op.to })
+    default:
+      return stepToPb(op)
+  }
+}
+
+function opFromPb(change: pb.StoreChange.$Properties, cid: CollectionId, oid: ObjectKey): AnyOp {
+  const { offset, length, toOffset, toCid, gte, lt, to } = new pb.StoreChange(change)
+  switch (change.op) {
+    case codes.setMeta:
+      return { op: 'setMeta', key: gte, value: lt }
+    case codes.createCollection:
+      return { op: 'createCollection', cid }
+    case codes.removeCollection:
+      return { op: 'removeCollection', cid }
+    case codes.splitCollection:
+      return { op: 'splitCollection', cid, to: toCid, bits: length, seed: offset }
+    case codes.mergeCollection:
+      return { op: 'mergeCollection', cid, to: toCid, bits: length, seed: offset }
+    case codes.cloneRange:
+      return { op: 'cloneRange', cid, oid, to: keyFromPb(to), offset, length, toOffset }
+    case codes.rename:
+      return { op: 'rename', cid, oid, to: keyFromPb(to) }
+    default:
+      return { ...stepFromPb(change, []), cid, oid }
+  }
+}
+
+function spanToPb({ op, first, end, sums, runs, damaged }: Span): pb.StoreSpan {
+  const span = new pb.StoreSpan()
+  span.op = op
+  span.first = first
+  span.end = end
+  span.sums = sums as number[]
+  if (runs) span.runs = runs.flatMap(({ start, count }) => [start, count])
+  if (damaged) span.damaged = damaged as number[]
+  return span
+}
+
+/** @param take the next so many blocks of its frame. */
+export function spanFromPb(stored: pb.StoreSpan.$Properties, take: (count: number) => Uint8Array[]): Span {
+  const { op, first, end, sums, runs: numbers, damaged } = new pb.StoreSpan(stored)
+  const runs: Run[] = []
+  for (let i = 0; i < numbers.length; i += 2) runs.push({ start: numbers[i] as number, count: numbers[i + 1] as number })
+  const isPlaced = runs.length > 0
+  return { op, first, end, sums, runs: isPlaced ? runs : undefined, blocks: isPlaced ? undefined : take(sums.length), damaged }
+}
+
+export function encodeRecord({ ops, spans }: LogRecord, travelled?: Travelled): Uint8Array {
+  const record = new pb.StoreRecord()
+  if (travelled) {
+    record.cid = travelled.cid
+    record.oid = travelled.oid
+    record.travelled = travelled.header
+  }
+  const changes: pb.StoreChange[] = []
+  let oid: ObjectKey | undefined
+  for (let i = travelled?.ops ?? 0; i < ops.length; i++) {
+    const op = ops[i] as AnyOp
+    if (isTidying(op)) continue
+    const change = opToPb(op)
+    changes.push(change)
+    if (op.op === 'setMeta') continue
+    if (i === 0 && !travelled) record.cid = op.cid
+    else if (op.cid !== record.cid) change.cid = op.cid
+    if ('oid' in op && op.oid !== oid) change.oid = oid = op.oid
+  }
+  record.changes = changes
+  if (spans.length > 0) record.spans = spans.map(spanToPb)
+  return pb.StoreRecord.encode(record)
+}
+
+/** What stands in the log for a record that lies in these blocks. */
+export const encodeSpilled = (span: Span): Uint8Array => pb.StoreRecord.encode({ spilled: spanToPb(span) })
+
+/** @param take the next so many blocks of its frame. */
+export function recordFromPb(record: pb.StoreRecord, take: (count: number) => Uint8Array[]): LogRecord {
+  const { changes: travelled } = pb.StoreTravelled.decode(record.travelled)
+  const ops = travelled.map((change) => opFromPb(change, record.cid, keyFromPb(change.oid ?? record.oid)))
+  let oid = keyFromPb({})
+  for (const change of record.changes) {
+    if (change.oid) oid = keyFromPb(change.oid)
+    ops.push(opFromPb(change, change.cid ?? record.cid, oid))
+  }
+  return { ops, spans: record.spans.map((span) => spanFromPb(span, take)) }
+}

@@ -1,0 +1,96 @@
+// The log of a store of format 1: a file of its own, in two halves and with one large frame behind them. Its frames hold records of the KV store
+// as they are to be, and blocks with their places; so it does not matter how much of them has been done.
+import { SepiolaError, xxh32 } from '../../../base/mod.ts'
+import type { Disk } from '../../../env/mod.ts'
+import { blockRuns, checkpointOp, deleteRanges, kvOp } from '../checkpoint.ts'
+import type { StoreFiles } from '../files.ts'
+import { type Frame, findFrames, type Sequence, sequenceOf } from '../frame.ts'
+import { type BinaryKey, fromKeyBytes } from '../keys.ts'
+import type { KeyRange } from '../kv-view.ts'
+import { blockBytes } from '../layout.ts'
+import type { DeferredBlock } from '../state.ts'
+
+export const oldLogName = 'log'
+const version = 2
+const types = { put: 1, del: 2, range: 3, block: 4 } as const
+
+export interface OldChanges {
+  readonly changes: Map<BinaryKey, Uint8Array | undefined>
+  /** Applied after the changes: no key within is used again. */
+  readonly ranges: KeyRange[]
+  readonly blocks: Map<number, DeferredBlock>
+}
+interface OldFrame extends OldChanges {
+  readonly seq: number
+}
+const noChanges = (): OldChanges => ({ changes: new Map(), ranges: [], blocks: new Map() })
+
+/** Nothing for one with a block that does not match its checksum. */
+function decode({ seq, body, blocks: data }: Frame): OldFrame[] {
+  const { changes, ranges, blocks } = noChanges()
+  let at = 0
+  let dataAt = 0
+  const next = (length: number): Buffer => {
+    at += length
+    return body.subarray(at - length, at)
+  }
+  const text = (): BinaryKey => fromKeyBytes(next(next(2).readUInt16LE()))
+  while (at < body.length) {
+    const type = body[at++]
+    if (type === types.put) changes.set(text(), next(next(4).readUInt32LE()))
+    else if (type === types.del) changes.set(text(), undefined)
+    else if (type === types.range) ranges.push({ gte: text(), lt: text() })
+    else if (type === types.block) {
+      const number = next(4).readUInt32LE()
+      const block = { checksum: next(4).readUInt32LE(), bytes: data.subarray(dataAt, dataAt + blockBytes) }
+      dataAt += blockBytes
+      if (xxh32(block.bytes) !== block.checksum) return []
+      blocks.set(number, block)
+    } else return []
+  }
+  return [{ seq, changes, ranges, blocks }]
+}
+
+export interface OldLog extends Sequence<OldFrame> {
+  /** Of all frames that can be read, those behind a gap too: the later over the earlier. */
+  readonly all: OldChanges
+  readonly count: number
+}
+
+/** @param mode 'rw' syncs the file: what a killed process has written may not be durable yet. @throws SepiolaError EIO, ENOENT. */
+export async function readOldLog(disk: Disk, { path, superblock }: StoreFiles, checkpoint: number, mode: 'r' | 'rw'): Promise<OldLog> {
+  const { logBytes, uuid } = superblock
+  const file = await disk.open(`${path}/${oldLogName}`, mode)
+  const found: OldFrame[] = []
+  try {
+    const size = await file.size()
+    if (size < logBytes) throw new SepiolaError('EIO', `the log has ${size} bytes, not ${logBytes}`)
+    if (mode === 'rw') await file.sync()
+    for (const [from, to] of [
+      [0, logBytes / 2],
+      [logBytes / 2, logBytes],
+      [logBytes, size],
+    ] as const) {
+      for (const frame of findFrames(await file.read(from, to - from), uuid, checkpoint, version)) found.push(...decode(frame))
+    }
+  } finally {
+    await file.close()
+  }
+  const all = noChanges()
+  for (const { changes, ranges, blocks } of found.sort((a, b) => a.seq - b.seq)) {
+    for (const [key, value] of changes) all.changes.set(key, value)
+    for (const [number, block] of blocks) all.blocks.set(number, block)
+    for (const range of ranges) all.ranges.push(range)
+  }
+  return { ...sequenceOf(found, checkpoint), all, count: found.length }
+}
+
+/** Afterwards the file is not needed any more, and the checkpoint says so. */
+export async function applyOldLog({ blockFile, kv }: StoreFiles, { all, lastSeq }: OldLog): Promise<void> {
+  for (const { start, chunks } of blockRuns(all.blocks)) await blockFile.write(start * blockBytes, chunks)
+  await blockFile.sync()
+  const changes = [...all.changes].map(([key, value]) => kvOp(key, value))
+  await kv.batch(changes, { sync: false })
+  await deleteRanges(kv, all.ranges)
+  await kv.batch([checkpointOp({ seq: lastSeq, oldLogDone: true })], { sync: true })
+}

@@ -1,0 +1,85 @@
+// Bugs in the way of a write through an OSD and its block store. Those of the store alone are hunted by its own simulations, which cut power far
+// more often than a cluster's can.
+import { type Mutant, where } from './plant.ts'
+
+const onBlocks = where({ where: ({ store }) => store === 'block' })
+const inTakeOvers = where({ where: ({ theme }) => theme === 'takeOvers' })
+const inLives = where({ tests: 'test/unit/store/lives.test.ts' })
+const inReplays = where({ tests: 'test/unit/store/replay.test.ts' })
+const inUpgrades = where({ tests: 'test/unit/store/upgrade.test.ts' })
+const inSegments = where({ tests: 'test/unit/osd/disk/log-segments.test.ts' })
+const at = (file: string): string => `src/store/block/${file}.ts`
+
+const bugs: readonly Mutant[] = [
+  onBlocks('the log of a block store is not synced', at('log'), '        await file.sync()\n', ''),
+  inTakeOvers(
+    'a replica replies before the sync',
+    'src/osd/pg/replicate.ts',
+    '  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), reply,',
+    '  reply()\n  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), undefined,',
+  ),
+  onBlocks(
+    'peering, recovery and scrub look at objects without applying first',
+    at('store'),
+    '      this.#transactions.waiting.applyAll()\n      this.#state.cache.makeRecords()\n',
+    '      this.#state.cache.makeRecords()\n',
+    { file: at('store'), find: '    this.#transactions.waiting.applyFor(cid, oid)\n', put: '' },
+  ),
+  onBlocks(
+    'a split or a clone overtakes the writes that wait',
+    at('transactions'),
+    '      this.waiting.applyAll()\n      const ran',
+    '      const ran',
+  ),
+  inLives(
+    'blocks are free before the checkpoint',
+    at('block-changes'),
+    '      freed.push(block)\n',
+    '      state.allocator.free(block, 1)\n',
+  ),
+  inLives('a checkpoint does not sync the blocks', at('checkpoint'), 'if (runs.length > 0) await file.sync()', ''),
+  inLives('a checkpoint writes over blocks before the log has why', at('checkpoint'), '  await cut.durable\n', ''),
+  inLives('a checkpoint leaves out what waits', at('checkpoint'), 'if (this.#log.isNeeded) this.#applyAll()', ''),
+  inLives(
+    'a frame is synced before the data that it has placed is written',
+    at('log'),
+    'if (written.length > 0) await Promise.all(written)',
+    '',
+  ),
+  inLives('the log is written over before its checkpoint', at('log'), '    if (this.hasTurned) return false\n', ''),
+  inLives('a replay puts logged blocks where a record lies', at('replay'), 'frames.flatMap(({ spilled }) => numbersOf(spilled))', '[]'),
+  inLives("a killed process's last frame is taken for durable", at('mount'), 'durable: state.file.sync()', 'durable: Promise.resolve()'),
+  inLives('a write that ends within the object is taken for plain', at('waiting'), '(onode?.size ?? 0) <= end', 'onode !== undefined'),
+  inReplays(
+    'a partial write is replayed from old data',
+    at('execution'),
+    "    if (op.op !== 'write' && op.op !== 'zero' && op.op !== 'truncate' && op.op !== 'cloneRange') return this.#apply(op)\n",
+    `    if (op.op !== 'write' && op.op !== 'zero' && op.op !== 'truncate') return this.#apply(op)
+    const part = op.op === 'write' && op.offset % blockBytes > 0 && spans[0]?.blocks?.[0]?.subarray(op.offset % blockBytes, (spans[0].end - 1) % blockBytes + 1)
+    if (part) return this.#apply({ ...op, data: [part] })
+`,
+  ),
+  inReplays('the last frame counts without its data', at('replay'), 'if (mayBeTorn &&', 'if (false &&'),
+  inReplays('any frame with damaged data is taken for torn', at('replay'), 'one.seq === lastSeq && one.seq > checkpoint.whole', 'true'),
+  inReplays('a last frame whose data was written over is taken for torn', at('checkpoint'), 'if (isOverwritten) await', 'if (false) await'),
+  inReplays(
+    'no room is kept for writes that wait',
+    at('waiting'),
+    'if (state.allocator.readyBlocks - this.#reserved < count) return undefined\n      this',
+    'this',
+  ),
+  inUpgrades(
+    'the old log is removed before it is replayed',
+    at('upgrade/upgrade'),
+    '    await applyOldLog(files, found)\n    await disk.unlink(oldLog)',
+    '    await disk.unlink(oldLog)\n    await applyOldLog(files, found)',
+  ),
+  inSegments('requests in old segments are forgotten at a start', 'src/osd/disk/pg-store.ts', 'of isOld ? [] : trimmed', 'of []'),
+  inSegments(
+    'a segment goes with its last entry',
+    'src/osd/core/log.ts',
+    ' || (oldest !== undefined && compareEversion(version, oldest) >= 0)',
+    '',
+  ),
+]
+export const storeMutants: readonly Mutant[] = bugs.map((bug) => ({ ...bug, name: `store: ${bug.name}` }))
