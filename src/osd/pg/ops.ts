@@ -8,6 +8,7 @@ import {
   errno,
   GIVE_BACK_MIN,
   giveBack,
+  giveBackReceived,
   type Later,
   whenThere,
   ZERO_VERSION,
@@ -336,13 +337,14 @@ export class PgOps {
     pg.counters.writes++
     pg.counters.writeBytes += op.data.length
     const { version, userVersion } = allowed.entry
-    pg.writes.submit(
-      state,
-      allowed,
-      () => this.answerVersion(op, 0, version, userVersion, outcome.results),
-      shardData,
-      op.span?.traceparent,
-    )
+    let isLetGo = false
+    const letGo = !pg.shards && isLargeWrite(op) ? () => void (isLetGo = true) : undefined
+    const answer = (): void => {
+      this.answerVersion(op, 0, version, userVersion, outcome.results)
+      // Every member has received the data, so no session sends it again.
+      if (isLetGo) giveBackReceived(op.data)
+    }
+    pg.writes.submit(state, allowed, answer, shardData, op.span?.traceparent, letGo)
     pg.watches.carryOut(op, allowed.context, outcome.watchEffects, outcome.results)
     state.release(true)
   }
@@ -455,3 +457,8 @@ export class PgOps {
       op.session.send('OsdOpReply', { reqid: op.reqid, attempt: op.attempt, epoch: this.#pg.host.map.epoch, retarget: true })
   }
 }
+
+/** It brings much data, and all of that is to be an object's bytes: of other payloads, such as a class's input, parts may be kept. */
+const isLargeWrite = ({ data, steps }: ClientOp): boolean =>
+  data.length >= GIVE_BACK_MIN &&
+  steps.every(({ code, dataLen }) => !dataLen || code === OpCode.write || code === OpCode.writeFull || code === OpCode.append)

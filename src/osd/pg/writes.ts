@@ -45,8 +45,15 @@ export class PgWrites {
     return new Promise((resolve) => this.inFlight.afterAllOf(state, resolve))
   }
 
-  /** Orders a write: log entries, local transaction and replicas' messages, all in this turn. `then` runs when all members have it. */
-  submit(state: ObjectState, plan: WritePlan, then: () => void, shardData: readonly (readonly Change[])[] = [], traceparent = ''): void {
+  /** Orders a write: log entries, local transaction and replicas' messages, all in this turn. `then` runs when all members have it. `letGo`: as the store's. */
+  submit(
+    state: ObjectState,
+    plan: WritePlan,
+    then: () => void,
+    shardData: readonly (readonly Change[])[] = [],
+    traceparent = '',
+    letGo?: () => void,
+  ): void {
     const pg = this.#pg
     const { core, shards } = pg
     assert(core.mayOrder, 'a write was ordered in a PG that may not take any')
@@ -90,7 +97,7 @@ export class PgWrites {
       span?.end()
       if (interval === pg.interval) this.inFlight.committed(version, core.whoami)
     }
-    pg.queue(addPersistOps(ownOps, core, core.map.epoch, aside), durable, undefined, travelled)
+    pg.queue(addPersistOps(ownOps, core, core.map.epoch, aside), durable, letGo, travelled)
   }
 
   /** Every member has the writes up to here. */
