@@ -22,7 +22,7 @@ export interface Inside {
   readonly mon?: { readonly lastCommitted: number }
   /** With its data in memory. */
   readonly osd?: Rewinder
-  readonly mds?: Pick<Mds, 'hasHadClients' | 'isJournaled' | 'state'>
+  readonly mds?: Pick<Mds, 'hasHadClients' | 'isJournaled' | 'journalNow' | 'state'>
   readonly rgw?: Pick<Rgw, 'isReady' | 'comeToRest' | 'renew' | 'store'>
 }
 

@@ -96,6 +96,7 @@ export class InPlace {
     let settings: Settings | undefined
     if (this.#isWell) {
       await until(() => this.#all('rgw').every(({ daemon }) => daemon.isReady), ACTIVE_WITHIN_MS)
+      for (const { daemon } of this.#all('mds')) daemon.journalNow()
       const flushed = Promise.allSettled(this.#all('rgw').map(({ daemon }) => daemon.store.index.flush()))
       await Promise.race([flushed, sleep(REST_WITHIN_MS, undefined, { ref: false })])
       // All three in the turn in which the state is taken.

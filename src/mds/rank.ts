@@ -286,12 +286,18 @@ export class Rank {
     this.#host.lost(error)
   }
 
+  /** Sends what is being gathered to the journal now. */
+  journalNow(): void {
+    this.#gathering?.cancel()
+    this.#step({ type: 'gathered', all: true })
+  }
+
   /** Writes nothing more; resolves when nothing is under way. With `flush`, what was journaled is written back first. */
   async stop(flush: boolean): Promise<void> {
     this.#timer?.cancel()
     this.#gathering?.cancel()
     if (flush && !this.#stopped) {
-      this.#step({ type: 'gathered', all: true })
+      this.journalNow()
       await this.#journal?.drained()
     }
     this.#stopped = true

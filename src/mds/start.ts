@@ -28,6 +28,8 @@ export interface Mds {
   readonly hasHadClients: boolean
   /** Its journal has every change. */
   readonly isJournaled: boolean
+  /** For who waits for that: changes that no client waits for are gathered for a while otherwise. */
+  journalNow(): void
   /** The present life; undefined between two. For tests and inspection. */
   readonly daemon: MdsDaemon | undefined
   /** Its key has been replaced (Ceph's rotate-key): from now on the monitors are shown this one. */
@@ -82,6 +84,9 @@ class Runner implements Mds {
   get isJournaled(): boolean {
     const core = this.#life?.daemon.core
     return !core || core.durable >= core.seq
+  }
+  journalNow(): void {
+    if (!this.isJournaled) this.#life?.daemon.rank?.journalNow()
   }
   get daemon(): MdsDaemon | undefined {
     return this.#life?.daemon
