@@ -1,7 +1,20 @@
 // Clusters of ours: the one that is measured beside a peer, and others for work that needs one to itself.
 import { paths } from '../../cluster/directory/layout.ts'
+import { absent, Rados } from '../../src/librados/mod.ts'
 import { program, UpCluster } from '../support/program.ts'
 import { type Side, waitUntilWhole } from './side.ts'
+
+/** OSDs that go on report their PGs as laggy, and take that back only with their next statistics: reads tell sooner that they serve. */
+const WHOLE_OR_LAGGY = /^active\+clean(\+(laggy|scrubbing|deep))*$/
+const READS_PER_PG = 4
+
+async function readEverywhere(dir: string): Promise<void> {
+  await using rados = await Rados.connect({ dir })
+  for (const { name, pgNum } of rados.osdMap.pools.values()) {
+    const io = await rados.openPool(name)
+    await Promise.all(Array.from({ length: READS_PER_PG * pgNum }, (_, n) => absent(io.stat(`absent-${n}`))))
+  }
+}
 
 /** Also those that are still starting: whoever is told to end ends them all. */
 const clusters = new Map<Promise<UpCluster>, () => Promise<void>>()
@@ -43,7 +56,8 @@ export async function startSepiola(...args: string[]): Promise<Side> {
     command: (tool) => [process.execPath, program, ...(tool === 'ceph' ? [] : [tool]), '--dir', cluster.dir],
     resume: async () => {
       go(true)
-      await waitUntilWhole(side)
+      await waitUntilWhole(side, WHOLE_OR_LAGGY)
+      await readEverywhere(cluster.dir)
     },
     pause: async () => go(false),
     end: async () => {

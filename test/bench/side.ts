@@ -43,7 +43,7 @@ export async function tool(side: Side, name: 'ceph' | 'rados' | 'rbd', ...args: 
   return stdout
 }
 
-export async function waitUntilWhole(side: Side): Promise<void> {
+export async function waitUntilWhole(side: Side, whole = WHOLE): Promise<void> {
   let last = ''
   for (const began = performance.now(); performance.now() - began < WHOLE_WAIT_MS_MAX; await sleep(200)) {
     last = await tool(side, 'ceph', 'status', '--format', 'json').catch(String)
@@ -52,7 +52,7 @@ export async function waitUntilWhole(side: Side): Promise<void> {
       osdmap: { num_osds: number; num_up_osds: number }
       pgmap: { pgs_by_state: { state_name: string }[] }
     }
-    if (osdmap.num_up_osds === osdmap.num_osds && pgmap.pgs_by_state.every(({ state_name }) => WHOLE.test(state_name))) return
+    if (osdmap.num_up_osds === osdmap.num_osds && pgmap.pgs_by_state.every(({ state_name }) => whole.test(state_name))) return
   }
   throw new Error(`${side.name} is not whole within ${WHOLE_WAIT_MS_MAX} ms: ${last}`)
 }
