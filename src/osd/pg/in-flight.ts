@@ -13,13 +13,17 @@ interface Write {
   readonly state: ObjectState
   readonly answers: (() => void)[]
   readonly mark?: MarkEvent | undefined
+  /** It makes or removes its object. */
+  readonly isCold?: boolean
 }
 
 export class InFlightWrites {
   readonly #onIdle: () => void
+  readonly #onCold: ((state: ObjectState) => void) | undefined
   #writes: Write[] = []
 
-  constructor(onIdle: () => void) {
+  constructor(onIdle: () => void, onCold?: (state: ObjectState) => void) {
+    this.#onCold = onCold
     this.#onIdle = onIdle
   }
 
@@ -47,6 +51,7 @@ export class InFlightWrites {
       // In this order: a read that has waited may be answered at once.
       for (const answer of done.answers) answer()
       done.state.writeDurable()
+      if (done.isCold) this.#onCold?.(done.state)
     }
     if (this.#writes.length === 0) this.#onIdle()
   }

@@ -4,7 +4,7 @@ import { assert, type Eversion, type Intervals, unionOf } from '../../base/mod.t
 import { type Change, toStoreOps } from '../../store/mod.ts'
 import { LogOp, minVersion, type ObjectKey, osdOf, versionFromPb } from '../core/mod.ts'
 import { addPersistOps } from '../disk/pg-store.ts'
-import type { ObjectState } from '../work/objects.ts'
+import type { ObjectState, ObjectTable } from '../work/objects.ts'
 import type { WritePlan } from '../work/write-plan.ts'
 import { InFlightWrites } from './in-flight.ts'
 import { type ReplicatingPg, sendWrite } from './replicate.ts'
@@ -13,6 +13,7 @@ const TRIM_BATCH = 64
 const NOTHING: Intervals = []
 
 export interface WritesHost extends ReplicatingPg {
+  readonly objects: ObjectTable
   // Who hears of each write that is ordered, and of what it adds to the PG's counts.
   readonly counter: { note(oid: ObjectKey, objects: number, bytes: number): void }
   readonly scrubber: { noteWrite(oid: ObjectKey, objects: number, bytes: number): void }
@@ -26,7 +27,10 @@ export class PgWrites {
 
   constructor(pg: WritesHost) {
     this.#pg = pg
-    this.inFlight = new InFlightWrites(() => pg.shards?.settle())
+    this.inFlight = new InFlightWrites(
+      () => pg.shards?.settle(),
+      (state) => pg.objects.letGo(state),
+    )
   }
 
   /** The PG is active: from now on these members acknowledge all that is written. */
@@ -73,7 +77,7 @@ export class PgWrites {
     const first = (before[0] ?? entry).version
     const mark = pg.host.stopwatch.of(entry)
     mark?.('ordered')
-    this.inFlight.add({ version, first, waitingFor: core.actingBackfill.slice(), state, answers: [then], mark })
+    this.inFlight.add({ version, first, waitingFor: core.actingBackfill.slice(), state, answers: [then], mark, isCold: plan.objects !== 0 })
     const aside = entry.op === LogOp.purged || entry.op === LogOp.counted
     if (entry.op === LogOp.counted) core.info.statsInvalid = false
     else pg.counter.note(oid, plan.objects, plan.bytes)

@@ -115,6 +115,11 @@ export class ObjectTable {
     const state = this.#states.get(keyOf(oid))
     if (state) state.context = undefined
   }
+  /** Of an object that has just been made or removed: most are not touched again for long, and would only push others out. */
+  letGo(state: ObjectState): void {
+    const key = keyOf(state.oid)
+    if (state.idle && this.#states.get(key) === state) this.#states.delete(key)
+  }
   #evict(): void {
     let excess = this.#states.size - CACHED_OBJECTS_MAX + 64
     for (const [key, state] of this.#states) {

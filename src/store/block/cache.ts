@@ -65,13 +65,18 @@ export class OnodeCache {
     return this.#slots.size
   }
 
-  /** Told of each onode in the KV store before the first is asked for. */
+  /** Told of each onode in the KV store before the first is asked for, and of each new one. */
   found(key: BinaryKey): void {
     this.#there.add(key)
+  }
+  /** Told when one that could be read is removed. */
+  gone(key: BinaryKey): void {
+    this.#there.remove(key)
   }
 
   /** The object's state, read if need be. One that cannot be read is tried again the next time. */
   slot(key: BinaryKey): Slot {
+    if (!this.#there.mayHave(key)) return absent
     const found = this.#slots.get(key)
     if (found) {
       found.used = true
@@ -79,7 +84,6 @@ export class OnodeCache {
     }
     const changed = this.#changed.get(key)
     if (changed !== undefined) return this.#put(key, changed)
-    if (!this.#there.mayHave(key)) return absent
     try {
       return this.#put(key, loadOnode(this.#view, key))
     } catch (error) {
@@ -93,7 +97,6 @@ export class OnodeCache {
   change(key: BinaryKey, onode: Onode | null): number {
     const before = this.#changed.size
     this.#changed.set(key, onode)
-    if (onode && !this.#slots.get(key)?.onode) this.#there.add(key)
     const { weight } = this.#put(key, onode)
     return this.#changed.size > before ? weight : 0
   }
@@ -103,7 +106,6 @@ export class OnodeCache {
     this.#bytes -= this.#slots.get(key)?.weight ?? 0
     this.#slots.delete(key)
     this.#changed.delete(key)
-    this.#there.add(key)
     this.#view.put(key, record)
     return slotWeight + key.length + record.length
   }

@@ -30,6 +30,8 @@ import type { StoreState } from './state.ts'
 interface Work {
   /** Why the object cannot be read. */
   readonly damage: SepiolaError | undefined
+  /** It was there before, and could be read. */
+  readonly wasThere: boolean
   onode: Onode | null
   changed: boolean
   /** It has been made or replaced here, and its attributes may be views of its callers' memory. */
@@ -148,8 +150,10 @@ export class Execution {
     })
     state.totals.objects += this.#objects
     this.#omaps.accept()
-    this.#works.forEach(({ onode, changed, isNew }, key) => {
+    this.#works.forEach(({ wasThere, onode, changed, isNew }, key) => {
       if (!changed) return
+      if (onode && !wasThere) state.cache.found(key)
+      else if (!onode && wasThere) state.cache.gone(key)
       if (onode && isNew) {
         // Most new objects are not touched again for long: kept as objects, each would cost the collector more than it costs to write.
         if (onode.map.length <= shardBlocks && onode.omapId === 0) {
@@ -319,7 +323,7 @@ export class Execution {
     let work = this.#works.get(key)
     if (!work) {
       const { onode, damage } = this.#state.cache.slot(key)
-      work = { damage, onode, changed: false, isNew: false }
+      work = { damage, wasThere: onode !== null, onode, changed: false, isNew: false }
       this.#works.set(key, work)
     }
     return usable(work, evenDamaged)

@@ -18,5 +18,18 @@ test('knows all that was added, through several sizes, and few others', () => {
     if (filter.mayHave(keyOf(there + i))) passed++
   }
   expect(denied).toBe(0)
-  expect(passed / there).toBeLessThan(0.06)
+  expect(passed / there).toBeLessThan(0.001)
+})
+
+test('forgets what is removed, and nothing else, also of keys with one hash', () => {
+  const filter = new KeyFilter()
+  // So many that some have the hash of another.
+  const all = Array.from({ length: 300_000 }, (_, i) => keyOf(i))
+  for (const key of all) filter.add(key)
+  const [gone, left] = [all.filter((_, i) => i % 2 === 0), all.filter((_, i) => i % 2 === 1)]
+  for (const key of gone) filter.remove(key)
+  expect(left.filter((key) => !filter.mayHave(key))).toEqual([])
+  expect(gone.filter((key) => filter.mayHave(key)).length).toBeLessThan(50)
+  for (const key of left) filter.remove(key)
+  expect(all.filter((key) => filter.mayHave(key))).toEqual([])
 })
