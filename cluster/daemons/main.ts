@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { countBuffers, createJsonLogger, createNodeEnv, receiveSignals, removeTreeAtEnd, shrinkAfterStart } from '../../src/env/node/mod.ts'
+import { countBuffers, createPinoLogger, createNodeEnv, receiveSignals, removeTreeAtEnd, shrinkAfterStart } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { replaceFile } from '../directory/files.ts'
 import {
@@ -73,7 +73,7 @@ async function othersFirst(dir: string, layout: ClusterLayout, { kind }: DaemonI
 
 /** Runs until told to stop; the returned promise is for the start only. Exit codes: 0 stopped in order, 1 failed. */
 export async function daemonMain(dir: string, name: string): Promise<void> {
-  const log = createJsonLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' })
+  const log = createPinoLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' })
   let isRunning = false
   const fail = async (what: string, cause: unknown): Promise<never> => {
     const error = isRunning && isMoved(dir) ? new Error(movedText(dir), { cause }) : cause

@@ -1,6 +1,6 @@
 // The body of the dashboard's process. It is no daemon of the cluster: no fault reaches it, so that it can show and end them all.
 import { startDashboard } from '../../dashboard/mod.ts'
-import { createJsonLogger, receiveSignals } from '../../src/env/node/mod.ts'
+import { createPinoLogger, receiveSignals } from '../../src/env/node/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { tellParent, wakePaused } from '../daemons/processes.ts'
 import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../directory/layout.ts'
@@ -14,7 +14,7 @@ const OUTLIVES_MS = 60_000
 
 /** Runs until told to stop; the returned promise is for the start only. */
 export async function dashboardMain(dir: string): Promise<void> {
-  const log = createJsonLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' }).child({ daemon: DASHBOARD })
+  const log = createPinoLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' }).child({ daemon: DASHBOARD })
   try {
     const layout = followLayout(dir, readLayout(dir))
     const runner = processRunner(dir, layout)

@@ -1,4 +1,4 @@
-// The logger every room uses. `env/node` writes lines of JSON; simulation collects lines in memory.
+// The logger every room uses. `env/node` makes it from pino; simulation collects lines in memory.
 export interface Logger {
   debug(fields: object, message: string): void
   info(fields: object, message: string): void

@@ -260,6 +260,7 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   'classic-level': ['src/env/node/'],
   '@opentelemetry/exporter-trace-otlp-proto': ['src/env/node/otlp.ts'],
   '@opentelemetry/resources': ['src/env/node/otlp.ts'],
+  pino: ['src/env/node/'],
   vitest: ['cluster/fixtures/vitest.ts'],
   '@grpc/grpc-js': ['src/mon/grpc/'],
   'fast-xml-parser': ['src/rgw/'],

@@ -12,8 +12,7 @@ export {
   syncOpenFile,
 } from './files.ts'
 export { countBuffers, keepCompiledCode, shrinkAfterStart } from './heap.ts'
-// The second name is what programs knew it by.
-export { createJsonLogger, createJsonLogger as createPinoLogger } from './logger.ts'
+export { createPinoLogger } from './logger.ts'
 export { signalIn, startInBackground, statusOf } from './process/background.ts'
 export { type CommandOptions, runCommand } from './process/command.ts'
 export { isRunning, type ProcessIdentity, type ProcessName, processIdentity, thisProcess } from './process/identity.ts'
