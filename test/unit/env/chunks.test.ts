@@ -128,15 +128,16 @@ describe('the code cache', () => {
   })
 
   test('has no folder when it is switched off, or where others could write', () => {
+    expect(cacheFolder({}, dir)).toContain(join(dir, 'node_modules', '.cache'))
     const variables = { NODE_COMPILE_CACHE: dir }
-    const folder = cacheFolder(variables) as string
+    const folder = cacheFolder(variables, '') as string
     expect(statSync(folder).mode & 0o777).toBe(0o700)
-    expect(cacheFolder({ ...variables, NODE_DISABLE_COMPILE_CACHE: '1' })).toBeUndefined()
+    expect(cacheFolder({ ...variables, NODE_DISABLE_COMPILE_CACHE: '1' }, '')).toBeUndefined()
     chmodSync(folder, 0o770)
-    expect(cacheFolder(variables)).toBeUndefined()
+    expect(cacheFolder(variables, '')).toBeUndefined()
     rmSync(folder, { recursive: true })
     mkdirSync(join(dir, 'elsewhere'), { mode: 0o700 })
     symlinkSync(join(dir, 'elsewhere'), folder)
-    expect(cacheFolder(variables)).toBeUndefined()
+    expect(cacheFolder(variables, '')).toBeUndefined()
   })
 })

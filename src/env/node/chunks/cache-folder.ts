@@ -1,18 +1,18 @@
-// The place of compiled code: a folder of the user's own among the temporary files. Whoever could write there could run code as the user.
+// The place of compiled code: a folder of the user's own within the installed package, with which it goes. Whoever could write there could run
+// code as the user.
 import { lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 const OTHERS_MAY_WRITE = 0o022
 const KEPT_MS = 14 * 24 * 3600_000
 
 /** It follows the variables of Node's own compile cache. undefined: there is none, or none that can be trusted. */
-export function cacheFolder(variables: NodeJS.ProcessEnv): string | undefined {
+export function cacheFolder(variables: NodeJS.ProcessEnv, packageRoot: string): string | undefined {
   if (variables['NODE_DISABLE_COMPILE_CACHE']) return undefined
-  // Windows has none, and temporary files for each user.
+  // Windows has none.
   const user = process.geteuid?.()
   try {
-    const folder = join(variables['NODE_COMPILE_CACHE'] || tmpdir(), `compiled-sepiola-${user ?? 'code'}`)
+    const folder = join(variables['NODE_COMPILE_CACHE'] || join(packageRoot, 'node_modules', '.cache'), `compiled-sepiola-${user ?? 'code'}`)
     mkdirSync(folder, { recursive: true, mode: 0o700 })
     const found = lstatSync(folder)
     return found.isDirectory() && (user === undefined || (found.uid === user && (found.mode & OTHERS_MAY_WRITE) === 0)) ? folder : undefined

@@ -18,7 +18,7 @@ let isCached = false
 function useCache(kind: string): void {
   if (isCached || thisRuntime.name !== 'Node') return
   isCached = true
-  const folder = cacheFolder(process.env)
+  const folder = cacheFolder(process.env, fileURLToPath(new URL('..', import.meta.url)))
   if (folder === undefined) return
   // The tag is of V8's version and flags.
   cache.open(join(folder, `${kind}-${crc32(`${import.meta.url} ${process.version} ${cachedDataVersionTag()}`).toString(16)}`))
