@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { countBuffers, createPinoLogger, createNodeEnv, receiveSignals, removeTreeAtEnd, shrinkAfterStart } from '../../src/env/node/mod.ts'
+import { countBuffers, createNodeEnv, createPinoLogger, receiveSignals, removeTreeAtEnd, shrinkAfterStart } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { replaceFile } from '../directory/files.ts'
 import {

@@ -131,12 +131,15 @@ export class Log {
     this.#groups.push(group)
     this.#open = group
     this.#lastPlaced = group.placed
-    if (this.#writing) return group
-    this.#writing = true
-    // What else is added in this turn goes into the same frame.
-    this.#env.timers.soon(() => void this.#write())
+    if (!this.#writing) this.#writeSoon()
     return group
   }
+  /** In the turn after the next: a sync may hold the event loop, and what this turn has to send leaves first. What comes meanwhile joins the frame. */
+  #writeSoon(): void {
+    this.#writing = true
+    this.#env.timers.soon(this.#afterSends)
+  }
+  readonly #afterSends = (): void => this.#env.timers.soon(() => void this.#write())
 
   /** Ends the last frame: what is added from now on is behind the cut. */
   cut(): Cut {
@@ -152,23 +155,24 @@ export class Log {
 
   async #write(): Promise<void> {
     const { file, superblock } = this.#state
+    const group = this.#groups[0]
+    if (!group) return
+    if (group === this.#open) this.#open = undefined
+    const { seq, start, count, records, blocks, written } = group
     try {
-      for (let group = this.#groups[0]; group; group = this.#groups[0]) {
-        if (group === this.#open) this.#open = undefined
-        const { seq, start, count, records, blocks, written } = group
-        if (written.length > 0) await Promise.all(written)
-        await file.write(start, count, encodeFrame(superblock.uuid, seq, records, blocks))
-        await file.sync()
-        if (this.#failure) return
-        this.#groups.shift()
-        for (const settled of group.settled) settled()
-        const end = this.#start + 2 * this.#halfBlocks
-        file.keepAhead(Math.min(end, start + count + aheadBlocks), end)
-      }
+      if (written.length > 0) await Promise.all(written)
+      await file.write(start, count, encodeFrame(superblock.uuid, seq, records, blocks))
+      await file.sync()
     } catch (error) {
       this.fail(error)
     }
-    this.#writing = false
+    if (this.#failure) return
+    this.#groups.shift()
+    if (this.#groups.length > 0) this.#writeSoon()
+    else this.#writing = false
+    for (const settled of group.settled) settled()
+    const end = this.#start + 2 * this.#halfBlocks
+    file.keepAhead(Math.min(end, start + count + aheadBlocks), end)
   }
 
   /** Everything fails from here on; what is not durable yet is told so. */

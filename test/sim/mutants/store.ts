@@ -11,7 +11,7 @@ const inSegments = where({ tests: 'test/unit/osd/disk/log-segments.test.ts' })
 const at = (file: string): string => `src/store/block/${file}.ts`
 
 const bugs: readonly Mutant[] = [
-  onBlocks('the log of a block store is not synced', at('log'), '        await file.sync()\n', ''),
+  onBlocks('the log of a block store is not synced', at('log'), '      await file.sync()\n', ''),
   inTakeOvers(
     'a replica replies before the sync',
     'src/osd/pg/replicate.ts',

@@ -12,7 +12,10 @@ export function cacheFolder(variables: NodeJS.ProcessEnv, packageRoot: string): 
   // Windows has none.
   const user = process.geteuid?.()
   try {
-    const folder = join(variables['NODE_COMPILE_CACHE'] || join(packageRoot, 'node_modules', '.cache'), `compiled-sepiola-${user ?? 'code'}`)
+    const folder = join(
+      variables['NODE_COMPILE_CACHE'] || join(packageRoot, 'node_modules', '.cache'),
+      `compiled-sepiola-${user ?? 'code'}`,
+    )
     mkdirSync(folder, { recursive: true, mode: 0o700 })
     const found = lstatSync(folder)
     return found.isDirectory() && (user === undefined || (found.uid === user && (found.mode & OTHERS_MAY_WRITE) === 0)) ? folder : undefined
