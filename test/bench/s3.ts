@@ -34,7 +34,7 @@ async function load(target: S3Keys, prefix: string, verb: 'put' | 'get' | 'delet
   const { hostname, port } = new URL(target.endpoint)
   const env = { AWS_ACCESS_KEY_ID: target.accessKeyId, AWS_SECRET_ACCESS_KEY: target.secretAccessKey, AWS_REGION: target.region }
   const args = [hostname, port, `${BUCKET}/${prefix}`, verb, ...[bytes, CONNECTIONS, seconds, keys].map(String)]
-  const { code, stdout, stderr } = await run(command, [...first, ...args], { env, timeoutMs: (seconds + 120) * 1000 })
+  const { code, stdout, stderr } = await run(command, [...first, ...args], { env, timeoutMs: Math.ceil(seconds + 120) * 1000 })
   if (code !== 0) throw new Error(`${verb} at ${target.endpoint} failed: ${stderr || stdout}`)
   return JSON.parse(stdout) as { ops: number; seconds: number }
 }
