@@ -135,6 +135,8 @@ export function createSimDisk(storage: SimStorage, driver: StorageDriver, locks:
 }
 
 const PAGE_SIZE = 4096
+/** A larger write takes effect as it ends: Node leaves it to a thread, so a sync that is called meanwhile need not cover it. */
+const AT_ONCE_BYTES = 32 << 10
 
 function renameDirectory(storage: SimStorage, from: string, to: string): void {
   if (storage.directories.has(to) || storage.files.has(to)) throw new SepiolaError('EEXIST', `${to} exists`)
@@ -184,7 +186,9 @@ class SimFile implements DiskFile {
       const more = this.#inode.unallocatedBytes(offset, bytes)
       if (more > 0 && this.#storage.usedBytes + more > this.#storage.capacityBytes)
         throw new SepiolaError('ENOSPC', `no space for ${this.#path}`)
-      this.#inode.write(offset, chunks)
+      const write = (): void => this.#inode.write(offset, chunks)
+      if (bytes > AT_ONCE_BYTES) return write
+      write()
       return () => {}
     })
   }

@@ -1,7 +1,7 @@
 // One machine's storage: files and ordered stores, with what power loss leaves of them.
 //
 // What survives `crash`:
-// - File data: everything written before a `sync` was called that has resolved. Of later writes any part may survive: each is kept, lost or
+// - File data: every write that had ended before a `sync` was called that has resolved. Of later writes any part may survive: each is kept, lost or
 //   (with `tear`) torn by sector, independently of the others.
 // - Names (create, rename, unlink): as of the last `syncDirectory`; of later changes in a directory a prefix in order. A file whose name is
 //   lost is lost with it, synced or not. Directories made by mkdir are there at once.

@@ -48,7 +48,7 @@ const bugs: readonly Mutant[] = [
   ),
   inLives('the log is written over before its checkpoint', at('log'), '    if (this.hasTurned) return false\n', ''),
   inLives('a replay puts logged blocks where a record lies', at('replay'), 'frames.flatMap(({ spilled }) => numbersOf(spilled))', '[]'),
-  inLives("a killed process's last frame is taken for durable", at('mount'), 'durable: state.file.sync()', 'durable: Promise.resolve()'),
+  inReplays("a killed process's last frame is taken for durable", at('mount'), 'durable: state.file.sync()', 'durable: Promise.resolve()'),
   inLives('a write that ends within the object is taken for plain', at('waiting'), '(onode?.size ?? 0) <= end', 'onode !== undefined'),
   inReplays(
     'a partial write is replayed from old data',

@@ -122,6 +122,31 @@ test.each([
   },
 )
 
+test('a frame that a killed process had not synced is made durable before a replay writes over blocks for it', async () => {
+  for (let seed = 1; seed <= 40; seed++) {
+    const world = new SimWorld({ seed })
+    const machine = world.machine('osd')
+    const first = async (env: Env): Promise<void> => {
+      await made(env)
+      const before = await openBlockStore(env, path)
+      await before.queueTransaction([write('a', BLOCK, 1)])
+      await before.close()
+      const store = await openBlockStore(env, path, unhurried)
+      machine.crashAt(2, { powerLoss: false })
+      await store.queueTransaction([write('a', BLOCK, 2)])
+    }
+    void first(world.process('osd'))
+    await world.run(() => !world.alive('osd'))
+    expect(machine.lastWritePoint).toBe('sync')
+    const second = world.process('osd')
+    machine.crashAt(1 + (seed % 3))
+    void openBlockStore(second, path)
+    await world.run(() => !world.alive('osd'))
+    const store = await world.run(openBlockStore(world.process('osd'), path))
+    expect([[1], [2]]).toContainEqual(await world.run(valuesOf(store, 'a')))
+  }
+})
+
 test('a disk that others fill while records wait refuses none of them later', async () => {
   const world = new SimWorld({ seed: 2, disk: { capacityBytes: 64 << 20 } })
   const env = world.process('osd')
