@@ -9,7 +9,8 @@ import { judge } from './judge.ts'
 import { refetch } from './refetch.ts'
 
 const AGAIN_MS = 2000
-const TRIES_MAX = 4
+/** Of an operation whose object is damaged anew as often as it is mended. */
+const TRIES_MAX = 8
 
 export const isDamage = (error: unknown): boolean => typeof error === 'object' && error !== null && 'code' in error && error.code === 'EIO'
 
