@@ -62,7 +62,8 @@ export async function runSeed(
   const cluster = clusterOf(seed, plan, log)
   if (ceph) admitCephClients(cluster)
   cluster.mayFailReads = plan.faults.includes('unreadable') || plan.faults.includes('bitRot')
-  if (plan.faults.includes('bitRot')) cluster.rotten = `osd.${new SimRandom(seed, 'rotten').pick(cluster.osdIds)}`
+  // With one coding shard, what was written while a shard was away has nothing to spare.
+  if (plan.faults.includes('bitRot') && shards?.m !== 1) cluster.rotten = `osd.${new SimRandom(seed, 'rotten').pick(cluster.osdIds)}`
   const { world } = cluster
   const watch = new Watch(cluster)
   const workload = new Workload(
