@@ -5,6 +5,7 @@
 //
 // Bytes that come before their turn are held, and the socket is not read while too many wait.
 import type { OnReadOpts, Socket } from 'node:net'
+import { clearTimeout, setTimeout } from 'node:timers'
 import { allocateBytes } from '../../base/mod.ts'
 import type { Env, TimerHandle, Timers } from '../../env/mod.ts'
 import { S3Error } from '../errors.ts'
@@ -261,8 +262,11 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#pace()
   }
 
+  /** By the machine's time, as the socket's own time-out: a test that moves the cluster's clock has made no client slow. */
   #awaitHead(): void {
-    this.#deadline ??= this.timers.after(this.#host.limits.headMs, () => this.#refuse(new BadMessage()))
+    if (this.#deadline) return
+    const timer = setTimeout(() => this.#refuse(new BadMessage()), this.#host.limits.headMs).unref()
+    this.#deadline = { cancel: () => clearTimeout(timer) }
   }
   #endDeadline(): void {
     this.#deadline?.cancel()

@@ -66,6 +66,19 @@ test('a connection ends behind an answer in HTTP/1.0, a broken chunk, and too mu
   expect((await sendSigned(fixture, 'GET', '/bkt/absent')).status).toBe(404)
 })
 
+test("a connection that has yet to bring a request outlives a leap of the cluster's clock", async () => {
+  const real = createNodeEnv()
+  const headMs = 54_321
+  const timers: typeof real.timers = { ...real.timers, after: (ms, run) => real.timers.after(ms === headMs ? 0 : ms, run) }
+  const leaping = await startFixture({ rgw: { env: { ...real, timers }, unsignedIsInitialUser: true }, limits: { headMs } })
+  onTestFinished(() => leaping.stop())
+  const { socket, answer } = open('', leaping)
+  await once(socket, 'connect')
+  await new Promise((resolve) => setTimeout(resolve, 50))
+  socket.write(LAST)
+  expect(statuses(await answer)).toEqual(['404'])
+})
+
 test('a head that does not come to its end is refused, and so is a connection too many', async () => {
   const [hasty, narrow] = await Promise.all([startFixture({ limits: { headMs: 50 } }), startFixture({ limits: { maxConnections: 1 } })])
   onTestFinished(async () => void (await Promise.all([hasty.stop(), narrow.stop()])))
