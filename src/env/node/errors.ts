@@ -6,3 +6,12 @@ export function systemError(what: string, cause: unknown, as?: ErrorCode): Sepio
   const known = code !== undefined && Object.hasOwn(errno, code) ? (code as ErrorCode) : 'EIO'
   return new SepiolaError(as ?? known, `${what}: ${message}`, { cause })
 }
+
+/** @param what as for `systemError`. */
+export const guard = async <T>(what: string, action: Promise<T>): Promise<T> => {
+  try {
+    return await action
+  } catch (cause) {
+    throw cause instanceof SepiolaError ? cause : systemError(what, cause)
+  }
+}

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { Quick } from '../../../src/env/node/quick.ts'
+import { Quick } from '../../../src/env/node/disk/quick.ts'
 
 /** How many of `count` calls are made on the thread of a disk that takes `ms` for each. */
 function made(quick: Quick, count: number, ms: (i: number) => number): number {

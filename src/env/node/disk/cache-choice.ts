@@ -1,0 +1,54 @@
+// The choice of which reads and writes go past the page cache. New pages for a fast stream cost more CPU than all else that is done to its data. Whatever
+// comes slowly stays in the cache: there it costs little, and spares a slow disk the reads.
+import { DIRECT_UNIT } from './direct-file.ts'
+
+/** Less always goes through the cache. The file is remembered in regions of this size. */
+export const LARGE_BYTES = 512 << 10
+/** Large writes are a stream once they are so far ahead of this rate, 64 MiB a second. */
+const AHEAD_BYTES = 16 << 20
+const BYTES_PER_MS = (64 << 20) / 1000
+/** What was written past the cache is read past it so often. Whoever asks once more will ask again. */
+const COLD_READS = 2
+
+const isLarge = (offset: number, length: number): boolean =>
+  length >= LARGE_BYTES && offset % DIRECT_UNIT === 0 && length % DIRECT_UNIT === 0
+/** The first region that begins at this offset or behind it: large ranges that do not overlap never share one. */
+const regionFrom = (offset: number): number => Math.ceil(offset / LARGE_BYTES)
+
+export class CacheChoice {
+  readonly #nowMs: () => number
+  #aheadBytes = 0
+  #lastMs = 0
+  /** By region, how many reads are still to go past the cache. */
+  #coldReads = new Uint8Array(0)
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs
+  }
+
+  /** Asked once for each write. */
+  writesPast(offset: number, length: number): boolean {
+    if (!isLarge(offset, length)) return false
+    const now = this.#nowMs()
+    const before = Math.max(0, this.#aheadBytes - (now - this.#lastMs) * BYTES_PER_MS)
+    this.#aheadBytes = Math.min(2 * AHEAD_BYTES, before + length)
+    this.#lastMs = now
+    const isStream = before >= AHEAD_BYTES
+    const end = regionFrom(offset + length)
+    if (isStream && end > this.#coldReads.length) {
+      const longer = new Uint8Array(2 * end)
+      longer.set(this.#coldReads)
+      this.#coldReads = longer
+    }
+    this.#coldReads.fill(isStream ? COLD_READS : 0, regionFrom(offset), end)
+    return isStream
+  }
+
+  /** Asked once for each read. */
+  readsPast(offset: number, length: number): boolean {
+    const left = isLarge(offset, length) ? this.#coldReads[regionFrom(offset)] : 0
+    if (!left) return false
+    this.#coldReads.fill(left - 1, regionFrom(offset), regionFrom(offset + length))
+    return true
+  }
+}

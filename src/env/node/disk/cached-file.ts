@@ -1,0 +1,116 @@
+// A file through the page cache. Writes are positional and gathered (pwritev); `sync` is fdatasync, of which libuv makes F_FULLFSYNC on macOS and
+// FlushFileBuffers on Windows.
+import { close, fdatasync, fdatasyncSync, fstat, ftruncate, read, readSync, writev, writevSync } from 'node:fs'
+import { performance } from 'node:perf_hooks'
+import { promisify } from 'node:util'
+import { allocateBytes, chunksLength } from '../../../base/mod.ts'
+import type { DiskFile } from '../../types.ts'
+import { guard, systemError } from '../errors.ts'
+import { Quick } from './quick.ts'
+
+const fs = { close: promisify(close), fdatasync: promisify(fdatasync), fstat: promisify(fstat), ftruncate: promisify(ftruncate) }
+
+/** The most buffers one writev takes on Linux (IOV_MAX). */
+const IOV_MAX = 1024
+/** A write up to this size is a copy into the page cache: done on this thread, it costs less than its way to the pool and back. */
+const COPY_BYTES = 128 << 10
+/** Above these, reads and syncs are left to the pool. */
+const QUICK_READ_MS = 0.2
+const QUICK_SYNC_MS = 1
+
+export class CachedFile implements DiskFile {
+  readonly #fd: number
+  readonly #path: string
+  readonly #reads = new Quick(QUICK_READ_MS)
+  readonly #syncs = new Quick(QUICK_SYNC_MS)
+  #unsyncedBytes = 0
+  constructor(fd: number, path: string) {
+    this.#fd = fd
+    this.#path = path
+  }
+
+  read(offset: number, length: number): Promise<Uint8Array> {
+    // Not zeroed first: only what was read into it is handed out.
+    const buffer = allocateBytes(length)
+    if (length <= COPY_BYTES && this.#reads.here()) {
+      const begun = performance.now()
+      try {
+        const bytes = readSync(this.#fd, buffer, 0, length, offset)
+        this.#reads.note(performance.now() - begun)
+        if (bytes === length) return Promise.resolve(buffer)
+      } catch (cause) {
+        return Promise.reject(systemError(`reading ${this.#path}`, cause))
+      }
+    }
+    return new Promise((resolve, reject) => {
+      const step = (done: number): void => {
+        read(this.#fd, buffer, done, length - done, offset + done, (error, bytes) => {
+          if (error) reject(systemError(`reading ${this.#path}`, error))
+          else if (bytes === 0 || done + bytes === length) resolve(done + bytes === length ? buffer : buffer.subarray(0, done + bytes))
+          else step(done + bytes)
+        })
+      }
+      if (length === 0) resolve(buffer)
+      else step(0)
+    })
+  }
+
+  async write(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
+    let rest = chunks.filter((chunk) => chunk.byteLength > 0)
+    for (let at = offset; rest.length > 0; ) {
+      const batch = rest.slice(0, IOV_MAX)
+      const bytes = chunksLength(batch)
+      this.#unsyncedBytes += bytes
+      const written = bytes <= COPY_BYTES ? this.#copy(batch, at) : await this.#writev(batch, at)
+      at += written
+      rest = written === bytes ? rest.slice(batch.length) : dropBytes(rest, written)
+    }
+  }
+  #copy(batch: Uint8Array[], at: number): number {
+    try {
+      return writevSync(this.#fd, batch, at)
+    } catch (cause) {
+      throw systemError(`writing ${this.#path}`, cause)
+    }
+  }
+  #writev(batch: Uint8Array[], at: number): Promise<number> {
+    return new Promise((resolve, reject) => {
+      writev(this.#fd, batch, at, (error, written) => (error ? reject(systemError(`writing ${this.#path}`, error)) : resolve(written)))
+    })
+  }
+  /** So much has been written to the file another way: its sync will not be a quick one. */
+  noteWritten(bytes: number): void {
+    this.#unsyncedBytes += bytes
+  }
+  async sync(): Promise<void> {
+    const bytes = this.#unsyncedBytes
+    this.#unsyncedBytes = 0
+    if (bytes > COPY_BYTES || !this.#syncs.here()) return guard(`syncing ${this.#path}`, fs.fdatasync(this.#fd))
+    const begun = performance.now()
+    try {
+      fdatasyncSync(this.#fd)
+    } catch (cause) {
+      throw systemError(`syncing ${this.#path}`, cause)
+    }
+    this.#syncs.note(performance.now() - begun)
+  }
+  truncate(size: number): Promise<void> {
+    return guard(`truncating ${this.#path}`, fs.ftruncate(this.#fd, size))
+  }
+  async size(): Promise<number> {
+    return (await guard(`looking at ${this.#path}`, fs.fstat(this.#fd))).size
+  }
+  close(): Promise<void> {
+    return guard(`closing ${this.#path}`, fs.close(this.#fd))
+  }
+}
+
+/** What is left of the chunks after a short write. */
+function dropBytes(chunks: Uint8Array[], count: number): Uint8Array[] {
+  let left = count
+  let i = 0
+  while (i < chunks.length && left >= (chunks[i] as Uint8Array).byteLength) left -= (chunks[i++] as Uint8Array).byteLength
+  const rest = chunks.slice(i)
+  if (left > 0 && rest[0]) rest[0] = rest[0].subarray(left)
+  return rest
+}

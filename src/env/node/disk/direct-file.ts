@@ -1,0 +1,61 @@
+// A file past the page cache (O_DIRECT): the disk takes the bytes from this process's memory. That memory has to begin on a page, which no ordinary
+// buffer does, so data passes through a few that all files share.
+import { close, constants, open, read, statfs, write } from 'node:fs'
+import { promisify } from 'node:util'
+import { guard, systemError } from '../errors.ts'
+
+const fs = { close: promisify(close), open: promisify(open), statfs: promisify(statfs) }
+
+/** Offsets and lengths are multiples of it. */
+export const DIRECT_UNIT = 4096
+/** Of an aligned buffer. Larger ones have left the processor's cache before they are used again. */
+export const ALIGNED_BYTES = 1 << 20
+/** One of libuv's four threads is left to syncs and LevelDB. */
+export const ALIGNED_BUFFERS = 3
+/** ext4 and XFS, as statfs calls them: both drop what the cache has of a range that is written past it, before the write and after. */
+const FILE_SYSTEMS = new Set([0xef53, 0x58465342])
+
+/** `read` and `write` take a part of an aligned buffer, and say how many bytes they moved: 0 where the system refuses the alignment. */
+export interface DirectFile {
+  read(offset: number, into: Uint8Array): Promise<number>
+  write(offset: number, from: Uint8Array): Promise<number>
+  close(): Promise<void>
+}
+
+const idle: Uint8Array[] = []
+const waiting: ((buffer: Uint8Array) => void)[] = []
+let made = 0
+
+/** Lends one, in the order of the calls. */
+export async function withAlignedBuffer<T>(use: (buffer: Uint8Array) => Promise<T>): Promise<T> {
+  if (idle.length === 0 && made < ALIGNED_BUFFERS) {
+    // V8 maps whole pages for a buffer that can be resized.
+    idle.push(new Uint8Array(new ArrayBuffer(ALIGNED_BYTES, { maxByteLength: ALIGNED_BYTES })))
+    made++
+  }
+  const buffer = idle.pop() ?? (await new Promise<Uint8Array>((resolve) => waiting.push(resolve)))
+  try {
+    return await use(buffer)
+  } finally {
+    const next = waiting.shift()
+    if (next) next(buffer)
+    else idle.push(buffer)
+  }
+}
+
+/** undefined where the system or the file system has no such way. */
+export async function openDirect(path: string): Promise<DirectFile | undefined> {
+  if (process.platform !== 'linux' || !constants.O_DIRECT) return undefined
+  const found = await fs.statfs(path).catch(() => undefined)
+  if (!found || !FILE_SYSTEMS.has(found.type)) return undefined
+  const fd = await fs.open(path, constants.O_RDWR | constants.O_DIRECT).catch(() => undefined)
+  if (fd === undefined) return undefined
+  const moving = (move: typeof read | typeof write, what: string) => (offset: number, bytes: Uint8Array) =>
+    new Promise<number>((resolve, reject) => {
+      ;(move as typeof read)(fd, bytes, 0, bytes.length, offset, (error, moved) => {
+        if (error && error.code !== 'EINVAL') reject(systemError(`${what} ${path}`, error))
+        else resolve(error ? 0 : moved)
+      })
+    })
+  return { read: moving(read, 'reading'), write: moving(write, 'writing'), close: () => guard(`closing ${path}`, fs.close(fd)) }
+}

@@ -1,0 +1,139 @@
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { CacheChoice, LARGE_BYTES } from '../../../src/env/node/disk/cache-choice.ts'
+import { CachedFile } from '../../../src/env/node/disk/cached-file.ts'
+import { type DirectFile, openDirect, withAlignedBuffer } from '../../../src/env/node/disk/direct-file.ts'
+import { StreamingFile } from '../../../src/env/node/disk/streaming-file.ts'
+import { Turns } from '../../../src/env/node/disk/turns.ts'
+import { SimRandom } from '../../../src/env/sim/mod.ts'
+
+const MIB = 1 << 20
+const BLOCK = 4096
+
+/** One for which time stands still, and a stream has begun. */
+function streaming(): CacheChoice {
+  const choice = new CacheChoice(() => 0)
+  choice.writesPast(0, 16 * MIB)
+  return choice
+}
+function emptyFile(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'block'), '')
+  return join(folder, 'block')
+}
+const fileWith = (path: string, direct: DirectFile): StreamingFile =>
+  new StreamingFile(new CachedFile(openSync(path, 'r+'), path), direct, streaming())
+
+describe('the choice of the way', () => {
+  test('leaves in the cache what comes at 60 MiB a second, and the first 16 MiB of what comes faster', () => {
+    let now = 0
+    const choice = new CacheChoice(() => now)
+    const ways = (count: number, everyMs: number): boolean[] =>
+      Array.from({ length: count }, () => {
+        now += everyMs
+        return choice.writesPast(0, 4 * MIB)
+      })
+    expect(ways(100, 67)).not.toContain(true)
+    now += 1000
+    expect(ways(6, 0)).toEqual([false, false, false, false, true, true])
+    expect(ways(100, 50)).not.toContain(false)
+    expect(ways(1, 1000)).toEqual([false])
+  })
+
+  test('sends nothing past it that is small, or not of whole blocks', () => {
+    const choice = streaming()
+    expect(choice.writesPast(0, LARGE_BYTES)).toBe(true)
+    expect([choice.writesPast(0, LARGE_BYTES - BLOCK), choice.writesPast(512, MIB), choice.writesPast(0, MIB + 1)]).not.toContain(true)
+    expect([choice.readsPast(0, BLOCK), choice.readsPast(1, MIB)]).not.toContain(true)
+  })
+
+  test('reads twice past it what was written past it, each of two neighbours for itself', () => {
+    const choice = streaming()
+    const [first, second] = [2 ** 33 + BLOCK, 2 ** 33 + BLOCK + LARGE_BYTES]
+    for (const offset of [first, second]) choice.writesPast(offset, LARGE_BYTES)
+    for (const offset of [first, second]) expect([1, 2, 3].map(() => choice.readsPast(offset, LARGE_BYTES))).toEqual([true, true, false])
+    expect(choice.readsPast(0, MIB)).toBe(false)
+  })
+})
+
+test('turns keep kinds apart, let none starve, and go on after a failure', async () => {
+  const turns = new Turns<string>()
+  const events: string[] = []
+  const work = (name: string): Promise<void> =>
+    turns.take(name[0] as string, async () => {
+      events.push(`+${name}`)
+      await nextTurn()
+      events.push(`-${name}`)
+      if (name === 'b1') throw new Error('no')
+    })
+  await Promise.allSettled(['a1', 'a2', 'b1', 'a3', 'b2'].map(work))
+  expect(events.join(' ')).toBe('+a1 +a2 -a1 -a2 +b1 +b2 -b1 -b2 +a3 -a3')
+})
+
+describe('a file with both ways', () => {
+  test('reads what was written last, whichever way each took', async ({ skip }) => {
+    const path = emptyFile()
+    const direct = (await openDirect(path)) ?? skip('this file system has no way past the cache')
+    const file = fileWith(path, direct)
+    const random = new SimRandom(1)
+    const lanes = 4
+    const laneBytes = 3 * MIB + BLOCK
+    const model = Buffer.alloc(lanes * laneBytes)
+    await file.write(0, [model])
+    expect(await withAlignedBuffer((buffer) => direct.read(0, buffer))).toBe(MIB)
+    const lane = async (from: number): Promise<void> => {
+      for (let step = 0; step < 60; step++) {
+        const length = BLOCK * (1 + random.below(random.below(2) === 0 ? 8 : laneBytes / BLOCK))
+        const offset = from + BLOCK * random.below((laneBytes - length) / BLOCK + 1)
+        if (random.below(2) === 0) {
+          const data = randomBytes(length)
+          const cut = random.below(length)
+          await file.write(offset, [data.subarray(0, cut), data.subarray(cut)])
+          model.set(data, offset)
+        } else expect(model.subarray(offset, offset + length).equals(await file.read(offset, length))).toBe(true)
+      }
+    }
+    await Promise.all(Array.from({ length: lanes }, (_, i) => lane(i * laneBytes)))
+    expect(await file.read(model.length - MIB, 2 * MIB)).toHaveLength(MIB)
+    await file.sync()
+    await file.close()
+    expect(readFileSync(path).equals(model)).toBe(true)
+  })
+
+  test.each([0, BLOCK])('goes through the cache where the other way moves %i bytes', async (moved) => {
+    const file = fileWith(emptyFile(), { read: async () => moved, write: async () => moved, close: async () => {} })
+    const data = randomBytes(2 * MIB)
+    await file.write(BLOCK, [data])
+    expect(data.equals(await file.read(BLOCK, data.length))).toBe(true)
+    await file.close()
+  })
+
+  test('tells of a write that failed', async () => {
+    const file = fileWith(emptyFile(), { read: async () => 0, write: () => Promise.reject(new Error('full')), close: async () => {} })
+    await expect(file.write(0, [new Uint8Array(8 * MIB)])).rejects.toThrow('full')
+    await file.close()
+  })
+
+  test('writes nothing into the cache during a write past it, and is closed after all that was begun', async () => {
+    const path = emptyFile()
+    const events: string[] = []
+    const file = fileWith(path, {
+      read: async () => 0,
+      async write(_, from) {
+        const before = readFileSync(path).length
+        await nextTurn()
+        events.push(readFileSync(path).length === before ? 'alone' : 'overlapped')
+        return from.length
+      },
+      close: async () => void events.push('closed'),
+    })
+    await Promise.all([file.write(MIB, [new Uint8Array(8 * MIB)]), file.write(0, [new Uint8Array(BLOCK)]), file.close()])
+    expect(events).toEqual([...Array(8).fill('alone'), 'closed'])
+    expect(readFileSync(path)).toHaveLength(BLOCK)
+  })
+})
