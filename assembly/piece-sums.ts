@@ -1,4 +1,5 @@
 // XXH32, seed 0, of pieces of 4096 bytes, four pieces at a time: their rounds do not wait for one another, and each round's four lanes are one vector.
+// biome-ignore-all lint/correctness/noPrecisionLoss: AssemblyScript has whole numbers of 64 bits
 const PIECE: usize = 4096
 const P1: u32 = 0x9e3779b1
 const P2: u32 = 0x85ebca77
@@ -52,4 +53,43 @@ export function sums(from: usize, count: i32, to: usize): void {
     store<u32>(to + 12, digest(d))
     to += 16
   }
+}
+
+const Q1: u64 = 0x9e3779b185ebca87
+const Q2: u64 = 0xc2b2ae3d27d4eb4f
+const Q3: u64 = 0x165667b19e3779f9
+const Q4: u64 = 0x85ebca77c2b2ae63
+const Q5: u64 = 0x27d4eb2f165667c5
+
+function round64(lane: u64, word: u64): u64 {
+  return rotl<u64>(lane + word * Q2, 31) * Q1
+}
+function merged(hash: u64, lane: u64): u64 {
+  return (hash ^ round64(0, lane)) * Q1 + Q4
+}
+
+/** XXH64, seed 0, of 32 bytes or more: for data that lies in this module's memory already. */
+export function xxh64(from: usize, length: usize): u64 {
+  const end = from + length
+  let a = Q1 + Q2
+  let b = Q2
+  let c: u64 = 0
+  let d = 0 - Q1
+  for (; from + 32 <= end; from += 32) {
+    a = inline.always(round64(a, load<u64>(from)))
+    b = inline.always(round64(b, load<u64>(from, 8)))
+    c = inline.always(round64(c, load<u64>(from, 16)))
+    d = inline.always(round64(d, load<u64>(from, 24)))
+  }
+  let hash = rotl<u64>(a, 1) + rotl<u64>(b, 7) + rotl<u64>(c, 12) + rotl<u64>(d, 18)
+  hash = merged(merged(merged(merged(hash, a), b), c), d) + <u64>length
+  for (; from + 8 <= end; from += 8) hash = rotl<u64>(hash ^ round64(0, load<u64>(from)), 27) * Q1 + Q4
+  if (from + 4 <= end) {
+    hash = rotl<u64>(hash ^ (<u64>load<u32>(from) * Q1), 23) * Q2 + Q3
+    from += 4
+  }
+  for (; from < end; from++) hash = rotl<u64>(hash ^ (<u64>load<u8>(from) * Q5), 11) * Q1
+  hash = (hash ^ (hash >>> 33)) * Q2
+  hash = (hash ^ (hash >>> 29)) * Q3
+  return hash ^ (hash >>> 32)
 }

@@ -6,25 +6,15 @@ import asc from 'assemblyscript/asc'
 
 const root = join(import.meta.dirname, '..')
 const out = join(root, 'src', 'base', 'generated', 'wasm.ts')
-const flags = [
-  '--runtime',
-  'stub',
-  '-O3',
-  '--noAssert',
-  '--enable',
-  'simd',
-  '--initialMemory',
-  '5',
-  '--maximumMemory',
-  '5',
-  '--outFile',
-  'out',
-]
+const flags = ['--runtime', 'stub', '-O3', '--noAssert', '--enable', 'simd', '--initialMemory', '5', '--outFile', 'out']
+
+/** In pages of 64 KiB: src/base/arenas.ts keeps data in this one's memory. */
+const growth: Record<string, number> = { 'piece-sums.ts': 256 }
 
 const lines = ['// Made by scripts/gen-wasm.ts. Do not edit.']
 for (const file of readdirSync(join(root, 'assembly')).sort()) {
   let binary: Uint8Array = new Uint8Array(0)
-  const { error, stderr } = await asc.main([file, ...flags], {
+  const { error, stderr } = await asc.main([file, ...flags, '--maximumMemory', String(5 + (growth[file] ?? 0))], {
     readFile: (name) => (name === file ? readFileSync(join(root, 'assembly', file), 'utf8') : null),
     writeFile: (name, contents) => {
       if (name === 'out') binary = contents as Uint8Array

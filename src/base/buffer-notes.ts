@@ -1,6 +1,9 @@
 // Notes about a large buffer, kept in a private field of the buffer itself. A WeakMap would do, but each of its entries costs the collector a visit.
+import type { Arena } from './arenas.ts'
 
 export class BufferNotes {
+  /** The one whose memory it is. */
+  arena: Arena | undefined
   /** Who may give it back (give-back.ts). */
   owner: 'holder' | 'receiver' | undefined
   /** The sums of the pieces of `length` bytes at `from` (checksums/piece-sums.ts). */

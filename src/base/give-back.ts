@@ -1,5 +1,7 @@
 // Gives the memory of large data back as soon as the data is done with, and hands it out again. Left to the garbage collector, a buffer of 4 MiB costs
 // 0.5 ms of CPU: for every so many megabytes V8 goes through the whole heap, and the system fetches and zeroes pages anew for each buffer.
+
+import { freeArena } from './arenas.ts'
 import { type BufferNotes, notesFor, notesOf } from './buffer-notes.ts'
 
 /** For less it does not pay. */
@@ -25,6 +27,12 @@ export function takeSpare(length: number): ArrayBuffer | undefined {
 function free(buffer: ArrayBuffer, notes: BufferNotes): void {
   notes.owner = undefined
   notes.summed = undefined
+  const { arena } = notes
+  if (arena) {
+    notes.arena = undefined
+    freeArena(arena)
+    return
+  }
   if (buffer.byteLength > SPARE_BYTES_MAX) {
     buffer.transfer(0)
     return

@@ -1,4 +1,6 @@
 // Shared by every room: assertions, identifiers, error codes, options, the logger's shape, bytes.
+
+export { ARENA_BYTES_MIN, allowArenas, arenaOf, forbidArenas } from './arenas.ts'
 export * from './assert.ts'
 export * from './byte-names.ts'
 export * from './bytes.ts'

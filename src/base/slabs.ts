@@ -1,4 +1,6 @@
 // Small byte arrays cut from shared buffers: a buffer of its own costs each a call of malloc, and the collector a call of free.
+
+import { allocateArena } from './arenas.ts'
 import { GIVE_BACK_MIN, takeSpare } from './give-back.ts'
 
 const SMALL_BYTES_MAX = 4096
@@ -19,3 +21,6 @@ export function allocateBytes(length: number): Uint8Array {
   used += (length + 7) & ~7
   return bytes
 }
+
+/** The same for data that comes from a disk or goes to one. Its buffer may be longer, and cannot be moved to a thread: not for users' data. */
+export const allocateForDisk = (length: number): Uint8Array => allocateArena(length) ?? allocateBytes(length)

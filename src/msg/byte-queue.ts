@@ -3,7 +3,7 @@
 //   socket -> the landing, shared by all queues -> a small piece: copied to a slab, behind the one before
 //                                               -> a large piece: copied to a buffer of its own
 //   socket -> the rest of a large piece, straight to its buffer
-import { allocateBytes, EMPTY_BYTES } from '../base/mod.ts'
+import { allocateBytes, allocateForDisk, EMPTY_BYTES } from '../base/mod.ts'
 
 /** A payload keeps at most this many times its size of receive buffer alive; smaller ones are copied out. */
 const VIEW_SHARE = 16
@@ -45,6 +45,8 @@ export class ByteQueue {
   #viewed: Uint8Array | undefined
   /** Holds the bytes of the last `takeViewed`. */
   view: DataView = NO_VIEW
+  /** Whether large data is an OSD's to store. */
+  isForDisk = false
 
   /** The queue owns the chunk from here on. After one that was read to `place()`, `keep` must be called before any connection reads again. */
   push(chunk: Uint8Array): void {
@@ -84,7 +86,7 @@ export class ByteQueue {
 
   /** As `take`, for large data, which gets a buffer of its own. */
   takeAlone(length: number): Uint8Array | undefined {
-    return this.#fill((this.#partial ??= allocateBytes(length)))
+    return this.#fill((this.#partial ??= this.isForDisk ? allocateForDisk(length) : allocateBytes(length)))
   }
 
   /** As `take`, for bytes that are read at once, with one DataView for a whole chunk. @returns where they begin in `view`. */

@@ -193,6 +193,10 @@ export class FrameParser {
     this.#maxFrameBytes = bytes
   }
 
+  set isForDisk(is: boolean) {
+    this.#input.isForDisk = is
+  }
+
   /** These three are `ByteQueue`'s. */
   push(chunk: Uint8Array): void {
     this.#input.push(chunk)

@@ -49,6 +49,10 @@ export class Link {
   set maxFrameBytes(bytes: number) {
     this.#parser.maxFrameBytes = bytes
   }
+  /** As `ByteQueue`'s. */
+  set isForDisk(is: boolean) {
+    this.#parser.isForDisk = is
+  }
 
   /** All in one go. */
   write(frames: readonly OutFrame[], ack: number): void {

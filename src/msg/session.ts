@@ -200,6 +200,7 @@ export class SessionImpl implements Session {
     this.advanced = false
     this.established = true
     link.maxFrameBytes = this.#host.maxFrameBytes
+    link.isForDisk = this.#host.dataStays
     link.onFrame = (frame) => this.#receive(frame)
     link.onEnd = (error) => this.#linkEnded(link, error)
     if (this.#paused) link.pause()

@@ -62,7 +62,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     simulation: ['s3.ts', 'bring-up', 'faults', 'setup'],
   },
   dashboard: { contract: [], server: ['contract'], page: ['contract', 'lab/lessons/catalogue.ts'], lab: ['contract'] },
-  'src/base': { caps: [], checksums: ['buffer-notes.ts', 'bytes.ts', 'generated'], generated: [] },
+  'src/base': { caps: [], checksums: ['arenas.ts', 'buffer-notes.ts', 'bytes.ts', 'generated'], generated: [] },
   'src/ceph': {
     auth: ['types.ts', 'encoding'],
     messenger: ['types.ts', 'encoding', 'auth', 'messages'],

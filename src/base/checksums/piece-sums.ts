@@ -1,9 +1,9 @@
 // Checksums of data in pieces, XXH32 of each 4 KiB: with large data the messenger sends a sum over them, and the block store keeps one with each block.
 // What has been summed once is noted with its memory, so that a write is hashed once by each OSD that has it, and so is what an OSD reads.
+
+import { arenaOf, newArena } from '../arenas.ts'
 import { notesFor, notesOf } from '../buffer-notes.ts'
 import { type Chunks, chunksLength, joinChunks } from '../bytes.ts'
-import { pieceSumsWasm } from '../generated/wasm.ts'
-import { instantiate } from './wasm.ts'
 import { xxh32 } from './xxhash.ts'
 
 export const PIECE_BYTES = 4096
@@ -26,12 +26,8 @@ function notedSums({ buffer, byteOffset, byteLength }: Uint8Array): Uint32Array 
 
 /** Pieces that are copied into the memory of `assembly/piece-sums.ts` at a time. It hashes four in half the time that `xxh32` takes. */
 const BATCH = 16
-interface Exports {
-  readonly memory: { readonly buffer: ArrayBuffer }
-  sums(from: number, count: number, to: number): void
-}
 function load(): { hash(count: number): void; data: Uint8Array; sums: Uint32Array } {
-  const { memory, sums } = instantiate<Exports>(pieceSumsWasm)
+  const { memory, sums } = newArena()
   const dataBytes = BATCH * PIECE_BYTES
   return {
     hash: (count) => sums(0, count, dataBytes),
@@ -52,6 +48,13 @@ export function hashPieces(data: Uint8Array): Uint32Array<ArrayBuffer> {
 export function hashPiecesInto(sums: Uint32Array, data: Uint8Array, first: number, end: number): void {
   const whole = Math.min(end, Math.floor(data.length / PIECE_BYTES))
   let at = first
+  const arena = whole - at >= 4 ? arenaOf(data) : undefined
+  if (arena) {
+    const count = (whole - at) & ~3
+    arena.sums(data.byteOffset + at * PIECE_BYTES, count, 0)
+    sums.set(new Uint32Array(data.buffer, 0, count), at)
+    at += count
+  }
   while (whole - at >= 4) {
     const count = Math.min(BATCH, (whole - at) & ~3)
     hasher ??= load()

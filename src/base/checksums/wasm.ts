@@ -13,5 +13,9 @@ declare global {
   }
 }
 
-export const instantiate = <Exports>(base64: string): Exports =>
-  new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(base64, 'base64'))).exports as Exports
+/** @returns what makes an instance, each with a memory of its own. */
+export function compile<Exports>(base64: string): () => Exports {
+  const module = new WebAssembly.Module(Buffer.from(base64, 'base64'))
+  return () => new WebAssembly.Instance(module).exports as Exports
+}
+export const instantiate = <Exports>(base64: string): Exports => compile<Exports>(base64)()

@@ -1,10 +1,12 @@
 // xxHash (XXH64, XXH32): the WebAssembly of the xxhash-wasm package. Its own JavaScript compiles it asynchronously, and a module that waited for that
 // could not be loaded with require().
+
+import { arenaOf } from '../arenas.ts'
 import { xxhashWasm } from '../generated/wasm.ts'
 import { instantiate } from './wasm.ts'
 
 interface Exports {
-  readonly mem: { readonly buffer: ArrayBuffer; grow(pages: number): void }
+  readonly mem: { readonly buffer: ArrayBuffer; grow(by: number): void }
   xxh32(from: number, length: number, seed: number): number
   xxh64(from: number, length: number, seed: bigint): bigint
   init64(state: number, seed: bigint): void
@@ -36,6 +38,8 @@ export function xxh32(bytes: Uint8Array, seed = 0): number {
 /** XXH64 of the bytes. */
 export function xxh64(bytes: Uint8Array, seed = 0n): bigint {
   if (bytes.length > BATCH_BYTES) {
+    const arena = seed === 0n ? arenaOf(bytes) : undefined
+    if (arena) return BigInt.asUintN(64, arena.xxh64(bytes.byteOffset, bytes.length))
     const hash = createXxh64(seed)
     hash.update(bytes)
     return hash.digest()

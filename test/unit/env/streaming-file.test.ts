@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { allocateForDisk, allowArenas, giveBack, markSole } from '../../../src/base/mod.ts'
 import { CacheChoice, LARGE_BYTES } from '../../../src/env/node/disk/cache-choice.ts'
 import { CachedFile } from '../../../src/env/node/disk/cached-file.ts'
 import { type DirectFile, openDirect, withAlignedBuffer } from '../../../src/env/node/disk/direct-file.ts'
@@ -85,16 +86,19 @@ describe('a file with both ways', () => {
     const laneBytes = 3 * MIB + BLOCK
     const model = Buffer.alloc(lanes * laneBytes)
     await file.write(0, [model])
+    expect(await direct.read(0, allocateForDisk(MIB))).toBe(MIB)
     expect(await withAlignedBuffer((buffer) => direct.read(0, buffer))).toBe(MIB)
     const lane = async (from: number): Promise<void> => {
       for (let step = 0; step < 60; step++) {
         const length = BLOCK * (1 + random.below(random.below(2) === 0 ? 8 : laneBytes / BLOCK))
         const offset = from + BLOCK * random.below((laneBytes - length) / BLOCK + 1)
         if (random.below(2) === 0) {
-          const data = randomBytes(length)
-          const cut = random.below(length)
+          const data = allocateForDisk(length)
+          data.set(randomBytes(length))
+          const cut = random.below(2) === 0 ? length : random.below(length)
           await file.write(offset, [data.subarray(0, cut), data.subarray(cut)])
           model.set(data, offset)
+          giveBack(markSole(data))
         } else expect(model.subarray(offset, offset + length).equals(await file.read(offset, length))).toBe(true)
       }
     }
@@ -110,6 +114,24 @@ describe('a file with both ways', () => {
     const data = randomBytes(2 * MIB)
     await file.write(BLOCK, [data])
     expect(data.equals(await file.read(BLOCK, data.length))).toBe(true)
+    await file.close()
+  })
+
+  test('hands an arena to the disk as it is, but for a last block in part', async () => {
+    const handed: Uint8Array[] = []
+    const file = fileWith(emptyFile(), {
+      read: async () => 0,
+      write: async (_, from) => handed.push(from) && from.length,
+      close: async () => {},
+    })
+    allowArenas(6 * MIB)
+    const data = allocateForDisk(5 * MIB + 1)
+    await file.write(0, [data, new Uint8Array(BLOCK - 1)])
+    expect(handed.map(({ buffer, length }) => [buffer === data.buffer, length])).toEqual([
+      [true, 4 * MIB],
+      [true, MIB],
+      [false, BLOCK],
+    ])
     await file.close()
   })
 

@@ -3,7 +3,7 @@
 import { close, fdatasync, fdatasyncSync, fstat, ftruncate, read, readSync, writev, writevSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { promisify } from 'node:util'
-import { allocateBytes, chunksLength } from '../../../base/mod.ts'
+import { allocateForDisk, chunksLength } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
 import { guard, systemError } from '../errors.ts'
 import { Quick } from './quick.ts'
@@ -31,7 +31,7 @@ export class CachedFile implements DiskFile {
 
   read(offset: number, length: number): Promise<Uint8Array> {
     // Not zeroed first: only what was read into it is handed out.
-    const buffer = allocateBytes(length)
+    const buffer = allocateForDisk(length)
     if (length <= COPY_BYTES && this.#reads.here()) {
       const begun = performance.now()
       try {

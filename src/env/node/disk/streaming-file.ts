@@ -3,11 +3,21 @@
 // Writes into the cache take turns with all that goes past it. Linux cannot drop a stale page that is dirty, and where it prevents that by a lock,
 // a small write would hold the event loop until the disk has done a large one.
 import { performance } from 'node:perf_hooks'
-import { allocateBytes, type Chunks, chunksLength, forEachLimit, range, sliceChunks } from '../../../base/mod.ts'
+import {
+  ARENA_BYTES_MIN,
+  allocateForDisk,
+  arenaOf,
+  type Chunks,
+  chunksLength,
+  EMPTY_BYTES,
+  forEachLimit,
+  sliceChunks,
+} from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
+import { noteLargeData } from './arena-allowance.ts'
 import { CacheChoice } from './cache-choice.ts'
 import type { CachedFile } from './cached-file.ts'
-import { ALIGNED_BUFFERS, ALIGNED_BYTES, type DirectFile, withAlignedBuffer } from './direct-file.ts'
+import { ALIGNED_BUFFERS, ALIGNED_BYTES, DIRECT_UNIT, type DirectFile, withAlignedBuffer } from './direct-file.ts'
 import { Turns } from './turns.ts'
 
 export class StreamingFile implements DiskFile {
@@ -25,13 +35,14 @@ export class StreamingFile implements DiskFile {
   }
 
   read(offset: number, length: number): Promise<Uint8Array> {
+    if (length >= ARENA_BYTES_MIN) noteLargeData()
     return this.#choice.readsPast(offset, length) ? this.#stream(this.#readPast(offset, length)) : this.#cached.read(offset, length)
   }
   async #readPast(offset: number, length: number): Promise<Uint8Array> {
-    const bytes = allocateBytes(length)
-    const isWhole = await inPieces(length, async (at, piece) => {
-      const moved = await this.#turns.take('direct', () => this.#direct.read(offset + at, piece))
-      bytes.set(piece, at)
+    const bytes = allocateForDisk(length)
+    const isWhole = await inPieces([bytes], async ({ at, own }, buffer) => {
+      const moved = await this.#turns.take('direct', () => this.#direct.read(offset + at, own ?? buffer))
+      if (!own) bytes.set(buffer, at)
       return moved
     })
     return isWhole ? bytes : this.#cached.read(offset, length)
@@ -39,23 +50,22 @@ export class StreamingFile implements DiskFile {
 
   write(offset: number, chunks: Chunks): Promise<void> {
     const length = chunksLength(chunks)
-    return this.#choice.writesPast(offset, length)
-      ? this.#stream(this.#writePast(offset, chunks, length))
-      : this.#writeCached(offset, chunks)
+    if (length >= ARENA_BYTES_MIN) noteLargeData()
+    return this.#choice.writesPast(offset, length) ? this.#stream(this.#writePast(offset, chunks)) : this.#writeCached(offset, chunks)
   }
   #writeCached(offset: number, chunks: Chunks): Promise<void> {
     return this.#turns.take('cached', () => this.#cached.write(offset, chunks))
   }
-  async #writePast(offset: number, chunks: Chunks, length: number): Promise<void> {
-    const isWhole = await inPieces(length, (at, piece) => {
+  async #writePast(offset: number, chunks: Chunks): Promise<void> {
+    const isWhole = await inPieces(chunks, ({ at, length, own }, buffer) => {
       let filled = 0
-      for (const chunk of sliceChunks(chunks, at, piece.length)) {
-        piece.set(chunk, filled)
+      for (const chunk of own ? [] : sliceChunks(chunks, at, length)) {
+        buffer.set(chunk, filled)
         filled += chunk.length
       }
-      return this.#turns.take('direct', () => this.#direct.write(offset + at, piece))
+      return this.#turns.take('direct', () => this.#direct.write(offset + at, own ?? buffer))
     })
-    this.#cached.noteWritten(length)
+    this.#cached.noteWritten(chunksLength(chunks))
     // The other way does it, or says what stands against it.
     if (!isWhole) await this.#writeCached(offset, chunks)
   }
@@ -80,13 +90,35 @@ export class StreamingFile implements DiskFile {
   }
 }
 
-/** @param move says how many bytes of the piece it has moved. @returns whether all have been. */
-async function inPieces(length: number, move: (at: number, piece: Uint8Array) => Promise<number>): Promise<boolean> {
-  let moved = 0
-  await forEachLimit(range(0, Math.ceil(length / ALIGNED_BYTES)), ALIGNED_BUFFERS, async (i) => {
-    const at = i * ALIGNED_BYTES
-    const bytes = await withAlignedBuffer((buffer) => move(at, buffer.subarray(0, length - at)))
-    moved += bytes
+/** What the disk moves in one call. */
+interface Piece {
+  readonly at: number
+  readonly length: number
+  /** Its bytes, where they are aligned as they lie. */
+  readonly own: Uint8Array | undefined
+}
+/** A small write waits for no more than a few of these. */
+const OWN_BYTES_MAX = 4 << 20
+
+function* piecesOf(chunks: Chunks): Generator<Piece> {
+  const [first = EMPTY_BYTES] = chunks
+  const aligned = arenaOf(first) && first.byteOffset % DIRECT_UNIT === 0 ? first.length - (first.length % DIRECT_UNIT) : 0
+  for (let at = 0; at < aligned; at += OWN_BYTES_MAX) {
+    const own = first.subarray(at, Math.min(aligned, at + OWN_BYTES_MAX))
+    yield { at, length: own.length, own }
+  }
+  const end = chunksLength(chunks)
+  for (let at = aligned; at < end; at += ALIGNED_BYTES) yield { at, length: Math.min(ALIGNED_BYTES, end - at), own: undefined }
+}
+
+/**
+ * Each piece has an aligned buffer meanwhile, needed or not: that bounds the calls under way.
+ * @param move says how many bytes it has moved. @returns whether all have been.
+ */
+async function inPieces(chunks: Chunks, move: (piece: Piece, buffer: Uint8Array) => Promise<number>): Promise<boolean> {
+  let isWhole = true
+  await forEachLimit(piecesOf(chunks), ALIGNED_BUFFERS, async (piece) => {
+    if ((await withAlignedBuffer((buffer) => move(piece, buffer.subarray(0, piece.length)))) < piece.length) isWhole = false
   })
-  return moved === length
+  return isWhole
 }
