@@ -1,38 +1,81 @@
 // Frames in crc mode: preamble, head and its checksum; then, if there are any, the other segments, a late status and their checksums.
-import { type Chunks, chunksLength, crc32c, EMPTY_BYTES } from '../../base/mod.ts'
-import type { ByteQueue } from '../../msg/mod.ts'
+import { type Chunks, chunksLength, crc32c, EMPTY_BYTES, hashPiecesInto, joinChunks, PIECE_BYTES } from '../../base/mod.ts'
 import { BadEncoding, Reader, type Writer } from '../encoding/mod.ts'
-import { COMPLETE, type Frame, type Framing, isComplete, PREAMBLE_BYTES, type Preamble, readPreamble, writePreamble } from './frames.ts'
+import {
+  COMPLETE,
+  type Frame,
+  type FrameInput,
+  type Framing,
+  isComplete,
+  LARGE_BYTES,
+  PREAMBLE_BYTES,
+  type Preamble,
+  readPreamble,
+  writePreamble,
+} from './frames.ts'
 
 const EPILOGUE_BYTES = 13
 /** Smaller data is gathered with the rest: copying it costs less than more pieces in the system call. */
 const GATHER_BYTES = 32 << 10
 
 const segmentSum = (bytes: Uint8Array): number => ~crc32c(bytes) >>> 0
-function check(segment: Uint8Array, sum: number): void {
-  if (segment.length > 0 && segmentSum(segment) !== sum) throw new BadEncoding('the checksum of a segment is wrong')
+/** @param crc of the segment, where that is known. */
+function check(segment: Uint8Array, sum: number, crc?: number): void {
+  if (segment.length > 0 && ~(crc ?? crc32c(segment)) >>> 0 !== sum) throw new BadEncoding('the checksum of a segment is wrong')
 }
 
-function readSegments(preamble: Preamble, reader: Reader): Frame | undefined {
+/** @param large its data, where that has been read apart from the rest. */
+function readSegments(preamble: Preamble, reader: Reader, large?: LargeData): Frame | undefined {
   const { tag } = preamble
   const head = reader.raw(preamble.head)
   if (head.length > 0) check(head, reader.u32())
   if (preamble.segments === 1) return { tag, head, front: EMPTY_BYTES, data: EMPTY_BYTES }
   const front = reader.raw(preamble.front)
   reader.skip(preamble.middle)
-  const data = preamble.data === 0 ? EMPTY_BYTES : reader.raw(preamble.data)
+  const data = large?.whole ?? (preamble.data === 0 ? EMPTY_BYTES : reader.raw(preamble.data))
   if (!isComplete(reader.u8())) return undefined
   check(front, reader.u32())
   reader.skip(4)
-  check(data, reader.u32())
-  return { tag, head, front, data }
+  check(data, reader.u32(), large?.crc)
+  return { tag, head, front, data, sums: large?.sums }
+}
+
+/** Data with a buffer to itself, summed as it comes, while it is in the processor's cache. */
+class LargeData {
+  /** The segments before it. */
+  readonly before: Uint8Array
+  readonly sums: Uint32Array
+  crc = 0
+  whole: Uint8Array | undefined
+  readonly #length: number
+  #summed = 0
+
+  constructor(before: Uint8Array, length: number) {
+    this.before = before
+    this.#length = length
+    this.sums = new Uint32Array(Math.ceil(length / PIECE_BYTES))
+  }
+
+  /** @returns whether all has come. */
+  read(input: FrameInput): boolean {
+    if (this.whole) return true
+    this.whole = input.takeAlone(this.#length)
+    const data = this.whole ?? input.begun
+    // Four pieces are hashed at a time.
+    const end = this.whole ? this.sums.length : Math.floor(data.length / PIECE_BYTES) & ~3
+    hashPiecesInto(this.sums, data, this.#summed, end)
+    this.crc = crc32c(data.subarray(this.#summed * PIECE_BYTES, end * PIECE_BYTES), this.crc)
+    this.#summed = end
+    return this.whole !== undefined
+  }
 }
 
 export class CrcMode implements Framing {
   /** Of a frame whose rest has not come. */
   #preamble: Preamble | undefined
+  #large: LargeData | undefined
 
-  read(input: Pick<ByteQueue, 'take'>, bytesMax: number): Frame | undefined {
+  read(input: FrameInput, bytesMax: number): Frame | undefined {
     for (;;) {
       if (!this.#preamble) {
         const bytes = input.take(PREAMBLE_BYTES)
@@ -40,12 +83,24 @@ export class CrcMode implements Framing {
         this.#preamble = readPreamble(bytes, bytesMax)
       }
       const { segments, head, front, middle, data } = this.#preamble
-      const body = input.take((head > 0 ? head + 4 : 0) + (segments > 1 ? front + middle + data + EPILOGUE_BYTES : 0))
+      const beforeData = (head > 0 ? head + 4 : 0) + front + middle
+      const body =
+        data > LARGE_BYTES ? this.#takeAround(input, beforeData, data) : input.take(beforeData + data + (segments > 1 ? EPILOGUE_BYTES : 0))
       if (!body) return undefined
-      const frame = readSegments(this.#preamble, new Reader(body))
-      this.#preamble = undefined
+      const frame = readSegments(this.#preamble, new Reader(body), this.#large)
+      this.#preamble = this.#large = undefined
       if (frame) return frame
     }
+  }
+  /** All of a frame but its large data, once that has come too. */
+  #takeAround(input: FrameInput, beforeData: number, dataBytes: number): Uint8Array | undefined {
+    if (!this.#large) {
+      const before = input.take(beforeData)
+      if (!before) return undefined
+      this.#large = new LargeData(before, dataBytes)
+    }
+    const epilogue = this.#large.read(input) ? input.take(EPILOGUE_BYTES) : undefined
+    return epilogue && joinChunks([this.#large.before, epilogue])
   }
 
   write(frames: readonly Frame<Chunks>[], room: Writer): Chunks {

@@ -20,6 +20,8 @@ export interface DoorParts {
   readonly auth: Authenticator
   readonly serve: ServeCeph
   readonly signpost?: HandshakeTerms['signpost']
+  /** As the messenger's: large data is to be stored. */
+  readonly dataStays?: boolean
   /** A second daemon on this port, with a nonce of its own. */
   readonly also?: Pick<DoorParts, 'self' | 'auth' | 'serve'>
 }
@@ -53,6 +55,7 @@ export class CephDoor implements OtherProtocol {
   accept(connection: Connection, first: Uint8Array): void {
     const { env, options } = this.#parts
     const input = new ByteQueue()
+    input.isForDisk = this.#parts.dataStays ?? false
     const steps = new Handshake(connection, input, this.#terms(connection)).run()
     const timeout = env.timers.after(HANDSHAKE_TIMEOUT_MS, () => this.#cut(connection))
     let pause: TimerHandle | undefined

@@ -28,12 +28,18 @@ export interface Frame<Data = Uint8Array> {
   readonly head: Uint8Array
   readonly front: Uint8Array
   readonly data: Data
+  /** Of data that has come into a buffer of its own: XXH32 of each 4 KiB. */
+  readonly sums?: Uint32Array | undefined
 }
+/** Data over this size is summed once, for the store and the way to the replicas. */
+export const LARGE_BYTES = 32 << 10
+
+export type FrameInput = Pick<ByteQueue, 'take' | 'takeAlone' | 'begun'>
 
 /** One of the two modes of a connection. */
 export interface Framing {
   /** The next whole frame; undefined: more bytes are needed. @throws BadEncoding, after which it is of no more use. */
-  read(input: Pick<ByteQueue, 'take'>, bytesMax: number): Frame | undefined
+  read(input: FrameInput, bytesMax: number): Frame | undefined
   /** The bytes of frames; small ones may be gathered in `room`, which is empty. */
   write(frames: readonly Frame<Chunks>[], room: Writer): Chunks
 }

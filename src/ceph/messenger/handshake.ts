@@ -11,7 +11,7 @@ import { AddrKind, BadEncoding, type Codec, decode, encode, type Input, u16, typ
 import type { CephPeer } from '../types.ts'
 import { bannerFeatures, control, FEATURES, LOSSY } from './control.ts'
 import { CrcMode } from './crc-mode.ts'
-import { type Frame, type Framing, Tag } from './frames.ts'
+import { type Frame, type FrameInput, type Framing, Tag } from './frames.ts'
 import { CONNECTION_SECRET_BYTES, SecureMode } from './secure-mode.ts'
 
 export const Mode = { crc: 1, secure: 2 } as const
@@ -54,7 +54,7 @@ type Control = typeof control
 
 export class Handshake {
   readonly #connection: Pick<Connection, 'write' | 'remote'>
-  readonly #input: Pick<ByteQueue, 'take'>
+  readonly #input: FrameInput
   #terms: HandshakeTerms
   #framing: Framing = new CrcMode()
   /** Both sides sign what they have received, so that nobody between them can change method or mode. */
@@ -64,13 +64,12 @@ export class Handshake {
   constructor(connection: Pick<Connection, 'write' | 'remote'>, input: ByteQueue, terms: HandshakeTerms) {
     this.#connection = connection
     this.#terms = terms
-    this.#input = {
-      take: (length) => {
-        const bytes = input.take(length)
-        if (bytes) this.#received.push(bytes)
-        return bytes
-      },
+    const take = (length: number): Uint8Array | undefined => {
+      const bytes = input.take(length)
+      if (bytes) this.#received.push(bytes)
+      return bytes
     }
+    this.#input = { take, takeAlone: take, begun: EMPTY_BYTES }
   }
 
   /** @throws SepiolaError with the reason why there is no session. */

@@ -1,19 +1,27 @@
 // A session of one of Ceph's clients after its handshake: messages in order, and all that one turn sends in one write.
 
-import { AssertionFailed, type Chunks, chunksLength, EMPTY_BYTES, hashPieces, noteSums, SepiolaError } from '../../base/mod.ts'
+import {
+  AssertionFailed,
+  type Chunks,
+  chunksLength,
+  EMPTY_BYTES,
+  hashPieces,
+  markReceived,
+  noteSums,
+  SepiolaError,
+} from '../../base/mod.ts'
 import type { Connection, Timers } from '../../env/mod.ts'
 import { type ByteQueue, ownData } from '../../msg/mod.ts'
 import { BadEncoding, Reader, Writer } from '../encoding/mod.ts'
 import type { CephPeer, CephSession, CephSessionHandler, MessageKind, ServeCeph } from '../types.ts'
 import { PRIORITY } from './control.ts'
-import { type Frame, type Framing, PREAMBLE_BYTES, Tag } from './frames.ts'
+import { type Frame, type Framing, LARGE_BYTES, PREAMBLE_BYTES, Tag } from './frames.ts'
 import { type Established, TURN_AWAY_MS } from './handshake.ts'
 
 const HEADER_BYTES = 41
 /** Complete, and without checksums of its own. */
 const HEADER_FLAGS = 3
 const FINISH_MS = 1000
-const SUMMED_ONCE_BYTES = 32 << 10
 const NO_DATA: Chunks = []
 /** All sessions gather their frames here; a connection that does not take them at once keeps it. */
 const ROOM_BYTES = 256 << 10
@@ -167,7 +175,7 @@ export class OpenSession implements CephSession {
     }
   }
 
-  #deliver({ head, front, data }: Frame, handler: CephSessionHandler): void {
+  #deliver({ head, front, data, sums }: Frame, handler: CephSessionHandler): void {
     const header = new Reader(head)
     this.#inSeq = header.u64()
     const tid = header.u64()
@@ -175,8 +183,8 @@ export class OpenSession implements CephSession {
     header.skip(2)
     const version = header.u16()
     const own = data.length === 0 ? EMPTY_BYTES : ownData(data)
-    // The store and the way to the replicas both want these sums.
-    if (own.length > SUMMED_ONCE_BYTES) noteSums(own, hashPieces(own))
+    if (own.length > LARGE_BYTES) noteSums(own, sums ?? hashPieces(own))
+    if (sums) markReceived(own)
     handler.onMessage({ type, version, tid, front, data: own })
   }
 }

@@ -9,4 +9,12 @@ export const cephDoor = (
   tickets: AuthServer,
   serve: ServeCeph,
 ): CephDoor =>
-  new CephDoor({ env, options, log, self: { kind: EntityKind.osd, ...osd }, auth: authenticateByTicket(tickets, env.random), serve })
+  new CephDoor({
+    env,
+    options,
+    log,
+    self: { kind: EntityKind.osd, ...osd },
+    auth: authenticateByTicket(tickets, env.random),
+    serve,
+    dataStays: true,
+  })

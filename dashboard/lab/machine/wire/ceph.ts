@@ -39,7 +39,15 @@ export class CephReader implements StreamReader {
     this.#input.push(bytes)
   }
   take(length: number): Uint8Array | undefined {
-    const bytes = this.#input.take(length)
+    return this.#counted(this.#input.take(length))
+  }
+  takeAlone(length: number): Uint8Array | undefined {
+    return this.#counted(this.#input.takeAlone(length))
+  }
+  get begun(): Uint8Array {
+    return this.#input.begun
+  }
+  #counted(bytes: Uint8Array | undefined): Uint8Array | undefined {
     this.#takenBytes += bytes?.length ?? 0
     return bytes
   }

@@ -21,6 +21,7 @@ const kinds: StepKinds = { ...dataKinds, ...keyKinds, ...objectKinds, ...tmapKin
 export function parseStep(step: OsdStep): Op {
   const op = kinds[step.code]?.parse(new Reader(step.args), step) ?? {}
   op.opFlags = step.flags
+  op.dataLen = step.input.length
   return op
 }
 

@@ -1,5 +1,6 @@
 // Frames of messenger v2 in both modes: Ceph's recorded bytes, any cut of a stream, and damage.
 import { describe, expect, test } from 'vitest'
+import { hashPieces } from '../../../../src/base/mod.ts'
 import * as cephx from '../../../../src/ceph/auth/cephx.ts'
 import { bytes, type Codec, decode, encode } from '../../../../src/ceph/encoding/mod.ts'
 import { control } from '../../../../src/ceph/messenger/control.ts'
@@ -84,7 +85,17 @@ describe.each([
   })
 })
 
-test('a frame that its sender gave up is passed over', () => {
-  const [given, next] = [frameOf(41, 9, 9), frameOf(41, 9, 9)]
+test('large data in crc mode comes with its sums, wherever the stream is cut, and is checked in all its parts', () => {
+  const frame = frameOf(41, 9, 100_001)
+  const stream = writeFrames([frame])
+  for (const most of [100, 20_000, 200_000]) {
+    expect(readFrames(stream, new CrcMode(), () => 1 + random.below(most))[0]?.sums).toEqual(hashPieces(frame.data))
+    for (const at of [40, 80, 90, 50_000, stream.length - 14, stream.length - 1])
+      expect(() => readFrames(stream.with(at, stream[at]! ^ 1), new CrcMode(), () => most)).toThrow('checksum of a segment')
+  }
+})
+
+test.each([9, 40_000])('a frame of %i bytes that its sender gave up is passed over', (data) => {
+  const [given, next] = [frameOf(41, 9, data), frameOf(41, 9, 9)]
   expect(shown(readFrames(Buffer.concat([writeFrames([given]).with(-13, 0x01), writeFrames([next])])))).toEqual(shown([next]))
 })
