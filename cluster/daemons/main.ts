@@ -3,7 +3,15 @@ import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { countBuffers, createNodeEnv, createPinoLogger, receiveSignals, removeTreeAtEnd, shrinkAfterStart } from '../../src/env/node/mod.ts'
+import {
+  countBuffers,
+  createNodeEnv,
+  createPinoLogger,
+  keepCodeInPauses,
+  receiveSignals,
+  removeTreeAtEnd,
+  shrinkAtRest,
+} from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { replaceFile } from '../directory/files.ts'
 import {
@@ -26,8 +34,8 @@ import { leftOf, readUses, usesWith } from '../faults/s3-faults.ts'
 import { tellParent, wakePaused } from './processes.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
 
-/** What OSDs have in memory is mostly buffers. With 200 one under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
-const OSD_HEAP_GROWING_PERCENT = 125
+/** What daemons have in memory is mostly buffers. With 200 an OSD under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
+const HEAP_GROWING_PERCENT = 125
 /** So long after it is ready a daemon has run what a start needs: V8's flags end the loading and keeping of compiled code. */
 const STARTED_AFTER_MS = 1500
 
@@ -151,8 +159,11 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     writePidFile(dir, name, true, logFrom)
     await tellParent({ ready: true })
     if (process.connected) process.disconnect()
-    setTimeout(() => countBuffers(daemon.kind === 'osd' ? OSD_HEAP_GROWING_PERCENT : undefined), STARTED_AFTER_MS)
-    shrinkAfterStart()
+    setTimeout(() => {
+      countBuffers(HEAP_GROWING_PERCENT)
+      keepCodeInPauses()
+    }, STARTED_AFTER_MS)
+    shrinkAtRest()
   } catch (error) {
     await fail('could not start', error)
   }

@@ -10,6 +10,10 @@ export const keepCompiledCode = (): void => void (process as NodeJS.EventEmitter
 
 /** The versions of V8 that are known to have the flags. V8 tells of one that it does not know on standard error, and has no way to ask. */
 const KNOWN_V8 = { from: 13.6, to: 14.6 }
+function hasKnownFlags(): boolean {
+  const v8 = Number.parseFloat(process.versions.v8)
+  return thisRuntime.name === 'Node' && v8 >= KNOWN_V8.from && v8 <= KNOWN_V8.to
+}
 
 /**
  * V8 goes through the whole heap whenever 64 MiB of buffers have come, four times a second under large writes, unless they count as the heap does (other
@@ -17,10 +21,20 @@ const KNOWN_V8 = { from: 13.6, to: 14.6 }
  */
 export function countBuffers(growingPercent?: number): void {
   keepCompiledCode()
-  const v8 = Number.parseFloat(process.versions.v8)
-  if (thisRuntime.name !== 'Node' || !(v8 >= KNOWN_V8.from && v8 <= KNOWN_V8.to)) return
+  if (!hasKnownFlags()) return
   setFlagsFromString('--external-memory-accounted-in-global-limit')
   if (growingPercent !== undefined) setFlagsFromString(`--heap-growing-percent=${growingPercent}`)
+}
+
+/** V8's "memory reducer" makes its first collection 8 s after the start at the earliest. */
+const REDUCER_IDLE_S = 7
+
+/**
+ * V8 shrinks its heap by itself after 8 s of rest, and loses its optimized code with that: work that comes in bursts would never get warm. For a program
+ * that calls `shrinkAtRest` instead. Too late it does nothing: V8 aborts where it finds that it has made more such collections than the flag allows.
+ */
+export function keepCodeInPauses(): void {
+  if (hasKnownFlags() && process.uptime() < REDUCER_IDLE_S) setFlagsFromString('--memory-reducer-gc-count=0')
 }
 
 /** Gives back what V8 would keep until much has come on top. It takes 0.1 to 0.3 s, and most optimized code is lost. */
@@ -35,6 +49,8 @@ const LOOK_EVERY_MS = 2000
 const IDLE_CPU_MS = LOOK_EVERY_MS / 10
 /** Who has used more is at work, and needs its memory and its code. */
 const STARTING_CPU_MS = 3000
+/** Two minutes: after work a shorter rest is a pause. */
+const REST_LOOKS = 60
 
 function usedCpuMs(): number {
   const { user, system } = process.cpuUsage()
@@ -42,20 +58,25 @@ function usedCpuMs(): number {
 }
 
 /**
- * Gives back what starting took, at the first rest, unless work comes first. It goes by CPU: the event loop's own utilization is low under a full load of
- * small messages, too.
+ * Gives back what starting took, at the first rest, unless work comes first; and what work took, after a long one. It goes by CPU: the event loop's own
+ * utilization is low under a full load of small messages, too.
  */
-export function shrinkAfterStart(cpuMs = usedCpuMs, shrink = shrinkHeap, runtime = thisRuntime.name): void {
+export function shrinkAtRest(cpuMs = usedCpuMs, shrink = shrinkHeap, runtime = thisRuntime.name): void {
   if (runtime !== 'Node') return
-  const atStart = cpuMs()
-  let before = atStart
-  const timer = setInterval(() => {
+  let before = cpuMs()
+  /** When it started, or shrank last. */
+  let since = before
+  let isStarting = true
+  let restedLooks = 0
+  setInterval(() => {
     const now = cpuMs()
-    if (now - atStart > STARTING_CPU_MS) clearInterval(timer)
-    else if (now - before < IDLE_CPU_MS) {
-      clearInterval(timer)
-      shrink()
-    }
+    const hasWorked = now - since > STARTING_CPU_MS
+    restedLooks = now - before < IDLE_CPU_MS ? restedLooks + 1 : 0
     before = now
+    if (hasWorked ? restedLooks < REST_LOOKS : restedLooks === 0 || !isStarting) return
+    isStarting = false
+    restedLooks = 0
+    since = now
+    shrink()
   }, LOOK_EVERY_MS).unref()
 }

@@ -1,6 +1,6 @@
-// When a daemon gives back the memory that its start took.
+// When a daemon gives back the memory that its start and its work took.
 import { afterEach, expect, test, vi } from 'vitest'
-import { shrinkAfterStart } from '../../../src/env/node/mod.ts'
+import { shrinkAtRest } from '../../../src/env/node/mod.ts'
 
 afterEach(() => vi.useRealTimers())
 
@@ -10,7 +10,7 @@ function shrinksAt(cpuMs: readonly number[], runtime: 'Node' | 'Bun' = 'Node'): 
   const looks: number[] = []
   let used = 5000
   let look = 0
-  shrinkAfterStart(
+  shrinkAtRest(
     () => used,
     () => void looks.push(look),
     runtime,
@@ -28,6 +28,10 @@ test('it shrinks once, at the first rest', () => {
 })
 test('it shrinks neither under load nor in a pause of it', () => {
   expect(shrinksAt([450, 450, 900, 900, 900, 0, 0])).toEqual([])
+})
+test('after work it shrinks once two minutes have been quiet, and not again before more work', () => {
+  const rest = (looks: number): number[] => Array(looks).fill(5)
+  expect(shrinksAt([20, 2000, 2000, ...rest(59), 900, ...rest(200), 4000, ...rest(60)])).toEqual([0, 122, 323])
 })
 test('it leaves the heap of another engine alone', () => {
   expect(shrinksAt([20, 20], 'Bun')).toEqual([])
