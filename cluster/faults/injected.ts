@@ -293,7 +293,8 @@ function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['
   }
   const guardFile = (path: string, file: DiskFile): DiskFile => ({
     read: (offset, length) => (isIdle() ? file.read(offset, length) : before(path, () => file.read(offset, length))),
-    write: (offset, chunks) => (isIdle() ? file.write(offset, chunks) : before(path, () => grow(path, file, offset, chunks))),
+    write: (offset, chunks, isBulk) =>
+      isIdle() ? file.write(offset, chunks, isBulk) : before(path, () => grow(path, file, offset, chunks)),
     sync: () => (isIdle() ? file.sync() : before(path, () => file.sync())),
     truncate: (size) => before(path, () => file.truncate(size)),
     size: () => before(path, () => file.size()),

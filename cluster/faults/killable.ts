@@ -86,7 +86,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     cleanups.add(close)
     return {
       read: (offset, length) => whileAlive(() => file.read(offset, length)),
-      write: (offset, chunks) => whileAlive(() => file.write(offset, chunks)),
+      write: (offset, chunks, isBulk) => whileAlive(() => file.write(offset, chunks, isBulk)),
       sync: () => whileAlive(() => file.sync()),
       truncate: (size) => whileAlive(() => file.truncate(size)),
       size: () => whileAlive(() => file.size()),

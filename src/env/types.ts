@@ -205,8 +205,11 @@ export interface Disk {
 export interface DiskFile {
   /** Up to `length` bytes; short only at the end of the file. */
   read(offset: number, length: number): Promise<Uint8Array>
-  /** All chunks, back to back, from `offset` on (one pwritev). It keeps none of them once it resolves. */
-  write(offset: number, chunks: Chunks): Promise<void>
+  /**
+   * All chunks, back to back, from `offset` on. It keeps none of them once it resolves.
+   * @param isBulk they need not stay in the system's cache.
+   */
+  write(offset: number, chunks: Chunks, isBulk?: boolean): Promise<void>
   /** fdatasync: what was written before this call survives power loss once it resolves. */
   sync(): Promise<void>
   truncate(size: number): Promise<void>

@@ -53,16 +53,16 @@ export class BlockFile {
     return before ? before.then(read) : read()
   }
 
-  /** Writes to the same blocks take effect in the order of the calls. */
-  write(start: number, count: number, chunks: Chunks): Promise<void> {
+  /** Writes to the same blocks take effect in the order of the calls. `isBulk`: as the disk's. */
+  write(start: number, count: number, chunks: Chunks, isBulk = false): Promise<void> {
     const gap = start > this.#end ? this.#write(this.#end, start - this.#end, zerosOf(start - this.#end)) : undefined
     this.#dataEnd = Math.max(this.#dataEnd, start + count)
-    return this.#write(start, count, chunks, gap)
+    return this.#write(start, count, chunks, isBulk, gap)
   }
-  #write(start: number, count: number, chunks: Chunks, before = this.#under(start, count)): Promise<void> {
+  #write(start: number, count: number, chunks: Chunks, isBulk = false, before = this.#under(start, count)): Promise<void> {
     this.#end = Math.max(this.#end, start + count)
     const at = start * blockBytes
-    const done = before ? before.then(() => this.#file.write(at, chunks)) : this.#file.write(at, chunks)
+    const done = before ? before.then(() => this.#file.write(at, chunks, isBulk)) : this.#file.write(at, chunks, isBulk)
     const write = { start, count, done }
     this.#writes.add(write)
     const written = (): void => {

@@ -115,7 +115,7 @@ export class StoreState {
     let at = 0
     const writes = runs.map(({ start, count }) => {
       at += count
-      return this.file.write(start, count, runs.length === 1 ? whole : blocksOf(whole, at - count, count))
+      return this.file.write(start, count, runs.length === 1 ? whole : blocksOf(whole, at - count, count), true)
     })
     const written = writes.length === 1 ? (writes[0] as Promise<void>) : Promise.all(writes)
     written.catch(() => {})

@@ -85,7 +85,7 @@ describe('a file with both ways', () => {
     const lanes = 4
     const laneBytes = 3 * MIB + BLOCK
     const model = Buffer.alloc(lanes * laneBytes)
-    await file.write(0, [model])
+    await file.write(0, [model], true)
     expect(await direct.read(0, allocateForDisk(MIB))).toBe(MIB)
     expect(await withAlignedBuffer((buffer) => direct.read(0, buffer))).toBe(MIB)
     const lane = async (from: number): Promise<void> => {
@@ -96,7 +96,7 @@ describe('a file with both ways', () => {
           const data = allocateForDisk(length)
           data.set(randomBytes(length))
           const cut = random.below(2) === 0 ? length : random.below(length)
-          await file.write(offset, [data.subarray(0, cut), data.subarray(cut)])
+          await file.write(offset, [data.subarray(0, cut), data.subarray(cut)], random.below(4) > 0)
           model.set(data, offset)
           giveBack(markSole(data))
         } else expect(model.subarray(offset, offset + length).equals(await file.read(offset, length))).toBe(true)
@@ -112,7 +112,7 @@ describe('a file with both ways', () => {
   test.each([0, BLOCK])('goes through the cache where the other way moves %i bytes', async (moved) => {
     const file = fileWith(emptyFile(), { read: async () => moved, write: async () => moved, close: async () => {} })
     const data = randomBytes(2 * MIB)
-    await file.write(BLOCK, [data])
+    await file.write(BLOCK, [data], true)
     expect(data.equals(await file.read(BLOCK, data.length))).toBe(true)
     await file.close()
   })
@@ -126,7 +126,7 @@ describe('a file with both ways', () => {
     })
     allowArenas(6 * MIB)
     const data = allocateForDisk(5 * MIB + 1)
-    await file.write(0, [data, new Uint8Array(BLOCK - 1)])
+    await file.write(0, [data, new Uint8Array(BLOCK - 1)], true)
     expect(handed.map(({ buffer, length }) => [buffer === data.buffer, length])).toEqual([
       [true, 4 * MIB],
       [true, MIB],
@@ -135,9 +135,10 @@ describe('a file with both ways', () => {
     await file.close()
   })
 
-  test('tells of a write that failed', async () => {
+  test('tells of a write of bulk data that failed, and takes all else to the cache', async () => {
     const file = fileWith(emptyFile(), { read: async () => 0, write: () => Promise.reject(new Error('full')), close: async () => {} })
-    await expect(file.write(0, [new Uint8Array(8 * MIB)])).rejects.toThrow('full')
+    await expect(file.write(0, [new Uint8Array(8 * MIB)], true)).rejects.toThrow('full')
+    await file.write(0, [new Uint8Array(8 * MIB)])
     await file.close()
   })
 
@@ -154,7 +155,7 @@ describe('a file with both ways', () => {
       },
       close: async () => void events.push('closed'),
     })
-    await Promise.all([file.write(MIB, [new Uint8Array(8 * MIB)]), file.write(0, [new Uint8Array(BLOCK)]), file.close()])
+    await Promise.all([file.write(MIB, [new Uint8Array(8 * MIB)], true), file.write(0, [new Uint8Array(BLOCK)]), file.close()])
     expect(events).toEqual([...Array(8).fill('alone'), 'closed'])
     expect(readFileSync(path)).toHaveLength(BLOCK)
   })

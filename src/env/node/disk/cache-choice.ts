@@ -26,7 +26,7 @@ export class CacheChoice {
     this.#nowMs = nowMs
   }
 
-  /** Asked once for each write. */
+  /** Asked once for each write of bulk data. */
   writesPast(offset: number, length: number): boolean {
     if (!isLarge(offset, length)) return false
     const now = this.#nowMs()

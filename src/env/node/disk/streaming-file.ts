@@ -1,4 +1,4 @@
-// A file whose streams of large data go past the page cache (cache-choice.ts). One sync covers both ways: it is the file's, not a descriptor's.
+// A file whose streams of bulk data go past the page cache (cache-choice.ts). One sync covers both ways: it is the file's, not a descriptor's.
 //
 // Writes into the cache take turns with all that goes past it. Linux cannot drop a stale page that is dirty, and where it prevents that by a lock,
 // a small write would hold the event loop until the disk has done a large one.
@@ -48,7 +48,8 @@ export class StreamingFile implements DiskFile {
     return isWhole ? bytes : this.#cached.read(offset, length)
   }
 
-  write(offset: number, chunks: Chunks): Promise<void> {
+  write(offset: number, chunks: Chunks, isBulk = false): Promise<void> {
+    if (!isBulk) return this.#writeCached(offset, chunks)
     const length = chunksLength(chunks)
     if (length >= ARENA_BYTES_MIN) noteLargeData()
     return this.#choice.writesPast(offset, length) ? this.#stream(this.#writePast(offset, chunks)) : this.#writeCached(offset, chunks)
