@@ -5,7 +5,7 @@
 // placed, those behind it wait too.
 
 import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, type EntityName, errno, type Logger, type Options, type PgId } from '../../base/mod.ts'
+import { type Chunks, chunksLength, type EntityName, errno, type Logger, type Options, PassingMap, type PgId } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { ANY_HOST, type OSDMap, objectHash, pgAtPlace } from '../../maps/mod.ts'
 import type { Message, Messenger, Session } from '../../msg/mod.ts'
@@ -93,7 +93,7 @@ export class Objecter {
   /** The map says that this instance is fenced off. */
   #fenced: RadosError | undefined
   /** In tid order, which is submission order. */
-  readonly #pending = new Map<number, Pending>()
+  readonly #pending = new PassingMap<number, Pending>()
   /** Objects with an operation that could not be placed: what comes after it must not overtake it. */
   readonly #stalled = new Set<string>()
   /** By OSD life. One that has closed stays until its reset has been told, so that nothing new overtakes what it lost. */

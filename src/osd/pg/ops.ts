@@ -10,6 +10,7 @@ import {
   giveBack,
   giveBackReceived,
   type Later,
+  PassingSet,
   whenThere,
   ZERO_VERSION,
 } from '../../base/mod.ts'
@@ -53,7 +54,7 @@ export interface OpsHost extends MendHost, CopyingPg, ClonesHost, OpPg {
 export class PgOps {
   readonly #pg: OpsHost
   /** Unanswered, in order of arrival. */
-  readonly #all = new Set<ClientOp>()
+  readonly #all = new PassingSet<ClientOp>()
   #waiting: ClientOp[] = []
   #wake: TimerHandle | undefined
 

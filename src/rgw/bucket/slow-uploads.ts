@@ -1,6 +1,7 @@
 // Bounds what all uploads under way hold in memory, until it fills a stripe or goes with the head. Every few seconds each writes out what it has held since
 // the last time, when all together hold too much each does so at once, and few keep the first bytes of a large object for its head: so thousands
 // of clients that send a little now and then cost little memory.
+import { PassingSet } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
 
 const PERIOD_MS = 5000
@@ -14,7 +15,7 @@ export interface Holding {
 export class SlowUploads {
   readonly #timers: Timers
   readonly #maxBytes: number
-  readonly #uploads = new Set<Holding>()
+  readonly #uploads = new PassingSet<Holding>()
   #timer: { cancel(): void } | undefined
   #bytes = 0
   #heads = 0

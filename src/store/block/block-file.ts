@@ -1,6 +1,6 @@
 // The block file, which holds data and log: one sync covers both. It grows by written zeros, ahead of need and never by holes, for a sync of
 // blocks that the file system has yet to find a place for commits its journal too, which takes as long again.
-import { type Chunks, type Later, SepiolaError } from '../../base/mod.ts'
+import { type Chunks, type Later, PassingSet, SepiolaError } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../../env/mod.ts'
 import type { Allocator, Run } from './allocator.ts'
 import { blockBytes } from './layout.ts'
@@ -26,7 +26,7 @@ export class BlockFile {
   readonly #file: DiskFile
   readonly #allocator: Allocator
   readonly #freeBytes: () => Promise<number>
-  readonly #writes = new Set<Write>()
+  readonly #writes = new PassingSet<Write>()
   /** Written, or being written, up to here. */
   #end: number
   /** The same for what is not zeros. */

@@ -45,10 +45,10 @@ export class OnodeCache {
   readonly #slots = new Map<BinaryKey, Slot>()
   /** All that the KV store has, or is to have. */
   readonly #there = new KeyFilter()
-  /** Changed, and without records yet. */
-  readonly #changed = new Map<BinaryKey, Onode | null>()
+  /** Changed, and without records yet. Replaced, never cleared: src/base/passing.ts says why. */
+  #changed = new Map<BinaryKey, Onode | null>()
   /** By onode id, the shards beside the first that have changed. */
-  readonly #changedShards = new Map<number, Set<number>>()
+  #changedShards = new Map<number, Set<number>>()
   #bytes = 0
   /** Whether the records of some object are known to be damaged. */
   hasSeenDamage = false
@@ -124,8 +124,8 @@ export class OnodeCache {
       this.#view.put(key, onode ? encodeOnode(onode) : undefined)
       if (onode) for (const shard of this.changedShards(onode.id)) this.#view.put(shardKey(onode.id, shard), encodeShard(onode, shard))
     })
-    this.#changed.clear()
-    this.#changedShards.clear()
+    this.#changed = new Map()
+    this.#changedShards = new Map()
   }
 
   #put(key: BinaryKey, onode: Onode | null): Slot {

@@ -33,7 +33,8 @@ const maxPlacedBlocks = 1024
 export class Waiting {
   readonly #state: StoreState
   readonly #fail: (error: unknown) => SepiolaError
-  readonly #queues = new Map<CollectionId, Queue>()
+  /** Replaced, never cleared: src/base/passing.ts says why. */
+  #queues = new Map<CollectionId, Queue>()
   #records = 0
   #placed = 0
   #reserved = 0
@@ -172,7 +173,7 @@ export class Waiting {
   #applyAll(): void {
     if (this.#records === 0) return
     const queues = [...this.#queues.values()]
-    this.#queues.clear()
+    this.#queues = new Map()
     this.#apply(queues)
   }
 

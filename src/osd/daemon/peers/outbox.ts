@@ -19,8 +19,8 @@ export class Outbox {
   readonly #host: OutboxHost
   readonly #sessionTo: (osd: number) => Session | undefined
   readonly #deliver: (message: Message) => void
-  /** By OSD. */
-  readonly #replies = new Map<number, Reply[]>()
+  /** By OSD. Replaced, never cleared: src/base/passing.ts says why. */
+  #replies = new Map<number, Reply[]>()
 
   /** @param deliver takes what one shard of a PG sends to another that this OSD has too. */
   constructor(host: OutboxHost, sessionTo: (osd: number) => Session | undefined, deliver: (message: Message) => void) {
@@ -59,7 +59,7 @@ export class Outbox {
   }
   readonly #flush = (): void => {
     for (const [osd, replies] of this.#replies) this.#sendReplies(osd, replies)
-    this.#replies.clear()
+    this.#replies = new Map()
   }
   #sendReplies(osd: number, replies: Reply[]): void {
     const { epoch, pg, version } = replies.shift() as Reply

@@ -1,0 +1,61 @@
+// Collections of what comes and goes all the time, such as operations in flight.
+//
+// V8 replaces the table of a Map or Set after a few removals. The old table keeps its entries and points to the new one. Once one of them has reached
+// the old generation, all that ever passes through is held by that chain until the next full collection, and is copied twice on its way there. These
+// begin anew often, which breaks the chain. Whoever iterates over one must not add to it meanwhile.
+
+/** One that is never empty begins anew after so many removals, or as many as it has entries. */
+const REMOVALS = 64
+
+export class PassingMap<K, V> {
+  #map = new Map<K, V>()
+  #removals = 0
+
+  get size(): number {
+    return this.#map.size
+  }
+  get(key: K): V | undefined {
+    return this.#map.get(key)
+  }
+  set(key: K, value: V): void {
+    const { size } = this.#map
+    if (this.#removals > (size === 0 ? 0 : Math.max(REMOVALS, size))) {
+      this.#map = size === 0 ? new Map() : new Map(this.#map)
+      this.#removals = 0
+    }
+    this.#map.set(key, value)
+  }
+  delete(key: K): boolean {
+    this.#removals++
+    return this.#map.delete(key)
+  }
+  keys(): MapIterator<K> {
+    return this.#map.keys()
+  }
+  values(): MapIterator<V> {
+    return this.#map.values()
+  }
+  [Symbol.iterator](): MapIterator<[K, V]> {
+    return this.#map.entries()
+  }
+}
+
+export class PassingSet<T> {
+  readonly #map = new PassingMap<T, true>()
+
+  get size(): number {
+    return this.#map.size
+  }
+  has(item: T): boolean {
+    return this.#map.get(item) === true
+  }
+  add(item: T): void {
+    this.#map.set(item, true)
+  }
+  delete(item: T): boolean {
+    return this.#map.delete(item)
+  }
+  [Symbol.iterator](): MapIterator<T> {
+    return this.#map.keys()
+  }
+}
