@@ -4,7 +4,8 @@ import { allowArenas, forbidArenas } from '../../../base/mod.ts'
 
 /** In place of those that are never given back. */
 const EACH_SECOND_BYTES = 8 << 20
-const REST_SECONDS = 10
+/** New ones cost a short stream a seventh of its CPU. They are let go before a daemon shrinks its heap (../heap.ts), which frees them. */
+const REST_SECONDS = 100
 
 /** undefined: none are allowed. */
 let restedSeconds: number | undefined
