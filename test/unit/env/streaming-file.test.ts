@@ -60,6 +60,13 @@ describe('the choice of the way', () => {
     for (const offset of [first, second]) expect([1, 2, 3].map(() => choice.readsPast(offset, LARGE_BYTES))).toEqual([true, true, false])
     expect(choice.readsPast(0, MIB)).toBe(false)
   })
+
+  test('has a region fetched at its second small read, once, and none that is in the cache', () => {
+    const choice = streaming()
+    choice.writesPast(MIB, MIB)
+    expect([1, 2, 3].map((n) => choice.regionToFetch(MIB + n * BLOCK))).toEqual([undefined, MIB, undefined])
+    expect([0, 0, 4 * MIB].map((offset) => choice.regionToFetch(offset))).toEqual(Array(3).fill(undefined))
+  })
 })
 
 test('turns keep kinds apart, let none starve, and go on after a failure', async () => {
@@ -86,6 +93,7 @@ describe('a file with both ways', () => {
     const laneBytes = 3 * MIB + BLOCK
     const model = Buffer.alloc(lanes * laneBytes)
     await file.write(0, [model], true)
+    allowArenas(MIB)
     expect(await direct.read(0, allocateForDisk(MIB))).toBe(MIB)
     expect(await withAlignedBuffer((buffer) => direct.read(0, buffer))).toBe(MIB)
     const lane = async (from: number): Promise<void> => {

@@ -51,4 +51,16 @@ export class CacheChoice {
     this.#coldReads.fill(left - 1, regionFrom(offset), regionFrom(offset + length))
     return true
   }
+
+  /**
+   * Asked for small reads. A region that has gone past the cache and is read in little pieces is fetched whole, once: that costs less than a dozen of them.
+   * @returns where the region begins, when its time has come.
+   */
+  regionToFetch(offset: number): number | undefined {
+    const region = Math.floor(offset / LARGE_BYTES)
+    const left = this.#coldReads[region]
+    if (!left) return undefined
+    this.#coldReads[region] = left - 1
+    return left === 1 ? region * LARGE_BYTES : undefined
+  }
 }

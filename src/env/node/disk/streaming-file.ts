@@ -11,11 +11,13 @@ import {
   chunksLength,
   EMPTY_BYTES,
   forEachLimit,
+  giveBack,
+  markSole,
   sliceChunks,
 } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
 import { noteLargeData } from './arena-allowance.ts'
-import { CacheChoice } from './cache-choice.ts'
+import { CacheChoice, LARGE_BYTES } from './cache-choice.ts'
 import type { CachedFile } from './cached-file.ts'
 import { ALIGNED_BUFFERS, ALIGNED_BYTES, DIRECT_UNIT, type DirectFile, withAlignedBuffer } from './direct-file.ts'
 import { Turns } from './turns.ts'
@@ -25,7 +27,7 @@ export class StreamingFile implements DiskFile {
   readonly #direct: DirectFile
   readonly #choice: CacheChoice
   readonly #turns = new Turns<'cached' | 'direct' | 'closing'>()
-  /** Reads and writes past the cache. They may wait for a buffer, and their descriptor must not be another file's by then. */
+  /** Large reads and writes under way. They may wait for a buffer, and their descriptor must not be another file's by then. */
   readonly #streaming = new Set<Promise<unknown>>()
 
   constructor(cached: CachedFile, direct: DirectFile, choice = new CacheChoice(() => performance.now())) {
@@ -36,7 +38,14 @@ export class StreamingFile implements DiskFile {
 
   read(offset: number, length: number): Promise<Uint8Array> {
     if (length >= ARENA_BYTES_MIN) noteLargeData()
+    else if (this.#streaming.size < ALIGNED_BUFFERS) this.#fetch(this.#choice.regionToFetch(offset))
     return this.#choice.readsPast(offset, length) ? this.#stream(this.#readPast(offset, length)) : this.#cached.read(offset, length)
+  }
+  /** Into the cache. Whoever needs the bytes hears of an error. */
+  #fetch(region: number | undefined): void {
+    if (region === undefined) return
+    const fetched = this.#stream(this.#cached.read(region, LARGE_BYTES))
+    fetched.then((bytes) => giveBack(markSole(bytes))).catch(() => {})
   }
   async #readPast(offset: number, length: number): Promise<Uint8Array> {
     const bytes = allocateForDisk(length)
