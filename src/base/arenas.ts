@@ -33,11 +33,11 @@ const spares: { readonly arena: Arena; readonly room: number }[] = []
 let spareBytes = 0
 /** Of new ones; undefined: there are none. */
 let allowedBytes: number | undefined
-/** The system has refused one, for lack of addresses. */
-let isRefused = false
+let onMade: ((memory: object) => void) | undefined
 
-/** Lets so many more bytes of new ones be made, up to what is kept. */
-export function allowArenas(bytes: number): void {
+/** Lets so many more bytes of new ones be made, up to what is kept. `made` is told of each. */
+export function allowArenas(bytes: number, made?: (memory: object) => void): void {
+  onMade = made
   allowedBytes = Math.min((allowedBytes ?? 0) + bytes, SPARE_BYTES_MAX)
 }
 /** None is handed out or kept any more. */
@@ -65,14 +65,15 @@ function takeSpare(length: number): Arena | undefined {
 }
 
 function makeNew(length: number): Arena | undefined {
-  if (isRefused || allowedBytes === undefined || allowedBytes < length) return undefined
+  if (allowedBytes === undefined || allowedBytes < length) return undefined
   allowedBytes -= length
   try {
     const arena = newArena()
     arena.memory.grow(Math.ceil(length / PAGE_BYTES))
+    onMade?.(arena.memory)
     return arena
   } catch {
-    isRefused = true
+    forbidArenas()
     return undefined
   }
 }

@@ -3,6 +3,7 @@
 import { close, constants, open, read, statfs, write } from 'node:fs'
 import { promisify } from 'node:util'
 import { guard, systemError } from '../errors.ts'
+import { thisRuntime } from '../runtime.ts'
 
 const fs = { close: promisify(close), open: promisify(open), statfs: promisify(statfs) }
 
@@ -43,9 +44,9 @@ export async function withAlignedBuffer<T>(use: (buffer: Uint8Array) => Promise<
   }
 }
 
-/** undefined where the system or the file system has no such way. */
+/** undefined where the system, the runtime or the file system has no such way. */
 export async function openDirect(path: string): Promise<DirectFile | undefined> {
-  if (process.platform !== 'linux' || !constants.O_DIRECT) return undefined
+  if (thisRuntime.name !== 'Node' || !constants.O_DIRECT) return undefined
   const found = await fs.statfs(path).catch(() => undefined)
   if (!found || !FILE_SYSTEMS.has(found.type)) return undefined
   const fd = await fs.open(path, constants.O_RDWR | constants.O_DIRECT).catch(() => undefined)

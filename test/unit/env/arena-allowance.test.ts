@@ -1,0 +1,31 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { ARENA_BYTES_MIN, allocateForDisk, arenaOf } from '../../../src/base/mod.ts'
+import { hasAmpleAddresses, noteLargeData } from '../../../src/env/node/disk/arena-allowance.ts'
+
+test('arenas are not allowed where they could use up the addresses', () => {
+  const limits = (soft: string): string =>
+    `Max file locks            unlimited\nMax address space         ${soft}            unlimited            bytes\n`
+  const maps = (stack: string): string =>
+    `00400000-00c00000 r--p 00000000 fe:00 7 /bin/node\n${stack}-${stack}f rw-p 00000000 00:00 0    [stack]\n`
+  expect(hasAmpleAddresses(limits('unlimited'), maps('7ffc0a1d2000'))).toBe(true)
+  expect(hasAmpleAddresses(limits('92160000000'), maps('7ffc0a1d2000'))).toBe(false)
+  expect(hasAmpleAddresses(limits('unlimited'), maps('7fe3b41000'))).toBe(false)
+})
+
+test('no more are made while 512 live, and none after a rest', ({ skip }) => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const isArena = (data: Uint8Array): boolean => arenaOf(data) !== undefined
+  noteLargeData(globalThis)
+  const held = [allocateForDisk(ARENA_BYTES_MIN)]
+  if (!held.every(isArena)) skip('this system has too few addresses')
+  vi.advanceTimersByTime(100_000)
+  expect(isArena(allocateForDisk(ARENA_BYTES_MIN))).toBe(false)
+  for (let second = 0; second < 60; second++) {
+    noteLargeData(globalThis)
+    held.push(...Array.from({ length: 200 }, () => allocateForDisk(ARENA_BYTES_MIN)).filter(isArena))
+    vi.advanceTimersByTime(1000)
+  }
+  expect(held.length).toBeGreaterThanOrEqual(512)
+  expect(held.length).toBeLessThanOrEqual(512 + 16)
+})
