@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ARENA_BYTES_MIN, allocateForDisk, arenaOf } from '../../../src/base/mod.ts'
-import { hasAmpleAddresses, noteLargeData } from '../../../src/env/node/disk/arena-allowance.ts'
+import { ArenaAllowance, hasAmpleAddresses } from '../../../src/env/node/disk/arena-allowance.ts'
 
 test('arenas are not allowed where they could use up the addresses', () => {
   const limits = (soft: string): string =>
@@ -16,13 +16,14 @@ test('no more are made while 512 live, and none after a rest', ({ skip }) => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   onTestFinished(() => void vi.useRealTimers())
   const isArena = (data: Uint8Array): boolean => arenaOf(data) !== undefined
-  noteLargeData(globalThis)
+  const allowance = new ArenaAllowance(globalThis)
+  allowance.noteLargeData()
   const held = [allocateForDisk(ARENA_BYTES_MIN)]
   if (!held.every(isArena)) skip('this system has too few addresses')
   vi.advanceTimersByTime(100_000)
   expect(isArena(allocateForDisk(ARENA_BYTES_MIN))).toBe(false)
   for (let second = 0; second < 60; second++) {
-    noteLargeData(globalThis)
+    allowance.noteLargeData()
     held.push(...Array.from({ length: 200 }, () => allocateForDisk(ARENA_BYTES_MIN)).filter(isArena))
     vi.advanceTimersByTime(1000)
   }

@@ -22,35 +22,42 @@ function lookAtAddresses(): boolean {
   }
 }
 
-let living = 0
-const collected = new FinalizationRegistry(() => living--)
-function count(memory: object): void {
-  living++
-  collected.register(memory, undefined)
-}
-const allow = (bytes: number): void => allowArenas(living < LIVING_MAX ? bytes : 0, count)
+type Timers = Pick<typeof nodeTimers, 'setInterval' | 'clearInterval'>
 
-let isPossible: boolean | undefined
-/** undefined: none are allowed. */
-let restedSeconds: number | undefined
+export class ArenaAllowance {
+  readonly #timers: Timers
+  #isPossible: boolean | undefined
+  #isAllowed = false
+  #restedSeconds = 0
+  #living = 0
+  readonly #collected = new FinalizationRegistry(() => this.#living--)
 
-export function noteLargeData(timers: Pick<typeof nodeTimers, 'setInterval' | 'clearInterval'> = nodeTimers): void {
-  isPossible ??= lookAtAddresses()
-  if (!isPossible) return
-  const isAllowed = restedSeconds !== undefined
-  restedSeconds = 0
-  if (isAllowed) return
-  allow(Number.POSITIVE_INFINITY)
-  const timer = timers
-    .setInterval(() => {
-      restedSeconds = (restedSeconds ?? 0) + 1
-      if (restedSeconds < REST_SECONDS) {
-        allow(EACH_SECOND_BYTES)
-        return
-      }
-      timers.clearInterval(timer)
-      restedSeconds = undefined
+  constructor(timers: Timers) {
+    this.#timers = timers
+  }
+
+  noteLargeData(): void {
+    this.#restedSeconds = 0
+    this.#isPossible ??= lookAtAddresses()
+    if (this.#isAllowed || !this.#isPossible) return
+    this.#isAllowed = true
+    this.#allow(Number.POSITIVE_INFINITY)
+    const timer = this.#timers.setInterval(() => {
+      if (++this.#restedSeconds < REST_SECONDS) return this.#allow(EACH_SECOND_BYTES)
+      this.#timers.clearInterval(timer)
+      this.#isAllowed = false
       forbidArenas()
     }, 1000)
-    .unref()
+    timer.unref()
+  }
+
+  #allow(bytes: number): void {
+    allowArenas(this.#living < LIVING_MAX ? bytes : 0, (memory) => {
+      this.#living++
+      this.#collected.register(memory, undefined)
+    })
+  }
 }
+
+/** This process's. */
+export const arenaAllowance = new ArenaAllowance(nodeTimers)

@@ -16,7 +16,7 @@ import {
   sliceChunks,
 } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
-import { noteLargeData } from './arena-allowance.ts'
+import { arenaAllowance } from './arena-allowance.ts'
 import { CacheChoice, LARGE_BYTES } from './cache-choice.ts'
 import type { CachedFile } from './cached-file.ts'
 import { ALIGNED_BUFFERS, ALIGNED_BYTES, DIRECT_UNIT, type DirectFile, withAlignedBuffer } from './direct-file.ts'
@@ -37,7 +37,7 @@ export class StreamingFile implements DiskFile {
   }
 
   read(offset: number, length: number): Promise<Uint8Array> {
-    if (length >= ARENA_BYTES_MIN) noteLargeData()
+    if (length >= ARENA_BYTES_MIN) arenaAllowance.noteLargeData()
     else if (this.#streaming.size < ALIGNED_BUFFERS) this.#fetch(this.#choice.regionToFetch(offset))
     return this.#choice.readsPast(offset, length) ? this.#stream(this.#readPast(offset, length)) : this.#cached.read(offset, length)
   }
@@ -60,7 +60,7 @@ export class StreamingFile implements DiskFile {
   write(offset: number, chunks: Chunks, isBulk = false): Promise<void> {
     if (!isBulk) return this.#writeCached(offset, chunks)
     const length = chunksLength(chunks)
-    if (length >= ARENA_BYTES_MIN) noteLargeData()
+    if (length >= ARENA_BYTES_MIN) arenaAllowance.noteLargeData()
     return this.#choice.writesPast(offset, length) ? this.#stream(this.#writePast(offset, chunks)) : this.#writeCached(offset, chunks)
   }
   #writeCached(offset: number, chunks: Chunks): Promise<void> {
