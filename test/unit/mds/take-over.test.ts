@@ -1,4 +1,5 @@
 // One client of an MDS that is replaced: it finds all that it had, and nobody waits for what it merely remembers.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { MdsHarness } from '../../support/mds-harness.ts'
@@ -34,6 +35,8 @@ test('a take-over does not wait for all that a client has seen, and loses nothin
   for (let i = 0; i < 900; i += 50) await Promise.all(Array.from({ length: 50 }, (_, k) => fs.writeFile(`/d/f${i + k}`, 'x'.repeat(i + k))))
   const open = await fs.open('/d/f7', 'r+')
   await open.write('new', 20)
+  // A client counts a file as in use for 50 ms after it was closed.
+  await sleep(100)
   await mds.restart()
   expect([...mds.core.sessions.all][0]?.caps.size).toBeLessThan(900)
   await open.write('end', 23)
