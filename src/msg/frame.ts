@@ -2,18 +2,9 @@
 // proto/FORMATS.md ("Messenger"). Header and data lie side by side on both ends, so that one call makes their checksum: XXH64 through WASM takes 0.7 us
 // for 4 KiB, the copy into its memory included, where `zlib.crc32` takes 1.3.
 
-import {
-  allocateBytes,
-  type Chunks,
-  chunksLength,
-  EMPTY_BYTES,
-  hashPiecesInto,
-  PIECE_BYTES,
-  pieceSums,
-  SepiolaError,
-  xxh64,
-} from '../base/mod.ts'
+import { allocateBytes, type Chunks, chunksLength, EMPTY_BYTES, pieceSums, SepiolaError, xxh64 } from '../base/mod.ts'
 import { ByteQueue, ownData } from './byte-queue.ts'
+import { LargeData } from './large-data.ts'
 import type { EncodedMessage } from './types.ts'
 
 /** "sepiola" and the version of the grammar. */
@@ -180,8 +171,8 @@ export class FrameParser {
   #headerBytes = 0
   #dataBytes = 0
   #sum = 0n
-  /** Of a frame with large data, once its header has come: the sums of the pieces so far. */
-  #large: { readonly header: Uint8Array; readonly sums: Uint32Array; summed: number } | undefined
+  /** Of a frame with large data, once its header has come. */
+  #large: { readonly header: Uint8Array; readonly coming: LargeData } | undefined
 
   /** @param maxFrameBytes of header and data together. */
   constructor(maxFrameBytes: number) {
@@ -223,25 +214,17 @@ export class FrameParser {
     return this.#checked(sumOf(body), body.subarray(0, headerBytes), ownData(body.subarray(headerBytes)), undefined)
   }
 
-  /** Hashes the data as it comes, while it is in the processor's cache. */
   #readLarge(): InFrame | undefined {
     if (!this.#large) {
       const header = this.#input.take(this.#headerBytes)
       if (!header) return undefined
-      this.#large = { header, sums: new Uint32Array(Math.ceil(this.#dataBytes / PIECE_BYTES)), summed: 0 }
+      this.#large = { header, coming: new LargeData(this.#dataBytes) }
     }
-    const { header, sums, summed } = this.#large
-    const data = this.#input.takeAlone(this.#dataBytes)
-    if (!data) {
-      const { begun } = this.#input
-      // Four pieces are hashed at a time.
-      this.#large.summed = Math.floor(begun.length / PIECE_BYTES) & ~3
-      hashPiecesInto(sums, begun, summed, this.#large.summed)
-      return undefined
-    }
+    const { header, coming } = this.#large
+    const data = coming.read(this.#input)
+    if (!data) return undefined
     this.#large = undefined
-    hashPiecesInto(sums, data, summed, sums.length)
-    return this.#checked(sumOfLarge(header, sums), header, data, sums)
+    return this.#checked(sumOfLarge(header, coming.sums), header, data, coming.sums)
   }
 
   #checked(sum: bigint, header: Uint8Array, data: Uint8Array, sums: Uint32Array | undefined): InFrame {

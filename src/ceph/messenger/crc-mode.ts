@@ -1,5 +1,6 @@
 // Frames in crc mode: preamble, head and its checksum; then, if there are any, the other segments, a late status and their checksums.
-import { type Chunks, chunksLength, crc32c, EMPTY_BYTES, hashPiecesInto, joinChunks, PIECE_BYTES } from '../../base/mod.ts'
+import { type Chunks, chunksLength, crc32c, EMPTY_BYTES, joinChunks } from '../../base/mod.ts'
+import { LargeData } from '../../msg/mod.ts'
 import { BadEncoding, Reader, type Writer } from '../encoding/mod.ts'
 import {
   COMPLETE,
@@ -25,7 +26,7 @@ function check(segment: Uint8Array, sum: number, crc?: number): void {
 }
 
 /** @param large its data, where that has been read apart from the rest. */
-function readSegments(preamble: Preamble, reader: Reader, large?: LargeData): Frame | undefined {
+function readSegments(preamble: Preamble, reader: Reader, large?: LargeFrame): Frame | undefined {
   const { tag } = preamble
   const head = reader.raw(preamble.head)
   if (head.length > 0) check(head, reader.u32())
@@ -37,43 +38,21 @@ function readSegments(preamble: Preamble, reader: Reader, large?: LargeData): Fr
   check(front, reader.u32())
   reader.skip(4)
   check(data, reader.u32(), large?.crc)
-  return { tag, head, front, data, sums: large?.sums }
+  return { tag, head, front, data, sums: large?.coming.sums }
 }
 
-/** Data with a buffer to itself, summed as it comes, while it is in the processor's cache. */
-class LargeData {
-  /** The segments before it. */
+/** Of a frame with large data, once the segments before that have come. */
+interface LargeFrame {
   readonly before: Uint8Array
-  readonly sums: Uint32Array
-  crc = 0
+  readonly coming: LargeData
+  crc: number
   whole: Uint8Array | undefined
-  readonly #length: number
-  #summed = 0
-
-  constructor(before: Uint8Array, length: number) {
-    this.before = before
-    this.#length = length
-    this.sums = new Uint32Array(Math.ceil(length / PIECE_BYTES))
-  }
-
-  /** @returns whether all has come. */
-  read(input: FrameInput): boolean {
-    if (this.whole) return true
-    this.whole = input.takeAlone(this.#length)
-    const data = this.whole ?? input.begun
-    // Four pieces are hashed at a time.
-    const end = this.whole ? this.sums.length : Math.floor(data.length / PIECE_BYTES) & ~3
-    hashPiecesInto(this.sums, data, this.#summed, end)
-    this.crc = crc32c(data.subarray(this.#summed * PIECE_BYTES, end * PIECE_BYTES), this.crc)
-    this.#summed = end
-    return this.whole !== undefined
-  }
 }
 
 export class CrcMode implements Framing {
   /** Of a frame whose rest has not come. */
   #preamble: Preamble | undefined
-  #large: LargeData | undefined
+  #large: LargeFrame | undefined
 
   read(input: FrameInput, bytesMax: number): Frame | undefined {
     for (;;) {
@@ -97,10 +76,14 @@ export class CrcMode implements Framing {
     if (!this.#large) {
       const before = input.take(beforeData)
       if (!before) return undefined
-      this.#large = new LargeData(before, dataBytes)
+      this.#large = { before, coming: new LargeData(dataBytes), crc: 0, whole: undefined }
     }
-    const epilogue = this.#large.read(input) ? input.take(EPILOGUE_BYTES) : undefined
-    return epilogue && joinChunks([this.#large.before, epilogue])
+    const large = this.#large
+    large.whole = large.coming.read(input, (part) => {
+      large.crc = crc32c(part, large.crc)
+    })
+    const epilogue = large.whole && input.take(EPILOGUE_BYTES)
+    return epilogue && joinChunks([large.before, epilogue])
   }
 
   write(frames: readonly Frame<Chunks>[], room: Writer): Chunks {
