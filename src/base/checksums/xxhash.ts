@@ -6,7 +6,7 @@ import { xxhashWasm } from '../generated/wasm.ts'
 import { instantiate } from './wasm.ts'
 
 interface Exports {
-  readonly mem: { readonly buffer: ArrayBuffer; grow(by: number): void }
+  readonly mem: { readonly buffer: ArrayBuffer; grow(pages: number): void }
   xxh32(from: number, length: number, seed: number): number
   xxh64(from: number, length: number, seed: bigint): bigint
   init64(state: number, seed: bigint): void

@@ -5,7 +5,7 @@ import { allowArenas, forbidArenas } from '../../../base/mod.ts'
 
 /** In place of those that are never given back. */
 const EACH_SECOND_BYTES = 8 << 20
-/** New ones cost a short stream a seventh of its CPU. They are let go before a daemon shrinks its heap (../heap.ts), which frees them. */
+/** Long, for each page of a new one has to be fetched. They are let go before a daemon shrinks its heap (../heap.ts), which frees them. */
 const REST_SECONDS = 100
 /** Each takes some 8 GiB of addresses. Other WebAssembly cannot start once those are used up. */
 const LIVING_MAX = 512

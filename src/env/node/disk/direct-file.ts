@@ -1,5 +1,5 @@
 // A file past the page cache (O_DIRECT): the disk takes the bytes from this process's memory. That memory has to begin on a page, which no ordinary
-// buffer does, so data passes through a few that all files share.
+// buffer does, so data that lies in no arena passes through a few that all files share.
 import { close, constants, open, read, statfs, write } from 'node:fs'
 import { promisify } from 'node:util'
 import { guard, systemError } from '../errors.ts'
@@ -9,7 +9,7 @@ const fs = { close: promisify(close), open: promisify(open), statfs: promisify(s
 
 /** Offsets and lengths are multiples of it. */
 export const DIRECT_UNIT = 4096
-/** Of an aligned buffer. Larger ones have left the processor's cache before they are used again. */
+/** Of an aligned buffer. */
 export const ALIGNED_BYTES = 1 << 20
 /** One of libuv's four threads is left to syncs and LevelDB. */
 export const ALIGNED_BUFFERS = 3
