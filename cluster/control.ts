@@ -2,7 +2,7 @@
 // that method. It listens on loopback, and its address holds a secret.
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
-import { createServer, type IncomingMessage } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { SepiolaError } from '../src/base/mod.ts'
 import type { Cluster } from './cluster.ts'
@@ -43,6 +43,7 @@ async function call(cluster: Cluster, name: string, request: IncomingMessage): P
 /** It keeps no program alive. */
 export async function serveControl(cluster: Cluster): Promise<Control> {
   const secret = Buffer.from(`/${randomBytes(16).toString('hex')}`)
+  const { createServer } = process.getBuiltinModule('node:http')
   const server = createServer({ keepAliveTimeout: 75_000 }, async (request, response) => {
     const answer = (status: number, body: unknown): void =>
       void response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body ?? null)}\n`)

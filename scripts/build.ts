@@ -86,6 +86,15 @@ const bundleLevel: Plugin = {
   },
 }
 
+/** To find and read its 30 files took each daemon a twentieth of its start. Its transports, which run in threads from files of their own, are left out. */
+const bundlePino: Plugin = {
+  name: 'bundle-pino',
+  setup({ onLoad }) {
+    onLoad({ filter: /src[\\/]env[\\/]node[\\/]pino\.ts$/ }, () => ({ contents: "export const loadPino = () => require('pino')" }))
+    onLoad({ filter: /node_modules[\\/]pino[\\/]lib[\\/]transport\.js$/ }, () => ({ contents: 'module.exports = undefined' }))
+  },
+}
+
 const FOR_NODE: BuildOptions = {
   absWorkingDir: root,
   bundle: true,
@@ -93,7 +102,7 @@ const FOR_NODE: BuildOptions = {
   platform: 'node',
   target: 'node22',
   legalComments: 'none',
-  plugins: [bundleLevel, requireOutside],
+  plugins: [bundleLevel, bundlePino, requireOutside],
   banner: { js: FIRST_LINE },
   define: { SEPIOLA_VERSION: JSON.stringify(version) },
   logLevel: 'warning',

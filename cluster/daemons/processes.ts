@@ -4,7 +4,7 @@ import { closeSync, openSync, rmSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { fileURLToPath } from 'node:url'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { isRunning, type ProcessName, type Receiver, sendSignal, signalIn, startInBackground } from '../../src/env/node/mod.ts'
+import { isRunning, type ProcessName, type Receiver, roomToStart, sendSignal, signalIn, startInBackground } from '../../src/env/node/mod.ts'
 import { bySignal, lastError } from '../directory/exit-cause.ts'
 import { unwritable } from '../directory/files.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
@@ -58,7 +58,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   const isOsd = daemon.startsWith('osd.')
   const { child, giveUp } = startInBackground({
     args: [entryPoint(), 'daemon', daemon, '--dir', dir],
-    nodeOptions: isOsd ? OSD_NODE_OPTIONS : [],
+    nodeOptions: [...roomToStart(), ...(isOsd ? OSD_NODE_OPTIONS : [])],
     env: { ...FEW_ARENAS, ...(isOsd ? KEPT_MEMORY : {}), ...process.env, SEPIOLA_DIR: '' },
     log,
     name: daemon,

@@ -11,7 +11,6 @@ import {
   X509Certificate,
 } from 'node:crypto'
 import { isIP } from 'node:net'
-import { createSecureContext } from 'node:tls'
 import { SepiolaError } from '../../src/base/mod.ts'
 
 export interface TlsFiles {
@@ -190,5 +189,5 @@ export function checkCertificates({ ca, cert, key }: TlsFiles): void {
   const secret = read('private key', () => createPrivateKey(key))
   if (!leaf.checkPrivateKey(secret)) throw new SepiolaError('EINVAL', 'TLS: the private key is not that of the certificate')
   if (Date.parse(leaf.validTo) < Date.now()) throw new SepiolaError('EINVAL', `TLS: the certificate was valid until ${leaf.validTo}`)
-  read('certificate and key together', () => createSecureContext({ ca, cert, key }))
+  read('certificate and key together', () => process.getBuiltinModule('node:tls').createSecureContext({ ca, cert, key }))
 }

@@ -1,6 +1,6 @@
 // Finds out within seconds which monitors can be reached from here, and why the others cannot.
 import { connect } from 'node:net'
-import { connect as connectTls, type DetailedPeerCertificate } from 'node:tls'
+import type { DetailedPeerCertificate } from 'node:tls'
 import { hostPort, parseMonHosts, SepiolaError } from '../../src/base/mod.ts'
 import type { Endpoint } from '../../src/env/mod.ts'
 import { pemOf, pinOf } from '../directory/certificates.ts'
@@ -51,7 +51,7 @@ export async function reach(monHosts: readonly string[], signal?: AbortSignal): 
 /** The certificates that a server shows, unchecked; none where it speaks no TLS. Nothing is sent to it. */
 function chainOf(to: Endpoint): Promise<string[]> {
   return new Promise((resolve) => {
-    const socket = connectTls({ ...to, rejectUnauthorized: false, timeout: PATIENCE_MS })
+    const socket = process.getBuiltinModule('node:tls').connect({ ...to, rejectUnauthorized: false, timeout: PATIENCE_MS })
     const chain: string[] = []
     socket.once('secureConnect', () => {
       let one: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true)

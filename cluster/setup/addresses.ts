@@ -1,5 +1,4 @@
 // Checks the address at which other machines are to reach this one.
-import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { SepiolaError } from '../../src/base/mod.ts'
@@ -30,6 +29,7 @@ export function checkHostText(host: string): void {
 export async function checkHost(host: string): Promise<void> {
   checkHostText(host)
   if (isIP(host) !== 0 || host === 'localhost') return
+  const { lookup } = process.getBuiltinModule('node:dns/promises')
   const { address } = await lookup(host).catch((cause) => {
     throw new SepiolaError('ENOENT', `no address is known for the name ${host}: name one of this machine (${ownAddressesText()})`, {
       cause,

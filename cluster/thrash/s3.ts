@@ -1,7 +1,6 @@
 // S3 clients that put, read, overwrite and delete objects of known hashes, each under a prefix of its own; at the end everything is listed and read back.
 import { createHash, createHmac, randomBytes } from 'node:crypto'
-import { Agent, request } from 'node:http'
-import { Agent as TlsAgent, request as tlsRequest } from 'node:https'
+import type { Agent, request } from 'node:http'
 import type { S3Access } from '../s3.ts'
 import { type Account, sleep } from './account.ts'
 import { Dice } from './random.ts'
@@ -25,8 +24,9 @@ class S3Client {
     this.#access = access
     const settings = { keepAlive: true, maxSockets: 8 }
     const isTls = access.endpoint.startsWith('https:')
-    this.#agent = isTls ? new TlsAgent({ ...settings, ...access.requestHandler?.httpsAgent }) : new Agent(settings)
-    this.#request = isTls ? tlsRequest : request
+    const protocol = isTls ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http')
+    this.#agent = new protocol.Agent({ ...settings, ...(isTls && access.requestHandler?.httpsAgent) })
+    this.#request = protocol.request
   }
   /** @param query sorted, encoded. */
   #once(method: string, path: string, query: string, body: Uint8Array): Promise<Answer> {

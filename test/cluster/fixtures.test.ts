@@ -10,7 +10,7 @@ const temporary = join(home, 'tmp')
 beforeAll(() => {
   // A copy: runners treat a linked package as the user's own code.
   for (const part of ['dist', 'package.json']) cpSync(join(root, part), join(home, 'node_modules', 'sepiola', part), { recursive: true })
-  for (const name of ['@aws-sdk', 'vitest', 'classic-level', 'pino'])
+  for (const name of ['@aws-sdk', 'vitest', 'classic-level'])
     symlinkSync(join(root, 'node_modules', name), join(home, 'node_modules', name))
   for (const name of ['vitest', 'node-test', 'jest']) {
     cpSync(join(root, 'examples', name), join(home, name), { recursive: true, filter: (path) => !path.endsWith('node_modules') })

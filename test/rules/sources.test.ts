@@ -567,7 +567,8 @@ describe('imports', () => {
           .slice(0, i.specifier.startsWith('@') ? 2 : 1)
           .join('/')
         const isBundled =
-          /^(dashboard\/(page|lab)\/|src\/(env\/node\/otlp\.ts|rgw\/|cephfs\/sftp\/))/.test(i.from) && name in manifest.devDependencies
+          /^(dashboard\/(page|lab)\/|src\/(env\/node\/(otlp|pino)\.ts|rgw\/|cephfs\/sftp\/))/.test(i.from) &&
+          name in manifest.devDependencies
         if (!declared.includes(name) && !isBundled) return [`${i.from}: ${name} is not a dependency of package.json`]
         return packages[name]?.some((prefix) => i.from.startsWith(prefix)) ? [] : [`${i.from} may not import the package ${name}`]
       })

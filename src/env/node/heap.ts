@@ -16,6 +16,12 @@ function hasKnownFlags(): boolean {
 }
 
 /**
+ * Options for a new process of this Node. What a start makes stays, so to collect meanwhile is work for nothing: from a young generation of 1 MiB V8 does
+ * it five times, and then goes through the whole heap. Unlike most flags this one leaves compiled code valid.
+ */
+export const roomToStart = (): string[] => (hasKnownFlags() ? ['--min-semi-space-size=8'] : [])
+
+/**
  * V8 goes through the whole heap whenever 64 MiB of buffers have come, four times a second under large writes, unless they count as the heap does (other
  * versions may not be able to). With `growingPercent` heap and buffers may grow by so much of what was left of them, before it does.
  */

@@ -1,7 +1,7 @@
 // One thread that hashes, as the main thread sees it. Bytes are copied into one batch while the thread works on the one before: so the more
 // there is to do, the more messages a batch has, which the thread hashes side by side. A message whose sender is slow holds up no other.
 import { setImmediate } from 'node:timers'
-import { Worker } from 'node:worker_threads'
+import type { Worker } from 'node:worker_threads'
 import { md5Wasm, SepiolaError } from '../../../base/mod.ts'
 import type { Digested, RunningDigests } from '../../types.ts'
 import { type Answer, type Batch, hashInThread, type Step } from './thread.ts'
@@ -38,6 +38,7 @@ export class Hasher {
   constructor(onIdle: () => void) {
     this.#onIdle = onIdle
     // Without what the program was told to load first, or how to read its own text.
+    const { Worker } = process.getBuiltinModule('node:worker_threads')
     const worker = new Worker(`(${hashInThread})()`, { eval: true, workerData: md5Wasm, execArgv: [], env: {} })
     this.#worker = worker
     this.ready = new Promise((resolve) => {
