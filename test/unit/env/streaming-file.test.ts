@@ -67,6 +67,18 @@ describe('the choice of the way', () => {
     expect([1, 2, 3].map((n) => choice.regionToFetch(MIB + n * BLOCK))).toEqual([undefined, MIB, undefined])
     expect([0, 0, 4 * MIB].map((offset) => choice.regionToFetch(offset))).toEqual(Array(3).fill(undefined))
   })
+
+  test.each([
+    [1, MIB],
+    [2, MIB],
+    [3, undefined],
+  ])('after %i large reads a small one has a region fetched, unless those have brought it into the cache', (large, fetched) => {
+    const choice = streaming()
+    choice.writesPast(MIB, MIB)
+    for (let i = 0; i < large; i++) choice.readsPast(MIB, MIB)
+    expect([1, 2].map(() => choice.regionToFetch(MIB))).toEqual([fetched, undefined])
+    expect(choice.readsPast(MIB, LARGE_BYTES)).toBe(false)
+  })
 })
 
 test('turns keep kinds apart, let none starve, and go on after a failure', async () => {

@@ -7,8 +7,8 @@ export const LARGE_BYTES = 512 << 10
 /** Large writes are a stream once they are so far ahead of this rate, 64 MiB a second. */
 const AHEAD_BYTES = 16 << 20
 const BYTES_PER_MS = (64 << 20) / 1000
-/** What was written past the cache is read past it so often. Whoever asks once more will ask again. */
-const COLD_READS = 2
+/** What was written past the cache comes into it with this read. Whoever asks so often will ask again. */
+const FETCHING_READ = 3
 
 const isLarge = (offset: number, length: number): boolean =>
   length >= LARGE_BYTES && offset % DIRECT_UNIT === 0 && length % DIRECT_UNIT === 0
@@ -19,8 +19,8 @@ export class CacheChoice {
   readonly #nowMs: () => number
   #aheadBytes = 0
   #lastMs = 0
-  /** By region, how many reads are still to go past the cache. */
-  #coldReads = new Uint8Array(0)
+  /** By region, how many more reads bring it into the cache; 0: it is there, or nothing is known of it. */
+  #readsLeft = new Uint8Array(0)
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs
@@ -35,21 +35,21 @@ export class CacheChoice {
     this.#lastMs = now
     const isStream = before >= AHEAD_BYTES
     const end = regionFrom(offset + length)
-    if (isStream && end > this.#coldReads.length) {
+    if (isStream && end > this.#readsLeft.length) {
       const longer = new Uint8Array(2 * end)
-      longer.set(this.#coldReads)
-      this.#coldReads = longer
+      longer.set(this.#readsLeft)
+      this.#readsLeft = longer
     }
-    this.#coldReads.fill(isStream ? COLD_READS : 0, regionFrom(offset), end)
+    this.#readsLeft.fill(isStream ? FETCHING_READ : 0, regionFrom(offset), end)
     return isStream
   }
 
   /** Asked once for each read. */
   readsPast(offset: number, length: number): boolean {
-    const left = isLarge(offset, length) ? this.#coldReads[regionFrom(offset)] : 0
+    const left = isLarge(offset, length) ? this.#readsLeft[regionFrom(offset)] : 0
     if (!left) return false
-    this.#coldReads.fill(left - 1, regionFrom(offset), regionFrom(offset + length))
-    return true
+    this.#readsLeft.fill(left - 1, regionFrom(offset), regionFrom(offset + length))
+    return left > 1
   }
 
   /**
@@ -58,9 +58,10 @@ export class CacheChoice {
    */
   regionToFetch(offset: number): number | undefined {
     const region = Math.floor(offset / LARGE_BYTES)
-    const left = this.#coldReads[region]
+    const left = this.#readsLeft[region]
     if (!left) return undefined
-    this.#coldReads[region] = left - 1
-    return left === 1 ? region * LARGE_BYTES : undefined
+    const isFirst = left === FETCHING_READ
+    this.#readsLeft[region] = isFirst ? left - 1 : 0
+    return isFirst ? undefined : region * LARGE_BYTES
   }
 }
