@@ -1,6 +1,6 @@
 // `sepiola rados bench`: the load of `rados bench`, and its summary lines.
 import { giveBack } from '../../base/mod.ts'
-import type { Clock } from '../../env/mod.ts'
+import type { Clock, Env } from '../../env/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/mod.ts'
 import type { CliIo } from '../common/io.ts'
 import { json } from '../common/text.ts'
@@ -17,7 +17,15 @@ export interface BenchOptions {
 
 const META_OBJECT = 'benchmark_last_metadata'
 const DATA_PREFIX = 'benchmark_data_'
-const objectName = (index: number): string => `${DATA_PREFIX}object${index}`
+/** Each run of writes makes objects of its own, as Ceph's does: to replace objects is other work. Earlier releases gave their runs no name. */
+const objectName = (run: string | undefined, index: number): string => `${DATA_PREFIX}${run === undefined ? '' : `${run}_`}object${index}`
+
+/** In META_OBJECT: the run that reads are of. */
+interface LastRun {
+  readonly run?: string
+  readonly objectBytes: number
+  readonly objects: number
+}
 
 interface Sample {
   readonly latencies: number[]
@@ -90,7 +98,12 @@ function print(cli: CliIo, kind: 'writes' | 'reads', size: number, { latencies, 
   else json(cli, Object.fromEntries(rows.map(([name, value]) => [name.replace(/:$/, ''), Number(value)])))
 }
 
-export async function runBench(io: IoCtx, options: BenchOptions, clock: Clock, cli: CliIo): Promise<number> {
+export async function runBench(
+  io: IoCtx,
+  options: BenchOptions,
+  { clock, random }: Pick<Env, 'clock' | 'random'>,
+  cli: CliIo,
+): Promise<number> {
   const { mode, blockBytes, inFlight, maxObjects } = options
   if (mode === 'write') {
     if (cli.format === 'plain') {
@@ -100,18 +113,20 @@ export async function runBench(io: IoCtx, options: BenchOptions, clock: Clock, c
     }
     const payload = new Uint8Array(blockBytes)
     for (let i = 0; i < blockBytes; i++) payload[i] = (i * 131 + (i >> 8)) & 255
+    const run = Buffer.from(random.bytes(6)).toString('hex')
     let written = 0
     const sample = await load(clock, options, cli.signal, () =>
-      maxObjects > 0 && written >= maxObjects ? undefined : io.writeFull(objectName(written++), payload),
+      maxObjects > 0 && written >= maxObjects ? undefined : io.writeFull(objectName(run, written++), payload),
     )
     print(cli, 'writes', blockBytes, sample)
+    const last: LastRun = { run, objectBytes: blockBytes, objects: written }
     if (options.cleanup) await benchCleanup(io)
-    else await io.writeFull(META_OBJECT, new TextEncoder().encode(JSON.stringify({ objectBytes: blockBytes, objects: written })))
+    else await io.writeFull(META_OBJECT, new TextEncoder().encode(JSON.stringify(last)))
     return 0
   }
-  let meta: { objectBytes: number; objects: number }
+  let meta: LastRun
   try {
-    meta = JSON.parse(new TextDecoder().decode(await io.read(META_OBJECT))) as typeof meta
+    meta = JSON.parse(new TextDecoder().decode(await io.read(META_OBJECT))) as LastRun
   } catch (cause) {
     throw new RadosError('ENOENT', "there is nothing to read: run 'bench SECONDS write --no-cleanup' first", { cause })
   }
@@ -126,7 +141,7 @@ export async function runBench(io: IoCtx, options: BenchOptions, clock: Clock, c
   }
   const sample = await load(clock, options, cli.signal, () => {
     const at = nextIndex()
-    return at < meta.objects ? io.read(objectName(at), { offset: 0, length: meta.objectBytes }).then(giveBack) : undefined
+    return at < meta.objects ? io.read(objectName(meta.run, at), { offset: 0, length: meta.objectBytes }).then(giveBack) : undefined
   })
   print(cli, 'reads', meta.objectBytes, sample)
   return 0

@@ -102,7 +102,7 @@ export async function runRados(argv: readonly string[], cli: CliIo, connect: Con
   const snap =
     values.snap === undefined ? wholeNumber('--snapid', values.snapid, 0, 0, Number.MAX_SAFE_INTEGER) : opened.snapLookup(values.snap)
   const io = opened.withSnap(snap).withLocatorKey(values['object-locator'] ?? '')
-  if (bench) return runBench(io, bench as Parameters<typeof runBench>[1], rados.env.clock, cli)
+  if (bench) return runBench(io, bench as Parameters<typeof runBench>[1], rados.env, cli)
   if (verb === 'cleanup') {
     cli.out(`Removed ${await benchCleanup(io, values.prefix)} objects\n`)
     return 0
