@@ -41,8 +41,6 @@ const ACK_AFTER_MESSAGES = 256
 const ACK_AFTER_BYTES = 1 << 20
 /** Frames in a row that end their connection with nothing new received before them: the peer or the path is broken for good. */
 const BAD_FRAMES_MAX = 3
-/** Acknowledged frames that a queue may hold on to before it is made anew. */
-const ACKED_MAX = 1024
 const ACK = [outFrame(FrameType.ack, 0, EMPTY_BYTES)]
 const BYE = [outFrame(FrameType.bye, 0, EMPTY_BYTES)]
 const LAST_WORD = [outFrame(FrameType.bye, 0, pb.MsgrBye.encode({ processEnds: true }))]
@@ -330,7 +328,8 @@ export class SessionImpl implements Session {
       if (acked > seq) break
       this.#outBytes -= message.header.byteLength + message.dataBytes
     }
-    if (from === frames.length || from >= ACKED_MAX) {
+    // Soon, for a frame holds on to the buffer that its data was received in; and seldom enough for a long queue.
+    if (2 * from >= frames.length) {
       this.#unacked = frames.slice(from)
       from = 0
     }
