@@ -8,6 +8,7 @@ import {
   createNodeEnv,
   createPinoLogger,
   keepCodeInPauses,
+  keepObjectsYoung,
   receiveSignals,
   removeTreeAtEnd,
   shrinkAtRest,
@@ -162,6 +163,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     setTimeout(() => {
       countBuffers(HEAP_GROWING_PERCENT)
       keepCodeInPauses()
+      keepObjectsYoung()
     }, STARTED_AFTER_MS)
     shrinkAtRest()
   } catch (error) {

@@ -32,6 +32,14 @@ export function countBuffers(growingPercent?: number): void {
   if (growingPercent !== undefined) setFlagsFromString(`--heap-growing-percent=${growingPercent}`)
 }
 
+/**
+ * For a daemon, nearly all of whose objects end with their operation. V8 makes those of a place in the code old from their birth once it has seen most of
+ * them outlive a collection, as in a burst, and seldom takes that back. Dead ones then keep what they point to alive: twice as much grows old.
+ */
+export function keepObjectsYoung(): void {
+  if (hasKnownFlags()) setFlagsFromString('--no-allocation-site-pretenuring')
+}
+
 /** V8's "memory reducer" makes its first collection 8 s after the start at the earliest. */
 const REDUCER_IDLE_S = 7
 
