@@ -4,11 +4,12 @@
 import { assert, type Chunks, type Later, SepiolaError, whenThere } from '../../base/mod.ts'
 import { numbersOf, type Run } from './allocator.ts'
 import { blocksOf, splitBlocks } from './checksum.ts'
+import type { DeferredBlock } from './deferred.ts'
 import { blockBytes, shardBlocks } from './layout.ts'
 import { type Onode, reserveMap } from './onode.ts'
 import { endOfRuns, loggedSpan, padded, placedSpan, type Span, zeroBlock as zeros } from './span.ts'
 import type { Staged } from './staged.ts'
-import { DamagedBlock, type DeferredBlock, type StoreState } from './state.ts'
+import { DamagedBlock, type StoreState } from './state.ts'
 
 interface Placed {
   readonly runs: readonly Run[]

@@ -4,11 +4,12 @@
 import { pb } from '../../../proto/mod.ts'
 import type { Env, Kv, KvOp, TimerHandle } from '../../env/mod.ts'
 import { numbersOf } from './allocator.ts'
+import type { BlocksByNumber, DeferredBlock } from './deferred.ts'
 import { type BinaryKey, checkpointKey, fromKeyBytes, keyBytes, statsKey } from './keys.ts'
 import type { KeyRange, Pending } from './kv-view.ts'
 import type { Cut, Log } from './log.ts'
 import { seal } from './seal.ts'
-import { type DeferredBlock, encodeTotals, type StoreState } from './state.ts'
+import { encodeTotals, type StoreState } from './state.ts'
 
 /** Freed blocks waiting for a checkpoint: beyond this many, one is made for their sake. */
 const maxFreedBlocks = 16_384
@@ -35,7 +36,7 @@ export async function deleteRanges(kv: Kv, ranges: readonly KeyRange[]): Promise
 }
 
 /** Blocks that follow one another in the file go out in one write. */
-export function blockRuns(blocks: ReadonlyMap<number, DeferredBlock>): { start: number; chunks: Uint8Array[] }[] {
+export function blockRuns(blocks: BlocksByNumber): { start: number; chunks: Uint8Array[] }[] {
   const runs: { start: number; chunks: Uint8Array[] }[] = []
   for (const number of Uint32Array.from(blocks.keys()).sort()) {
     const { bytes } = blocks.get(number) as DeferredBlock
@@ -76,6 +77,7 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   await view.kv.batch(ops, { sync: true })
   view.stored()
   state.closed = undefined
+  blocks.release()
   for (const block of freed) allocator.free(block, 1)
   await deleteRanges(view.kv, ranges)
 }

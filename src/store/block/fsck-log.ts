@@ -2,6 +2,7 @@
 import { SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Disk } from '../../env/mod.ts'
 import { rangesOfCheckpoint } from './checkpoint.ts'
+import type { BlocksByNumber } from './deferred.ts'
 import { readCheckpoint, type StoreFiles } from './files.ts'
 import { damagedLog, type Sequence } from './frame.ts'
 import { statsKey } from './keys.ts'
@@ -10,12 +11,12 @@ import { defaultTunables } from './layout.ts'
 import { loadState } from './load.ts'
 import { checkpointReplayed } from './mount.ts'
 import { readLog, replay } from './replay.ts'
-import { type DeferredBlock, encodeTotals } from './state.ts'
+import { encodeTotals } from './state.ts'
 import { applyOldLog, oldLogName, readOldLog } from './upgrade/old-log.ts'
 
 export interface LaidOver {
   readonly view: KvView
-  readonly blocks: ReadonlyMap<number, DeferredBlock>
+  readonly blocks: BlocksByNumber
   /** Of keys that count as gone. */
   readonly ranges: readonly KeyRange[]
   /** That the next mount replays. */

@@ -1,5 +1,6 @@
 // The KV store as queued transactions have made it: what has changed since the last checkpoint lies over it in memory. Values are sealed
 // (seal.ts) in the KV store alone.
+import { toStay } from '../../base/mod.ts'
 import type { Kv } from '../../env/mod.ts'
 import { SortedMap } from '../sorted-map.ts'
 import { afterPrefix, type BinaryKey, compareKeys, fromKeyBytes, keyBytes } from './keys.ts'
@@ -47,7 +48,7 @@ export class KvView {
 
   /** Makes a change visible. */
   put(key: BinaryKey, value: Uint8Array | undefined): void {
-    this.#pending.set(key, { key, value, generation: this.#generation })
+    this.#pending.set(key, { key, value: value && toStay(value), generation: this.#generation })
   }
 
   /** All that lies over the KV store now, in order, for a checkpoint. One at a time. */

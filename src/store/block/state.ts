@@ -1,12 +1,13 @@
 // The state of a mounted block store, which its parts share: space, collections, totals, and what has changed since the last checkpoint.
 
 import { pb } from '../../../proto/mod.ts'
-import { type Chunks, giveBack, hashPieces, type Later, type Logger, markSole, noteSums } from '../../base/mod.ts'
+import { allocateBytes, type Chunks, giveBack, hashPieces, type Later, type Logger, markSole, noteSums } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type Allocator, largeBlocks, type Run } from './allocator.ts'
 import type { BlockFile } from './block-file.ts'
 import { OnodeCache } from './cache.ts'
 import { blocksOf } from './checksum.ts'
+import { type DeferredBlock, DeferredBlocks } from './deferred.ts'
 import type { BinaryKey } from './keys.ts'
 import type { KeyRange, KvView } from './kv-view.ts'
 import { blockBytes, type StoreTunables } from './layout.ts'
@@ -21,21 +22,19 @@ export interface StoreTotals {
 }
 export const encodeTotals = (totals: StoreTotals): Uint8Array => pb.StoreStats.encode(totals)
 
-/** A block that is in the log, and not yet in its place. */
-export interface DeferredBlock {
-  readonly bytes: Uint8Array
-  readonly checksum: number
-}
-
 /** What the transactions between two checkpoints have done, beside their records (kv-view.ts, cache.ts). */
 export class Generation {
-  readonly blocks = new Map<number, DeferredBlock>()
+  readonly blocks: DeferredBlocks
   /** Blocks that no object maps any more. Until the checkpoint a replay may need them. */
   freed: number[] = []
   /** Of keys that go: none within is used again. */
   readonly ranges: KeyRange[] = []
   /** Of its records in memory, roughly. */
   bytes = 0
+
+  constructor(before?: Generation) {
+    this.blocks = new DeferredBlocks(before?.blocks)
+  }
 }
 
 /** `at`: blocks from where reading began. */
@@ -91,14 +90,14 @@ export class StoreState {
 
   closeGeneration(): Generation {
     this.closed = this.open
-    this.open = new Generation()
+    this.open = new Generation(this.closed)
     return this.closed
   }
   /** Blocks that checkpoints are going to make free. */
   get freedBlocks(): number {
     return this.open.freed.length + (this.closed?.freed.length ?? 0)
   }
-  deferred(block: number): DeferredBlock | undefined {
+  #deferred(block: number): DeferredBlock | undefined {
     return this.open.blocks.get(block) ?? this.closed?.blocks.get(block)
   }
 
@@ -126,18 +125,17 @@ export class StoreState {
   readBlocks(onode: Onode, first: number, count: number, what: () => string): Later<Uint8Array> {
     const runs: PlacedRun[] = []
     let out: Uint8Array | undefined
-    const whole = (): Uint8Array => (out ??= markSole(new Uint8Array(count * blockBytes)))
+    const whole = (): Uint8Array => (out ??= markSole(count === 1 ? allocateBytes(blockBytes).fill(0) : new Uint8Array(count * blockBytes)))
     for (let i = 0; i < count; i++) {
       const block = first + i < onode.mapped ? (onode.map[first + i] as number) : 0
       if (block === 0) {
         whole()
         continue
       }
-      const pending = this.deferred(block)
+      const pending = this.#deferred(block)
       if (pending) {
         // Written in part over a damaged block.
         if (pending.checksum !== onode.checksums[first + i]) throw mismatch(what(), first + i, block)
-        if (count === 1) return pending.bytes
         whole().set(pending.bytes, i * blockBytes)
         continue
       }

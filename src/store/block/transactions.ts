@@ -186,7 +186,7 @@ export class Transactions {
       this.#unsyncedBytes -= queued.bytes
       this.#onProgress?.()
       this.#onProgress = undefined
-      // Blocks that go through the log are read from the caller's memory until they are in their place.
+      // Blocks that go through the log are read from the caller's memory until they are worked out.
       if (!error && logged === 0) queued.letGo?.()
       queued.settled(error)
     }

@@ -39,6 +39,12 @@ const bugs: readonly Mutant[] = [
   ),
   inLives('a checkpoint does not sync the blocks', at('checkpoint'), 'if (runs.length > 0) await file.sync()', ''),
   inLives('a checkpoint writes over blocks before the log has why', at('checkpoint'), '  await cut.durable\n', ''),
+  inLives(
+    'the memory of logged blocks is used again before they are in their places',
+    at('checkpoint'),
+    '  const runs = blockRuns(blocks)\n',
+    '  const runs = blockRuns(blocks)\n  blocks.release()\n',
+  ),
   inLives('a checkpoint leaves out what waits', at('checkpoint'), 'if (this.#log.isNeeded) this.#applyAll()', ''),
   inLives(
     'a frame is synced before the data that it has placed is written',

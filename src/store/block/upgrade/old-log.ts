@@ -3,12 +3,12 @@
 import { SepiolaError, xxh32 } from '../../../base/mod.ts'
 import type { Disk } from '../../../env/mod.ts'
 import { blockRuns, checkpointOp, deleteRanges, kvOp } from '../checkpoint.ts'
+import type { DeferredBlock } from '../deferred.ts'
 import type { StoreFiles } from '../files.ts'
 import { type Frame, findFrames, type Sequence, sequenceOf } from '../frame.ts'
 import { type BinaryKey, fromKeyBytes } from '../keys.ts'
 import type { KeyRange } from '../kv-view.ts'
 import { blockBytes } from '../layout.ts'
-import type { DeferredBlock } from '../state.ts'
 
 export const oldLogName = 'log'
 const version = 2

@@ -1,0 +1,75 @@
+// Blocks that are in the log and not yet in their places. They wait for the checkpoint as copies, in memory that is used again after it. Their
+// callers' buffers would grow old meanwhile, and only a collection of the whole heap frees those: one every few seconds under small writes.
+import { blockBytes } from './layout.ts'
+
+export interface DeferredBlock {
+  readonly bytes: Uint8Array
+  readonly checksum: number
+}
+/** By the number of the block. */
+export interface BlocksByNumber {
+  get(number: number): DeferredBlock | undefined
+  keys(): Iterable<number>
+}
+
+const pageBlocks = 32
+
+class Page {
+  readonly bytes = new Uint8Array(pageBlocks * blockBytes)
+  readonly checksums = new Uint32Array(pageBlocks)
+}
+
+/** Those of one generation. */
+export class DeferredBlocks implements BlocksByNumber {
+  /** Block number -> its place in the pages. */
+  readonly #places = new Map<number, number>()
+  readonly #pages: Page[] = []
+  readonly #spare: Page[]
+  #taken = 0
+
+  /** @param before the generation whose spare memory it shares. */
+  constructor(before?: DeferredBlocks) {
+    this.#spare = before ? before.#spare : []
+  }
+
+  get size(): number {
+    return this.#places.size
+  }
+  has(number: number): boolean {
+    return this.#places.has(number)
+  }
+  keys(): Iterable<number> {
+    return this.#places.keys()
+  }
+  /** Its bytes hold until the next `set` or `release`. */
+  get(number: number): DeferredBlock | undefined {
+    const place = this.#places.get(number)
+    if (place === undefined) return undefined
+    const { bytes, checksums } = this.#pages[Math.floor(place / pageBlocks)] as Page
+    const at = place % pageBlocks
+    return { bytes: bytes.subarray(at * blockBytes, (at + 1) * blockBytes), checksum: checksums[at] as number }
+  }
+
+  set(number: number, { bytes, checksum }: DeferredBlock): void {
+    let place = this.#places.get(number)
+    if (place === undefined) {
+      place = this.#taken++
+      this.#places.set(number, place)
+      if (place % pageBlocks === 0) this.#pages.push(this.#spare.pop() ?? new Page())
+    }
+    const page = this.#pages[Math.floor(place / pageBlocks)] as Page
+    page.bytes.set(bytes, (place % pageBlocks) * blockBytes)
+    page.checksums[place % pageBlocks] = checksum
+  }
+  delete(number: number): void {
+    this.#places.delete(number)
+  }
+
+  /** All are in their places. What stays spare follows the load: no more than twice what this generation took. */
+  release(): void {
+    this.#spare.length = Math.min(this.#spare.length, this.#pages.length)
+    for (const page of this.#pages.splice(0)) this.#spare.push(page)
+    this.#places.clear()
+    this.#taken = 0
+  }
+}
