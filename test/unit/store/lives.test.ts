@@ -85,8 +85,11 @@ async function work(env: Env, store: ObjectStore, d: Dice, sent: Sent[], look: (
   await Promise.all(pending)
 }
 
-/** Its checkpoints and large writes take long: the log comes round meanwhile, and frames are ready before their data. */
-function sluggish(env: Env): Env {
+/**
+ * Its checkpoints and large writes take long: the log comes round meanwhile, and frames are ready before their data.
+ * @param isPlacingSlowly so do the writes of logged blocks to their places, whose memory is read only then.
+ */
+function sluggish(env: Env, isPlacingSlowly: boolean): Env {
   const pause = (): Promise<void> => new Promise((resolve) => void env.timers.after(30, resolve))
   const openKv: Env['kv']['open'] = async (...args) => {
     const kv = await env.kv.open(...args)
@@ -96,8 +99,8 @@ function sluggish(env: Env): Env {
   const open: Env['disk']['open'] = async (...args) => {
     const file = await env.disk.open(...args)
     const write = file.write.bind(file)
-    const slowly: typeof write = (at, chunks) =>
-      (chunks[0]?.length ?? 0) > 4 * BLOCK ? pause().then(() => write(at, chunks)) : write(at, chunks)
+    const isSlow = (firstBytes = 0): boolean => firstBytes > 4 * BLOCK || (isPlacingSlowly && firstBytes === BLOCK)
+    const slowly: typeof write = (at, chunks) => (isSlow(chunks[0]?.length) ? pause().then(() => write(at, chunks)) : write(at, chunks))
     return Object.assign(file, { write: slowly })
   }
   return { ...env, kv: { open: openKv }, disk: { ...env.disk, open } }
@@ -141,7 +144,7 @@ async function run(seed: number): Promise<void> {
     if (life < LIVES) world.machine('osd').crashAt(1 + d.below(d.below(3) === 0 ? 8 : 90), kill)
     const live = async (): Promise<void> => {
       expect((await fsckBlockStore(env, path)).errors).toEqual([])
-      const store = await openBlockStore(seed % 5 < 2 ? sluggish(env) : env, path, { tunables })
+      const store = await openBlockStore(seed % 5 < 2 ? sluggish(env, seed % 5 === 0) : env, path, { tunables })
       expect(store.flaws).toEqual([])
       const found = JSON.stringify(await dumpStore(store))
       const { states, acknowledged } = statesOf(model, sent, isSmall)
