@@ -116,7 +116,8 @@ describe('a cluster of processes', () => {
   test('any one monitor may die; a minority refuses', async () => {
     const leader = await cluster.leader()
     await cluster.ok('cluster', 'kill', leader)
-    expect(await cluster.ok('health', 'detail')).toMatch(/MON_DOWN/)
+    // The others answer as before until they have noticed.
+    await expect.poll(() => cluster.ok('health', 'detail'), { timeout: 30_000 }).toMatch(/MON_DOWN/)
     const others = ['mon.a', 'mon.b', 'mon.c'].filter((m) => m !== leader)
     await cluster.ok('cluster', 'kill', others[0] as string)
     const refused = await sepiola(['status', '--dir', cluster.dir], { timeoutMs: 4000 })
