@@ -8,10 +8,10 @@ import {
   createNodeEnv,
   createPinoLogger,
   keepCodeInPauses,
-  keepObjectsYoung,
   receiveSignals,
   removeTreeAtEnd,
   shrinkAtRest,
+  tuneYoungGeneration,
 } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { replaceFile } from '../directory/files.ts'
@@ -163,7 +163,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     setTimeout(() => {
       countBuffers(HEAP_GROWING_PERCENT)
       keepCodeInPauses()
-      keepObjectsYoung()
+      tuneYoungGeneration()
     }, STARTED_AFTER_MS)
     shrinkAtRest()
   } catch (error) {

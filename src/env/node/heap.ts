@@ -35,9 +35,12 @@ export function countBuffers(growingPercent?: number): void {
 /**
  * For a daemon, nearly all of whose objects end with their operation. V8 makes those of a place in the code old from their birth once it has seen most of
  * them outlive a collection, as in a burst, and seldom takes that back. Dead ones then keep what they point to alive: twice as much grows old.
+ * So little is alive among the young that threads cost more to wake than they help to collect.
  */
-export function keepObjectsYoung(): void {
-  if (hasKnownFlags()) setFlagsFromString('--no-allocation-site-pretenuring')
+export function tuneYoungGeneration(): void {
+  if (!hasKnownFlags()) return
+  setFlagsFromString('--no-allocation-site-pretenuring')
+  setFlagsFromString('--no-parallel-scavenge')
 }
 
 /** V8's "memory reducer" makes its first collection 8 s after the start at the earliest. */

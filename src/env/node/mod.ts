@@ -11,7 +11,7 @@ export {
   syncFolderSync,
   syncOpenFile,
 } from './files.ts'
-export { countBuffers, keepCodeInPauses, keepCompiledCode, keepObjectsYoung, roomToStart, shrinkAtRest } from './heap.ts'
+export { countBuffers, keepCodeInPauses, keepCompiledCode, roomToStart, shrinkAtRest, tuneYoungGeneration } from './heap.ts'
 export { createPinoLogger } from './logger.ts'
 export { signalIn, startInBackground, statusOf } from './process/background.ts'
 export { type CommandOptions, runCommand } from './process/command.ts'
