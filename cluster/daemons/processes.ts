@@ -24,7 +24,7 @@ const KEPT_MEMORY = { MALLOC_MMAP_THRESHOLD_: String(8 << 20), MALLOC_TRIM_THRES
 /** For glibc, too: each thread would have its own memory, and keep what it once needed. */
 const FEW_ARENAS = { MALLOC_ARENA_MAX: '2' }
 /**
- * V8 would let its young generation grow with the machine's memory. With half of this an OSD under small writes takes 12 MiB less, and collects for twice as long.
+ * V8 would let its young generation grow with the machine's memory. With half of this an OSD under small writes takes 12 MiB less, and collects twice as often.
  * Node's own option: those that V8 alone knows come and go, and Node does not start with one it does not know.
  */
 const OSD_NODE_OPTIONS = ['--max-semi-space-size=16']
