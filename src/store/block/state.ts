@@ -1,7 +1,7 @@
 // The state of a mounted block store, which its parts share: space, collections, totals, and what has changed since the last checkpoint.
 
 import { pb } from '../../../proto/mod.ts'
-import { allocateBytes, type Chunks, giveBack, hashPieces, type Later, type Logger, markSole, noteSums } from '../../base/mod.ts'
+import { type Chunks, giveBack, hashPieces, type Later, type Logger, markSole, noteSums } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type Allocator, largeBlocks, type Run } from './allocator.ts'
 import type { BlockFile } from './block-file.ts'
@@ -125,7 +125,7 @@ export class StoreState {
   readBlocks(onode: Onode, first: number, count: number, what: () => string): Later<Uint8Array> {
     const runs: PlacedRun[] = []
     let out: Uint8Array | undefined
-    const whole = (): Uint8Array => (out ??= markSole(count === 1 ? allocateBytes(blockBytes).fill(0) : new Uint8Array(count * blockBytes)))
+    const whole = (): Uint8Array => (out ??= markSole(new Uint8Array(count * blockBytes)))
     for (let i = 0; i < count; i++) {
       const block = first + i < onode.mapped ? (onode.map[first + i] as number) : 0
       if (block === 0) {
