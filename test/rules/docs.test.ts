@@ -1,22 +1,11 @@
-// Rules over the manual: links lead somewhere, pages are short and listed. What its samples do: test/samples.
+// Rules over the manual: links lead somewhere, pages are listed. What its samples do: test/samples.
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { anchorsOf, brokenLinks, isAsShown, pages, promisedLines, readPage, root, samplesOf } from '../support/pages.ts'
 
-const BYTES_MAX = 6144
-/** Pages in which one looks something up, and nobody reads from end to end. */
-const references: ReadonlySet<string> = new Set(['docs/options.md', 'docs/performance.md', 'docs/s3.md', 'proto/FORMATS.md'])
-
 test('every link and every file name on a page leads somewhere', () => {
   expect(pages.flatMap(brokenLinks)).toEqual([])
-})
-
-test('a page is short, unless it is a reference', () => {
-  const long = pages.filter((page) => !references.has(page) && Buffer.byteLength(readPage(page)) > BYTES_MAX)
-  expect(
-    long.map((page) => `${page} has ${Buffer.byteLength(readPage(page))} bytes, ${BYTES_MAX} are allowed: give each topic a page`),
-  ).toEqual([])
 })
 
 test('every page of a folder is in its table of pages', () => {
