@@ -1,6 +1,7 @@
 // Makes a monitor's data directory (mkfs), and opens it at every start.
 import { pb } from '../../proto/mod.ts'
 import { assert, fromUtf8, type Logger, type Options, SepiolaError, utf8 } from '../base/mod.ts'
+import { shellWord } from '../base/shell-word.ts'
 import type { Env } from '../env/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseKeyring } from '../msg/mod.ts'
 import { newSeat } from './core/cluster/membership.ts'
@@ -118,7 +119,7 @@ export async function openMonitorStore(
   if (!(await env.disk.stat(dataDir))) throw new SepiolaError('ENOENT', `there is no monitor in ${dataDir}`)
   const store = await MonStore.open(env, storePath(dataDir), onFatal).catch((error) => {
     if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
-    const way = `'sepiola objectstore fsck ${dataDir} --repair' lets it go on with what is left and what other monitors know`
+    const way = `'sepiola objectstore fsck ${shellWord(dataDir)} --repair' lets it go on with what is left and what other monitors know`
     throw new SepiolaError('EIO', `${error.message}; ${way}`, { cause: error, retriable: false })
   })
   try {

@@ -1,11 +1,12 @@
 // Settings of an image and its users: image-meta, feature, lock, status, object-map.
+import { commandWord } from '../../env/node/mod.ts'
 import { type IoCtx, isCode, RadosError } from '../../librados/mod.ts'
 import { Image } from '../../rbd/mod.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { json, table, withProgress } from '../common/text.ts'
 import { watchObject } from '../common/watch-object.ts'
 import { withImage } from './images.ts'
-import { featureList, imageSpec, openIo, parse } from './spec.ts'
+import { featureList, imageSpec, openIo, parse, specText } from './spec.ts'
 import { usages } from './usage.ts'
 
 type Values = Parameters<typeof imageSpec>[0]
@@ -122,9 +123,13 @@ export async function lockAdd(argv: readonly string[], _io: CliIo, connect: Conn
     else await pool.lockShared(oid, 'rbd_lock', { cookie, tag: values.shared })
   } catch (error) {
     if (!isCode(error, 'EBUSY') && !isCode(error, 'EEXIST')) throw error
-    throw new RadosError('EBUSY', `image ${spec.image} is locked already: 'sepiola rbd lock ls ${spec.image}' shows by whom`, {
-      cause: error,
-    })
+    throw new RadosError(
+      'EBUSY',
+      `image ${spec.image} is locked already: 'sepiola rbd lock ls ${commandWord(specText(spec))}' shows by whom`,
+      {
+        cause: error,
+      },
+    )
   }
   return 0
 }

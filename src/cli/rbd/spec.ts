@@ -1,4 +1,5 @@
 // Image and snapshot specs, sizes and the flags that most commands take.
+import { commandWord } from '../../env/node/mod.ts'
 import { type IoCtx, isCode, type Rados, RadosError } from '../../librados/mod.ts'
 import { type FeatureName, parseFeature } from '../../rbd/mod.ts'
 import { parseFlags } from '../common/globals.ts'
@@ -96,7 +97,9 @@ export const openIo = async (rados: Rados, { pool, namespace }: { pool: string; 
     return await rados.openPool(pool, { namespace })
   } catch (error) {
     if (!isCode(error, 'ENOENT')) throw error
-    throw new RadosError('ENOENT', `pool '${pool}' does not exist: make it with 'sepiola osd pool create ${pool}'`, { cause: error })
+    throw new RadosError('ENOENT', `pool '${pool}' does not exist: make it with 'sepiola osd pool create ${commandWord(pool)}'`, {
+      cause: error,
+    })
   }
 }
 export const specText = ({ pool, namespace, image, snap }: Spec): string =>

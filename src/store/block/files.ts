@@ -1,6 +1,7 @@
 // Opens the files of a block store, and reads the records that say which store it is and where it stands.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
+import { shellWord } from '../../base/shell-word.ts'
 import type { DiskFile, Env, Kv, KvOpenOptions } from '../../env/mod.ts'
 import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
 import { files } from './layout.ts'
@@ -35,7 +36,7 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
     let lost = ''
     const kv = await env.kv.open(`${path}/${files.kv}`, options ?? { onDamage: (what) => (lost = what) })
     undo.push(() => kv.close())
-    const way = `'sepiola objectstore fsck ${path} --repair' lets it go on with what is left and what other OSDs have`
+    const way = `'sepiola objectstore fsck ${shellWord(path)} --repair' lets it go on with what is left and what other OSDs have`
     if (lost) throw new SepiolaError('EIO', `${lost}: ${way}`)
     const uuid = await readSealed(kv, uuidKey)
     if (!Buffer.from(uuid).equals(superblock.uuid)) throw new SepiolaError('EIO', 'block file and KV store belong to different stores')
