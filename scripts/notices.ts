@@ -3,14 +3,34 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Metafile } from 'esbuild'
 
+/** Its WebAssembly is part of a generated source, so the bundler does not see the package (scripts/gen-wasm.ts). */
+const XXHASH = 'node_modules/xxhash-wasm'
+
+interface Manifest {
+  readonly name: string
+  readonly version: string
+  readonly license?: string
+  readonly licenses?: readonly { readonly type: string }[]
+  readonly author?: string | { readonly name: string }
+}
+
+/** The licence text for a package that declares the MIT licence and ships no licence file. @throws for any other licence. */
+function declaredLicence({ name, license, author }: Manifest): string {
+  if (license !== 'MIT' || !author) throw new Error(`${name} is bundled but has no licence file: add its licence text to the notices`)
+  const mitLicence = readFileSync(join(XXHASH, 'LICENSE.md'), 'utf8')
+  const terms = mitLicence.slice(mitLicence.indexOf('Permission is hereby granted')).trim()
+  return `Copyright (c) ${typeof author === 'string' ? author : author.name}\n\n${terms}`
+}
+
 function noticeOf(folder: string): string {
-  const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Record<string, string>
+  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest
   const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice)/i.test(file))
-  return [`==== ${name} ${version} (${license})`, ...files.map((file) => readFileSync(join(folder, file), 'utf8').trim())].join('\n\n')
+  const texts = files.length > 0 ? files.map((file) => readFileSync(join(folder, file), 'utf8').trim()) : [declaredLicence(manifest)]
+  return [`==== ${manifest.name} ${manifest.version} (${manifest.license ?? manifest.licenses?.[0]?.type})`, ...texts].join('\n\n')
 }
 
 export function noticesOf(bundles: readonly Metafile[]): string {
   const sources = bundles.flatMap(({ inputs }) => Object.keys(inputs))
   const folders = new Set(sources.flatMap((source) => /^[^:]*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source)?.[0] ?? []))
-  return `${[...folders].sort().map(noticeOf).join('\n\n')}\n`
+  return `${[...folders.add(XXHASH)].sort().map(noticeOf).join('\n\n')}\n`
 }

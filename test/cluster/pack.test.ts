@@ -44,6 +44,14 @@ test('it is small, and no install script compiles', () => {
   expect(Object.keys(packages).filter((name) => packages[name]?.hasInstallScript && !harmless.includes(name))).toEqual([])
 })
 
+test('every bundled library has its licence text in the notices', () => {
+  const notices = readFileSync(join(app, 'node_modules/sepiola/dist/NOTICES.txt'), 'utf8')
+    .split(/^==== /m)
+    .slice(1)
+  expect(notices.map((notice) => notice.split(' ')[0])).toEqual(expect.arrayContaining(['xxhash-wasm', '@nodable/entities']))
+  expect(notices.filter((notice) => notice.length < 500 || /^.*\(undefined\)/.test(notice))).toEqual([])
+})
+
 test('npx sepiola up reaches HEALTH_OK, serves its page and SFTP, and down ends it', async () => {
   const common = ['--dir', join(dir, 'data')]
   const out = await must('npx', ['sepiola', 'up', ...common, '--mons', '1', '--detach', '--port-base', '0', '--s3-port', '0'], app)
