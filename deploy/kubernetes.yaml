@@ -39,6 +39,8 @@ spec:
   replicas: 1
   # After a stop of all, none is ready without another.
   podManagementPolicy: Parallel
+  # Rolling updates ignore the disruption budget, and would restart a monitor of each StatefulSet concurrently.
+  updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app: sepiola, machine: first }
   template:
@@ -111,6 +113,8 @@ spec:
   replicas: 2
   # After a stop of all, none is ready without another.
   podManagementPolicy: Parallel
+  # Rolling updates ignore the disruption budget, and would restart a monitor of each StatefulSet concurrently.
+  updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app: sepiola, machine: more }
   template:

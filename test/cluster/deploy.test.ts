@@ -3,7 +3,7 @@
 import { chmodSync, chownSync, copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Host, Network, whyNoHosts } from '../support/hosts.ts'
 import { isLong } from '../support/length.ts'
 import { root, run } from '../support/program.ts'
@@ -43,13 +43,20 @@ async function composeContainers(): Promise<Container[]> {
 interface Manifest {
   readonly kind: string
   readonly metadata: { name: string }
-  readonly spec: { replicas: number; serviceName: string; template: { spec: { containers: [{ args: string[] }] } } }
+  readonly spec: {
+    replicas: number
+    serviceName: string
+    updateStrategy?: object
+    template: { spec: { containers: [{ args: string[] }] } }
+  }
 }
-async function pods(): Promise<Container[]> {
+async function statefulSets(): Promise<Manifest[]> {
   const script = 'import json, sys, yaml; print(json.dumps(list(yaml.safe_load_all(open(sys.argv[1])))))'
   const manifests = JSON.parse(await must(join(dirname(validator as string), 'python'), ['-c', script, MANIFESTS])) as Manifest[]
-  return manifests
-    .filter(({ kind }) => kind === 'StatefulSet')
+  return manifests.filter(({ kind }) => kind === 'StatefulSet')
+}
+async function pods(): Promise<Container[]> {
+  return (await statefulSets())
     .flatMap(({ metadata, spec }) => Array.from({ length: spec.replicas }, (_, n) => ({ hostname: `${metadata.name}-${n}`, spec })))
     .map(({ hostname, spec }) => ({
       hostname,
@@ -63,6 +70,9 @@ test.skipIf(!compose)('compose takes its file, in which one container makes the 
 })
 test.skipIf(!validator)("the manifests fit Kubernetes' schemas, without any unknown field", async () => {
   expect((await must(validator as string, ['--strict', MANIFESTS])).match(/ passed for resource /gm)).toHaveLength(5)
+})
+test.skipIf(!validator)('a new image restarts no pod by itself, so the monitors keep their majority', async () => {
+  expect((await statefulSets()).map(({ spec }) => spec.updateStrategy)).toEqual([{ type: 'OnDelete' }, { type: 'OnDelete' }])
 })
 
 describe.skipIf(!isLong || whyNot)('the containers, on hosts of namespaces (npm run test:long)', () => {
@@ -130,7 +140,7 @@ describe.skipIf(!isLong || whyNot)('the containers, on hosts of namespaces (npm 
       }
       try {
         await start(0)
-        await vi.waitFor(() => expect(readFileSync(join(volumes, 'join/token'), 'utf8')).toMatch(/^sepiola1-/))
+        await expect.poll(() => readFileSync(join(volumes, 'join/token'), 'utf8')).toMatch(/^sepiola1-/)
         await Promise.all([start(1), start(2)])
         const endpoints = containers.map(({ name }) => `https://${name}:9000`)
         const clients = startClients(hosts[3], inVolumes(dataDir, 0), endpoints)
