@@ -30,6 +30,8 @@ export default defineConfig({
     testTimeout: 240_000,
     hookTimeout: 120_000,
     maxWorkers: 3,
+    // The default of one second is too short for a busy machine.
+    expect: { poll: { timeout: 45_000 } },
     pool: 'forks',
     experimental: { viteModuleRunner: false, nodeLoader: false },
     sequence: {

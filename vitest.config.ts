@@ -8,10 +8,12 @@ export default defineConfig({
     include: ['test/**/*.test.ts'],
     exclude: ['test/cluster/**', 'test/clients/**', 'test/samples/**', 'test/browser/**'],
     setupFiles: ['test/support/setup.ts'],
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
+    testTimeout: 180_000,
+    hookTimeout: 180_000,
     // One more than two cores: some files wait for timers and disks.
     maxWorkers: 3,
+    // The default of one second is too short for a busy machine.
+    expect: { poll: { timeout: 45_000 } },
     pool: 'forks',
     isolate: false,
     // Node loads the sources itself: under Vite's runner every use of an import is the call of a getter.

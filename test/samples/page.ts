@@ -1,28 +1,17 @@
 // Runs the samples of one page as its reader would: in order, in one shell, in an empty folder in which the built package is installed.
 import { spawn } from 'node:child_process'
-import { randomInt } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { isFree } from '../../cluster/setup/ports.ts'
 import type { Sample } from '../support/pages.ts'
+import { unusedPort } from '../support/ports.ts'
 import { root, run, sepiola } from '../support/program.ts'
 
 /** Ports that a new cluster and the servers listen on unless they are told otherwise: on a page they stand as they are. */
 const PORTS = { s3: '9000', nbd: '10809', sftp: '2022', receiver: '8080' } as const
 const TIMEOUT_MS = 300_000
 
-/** A page's ports stand empty for long. These lie above those that clusters choose for themselves, and below those of outgoing connections. */
-const UNCHOSEN = { first: 32_100, count: 660 }
-let lastPlace = randomInt(UNCHOSEN.count)
-
-async function nextPort(): Promise<string> {
-  for (let tries = 0; tries < UNCHOSEN.count; tries++) {
-    const port = UNCHOSEN.first + (++lastPlace % UNCHOSEN.count)
-    if (await isFree('127.0.0.1', port)) return String(port)
-  }
-  throw new Error(`none of the ${UNCHOSEN.count} ports from ${UNCHOSEN.first} is free`)
-}
+const nextPort = async (): Promise<string> => String(await unusedPort())
 
 /**
  * `sepiola` and `npx` as the shell finds them. Servers get free ports in place of the usual ones. The real npx would find the same program, after a
@@ -54,8 +43,11 @@ export interface PageRun {
   readonly ok: boolean
 }
 
-/** @param upFlags are added to each `sepiola up` that names no port. */
-export async function runPage(samples: readonly Sample[], upFlags: string): Promise<PageRun> {
+/**
+ * @param upFlags are added to each `sepiola up` that names no port.
+ * @param portRange is the range from which the page's clusters choose their ports.
+ */
+export async function runPage(samples: readonly Sample[], upFlags: string, portRange: string): Promise<PageRun> {
   const dir = mkdtempSync(join(tmpdir(), 'sepiola-page-'))
   const home = join(dir, 'home')
   const ports = { s3: await nextPort(), nbd: await nextPort(), sftp: await nextPort(), receiver: await nextPort() }
@@ -66,7 +58,7 @@ export async function runPage(samples: readonly Sample[], upFlags: string): Prom
     )
   try {
     install(home, commands(ports, upFlags))
-    const script = ['set -eo pipefail']
+    const script = ['set -eo pipefail', `export SEPIOLA_FREE_PORTS=${portRange}`]
     for (const [i, sample] of samples.entries()) {
       const file = sample.notes.file ?? `sample-${sample.line}.mts`
       if (sample.language === 'ts') writeFileSync(join(home, file), withPorts(sample.text))

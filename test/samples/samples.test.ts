@@ -1,8 +1,8 @@
 // Every command and every program on a page runs as printed, in order, and prints what the page says. PAGE=files runs the pages whose names have that.
 import { execFileSync } from 'node:child_process'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { forEachLimit } from '../../src/base/mod.ts'
 import { isAsShown, pages, promisedLines, readPage, type Sample, samplesOf } from '../support/pages.ts'
+import { divideReservedPorts } from '../support/ports.ts'
 import { compile, type PageRun, runPage } from './page.ts'
 
 /** Other test files run beside them. */
@@ -37,10 +37,11 @@ const all = pages
 
 const runs = new Map<string, PageRun>()
 beforeAll(async () => {
-  await forEachLimit(
-    all.filter(({ run }) => run.length > 0),
-    PAGES_AT_ONCE,
-    async ({ page, run }) => void runs.set(page, await runPage(run, upFlags(page))),
+  const waiting = all.filter(({ run }) => run.length > 0).values()
+  await Promise.all(
+    divideReservedPorts(PAGES_AT_ONCE).map(async (portRange) => {
+      for (const { page, run } of waiting) runs.set(page, await runPage(run, upFlags(page), portRange))
+    }),
   )
 }, 900_000)
 

@@ -4,7 +4,8 @@ import { type EntityName, entity, Options, silentLogger } from '../../../src/bas
 import { createMonApiClient } from '../../../src/mon/grpc/mod.ts'
 import { mkfsMonitor, startMonitor } from '../../../src/mon/mod.ts'
 import { MonClient } from '../../../src/msg/mod.ts'
-import { freePort, MonCluster, until } from './support.ts'
+import { unusedPort } from '../../support/ports.ts'
+import { MonCluster, until } from './support.ts'
 
 let cluster: MonCluster | undefined
 afterEach(async () => {
@@ -55,7 +56,7 @@ it('MonClient carries on through the loss of its monitor, with tickets that OSDs
 
 it('a monitor serves commands and maps over gRPC', async () => {
   const c = (cluster = new MonCluster(1))
-  const [port, grpcPort] = [await freePort(), await freePort()]
+  const [port, grpcPort] = [await unusedPort(), await unusedPort()]
   const monmap = {
     fsid: '11111111-2222-4333-8444-555555555555',
     mons: [{ name: 'a', addr: { host: '127.0.0.1', port }, grpcAddr: { host: '127.0.0.1', port: grpcPort } }],

@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { Options, silentLogger } from '../../../src/base/mod.ts'
 import { type Monitor, mkfsMonitor, startMonitor } from '../../../src/mon/mod.ts'
-import { freePort, MonCluster, until, wait } from './support.ts'
+import { unusedPort } from '../../support/ports.ts'
+import { MonCluster, until, wait } from './support.ts'
 
 let cluster: MonCluster | undefined
 afterEach(async () => {
@@ -60,7 +61,7 @@ describe('a cluster of monitors', () => {
     const c = await up(3)
     expect((await c.run({ prefix: 'config set', who: 'global', name: 'osd_max_backfills', value: '9' })).rc).toBe(0)
     await Promise.all(c.names.map((name) => c.stop(name)))
-    const [a = 0, b = 0, d = 0] = await Promise.all(c.names.map(freePort))
+    const [a = 0, b = 0, d = 0] = await Promise.all(c.names.map(unusedPort))
     c.places = [a, b, d].map((port, i) => ({ name: c.names[i] as string, host: '127.0.0.1', port, grpcPort: 1 }))
     for (const _again of [1, 2]) {
       await c.startAll()
@@ -81,7 +82,7 @@ describe('a cluster of monitors', () => {
   it('hears from a monitor that has moved by itself where it is', async () => {
     const c = await up(3)
     await c.stop('c')
-    const port = await freePort()
+    const port = await unusedPort()
     c.places = [{ name: 'c', host: '127.0.0.1', port, grpcPort: 0 }]
     const moved = await c.start('c')
     await until('it is in the quorum', () => moved.quorum.length === 3)

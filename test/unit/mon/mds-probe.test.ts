@@ -3,7 +3,8 @@ import { createServer, type Server } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { entity } from '../../../src/base/mod.ts'
 import { generateKey } from '../../../src/msg/mod.ts'
-import { type Client, freePort, MonCluster, until } from './support.ts'
+import { unusedPort } from '../../support/ports.ts'
+import { type Client, MonCluster, until } from './support.ts'
 
 let cluster: MonCluster | undefined
 const servers: Server[] = []
@@ -21,7 +22,7 @@ const listen = (port: number): Promise<Server> =>
   })
 
 async function boot(c: MonCluster, name: string, mon: string): Promise<{ client: Client; port: Server }> {
-  const at = await freePort()
+  const at = await unusedPort()
   const port = await listen(at)
   const client = c.client(`mds.${name}`)
   client.connect(mon)

@@ -5,7 +5,8 @@ import { SimWorld } from '../../../src/env/sim/mod.ts'
 import { createMonApiClient } from '../../../src/mon/grpc/mod.ts'
 import { mkfsMonitor, startMonitor } from '../../../src/mon/mod.ts'
 import { decodeTransaction, encodeTransaction, MonStore } from '../../../src/mon/store.ts'
-import { freePort, MonCluster } from './support.ts'
+import { unusedPort } from '../../support/ports.ts'
+import { MonCluster } from './support.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
@@ -80,7 +81,7 @@ describe('starting a monitor', () => {
 
   it('serves the same commands over gRPC', async () => {
     const c = (cluster = new MonCluster(1))
-    const [port, grpcPort] = [await freePort(), await freePort()]
+    const [port, grpcPort] = [await unusedPort(), await unusedPort()]
     const mon = { name: 'a', addr: { host: '127.0.0.1', port }, grpcAddr: { host: '127.0.0.1', port: grpcPort } }
     await mkfsMonitor({ env: c.env, dataDir: c.dataDir('a'), name: 'a', monmap: { fsid: 'f', mons: [mon] }, keyring: c.keyring })
     const started = { env: c.env, name: 'a', dataDir: c.dataDir('a'), options: new Options(), log: silentLogger, grpc: true }

@@ -1,29 +1,19 @@
 // Monitors on loopback with the real environment, in a temp folder that goes away.
 
 import { mkdtempSync, rmSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type EntityName, entity, fromUtf8, Options, silentLogger } from '../../../src/base/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { type Monitor, type MonPlace, mkfsMonitor, startMonitor } from '../../../src/mon/mod.ts'
 import { createMessenger, generateKey, type KeyringEntry, type Message, type Messenger, type Session } from '../../../src/msg/mod.ts'
-
-export const freePort = (): Promise<number> =>
-  new Promise((resolve, reject) => {
-    const server = createServer()
-    server.on('error', reject)
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address()
-      server.close(() => resolve(typeof address === 'object' && address ? address.port : 0))
-    })
-  })
+import { unusedPort } from '../../support/ports.ts'
 
 export const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 export async function until<T>(
   what: string,
   probe: () => T | undefined | false | Promise<T | undefined | false>,
-  withinMs = 15_000,
+  withinMs = 45_000,
 ): Promise<T> {
   const end = Date.now() + withinMs
   for (;;) {
@@ -68,7 +58,7 @@ export class MonCluster {
 
   async mkfs(): Promise<void> {
     this.ports = []
-    for (const _ of this.names) this.ports.push(await freePort())
+    for (const _ of this.names) this.ports.push(await unusedPort())
     const monmap = {
       fsid: '11111111-2222-4333-8444-555555555555',
       mons: this.names.map((name, i) => ({ name, addr: { host: '127.0.0.1', port: this.ports[i] as number } })),

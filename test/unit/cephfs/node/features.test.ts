@@ -195,7 +195,8 @@ test('watching tells of names that come and go and of changed files, and ends wi
   const heard = async (event: string): Promise<void> => {
     while (!events.includes(event)) await sleep(2)
   }
-  await sleep(30)
+  // The watch reports changes only after its first scan, so create files until it reports one.
+  for (let n = 0; events.length === 0; n++) await b.writeFile(`/w/probe-${n}`, '').then(() => sleep(5))
   await b.writeFile('/w/new', 'y')
   await heard('rename new')
   await b.appendFile('/w/old', 'z')

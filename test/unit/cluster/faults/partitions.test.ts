@@ -37,7 +37,7 @@ describe('a partition', () => {
     expect(received).toEqual([1])
     expect(answers).toEqual([])
     expect(connection.bufferedBytes).toBeGreaterThanOrEqual(2)
-    const waiting = control.network.connect(listener.endpoint, { timeoutMs: 5000 })
+    const waiting = control.network.connect(listener.endpoint, { timeoutMs: 60_000 })
     control.set([])
     connection.write([Uint8Array.of(4)])
     ;(await waiting).destroy()

@@ -6,7 +6,8 @@ import { afterEach, expect, test } from 'vitest'
 import { addServer, Cluster } from '../../../../cluster/mod.ts'
 import { errno } from '../../../../src/base/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
-import { freePort, until } from '../../mon/support.ts'
+import { unusedPort } from '../../../support/ports.ts'
+import { until } from '../../mon/support.ts'
 
 let dir = ''
 let cluster: Cluster
@@ -70,7 +71,7 @@ test('changes that would cost the quorum are refused, and a directory starts wit
 
 test("a monitor that 'mon add' has entered starts at that address", { timeout: 60_000 }, async () => {
   await start(2)
-  const addr = `127.0.0.1:${await freePort()}`
+  const addr = `127.0.0.1:${await unusedPort()}`
   for (const [args, code] of [
     [{ name: 'a/b', addr }, errno.EINVAL],
     [{ name: 'x', addr: 'here:70000' }, errno.EINVAL],

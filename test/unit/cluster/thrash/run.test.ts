@@ -14,6 +14,8 @@ interface Stored {
   tag: string
   omap: string
 }
+/** Enough operations for every kind of wrong answer to occur several times. */
+const OPERATIONS = 100
 type Lie = 'none' | 'torn' | 'lost' | 'stale'
 
 /** One pool of objects, in as far as many-writers.ts uses it. */
@@ -57,13 +59,11 @@ async function shared(lie: Lie): Promise<readonly string[]> {
   const work = new SharedObjects(account, 3)
   const io = pool(lie)
   const clients = ['a', 'b', 'c', 'd'].map((name) => work.client(name, io))
-  setTimeout(() => {
-    work.stopped = true
-  }, 1500)
+  await expect.poll(() => account.operations.rados).toBeGreaterThan(OPERATIONS)
+  work.stopped = true
   await Promise.all(clients)
   work.finish()
   expect(work.checkedObjects).toBeGreaterThan(0)
-  expect(account.operations.rados).toBeGreaterThan(20)
   return account.violations
 }
 
@@ -113,9 +113,7 @@ test.each([false, true])('a snapshot that follows the head is found (lies: %s)',
     removeSelfManagedSnap: async () => {},
   } as unknown as IoCtx
   const account = new Account()
-  const until = performance.now() + 3000
-  await snapshotter(account, io, 5, 's', () => performance.now() > until)
-  expect(account.operations.rados).toBeGreaterThan(10)
+  await snapshotter(account, io, 5, 's', () => account.operations.rados > 25)
   if (lies) expect(account.violations.join()).toMatch(/at snapshot \d+ is/)
   else expect(account.violations).toEqual([])
 })

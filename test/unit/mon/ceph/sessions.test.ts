@@ -6,7 +6,8 @@ import * as wire from '../../../../src/ceph/mod.ts'
 import { MANAGER_NONCE } from '../../../../src/mon/ceph/manager.ts'
 import { EPOCHS_BEHIND_MAX } from '../../../../src/mon/ceph/recent-maps.ts'
 import { ANSWERS_KEPT } from '../../../../src/mon/core/cluster/answers.ts'
-import { FAST, freePort, MonCluster, until } from '../support.ts'
+import { unusedPort } from '../../../support/ports.ts'
+import { FAST, MonCluster, until } from '../support.ts'
 import { WireClient } from './wire-client.ts'
 
 const { PoolOp } = wire
@@ -44,7 +45,7 @@ async function reportAllClean(epoch: number): Promise<void> {
   await cluster.run({ prefix: 'osd new', uuid, id: 0 })
   const { text: fsid } = await cluster.run({ prefix: 'fsid' })
   const osd = cluster.client('osd.0')
-  const addr = { host: '127.0.0.1', port: await freePort(), nonce: 1 }
+  const addr = { host: '127.0.0.1', port: await unusedPort(), nonce: 1 }
   osd.connect('a')
   osd.send('OsdBoot', { osd: 0, uuid, fsid, epoch: epoch + 2, addr, hbAddr: addr })
   await until('the boot', async () => (await osd.command({ prefix: 'osd stat' })).text.includes('1 up'))
