@@ -1,10 +1,10 @@
-// Seeds that once failed, with what they found. They run again in `npm run test:long`, the short ones in `npm test`; none is ever taken out, though what a seed does changes
+// Seeds that once failed, with what they found. They run again in `npm run test:long`; none is ever taken out, though what a seed does changes
 // with the code that it runs.
 import type { Job } from './workloads.ts'
 
 export interface Regression extends Job {
   readonly found: string
-  /** A long run whose bug this test holds: only `npm run sim -- --regressions` runs the seed. */
+  /** A quicker test that covers the same bug. */
   readonly heldBy?: string
 }
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { isLong } from '../support/length.ts'
 import { pass } from './pass.ts'
 
-// A few seeds: test/quick has the first, regressions.test.ts twenty more, and `npm run sim -- --seeds 1000` is what hunts.
+// A few seeds: test/quick has the first, the long run has many more, and `npm run sim -- --seeds 1000` searches for failures.
 describe('whole clusters', () => {
   test('replicated pools', { timeout: 240_000 }, async () => {
     for (const seed of isLong ? [2, 3] : [3]) await pass({ workload: 'objects', seed })

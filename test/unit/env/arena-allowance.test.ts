@@ -24,7 +24,7 @@ test('no more are made while 512 live, and none after a rest', ({ skip }) => {
   expect(isArena(allocateForDisk(ARENA_BYTES_MIN))).toBe(false)
   for (let second = 0; second < 60; second++) {
     allowance.noteLargeData()
-    held.push(...Array.from({ length: 200 }, () => allocateForDisk(ARENA_BYTES_MIN)).filter(isArena))
+    for (let data = allocateForDisk(ARENA_BYTES_MIN); isArena(data); data = allocateForDisk(ARENA_BYTES_MIN)) held.push(data)
     vi.advanceTimersByTime(1000)
   }
   expect(held.length).toBeGreaterThanOrEqual(512)

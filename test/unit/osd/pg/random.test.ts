@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
 import { utf8 } from '../../../../src/base/mod.ts'
+import { isLong } from '../../../support/length.ts'
 import { type TestClient, TestCluster } from '../harness.ts'
 
 const OBJECTS = 12
@@ -169,7 +170,7 @@ async function runSeed(
   return { writes: checker.writes, reads: checker.reads }
 }
 
-const seeds = process.env['OSD_SEEDS'] ? process.env['OSD_SEEDS'].split('-').map(Number) : [1, 3]
+const seeds = process.env['OSD_SEEDS'] ? process.env['OSD_SEEDS'].split('-').map(Number) : [1, isLong ? 3 : 1]
 const range = (): number[] => Array.from({ length: (seeds[1] ?? seeds[0] ?? 1) - (seeds[0] ?? 1) + 1 }, (_, i) => (seeds[0] ?? 1) + i)
 
 test.each(range())('log recovery, seed %i', async (seed) => {

@@ -1,0 +1,75 @@
+// Which steps and test files belong to `npm test`, and which to `npm run test:long`. Every test file belongs to at least one of them.
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+export interface Step {
+  /** A script of package.json. */
+  readonly script: string
+  readonly description: string
+  /** For a step that runs Vitest: its test files, or an empty list if the script chooses them. */
+  readonly files?: readonly string[]
+}
+
+const root = join(import.meta.dirname, '..')
+
+/** Folders whose tests start real processes (vitest.cluster.config.ts). */
+const PROCESS_FOLDERS = /^test\/(cluster|clients|samples|browser)\//
+
+/** The tests with real processes that `npm test` runs: each interface once, through the built program. */
+const SHORT_PROCESS_TESTS: readonly string[] = [
+  'test/cluster/up.test.ts',
+  'test/cluster/librados.test.ts',
+  'test/cluster/embedded.test.ts',
+  'test/cluster/life.test.ts',
+  'test/cluster/cephfs-programs.test.ts',
+  'test/clients/stock-clients.test.ts',
+  'test/clients/ceph-rados.test.ts',
+]
+
+/** The in-process tests that only the long run includes: simulations with many seeds. */
+const LONG_IN_PROCESS_TESTS = /^test\/sim\/(regressions\.test\.ts|runs\/)/
+
+/** A file that imports one of these modules does more in the long run, so it is in both runs. */
+const hasLongForm = (file: string): boolean => /support\/(length|commands-inside)\.ts'/.test(readFileSync(join(root, file), 'utf8'))
+
+export const testFiles = (): string[] =>
+  readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
+    .map((file) => `test/${file.replaceAll('\\', '/')}`)
+    .filter((file) => file.endsWith('.test.ts') && !file.startsWith('test/rules/'))
+    .sort()
+
+const usesProcesses = (file: string): boolean => PROCESS_FOLDERS.test(file)
+const isInShortRun = (file: string): boolean =>
+  usesProcesses(file) ? SHORT_PROCESS_TESTS.includes(file) : !LONG_IN_PROCESS_TESTS.test(file)
+
+const build: Step = { script: 'build', description: 'builds the program and the package' }
+
+export function shortRun(): Step[] {
+  const files = testFiles().filter((file) => !usesProcesses(file) && isInShortRun(file))
+  return [
+    { script: 'gen:check', description: 'checks that generated code is current' },
+    { script: 'typecheck', description: 'checks types' },
+    { script: 'lint', description: 'checks style and formatting' },
+    { script: 'check:rules', description: 'checks imports, links and the other rules', files: [] },
+    build,
+    { script: 'test:inside', description: 'units, contracts, fuzzing and simulated clusters', files },
+    { script: 'test:cluster', description: 'clusters of real processes, with stock clients where installed', files: SHORT_PROCESS_TESTS },
+  ]
+}
+
+export function longRun(): Step[] {
+  const files = testFiles().filter((file) => !isInShortRun(file) || hasLongForm(file))
+  return [
+    build,
+    {
+      script: 'test:inside',
+      description: 'simulations and property tests with more seeds',
+      files: files.filter((file) => !usesProcesses(file)),
+    },
+    {
+      script: 'test:cluster',
+      description: "real processes under faults, power cuts, stock clients, a Linux guest, the manual's samples and the dashboard",
+      files: files.filter(usesProcesses),
+    },
+  ]
+}

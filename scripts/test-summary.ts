@@ -1,0 +1,50 @@
+// The summary that ends a test run: a line for each step, the names of the failures, and the totals.
+import { relative } from 'node:path'
+
+/** The part of Vitest's JSON report that the summary uses. */
+export interface VitestReport {
+  readonly testResults: readonly {
+    readonly name: string
+    readonly status: string
+    readonly assertionResults: readonly { readonly fullName: string; readonly status: string }[]
+  }[]
+}
+
+export interface StepResult {
+  readonly script: string
+  readonly ok: boolean
+  readonly seconds: number
+  readonly passed: number
+  readonly skipped: number
+  /** The failed tests. A step or a file that fails outside a test is listed by its own name. */
+  readonly failures: readonly string[]
+}
+
+export function stepResult(script: string, exitedCleanly: boolean, seconds: number, report: VitestReport | undefined): StepResult {
+  const files = report?.testResults ?? []
+  const tests = files.flatMap(({ assertionResults }) => assertionResults)
+  const count = (status: string): number => tests.filter((test) => test.status === status).length
+  const failures = files.flatMap(({ name, status, assertionResults }) => {
+    const file = relative(process.cwd(), name)
+    const failed = assertionResults.filter((test) => test.status === 'failed').map(({ fullName }) => `${file}: ${fullName}`)
+    return failed.length === 0 && status === 'failed' ? [file] : failed
+  })
+  if (!exitedCleanly && failures.length === 0) failures.push(`npm run ${script}`)
+  const passed = count('passed')
+  return { script, ok: failures.length === 0, seconds, passed, skipped: tests.length - passed - count('failed'), failures }
+}
+
+export function summaryOf(results: readonly StepResult[]): string {
+  const total = (value: (result: StepResult) => number): number => results.reduce((sum, result) => sum + value(result), 0)
+  const row = (status: string, name: string, seconds: number): string =>
+    `${status.padEnd(7)}${name.padEnd(14)}${seconds.toFixed(0).padStart(5)} s`
+  const failures = results.flatMap((result) => result.failures)
+  const seconds = total((result) => result.seconds)
+  return [
+    '== Summary',
+    ...results.map((result) => row(result.ok ? 'ok' : 'FAILED', result.script, result.seconds)),
+    row('', 'total', seconds),
+    ...failures.map((failure) => `failed: ${failure}`),
+    `${total((result) => result.passed)} passed, ${failures.length} failed, ${total((result) => result.skipped)} skipped`,
+  ].join('\n')
+}

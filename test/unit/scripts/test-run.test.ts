@@ -1,0 +1,35 @@
+// The plan and the summary of `npm test` and `npm run test:long`.
+import { resolve } from 'node:path'
+import { expect, test } from 'vitest'
+import { longRun, shortRun, testFiles } from '../../../scripts/test-plan.ts'
+import { stepResult, summaryOf } from '../../../scripts/test-summary.ts'
+
+test('the two runs together include every test file, and name no missing file', () => {
+  const planned = new Set([...shortRun(), ...longRun()].flatMap(({ files = [] }) => files))
+  expect([...planned].sort()).toEqual(testFiles())
+})
+
+test('the summary counts failed tests, files that fail to load, and steps that fail without a test', () => {
+  const file = (name: string, status: string, ...tests: string[]) => ({
+    name: resolve(name),
+    status,
+    assertionResults: tests.map((result) => ({ fullName: `a ${result} test`, status: result })),
+  })
+  const testResults = [file('a.test.ts', 'failed', 'passed', 'failed', 'skipped'), file('b.test.ts', 'failed')]
+  const results = [
+    stepResult('lint', false, 2, undefined),
+    stepResult('build', true, 3, undefined),
+    stepResult('test:inside', false, 10, { testResults }),
+  ]
+  expect(summaryOf(results).split('\n')).toEqual([
+    '== Summary',
+    'FAILED lint              2 s',
+    'ok     build             3 s',
+    'FAILED test:inside      10 s',
+    '       total            15 s',
+    'failed: npm run lint',
+    'failed: a.test.ts: a failed test',
+    'failed: b.test.ts',
+    '1 passed, 3 failed, 1 skipped',
+  ])
+})
