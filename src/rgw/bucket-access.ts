@@ -6,7 +6,7 @@ import { type Policy, parsePolicy } from './access/policy.ts'
 import { isPublicPolicy } from './access/public.ts'
 import type { Bucket } from './bucket/layout.ts'
 import { settingOf } from './bucket/settings.ts'
-import { parseXml } from './xml.ts'
+import { parseTrustedXml } from './xml.ts'
 
 export const grantsOf = (acl: pb.RgwAcl.$Properties | null | undefined): Grant[] | undefined =>
   acl?.grants?.map(({ id, group, permission }) => ({
@@ -42,13 +42,15 @@ export const BINDS_OWNER = 'policy-binds-owner'
 export const blocks = ['BlockPublicAcls', 'IgnorePublicAcls', 'BlockPublicPolicy', 'RestrictPublicBuckets'] as const
 export function isBlocked(bucket: Bucket, name: (typeof blocks)[number]): boolean {
   const document = settingOf(bucket, 'publicAccessBlock')
-  return document !== undefined && parseXml(document, 'PublicAccessBlockConfiguration').one(name)?.text.trim().toLowerCase() === 'true'
+  return (
+    document !== undefined && parseTrustedXml(document, 'PublicAccessBlockConfiguration').one(name)?.text.trim().toLowerCase() === 'true'
+  )
 }
 
 function ownershipOf(bucket: Bucket): Ownership {
   const document = settingOf(bucket, 'ownershipControls')
   if (!document) return 'ObjectWriter'
-  return parseXml(document, 'OwnershipControls').must('Rule').must('ObjectOwnership').text.trim() as Ownership
+  return parseTrustedXml(document, 'OwnershipControls').must('Rule').must('ObjectOwnership').text.trim() as Ownership
 }
 
 const known = new WeakMap<Bucket, BucketAccess>()

@@ -1,12 +1,20 @@
 // Lifecycle rules, as radosgw-admin lc shows them and carries them out.
 import { SepiolaError } from '../../base/mod.ts'
-import { activeRules, type LifecycleRule, type Transition } from '../lifecycle/rules.ts'
+import type { Bucket } from '../bucket/layout.ts'
+import { activeRules, invalidRules, type LifecycleRule, type Transition } from '../lifecycle/rules.ts'
 import type { Store } from '../store.ts'
 import { inBucket } from './open.ts'
 
-/** The buckets that have rules in force. */
+/** Stored rules that do not run, each with the reason. The field is absent if all rules are valid. */
+const invalidJson = (bucket: Bucket): object => (invalidRules(bucket).length > 0 ? { invalid_rules: invalidRules(bucket) } : {})
+
+/** The buckets that have enabled or invalid rules. */
 export async function lifecycleList(store: Store): Promise<object[]> {
-  return (await store.lifecycle.bucketsWithRules()).map((bucket) => ({ bucket: bucket.name, rules: activeRules(bucket).length }))
+  return (await store.lifecycle.bucketsWithRules()).map((bucket) => ({
+    bucket: bucket.name,
+    rules: activeRules(bucket).length,
+    ...invalidJson(bucket),
+  }))
 }
 
 const timeJson = ({ days, dateMs }: Pick<Transition, 'days' | 'dateMs'>): object => ({
@@ -39,7 +47,10 @@ const ruleJson = ({ id, prefix, tags, largerThan, smallerThan, ...rule }: Lifecy
 
 /** The rules in force. @throws SepiolaError ENOENT. */
 export function lifecycleGet(store: Store, name: string): Promise<object> {
-  return inBucket(name, async () => ({ rule_map: activeRules(await store.buckets.get(name)).map(ruleJson) }))
+  return inBucket(name, async () => {
+    const bucket = await store.buckets.get(name)
+    return { rule_map: activeRules(bucket).map(ruleJson), ...invalidJson(bucket) }
+  })
 }
 
 /** Carries out the rules of one bucket or of all, as they stand now or on a day. @throws SepiolaError ENOENT, EINVAL. */
@@ -50,8 +61,8 @@ export async function lifecycleProcess(store: Store, name?: string, at?: string)
   const done: object[] = []
   for (const one of names) {
     await inBucket(one, async () => {
-      const expired = await store.lifecycle.process(await store.buckets.get(one), atMs)
-      done.push({ bucket: one, ...expired })
+      const bucket = await store.buckets.get(one)
+      done.push({ bucket: one, ...(await store.lifecycle.process(bucket, atMs)), ...invalidJson(bucket) })
     })
   }
   return done

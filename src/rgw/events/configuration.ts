@@ -2,7 +2,7 @@
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
-import { parseXml, type XmlElement, xmlDocument } from '../xml.ts'
+import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml.ts'
 
 export const NOTIFICATION = 'notification'
 const ROOT = 'NotificationConfiguration'
@@ -40,9 +40,6 @@ const wrong = (message: string, name: string, value: string): S3Error =>
 
 function filterOf(configuration: XmlElement): Pick<Notification, 'prefix' | 'suffix'> {
   const filter = configuration.one('Filter')
-  for (const name of ['S3Metadata', 'S3Tags']) {
-    if (filter?.one(name)) throw new S3Error('NotImplemented', `Notifications are filtered by keys alone, not by ${name}.`)
-  }
   const found = new Map<string, string>()
   for (const rule of filter?.one('S3Key')?.all('FilterRule') ?? []) {
     const name = rule.must('Name').text.trim().toLowerCase()
@@ -57,8 +54,9 @@ function filterOf(configuration: XmlElement): Pick<Notification, 'prefix' | 'suf
 }
 
 /** @param newId names those that the client has not named. @throws S3Error. */
-export function parseNotifications(body: Uint8Array, newId: () => string): Notification[] {
-  const document = parseXml(body, ROOT)
+export const parseNotifications = (body: Uint8Array, newId: () => string): Notification[] => notificationsIn(parseXml(body, ROOT), newId)
+
+function notificationsIn(document: XmlElement, newId: () => string): Notification[] {
   if (document.one('EventBridgeConfiguration'))
     throw new S3Error('NotImplemented', 'There is no EventBridge here: notifications go to topics.')
   for (const [name, arn] of [
@@ -99,7 +97,7 @@ export const notificationDocument = (notifications: readonly Notification[]): st
     }),
   })
 
-const parsed = parsedSetting(NOTIFICATION, (document) => parseNotifications(document, () => ''))
+const parsed = parsedSetting(NOTIFICATION, (document) => notificationsIn(parseTrustedXml(document, ROOT), () => ''))
 export const notificationsOf = (bucket: Bucket): readonly Notification[] => parsed(bucket) ?? []
 
 /** @param event without its `s3:`. */

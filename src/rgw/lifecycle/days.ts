@@ -5,7 +5,7 @@ import type { Buckets } from '../bucket/buckets.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
-import { activeRules, DAY_MS } from './rules.ts'
+import { activeRules, DAY_MS, invalidRules } from './rules.ts'
 import { LifecycleRun, type Processed, type RunParts } from './run.ts'
 
 const RUNS_OBJECT = 'lc'
@@ -63,12 +63,12 @@ export class Lifecycle {
     return new LifecycleRun(this.#context, this.#parts, bucket, nowMs).run(this.#stopping.signal)
   }
 
-  /** By name. */
+  /** Buckets with enabled or invalid rules, sorted by name. */
   async bucketsWithRules(): Promise<Bucket[]> {
     const found: Bucket[] = []
     await forEachLimit(await this.#buckets.names(), AT_ONCE, async (name) => {
       const bucket = await this.#buckets.find(name)
-      if (bucket && activeRules(bucket).length > 0) found.push(bucket)
+      if (bucket && activeRules(bucket).length + invalidRules(bucket).length > 0) found.push(bucket)
     })
     return found.sort((a, b) => (a.name < b.name ? -1 : 1))
   }

@@ -3,7 +3,10 @@
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
-import { parseXml, type XmlElement } from '../xml.ts'
+import { lifecycleRule } from '../xml/documents.ts'
+import { malformed as malformedBecause } from '../xml/element.ts'
+import { many, parseIsoTime, structure } from '../xml/schema.ts'
+import { parseTrustedXml, type XmlElement } from '../xml.ts'
 
 export const LIFECYCLE_SETTING = 'lifecycle'
 
@@ -40,30 +43,32 @@ export interface LifecycleRule {
 }
 
 const RULES_MAX = 1000
+/** Days are 32-bit integers in S3's model. */
+const DAYS_MAX = 2 ** 31 - 1
 export const DAY_MS = 86_400_000
 
 const malformed = (): S3Error => new S3Error('MalformedXML')
 const invalid = (message: string): S3Error => new S3Error('InvalidArgument', message)
 
 function numberOf(element: XmlElement | undefined, name: string, min: number): number | undefined {
-  const text = element?.one(name)?.text.trim()
+  const text = element?.one(name)?.text
   if (text === undefined) return undefined
-  if (!/^-?\d{1,15}$/.test(text)) throw malformed()
+  if (name.includes('Days') && Number(text) > DAYS_MAX) throw invalid(`'${name}' for lifecycle rules must be at most ${DAYS_MAX}`)
   if (Number(text) < min) throw invalid(`'${name}' for lifecycle rules must be ${min === 0 ? 'at least 0' : 'a positive integer'}`)
   return Number(text)
 }
 
 function dateOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined
-  const at = Date.parse(text)
-  if (Number.isNaN(at)) throw malformed()
+  const at = parseIsoTime(text)
+  if (at === undefined) throw malformed()
   if (at % DAY_MS !== 0) throw invalid("'Date' must be at midnight GMT")
   return at
 }
 
 function transitionsOf(rule: XmlElement, name: string, daysName: string): Transition[] {
   const found = rule.all(name).map((element): Transition => {
-    const [days, dateMs] = [numberOf(element, daysName, 0), dateOf(element.one('Date')?.text.trim())]
+    const [days, dateMs] = [numberOf(element, daysName, 0), dateOf(element.one('Date')?.text)]
     if ((days === undefined) === (dateMs === undefined)) throw malformed()
     return {
       storageClass: element.must('StorageClass').text.trim(),
@@ -77,11 +82,15 @@ function transitionsOf(rule: XmlElement, name: string, daysName: string): Transi
   return found
 }
 
+/** @param rule has passed its schema. */
 function ruleOf(rule: XmlElement, n: number): LifecycleRule {
   const filter = rule.one('Filter')
   const legacy = rule.one('Prefix')
-  if (filter && legacy) throw malformed()
-  const within = filter?.one('And') ?? filter
+  if (filter && legacy) throw malformedBecause('A rule cannot have both Filter and Prefix.')
+  if (!filter && !legacy) throw malformedBecause('A rule must have a Filter or a Prefix. An empty Filter selects every object.')
+  const all = filter?.one('And')
+  if (all?.children.length === 0) throw malformedBecause('And must contain a condition. An empty Filter selects every object.')
+  const within = all ?? filter
   const status = rule.must('Status').text.trim()
   if (status !== 'Enabled' && status !== 'Disabled') throw malformed()
   const id = rule.one('ID')?.text ?? ''
@@ -97,8 +106,8 @@ function ruleOf(rule: XmlElement, n: number): LifecycleRule {
     largerThan: numberOf(within, 'ObjectSizeGreaterThan', 0),
     smallerThan: numberOf(within, 'ObjectSizeLessThan', 1),
     days: numberOf(expiration, 'Days', 1),
-    dateMs: dateOf(expiration?.one('Date')?.text.trim()),
-    loneMarkers: expiration?.one('ExpiredObjectDeleteMarker')?.text.trim() === 'true',
+    dateMs: dateOf(expiration?.one('Date')?.text),
+    loneMarkers: expiration?.one('ExpiredObjectDeleteMarker')?.text === 'true',
     oldDays: numberOf(old, 'NoncurrentDays', 1) ?? (old?.one('NewerNoncurrentVersions') && 0),
     oldKept: numberOf(old, 'NewerNoncurrentVersions', 1) ?? 0,
     uploadDays: numberOf(upload, 'DaysAfterInitiation', 1),
@@ -113,6 +122,10 @@ function ruleOf(rule: XmlElement, n: number): LifecycleRule {
     throw new S3Error('InvalidRequest', "Found mixed 'Date' and 'Days' based Expiration and Transition actions in lifecycle rule")
   if (!expiration && !old && !upload && found.transitions.length + found.oldTransitions.length === 0)
     throw new S3Error('InvalidRequest', 'At least one action needs to be specified in a rule')
+  if (new Set(found.tags.map(({ name }) => name)).size < found.tags.length)
+    throw new S3Error('InvalidRequest', 'Duplicate Tag Keys are not allowed.')
+  if ((found.largerThan ?? -1) >= (found.smallerThan ?? Number.POSITIVE_INFINITY))
+    throw new S3Error('InvalidRequest', "'ObjectSizeLessThan' must be greater than 'ObjectSizeGreaterThan'")
   const isNarrow = found.tags.length > 0 || found.largerThan !== undefined || found.smallerThan !== undefined
   if (isNarrow && (upload || found.loneMarkers)) {
     const what = upload ? 'AbortIncompleteMultipartUpload' : 'ExpiredObjectDeleteMarker'
@@ -121,7 +134,7 @@ function ruleOf(rule: XmlElement, n: number): LifecycleRule {
   return found
 }
 
-/** @throws S3Error for what is no configuration, or asks for what is not to be had. */
+/** @param document has passed its schema. @throws S3Error if a rule is invalid. */
 export function rulesOf(document: XmlElement): LifecycleRule[] {
   const rules = document.all('Rule').map(ruleOf)
   if (rules.length === 0 || rules.length > RULES_MAX) throw malformed()
@@ -130,11 +143,47 @@ export function rulesOf(document: XmlElement): LifecycleRule[] {
   return rules
 }
 
-const parsed = parsedSetting(LIFECYCLE_SETTING, (document) =>
-  rulesOf(parseXml(document, 'LifecycleConfiguration')).filter(({ enabled }) => enabled),
-)
-/** Those of a bucket that are enabled. */
-export const activeRules = (bucket: Bucket): readonly LifecycleRule[] => parsed(bucket) ?? []
+/** A stored rule that would be refused today. It never runs, because it may select more objects than its author meant. */
+export interface InvalidRule {
+  readonly id: string
+  readonly error: string
+}
+interface StoredRules {
+  readonly active: LifecycleRule[]
+  readonly invalid: InvalidRule[]
+}
+
+/** Earlier releases stored rules that they understood only in part, so each stored rule is checked again. */
+function storedRules(bytes: Uint8Array): StoredRules {
+  const found: StoredRules = { active: [], invalid: [] }
+  const attempt = (id: string, read: () => void): void => {
+    try {
+      read()
+    } catch (error) {
+      if (!(error instanceof S3Error)) throw error
+      found.invalid.push({ id, error: error.message })
+    }
+  }
+  attempt('*', () => {
+    const document = parseTrustedXml(bytes, 'LifecycleConfiguration')
+    // Anything beside the rules may have been meant to restrict them all.
+    structure({ Rule: many(() => {}) })(document, document.name)
+    for (const [n, element] of document.children.entries()) {
+      attempt(element.all('ID')[0]?.text || `rule-${n + 1}`, () => {
+        lifecycleRule(element, 'Rule')
+        const rule = ruleOf(element, n)
+        if (rule.enabled) found.active.push(rule)
+      })
+    }
+  })
+  return found
+}
+
+const parsed = parsedSetting(LIFECYCLE_SETTING, storedRules)
+/** The rules of a bucket that are valid and enabled. */
+export const activeRules = (bucket: Bucket): readonly LifecycleRule[] => parsed(bucket)?.active ?? []
+/** The id `*` stands for all rules of the bucket. */
+export const invalidRules = (bucket: Bucket): readonly InvalidRule[] => parsed(bucket)?.invalid ?? []
 
 /** When something has been for so many days. @param debugSeconds how long a day lasts; 0 or less: a real one. */
 export function dueMs(sinceMs: number, days: number, debugSeconds: number): number {

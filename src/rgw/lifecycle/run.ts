@@ -16,7 +16,7 @@ import { S3Error } from '../errors.ts'
 import type { Events } from '../events/mod.ts'
 import { type KeyChange, serviceCause } from '../events/record.ts'
 import { dueOf, type Moment, type Placed } from './due.ts'
-import { activeRules, dueMs, hasTags, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
+import { activeRules, dueMs, hasTags, invalidRules, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
 
 const AT_ONCE = 16
 
@@ -67,6 +67,8 @@ export class LifecycleRun {
 
   /** @param stop ends it early. @throws what the cluster answers. */
   async run(stop: AbortSignal): Promise<Processed> {
+    for (const { id, error } of invalidRules(this.#bucket))
+      this.#context.log.warn({ bucket: this.#bucket.name, rule: id, err: error }, 'skipped an invalid lifecycle rule; set the rules again')
     const rules = activeRules(this.#bucket)
     for (const prefix of widest(rules)) {
       const within = rules.filter((rule) => rule.prefix.startsWith(prefix))

@@ -5,7 +5,7 @@ import { keepsLocks } from '../bucket/locks.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { accessOf } from '../bucket-access.ts'
 import { S3Error } from '../errors.ts'
-import { parseXml, type XmlElement } from '../xml.ts'
+import { parseTrustedXml, type XmlElement } from '../xml.ts'
 
 export const LOGGING = { name: 'logging', root: 'BucketLoggingStatus' } as const
 export const LOG_SERVICE = 'logging.s3.amazonaws.com'
@@ -26,14 +26,10 @@ export interface LogTarget {
 export function parseTarget(document: XmlElement): LogTarget | undefined {
   const enabled = document.one('LoggingEnabled')
   if (!enabled) return undefined
-  enabled.refuse('Filter')
-  if (enabled.one('TargetGrants')?.all('Grant').length) enabled.refuse('TargetGrants')
   if ((enabled.one('LoggingType')?.text.trim() ?? 'Standard') !== 'Standard') enabled.refuse('LoggingType')
-  const format = enabled.one('TargetObjectKeyFormat')
-  const partitioned = format?.one('PartitionedPrefix')
+  const partitioned = enabled.one('TargetObjectKeyFormat')?.one('PartitionedPrefix')
   const partition = partitioned && (partitioned.one('PartitionDateSource')?.text.trim() ?? 'DeliveryTime')
-  if (partitioned && (format?.one('SimplePrefix') || (partition !== 'DeliveryTime' && partition !== 'EventTime')))
-    throw new S3Error('MalformedXML')
+  if (partitioned && partition !== 'DeliveryTime' && partition !== 'EventTime') throw new S3Error('MalformedXML')
   const prefix = enabled.one('TargetPrefix')?.text ?? ''
   if (Buffer.byteLength(prefix) > PREFIX_MAX_BYTES)
     throw new S3Error('InvalidArgument', `TargetPrefix has at most ${PREFIX_MAX_BYTES} bytes.`)
@@ -44,7 +40,7 @@ export function parseTarget(document: XmlElement): LogTarget | undefined {
   return { bucket: enabled.must('TargetBucket').text.trim(), prefix, partition, rollSeconds }
 }
 
-export const targetOf = parsedSetting(LOGGING.name, (document) => parseTarget(parseXml(document, LOGGING.root)))
+export const targetOf = parsedSetting(LOGGING.name, (document) => parseTarget(parseTrustedXml(document, LOGGING.root)))
 
 /** A log's key, but for the unique end. @param times.eventMs of its first record. */
 export function logKey(

@@ -77,9 +77,4 @@ export const publicAccessBlock: Setting = {
   name: 'publicAccessBlock',
   root: 'PublicAccessBlockConfiguration',
   absent: 'NoSuchPublicAccessBlockConfiguration',
-  check: (document) => {
-    for (const name of blocks) {
-      if (!/^(true|false)?$/i.test(document.one(name)?.text.trim() ?? '')) throw new S3Error('MalformedXML')
-    }
-  },
 }

@@ -3,7 +3,8 @@
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
-import { parseXml, type XmlElement } from '../xml.ts'
+import { isHeaderText } from '../xml/schema.ts'
+import { parseTrustedXml, type XmlElement } from '../xml.ts'
 import type { S3Response } from './operation.ts'
 import type { Setting } from './settings.ts'
 
@@ -36,7 +37,8 @@ function rulesOf(document: XmlElement): CorsRule[] {
     const texts = (name: string): string[] => rule.all(name).map(({ text }) => text.trim())
     const methods = texts('AllowedMethod')
     const origins = texts('AllowedOrigin').map((origin) => oneWildcard('AllowedOrigin', origin))
-    const exposed = texts('ExposeHeader')
+    // Earlier releases stored names that no header can hold.
+    const exposed = texts('ExposeHeader').filter(isHeaderText)
     const maxAge = rule.one('MaxAgeSeconds')?.text.trim()
     if (origins.length === 0 || methods.length === 0 || (maxAge !== undefined && !/^\d{1,10}$/.test(maxAge)))
       throw new S3Error('MalformedXML')
@@ -71,7 +73,7 @@ export const corsSetting: Setting = {
   check: (document) => void rulesOf(document),
 }
 
-const ownRules = parsedSetting(corsSetting.name, (document) => rulesOf(parseXml(document, corsSetting.root)))
+const ownRules = parsedSetting(corsSetting.name, (document) => rulesOf(parseTrustedXml(document, corsSetting.root)))
 const rulesFor = (bucket: Bucket | undefined, openToAll: boolean): readonly CorsRule[] | undefined =>
   (bucket && ownRules(bucket)) ?? (openToAll ? anyOrigin : undefined)
 

@@ -8,7 +8,8 @@ import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
 import { DEFAULT_KEY_ID } from '../master-keys.ts'
-import { parseXml, type XmlElement } from '../xml.ts'
+import { isHeaderText } from '../xml/schema.ts'
+import { parseTrustedXml, type XmlElement } from '../xml.ts'
 import type { S3Call } from './operation.ts'
 import type { Setting } from './settings.ts'
 
@@ -61,7 +62,12 @@ function defaultOf(document: XmlElement): Default {
     throw new S3Error('InvalidArgument', 'a KMSMasterKeyID is not applicable if the default sse algorithm is not aws:kms')
   }
   const blocked = rule.one('BlockedEncryptionTypes')?.all('EncryptionType') ?? []
-  return { mode, keyId, bucketKey: rule.one('BucketKeyEnabled')?.text.trim() === 'true', blocked: blocked.map(({ text }) => text.trim()) }
+  return {
+    mode,
+    keyId,
+    bucketKey: rule.one('BucketKeyEnabled')?.text.trim().toLowerCase() === 'true',
+    blocked: blocked.map(({ text }) => text.trim()),
+  }
 }
 
 export const encryptionSetting: Setting = {
@@ -71,7 +77,7 @@ export const encryptionSetting: Setting = {
   check: (document) => void defaultOf(document),
 }
 
-const defaultFor = parsedSetting(encryptionSetting.name, (document) => defaultOf(parseXml(document, encryptionSetting.root)))
+const defaultFor = parsedSetting(encryptionSetting.name, (document) => defaultOf(parseTrustedXml(document, encryptionSetting.root)))
 
 /** What a client may say of the key beside its value; JSON in base64. */
 function contextOf(headers: ReadonlyMap<string, string>): string {
@@ -107,6 +113,7 @@ export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: B
     return { key: own.key, record: { mode: 'SSE-C', keyMd5: own.md5 } }
   }
   const keyId = headers.get(KEY_ID)
+  if (keyId !== undefined && !isHeaderText(keyId)) throw invalid('A KMS key id must consist of printable ASCII characters.', KEY_ID)
   if (asked === undefined) {
     if (keyId !== undefined) throw invalid(`${HEADER}-aws-kms-key-id needs ${HEADER}: aws:kms.`, HEADER)
     if (!standard && !headers.has(CONTEXT)) return undefined
@@ -145,13 +152,16 @@ export async function objectKey(call: Pick<S3Call, 'headers' | 'keys'>, crypt: C
   return own.key
 }
 
+/** Earlier releases stored key ids that no header can hold. Responses percent-encode the offending characters. */
+const keyIdHeader = (id: string): string => (isHeaderText(id) ? id : id.toWellFormed().replace(/[^ -~]+/g, encodeURIComponent))
+
 /** What an answer says of an object's encryption. */
 export function cryptHeaders(crypt: Crypt): Record<string, string> {
   if (!crypt) return {}
   if (crypt.mode === 'SSE-C') return { [`${CUSTOMER}algorithm`]: 'AES256', [`${CUSTOMER}key-MD5`]: crypt.keyMd5 ?? '' }
   return {
     [HEADER]: crypt.mode ?? '',
-    ...(crypt.mode === 'aws:kms' ? { [`${HEADER}-aws-kms-key-id`]: crypt.keyId ?? '' } : {}),
+    ...(crypt.mode === 'aws:kms' ? { [`${HEADER}-aws-kms-key-id`]: keyIdHeader(crypt.keyId ?? '') } : {}),
     ...(crypt.bucketKey ? { [`${HEADER}-bucket-key-enabled`]: 'true' } : {}),
   }
 }

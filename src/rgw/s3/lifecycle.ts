@@ -7,7 +7,7 @@ import { settingOf, withSetting } from '../bucket/settings.ts'
 import { STANDARD } from '../bucket/storage-classes.ts'
 import { S3Error } from '../errors.ts'
 import { activeRules, dueMs, expiryOf, hasTags, isAbout, LIFECYCLE_SETTING, MINIMUM_SETTING, rulesOf } from '../lifecycle/rules.ts'
-import { parseXml } from '../xml.ts'
+import { contentOf, parseXml, xmlDocument } from '../xml.ts'
 import { httpTime, type Operation, ownBucket } from './operation.ts'
 import { getSetting, type Setting } from './settings.ts'
 
@@ -18,7 +18,6 @@ export const lifecycle: Setting = {
   name: LIFECYCLE_SETTING,
   root: 'LifecycleConfiguration',
   absent: 'NoSuchLifecycleConfiguration',
-  check: (document) => void rulesOf(document),
 }
 
 export const getLifecycle: Operation = async (call) => {
@@ -33,16 +32,18 @@ export const putLifecycle: Operation = async (call) => {
   const minimum = call.headers.get(MINIMUM)
   if (minimum !== undefined && minimum !== 'all_storage_classes_128K' && minimum !== 'varies_by_storage_class')
     throw new S3Error('InvalidRequest', `Invalid TransitionDefaultMinimumObjectSize found: ${minimum}`)
+  const document = parseXml(body, lifecycle.root)
   const classes = await call.store.classes.all()
-  for (const { storageClass } of rulesOf(parseXml(body, lifecycle.root)).flatMap((rule) => [...rule.transitions, ...rule.oldTransitions])) {
+  for (const { storageClass } of rulesOf(document).flatMap((rule) => [...rule.transitions, ...rule.oldTransitions])) {
     if (storageClass === STANDARD || !classes.has(storageClass))
       throw new S3Error('InvalidStorageClass', undefined, { StorageClassRequested: storageClass })
   }
-  const named = new TextDecoder()
-    .decode(body)
-    .replace(/<Rule>(.*?)<\/Rule>/gs, (rule: string, inside: string) =>
-      /<ID>[^<]/.test(inside) ? rule : `<Rule><ID>${newTag(call.store.context)}</ID>${inside.replace(/<ID><\/ID>|<ID\/>/, '')}</Rule>`,
-    )
+  const named = xmlDocument(lifecycle.root, {
+    Rule: document.children.map(({ children }) => ({
+      ID: children.find(({ name }) => name === 'ID')?.text || newTag(call.store.context),
+      '': children.filter(({ name }) => name !== 'ID').map((child) => ({ [child.name]: contentOf(child) })),
+    })),
+  })
   await call.store.buckets.update(call.bucket, (bucket) =>
     withSetting(withSetting(bucket, LIFECYCLE_SETTING, Buffer.from(named)), MINIMUM_SETTING, minimum && Buffer.from(minimum)),
   )

@@ -5,7 +5,7 @@ import { readDocument } from '../body.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
-import { parseXml, xmlDocument } from '../xml.ts'
+import { contentOf, type DocumentRoot, parseTrustedXml, parseXml, xmlDocument } from '../xml.ts'
 import { parseToken, tokenOf } from './list-objects.ts'
 import { type Operation, ownBucket, type S3Call } from './operation.ts'
 
@@ -17,20 +17,14 @@ export interface NamedSetting {
   /** As the query names it. */
   readonly name: string
   /** The root element of each document. */
-  readonly root: string
-  /** Elements that a document must have. */
-  readonly needs: readonly string[]
+  readonly root: DocumentRoot
 }
 
 export const namedSettings = {
-  analytics: { name: 'analytics', root: 'AnalyticsConfiguration', needs: ['StorageClassAnalysis'] },
-  inventory: {
-    name: 'inventory',
-    root: 'InventoryConfiguration',
-    needs: ['Destination', 'IsEnabled', 'IncludedObjectVersions', 'Schedule'],
-  },
-  metrics: { name: 'metrics', root: 'MetricsConfiguration', needs: [] },
-  tiering: { name: 'intelligent-tiering', root: 'IntelligentTieringConfiguration', needs: ['Status', 'Tiering'] },
+  analytics: { name: 'analytics', root: 'AnalyticsConfiguration' },
+  inventory: { name: 'inventory', root: 'InventoryConfiguration' },
+  metrics: { name: 'metrics', root: 'MetricsConfiguration' },
+  tiering: { name: 'intelligent-tiering', root: 'IntelligentTieringConfiguration' },
 } as const satisfies Record<string, NamedSetting>
 
 const idsOf = (bucket: Bucket, { name }: NamedSetting): string[] =>
@@ -38,7 +32,8 @@ const idsOf = (bucket: Bucket, { name }: NamedSetting): string[] =>
     .flatMap((setting) => (setting.name?.startsWith(`${name}:`) ? [setting.name.slice(name.length + 1)] : []))
     .sort(compareUtf8)
 
-const textOf = (bucket: Bucket, { name }: NamedSetting, id: string): string => new TextDecoder().decode(settingOf(bucket, `${name}:${id}`))
+const documentOf = (bucket: Bucket, { name }: NamedSetting, id: string): Uint8Array =>
+  settingOf(bucket, `${name}:${id}`) ?? new Uint8Array(0)
 
 function idOf({ query }: S3Call): string {
   const id = query.get('id')
@@ -57,7 +52,7 @@ export const getNamed =
     const id = call.query.get('id')
     if (id !== undefined) {
       if (!ids.includes(id)) throw absent(call)
-      return { status: 200, body: textOf(bucket, setting, id) }
+      return { status: 200, body: new TextDecoder().decode(documentOf(bucket, setting, id)) }
     }
     const after = call.query.get('continuation-token')
     const last = after ? parseToken(after) : ''
@@ -68,10 +63,9 @@ export const getNamed =
       ...(after ? { ContinuationToken: after } : {}),
       IsTruncated: isTruncated,
       ...(isTruncated ? { NextContinuationToken: tokenOf(page.at(-1) ?? '') } : {}),
+      [setting.root]: page.map((one) => contentOf(parseTrustedXml(documentOf(bucket, setting, one), setting.root))),
     })
-    // Each as it was sent, without its declaration.
-    const documents = page.map((one) => textOf(bucket, setting, one).replace(/^\s*<\?xml[^>]*\?>/, ''))
-    return { status: 200, body: list.replace(/<\/[^>]*>$/, (end) => documents.join('') + end) }
+    return { status: 200, body: list }
   }
 
 export const putNamed =
@@ -81,7 +75,6 @@ export const putNamed =
     const id = idOf(call)
     const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
     const document = parseXml(body, setting.root)
-    for (const name of setting.needs) if (document.all(name).length === 0) throw new S3Error('MalformedXML')
     if (document.must('Id').text !== id) throw new S3Error('InvalidArgument', 'The id of the document is not that of the request.')
     await call.store.buckets.update(call.bucket, (bucket) => {
       const ids = idsOf(bucket, setting)

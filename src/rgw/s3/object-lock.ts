@@ -5,7 +5,8 @@ import { checkRetention, keepsLocks, LOCK_SETTING, type Lock } from '../bucket/l
 import type { OpenedObject } from '../bucket/objects.ts'
 import { settingOf } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
-import { parseXml, type XmlElement, xmlDocument } from '../xml.ts'
+import { parseIsoTime } from '../xml/schema.ts'
+import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml.ts'
 import { type Asked, isAllowed, openObject } from './access.ts'
 import { type Operation, ownBucket, type S3Call } from './operation.ts'
 import type { Setting } from './settings.ts'
@@ -14,7 +15,8 @@ import { versionHeaders } from './version-ids.ts'
 const DOCUMENT_MAX_BYTES = 64 << 10
 const DAY_MS = 86_400_000
 const LOCK_HEADERS = ['x-amz-object-lock-mode', 'x-amz-object-lock-retain-until-date', 'x-amz-object-lock-legal-hold']
-const DAYS_MAX = 36_500
+const YEARS_MAX = 100
+const DAYS_MAX = YEARS_MAX * 365
 
 const modeOf = (text: string | undefined): 'GOVERNANCE' | 'COMPLIANCE' | undefined =>
   text === 'GOVERNANCE' || text === 'COMPLIANCE' ? text : undefined
@@ -24,7 +26,6 @@ function defaultOf(document: XmlElement): { mode: string; days: number } | undef
   if (document.one('ObjectLockEnabled')?.text.trim() !== 'Enabled') throw new S3Error('MalformedXML')
   const retention = document.one('Rule')?.must('DefaultRetention')
   if (!retention) return undefined
-  retention.refuse('DefaultEventHold')
   const mode = modeOf(retention.one('Mode')?.text.trim())
   const [days, years] = ['Days', 'Years'].map((name) => retention.one(name)?.text.trim())
   const period = days ?? years
@@ -53,11 +54,15 @@ export const newLockSetting = (): { name: string; document: Uint8Array } => ({
 
 const noLocks = (): S3Error => new S3Error('InvalidRequest', 'Bucket is missing Object Lock Configuration')
 
-/** @throws S3Error InvalidArgument unless it is a time to come. */
+/** @throws S3Error InvalidArgument unless the time is in the next 100 years. */
 function untilOf(text: string, nowMs: number): number {
-  const at = /^\d{4}-\d\d-\d\dT/.test(text) ? Date.parse(text.replace(/(\.\d{3})\d+/, '$1')) : Number.NaN
-  if (Number.isNaN(at)) throw new S3Error('InvalidArgument', 'The retain until date must be provided in ISO 8601 format')
+  const at = text.includes('T') ? parseIsoTime(text) : undefined
+  if (at === undefined) throw new S3Error('InvalidArgument', 'The retain until date must be provided in ISO 8601 format')
   if (at <= nowMs) throw new S3Error('InvalidArgument', 'The retain until date must be in the future!')
+  const latest = new Date(nowMs)
+  latest.setUTCFullYear(latest.getUTCFullYear() + YEARS_MAX)
+  if (at > latest.getTime())
+    throw new S3Error('InvalidArgument', `The retain until date must be at most ${YEARS_MAX} years from now, not ${text}.`)
   return at
 }
 
@@ -83,7 +88,7 @@ export function newLock({ headers, store }: S3Call, bucket: Bucket): Lock | unde
   if (hold !== undefined && hold !== 'ON' && hold !== 'OFF') throw new S3Error('InvalidArgument', 'Legal Hold must be either of ON or OFF')
   const legalHold = hold === 'ON'
   if (mode !== undefined && until !== undefined) return { mode, retainUntilMs: untilOf(until, nowMs), legalHold }
-  const usual = defaultOf(parseXml(document, 'ObjectLockConfiguration'))
+  const usual = defaultOf(parseTrustedXml(document, 'ObjectLockConfiguration'))
   if (usual) return { mode: usual.mode, retainUntilMs: nowMs + usual.days * DAY_MS, legalHold }
   return hold === undefined ? undefined : { legalHold }
 }
@@ -133,7 +138,6 @@ export const getObjectRetention: Operation = async (call) => {
 export const putObjectRetention: Operation = async (call) => {
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const document = parseXml(body, 'Retention')
-  document.refuse('EventHold', 'EventHoldDuration')
   const [text, until] = ['Mode', 'RetainUntilDate'].map((name) => document.one(name)?.text.trim())
   const mode = modeOf(text)
   if ((text !== undefined && !mode) || (text === undefined) !== (until === undefined)) throw new S3Error('MalformedXML')

@@ -3,7 +3,7 @@
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
-import { parseXml, xmlDocument } from '../xml.ts'
+import { parseTrustedXml, xmlDocument } from '../xml.ts'
 import type { S3Call } from './operation.ts'
 import type { Setting } from './settings.ts'
 
@@ -16,7 +16,7 @@ export const requestPayment: Setting = {
   },
 }
 
-const payerOf = parsedSetting(requestPayment.name, (document) => parseXml(document, requestPayment.root).must('Payer').text)
+const payerOf = parsedSetting(requestPayment.name, (document) => parseTrustedXml(document, requestPayment.root).must('Payer').text)
 
 export const isCharged = ({ user }: S3Call, bucket: Bucket): boolean => user.uid !== bucket.owner && payerOf(bucket) === 'Requester'
 

@@ -38,11 +38,8 @@ export const restoreObject: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const opened = await openObject(call, bucket, undefined)
   const document = parseXml((await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)).body, 'RestoreRequest')
-  document.refuse('Type', 'SelectParameters', 'OutputLocation')
-  const tier = (document.one('GlacierJobParameters') ?? document).one('Tier')?.text.trim() ?? 'Standard'
-  if (!['Standard', 'Bulk', 'Expedited'].includes(tier)) throw new S3Error('MalformedXML')
   const days = Number(document.must('Days').text)
-  if (!Number.isInteger(days) || days < 1 || days > DAYS_MAX) throw new S3Error('InvalidArgument', `Days must be from 1 to ${DAYS_MAX}`)
+  if (days < 1 || days > DAYS_MAX) throw new S3Error('InvalidArgument', `Days must be from 1 to ${DAYS_MAX}`)
   if (!isArchive(opened.head.storageClass))
     throw new S3Error('InvalidObjectState', "Restore is not allowed for the object's current storage class", {
       StorageClass: classOf(opened.head),

@@ -3,7 +3,7 @@ import { readDocument } from '../body.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
 import { type S3Code, S3Error } from '../errors.ts'
-import { parseXml, type XmlElement } from '../xml.ts'
+import { type DocumentRoot, parseXml, type XmlElement } from '../xml.ts'
 import { type Operation, ownBucket } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
@@ -12,11 +12,11 @@ export interface Setting {
   /** As the query names it. */
   readonly name: string
   /** The document's root element. */
-  readonly root: string
+  readonly root: DocumentRoot
   /** What a client is told where none is set: an error, or what holds then. */
   readonly absent: S3Code | { readonly document: string }
-  /** @throws S3Error when a document asks for what is not to be had. */
-  readonly check: (document: XmlElement, bucket: Bucket) => void
+  /** Rules beyond the document's schema. @throws S3Error. */
+  readonly check?: (document: XmlElement, bucket: Bucket) => void
 }
 
 export const getSetting =
@@ -33,7 +33,8 @@ export const putSetting =
   async (call) => {
     const own = await ownBucket(call)
     const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
-    check(parseXml(body, root), own)
+    const document = parseXml(body, root)
+    check?.(document, own)
     await call.store.buckets.update(call.bucket, (bucket) => withSetting(bucket, name, body))
     return { status: 200 }
   }

@@ -2,7 +2,7 @@
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
-import { parseXml, type XmlElement } from '../xml.ts'
+import { parseTrustedXml, type XmlElement } from '../xml.ts'
 import type { Setting } from './settings.ts'
 
 const RULES_MAX = 50
@@ -80,9 +80,15 @@ export const website: Setting = {
   name: 'website',
   root: 'WebsiteConfiguration',
   absent: 'NoSuchWebsiteConfiguration',
-  check: (document) => void siteOf(document),
+  check: (document) => {
+    siteOf(document)
+    for (const rule of document.one('RoutingRules')?.children ?? []) {
+      if (rule.must('Redirect').children.length === 0)
+        throw invalid('Redirect cannot be empty: it must name a host, a protocol, a key or a code.')
+    }
+  },
 }
 
 export const websiteOf: (bucket: Bucket) => Website | undefined = parsedSetting(website.name, (bytes) =>
-  siteOf(parseXml(bytes, website.root)),
+  siteOf(parseTrustedXml(bytes, website.root)),
 )

@@ -2,7 +2,7 @@
 import type { Head, Metadata } from '../bucket/layout.ts'
 import { copyObject as copyS3Object } from '../s3/copy-object.ts'
 import { httpTime, type S3Response, unquoted } from '../s3/operation.ts'
-import { parseXml } from '../xml.ts'
+import { parseTrustedXml } from '../xml.ts'
 import { at, decodePath, encodePath, type Fields, isTrue, type SwiftCall, type SwiftOperation } from './call.ts'
 import { open } from './content.ts'
 import { notImplemented, SwiftError } from './errors.ts'
@@ -16,7 +16,7 @@ const pathOf = ({ container, object }: SwiftCall): string => encodePath(`${conta
 export async function copyStored(source: SwiftCall, head: Head, target: SwiftCall, metadata: Metadata, more: Fields = {}): Promise<string> {
   const headers = { 'x-amz-copy-source': pathOf(source), 'x-amz-copy-source-if-match': head.etag, 'x-amz-metadata-directive': 'REPLACE' }
   const { body } = await copyS3Object(await writingCall(target, metadata, { ...headers, ...more }))
-  return unquoted(parseXml(Buffer.from(String(body)), 'CopyObjectResult').must('ETag').text)
+  return unquoted(parseTrustedXml(Buffer.from(String(body)), 'CopyObjectResult').must('ETag').text)
 }
 
 async function copy(source: SwiftCall, target: SwiftCall): Promise<S3Response> {

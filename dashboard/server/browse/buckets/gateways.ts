@@ -5,7 +5,7 @@ import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import https from 'node:https'
 import { buffer } from 'node:stream/consumers'
 import { paths, type S3Access, s3Access } from '../../../../cluster/mod.ts'
-import { parseXml, type XmlElement } from '../../../../src/rgw/xml.ts'
+import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml.ts'
 import type { ClusterHost } from '../../host.ts'
 import { HttpError } from '../../http/route.ts'
 import { READ_MS, WRITE_MS, within } from '../../patience.ts'
@@ -43,7 +43,7 @@ function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3
   // Copies and completions may fail behind a status of 200.
   if (status < 300 && (method === 'GET' || !hasError)) return undefined
   if (!hasError) return new HttpError(status, `s3://${bucket}/${key}: ${http.STATUS_CODES[status]}`)
-  const error = parseXml(body, 'Error')
+  const error = parseTrustedXml(body, 'Error')
   return new HttpError(status < 400 ? 502 : status, `${field(error, 'Message')} (${field(error, 'Code')})`)
 }
 

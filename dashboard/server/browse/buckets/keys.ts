@@ -1,5 +1,5 @@
 // Objects of a bucket: their details and bytes, uploads, and the removal of a whole folder.
-import { parseXml, xmlDocument } from '../../../../src/rgw/xml.ts'
+import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import { WRITE_MS } from '../../patience.ts'
@@ -27,7 +27,7 @@ export async function keyDetails(ask: AskS3, target: S3Target): Promise<KeyDetai
     throw error
   })
   const tagging = headers['x-amz-tagging-count'] && (await ask({ method: 'GET', ...target, query: { tagging: '' } }))
-  const tags = tagging ? parseXml(tagging.body, 'Tagging').must('TagSet').all('Tag') : []
+  const tags = tagging ? parseTrustedXml(tagging.body, 'Tagging').must('TagSet').all('Tag') : []
   return {
     size: Number(headers['content-length']),
     modifiedMs: Date.parse(headers['last-modified'] ?? ''),
@@ -69,7 +69,7 @@ export async function putKey(ask: AskS3, askAfterwards: AskS3, target: S3Target,
   }
   // Not given up half way: without its id nobody could abort it.
   const begun = await askAfterwards({ method: 'POST', ...target, query: { uploads: '' }, headers: typed })
-  const query = { uploadId: field(parseXml(begun.body, 'InitiateMultipartUploadResult'), 'UploadId') }
+  const query = { uploadId: field(parseTrustedXml(begun.body, 'InitiateMultipartUploadResult'), 'UploadId') }
   try {
     const parts = []
     for await (const body of upload.pieces(partBytes)) {
@@ -92,7 +92,9 @@ export async function removeFolder(ask: AskS3, bucket: string, prefix: string): 
     cursor = next
     if (keys.length === 0) continue
     const body = xmlDocument('Delete', { Quiet: true, Object: keys.map((Key) => ({ Key })) })
-    const [refused] = parseXml((await ask({ method: 'POST', bucket, query: { delete: '' }, body })).body, 'DeleteResult').all('Error')
+    const [refused] = parseTrustedXml((await ask({ method: 'POST', bucket, query: { delete: '' }, body })).body, 'DeleteResult').all(
+      'Error',
+    )
     if (refused) throw new HttpError(409, `${field(refused, 'Key')}: ${field(refused, 'Message')}`)
   }
 }

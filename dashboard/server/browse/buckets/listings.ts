@@ -1,7 +1,7 @@
 // Listings of S3: the buckets of all users, a folder of one, and the versions of a key.
 import type { Rados } from '../../../../src/librados/mod.ts'
 import { openStore } from '../../../../src/rgw/mod.ts'
-import { parseXml, type XmlElement } from '../../../../src/rgw/xml.ts'
+import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml.ts'
 import { type BucketEntry, type Entry, type KeyVersion, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
 import { type AskS3, field } from './gateways.ts'
 
@@ -27,7 +27,7 @@ export async function listBuckets(rados: Rados, search: string, after: string): 
 
 export async function keysBelow(ask: AskS3, bucket: string, prefix: string, cursor: string, delimiter?: '/') {
   const query = { ...PAGED, 'list-type': '2', prefix, delimiter, 'continuation-token': cursor || undefined }
-  const result = parseXml((await ask({ method: 'GET', bucket, query })).body, 'ListBucketResult')
+  const result = parseTrustedXml((await ask({ method: 'GET', bucket, query })).body, 'ListBucketResult')
   return { result, keys: result.all('Contents').map((one) => keyIn(one, 'Key')), next: field(result, 'NextContinuationToken') || undefined }
 }
 
@@ -36,7 +36,7 @@ async function versionsBelow(ask: AskS3, bucket: string, prefix: string, cursor:
   const [, version, key] = /^([^/]*)\/(.*)$/s.exec(cursor) ?? []
   const query = { ...PAGED, versions: '', prefix, delimiter: '/', 'key-marker': key, 'version-id-marker': version || undefined }
   const { body } = await ask({ method: 'GET', bucket, query })
-  const result = parseXml(body, 'ListVersionsResult')
+  const result = parseTrustedXml(body, 'ListVersionsResult')
   const next = isSo(result, 'IsTruncated') ? `${field(result, 'NextVersionIdMarker')}/${keyIn(result, 'NextKeyMarker')}` : undefined
   return { body, result, next }
 }

@@ -1,5 +1,5 @@
 // The routes of the browser of buckets.
-import { parseXml, xmlDocument } from '../../../../src/rgw/xml.ts'
+import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml.ts'
 import { LINK_SECONDS_MAX, type Pair, type PresignedLink } from '../../../contract/browse.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../../http/route.ts'
@@ -49,7 +49,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
     'DELETE buckets/bucket': (call) => change(call, { method: 'DELETE', bucket: bucketOf(call) }),
     'GET buckets/versioning': async (call) => {
       const { body } = await s3(call)({ method: 'GET', bucket: bucketOf(call), query: { versioning: '' } })
-      return field(parseXml(body, 'VersioningConfiguration'), 'Status') || 'Off'
+      return field(parseTrustedXml(body, 'VersioningConfiguration'), 'Status') || 'Off'
     },
     'PUT buckets/versioning': (call) => {
       const body = xmlDocument('VersioningConfiguration', { Status: filled(call, 'status') })

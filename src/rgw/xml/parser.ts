@@ -1,0 +1,161 @@
+// Parses S3's dialect of XML in one pass. Each limit is checked when it is reached, so the cost is linear and the tree is bounded.
+// Unlike XML 1.0, the dialect allows references to control characters, which object keys may contain. A DOCTYPE is refused, so the
+// only entities are the five predefined ones.
+import { S3Error } from '../errors.ts'
+import { excerpt, localName, malformed, type XmlAttribute, XmlElement } from './element.ts'
+
+/** The largest valid document completes an upload of 10,000 parts with 13 elements each. */
+export const xmlLimits = { elements: 150_000, depth: 32, attributesPerElement: 16, attributes: 150_000 } as const
+
+const NAME = /[A-Za-z_:\u00c0-\ufffd][\w:.\u00b7\u00c0-\ufffd-]*/y
+const REFERENCE = /&(?:(amp|lt|gt|quot|apos)|#x([0-9a-fA-F]{1,6})|#([0-9]{1,7}));/y
+const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
+const NO_ATTRIBUTES: readonly XmlAttribute[] = []
+
+const isSpace = (code: number): boolean => code === 0x20 || code === 0x0a || code === 0x09
+
+/** The character that the reference at an offset stands for, and the offset after it. Undefined if the reference is invalid. */
+function referenceAt(text: string, at: number): readonly [character: string, end: number] | undefined {
+  REFERENCE.lastIndex = at
+  const [, name, hex, decimal] = REFERENCE.exec(text) ?? []
+  if (name) return [entities[name] as string, REFERENCE.lastIndex]
+  const code = hex ? Number.parseInt(hex, 16) : Number(decimal)
+  return code <= 0x10ffff && (code < 0xd800 || code > 0xdfff) ? [String.fromCodePoint(code), REFERENCE.lastIndex] : undefined
+}
+
+class Parser {
+  readonly #text: string
+  readonly #isTrusted: boolean
+  #at = 0
+  #elements = 0
+  #attributes = 0
+
+  constructor(text: string, isTrusted: boolean) {
+    this.#text = text
+    this.#isTrusted = isTrusted
+  }
+
+  document(): XmlElement {
+    this.#skipOutsideRoot()
+    const root = this.#element(1)
+    this.#skipOutsideRoot()
+    if (this.#at < this.#text.length) throw new S3Error('MalformedXML')
+    return root
+  }
+
+  #element(depth: number): XmlElement {
+    if (depth > xmlLimits.depth) throw malformed(`Elements are nested more than ${xmlLimits.depth} deep.`)
+    if (++this.#elements > xmlLimits.elements) throw malformed(`The document has more than ${xmlLimits.elements} elements.`)
+    this.#expect('<')
+    const name = this.#name()
+    const element = new XmlElement(localName(name), this.#attributeList())
+    if (this.#take('/>')) return element
+    this.#expect('>')
+    for (;;) {
+      element.text += this.#decode(this.#until('<'))
+      if (this.#take('</')) break
+      if (this.#take('<![CDATA[')) element.text += this.#through(']]>')
+      else if (!this.#skipComment()) element.children.push(this.#element(depth + 1))
+    }
+    this.#expect(name)
+    this.#skipSpace()
+    this.#expect('>')
+    return element
+  }
+
+  #attributeList(): readonly XmlAttribute[] {
+    let all: XmlAttribute[] | undefined
+    while (this.#skipSpace() && this.#text[this.#at] !== '>' && this.#text[this.#at] !== '/') {
+      all ??= []
+      if (!this.#isTrusted && (all.length === xmlLimits.attributesPerElement || ++this.#attributes > xmlLimits.attributes))
+        throw malformed(`An element has at most ${xmlLimits.attributesPerElement} attributes, and a document ${xmlLimits.attributes}.`)
+      const name = this.#name()
+      this.#skipSpace()
+      this.#expect('=')
+      this.#skipSpace()
+      const quote = this.#text[this.#at] === "'" ? "'" : '"'
+      this.#expect(quote)
+      if (!this.#isTrusted && all.some((other) => other.name === name)) throw malformed(`The attribute ${excerpt(name)} is repeated.`)
+      all.push({ name, value: this.#decode(this.#through(quote)) })
+    }
+    return all?.filter(({ name }) => name !== 'xmlns' && !name.startsWith('xmlns:')) ?? NO_ATTRIBUTES
+  }
+
+  #decode(text: string): string {
+    let at = text.indexOf('&')
+    if (at < 0) return text
+    const pieces: string[] = []
+    let end = 0
+    for (; at >= 0; at = text.indexOf('&', end)) {
+      const reference = referenceAt(text, at)
+      if (!reference && !this.#isTrusted) throw malformed('An ampersand in text must be written as &amp;.')
+      pieces.push(text.slice(end, at) + (reference?.[0] ?? '&'))
+      end = reference?.[1] ?? at + 1
+    }
+    return pieces.join('') + text.slice(end)
+  }
+
+  #name(): string {
+    const start = this.#at
+    NAME.lastIndex = start
+    if (!NAME.test(this.#text)) throw new S3Error('MalformedXML')
+    this.#at = NAME.lastIndex
+    return this.#text.slice(start, this.#at)
+  }
+
+  #skipOutsideRoot(): void {
+    do this.#skipSpace()
+    while (this.#skipComment())
+  }
+  /** Skips a comment or a processing instruction, such as the XML declaration. */
+  #skipComment(): boolean {
+    const end = this.#take('<!--') ? '-->' : this.#take('<?') ? '?>' : undefined
+    if (end) this.#through(end)
+    return end !== undefined
+  }
+  #skipSpace(): boolean {
+    const start = this.#at
+    while (isSpace(this.#text.charCodeAt(this.#at))) this.#at++
+    return this.#at > start
+  }
+
+  #take(token: string): boolean {
+    if (!this.#text.startsWith(token, this.#at)) return false
+    this.#at += token.length
+    return true
+  }
+  #expect(token: string): void {
+    if (!this.#take(token)) throw new S3Error('MalformedXML')
+  }
+  /** Consumes and returns the text before a token. */
+  #until(token: string): string {
+    const start = this.#at
+    this.#at = this.#text.indexOf(token, start)
+    if (this.#at < 0) throw new S3Error('MalformedXML')
+    return this.#text.slice(start, this.#at)
+  }
+  /** Like `#until`, but consumes the token too. */
+  #through(token: string): string {
+    const text = this.#until(token)
+    this.#at += token.length
+    return text
+  }
+}
+
+/**
+ * @param root the name that the root element must have.
+ * @param isTrusted the document was stored by a gateway, which may have accepted stray ampersands and any number of attributes.
+ * @throws S3Error MalformedXML.
+ */
+export function parseTree(body: Uint8Array, root: string, isTrusted: boolean): XmlElement {
+  let text: string
+  try {
+    text = new TextDecoder('utf-8', { fatal: true }).decode(body)
+  } catch {
+    throw malformed('The document is not valid UTF-8.')
+  }
+  // XML reads every line ending as a line feed.
+  const document = new Parser(text.replace(/\r\n?/g, '\n'), isTrusted).document()
+  if (document.name !== root) throw malformed(`The root element must be ${root}, not ${excerpt(document.name)}.`)
+  return document
+}
