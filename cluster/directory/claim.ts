@@ -37,7 +37,7 @@ export async function claimDirectory(disk: Disk, dir: string, patienceMs = 0): P
     } catch (cause) {
       if ((cause as { code?: unknown }).code !== 'EBUSY') throw unwritable(dir, cause)
       if (performance.now() >= until) {
-        const who = /by (.*)$/.exec((cause as Error).message)?.[1] ?? 'another process'
+        const who = /by (.*)/.exec((cause as Error).message)?.[1] ?? 'another process'
         const text = `${who} is starting or changing the cluster in ${dir} at this moment: let it finish, or end it`
         throw new SepiolaError('EBUSY', text, { cause })
       }

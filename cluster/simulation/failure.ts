@@ -31,7 +31,7 @@ function testFileOf(stack: string): string[] {
   const files = stack
     .split('\n')
     .slice(2)
-    .flatMap((line) => /(?:\(|at (?:async )?)((?:file:\/\/|\/|[A-Z]:\\).*):\d+:\d+\)?$/.exec(line)?.[1] ?? [])
+    .flatMap((line) => /(?:\(|at (?:async )?)((?:file:\/\/|\/|[A-Z]:\\).*)/.exec(line)?.[1]?.replace(/:\d+:\d+\)?$/, '') ?? [])
     .map((file) => (file.startsWith('file:') ? fileURLToPath(file) : file))
   const file = files.find((one) => /[._-](test|spec)\.\w+$|__tests__/.test(one) && !one.includes('node_modules'))
   return file === undefined ? [] : [shortPath(file)]

@@ -58,7 +58,7 @@ export async function startDashboard(options: ServerOptions): Promise<DashboardS
     const over = new AbortController()
     response.once('close', () => over.abort())
     for (const [name, value] of guardHeaders) response.setHeader(name, value)
-    const [, path = '', search] = /^\/([^?]*)(.*)$/.exec(request.url ?? '') ?? []
+    const [, path = '', search] = /^\/([^?]*)(.*)/.exec(request.url ?? '') ?? []
     if (path.startsWith('api/')) {
       calls++
       response.once('close', () => {

@@ -98,7 +98,7 @@ class Parser {
   #weight(max: number): number {
     const line = this.#line()
     const text = this.#next('a weight')
-    if (!/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(text)) this.#fail(`'${text}' is not a weight`, line)
+    if (!/^[+-]?(\d+(?:\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)) this.#fail(`'${text}' is not a weight`, line)
     const weight = Math.trunc(Math.fround(Math.fround(Number(text)) * WEIGHT_ONE))
     if (weight < 0 || weight > max) this.#fail(`weight ${text} is out of range (at most ${max / WEIGHT_ONE})`, line)
     return weight

@@ -45,10 +45,10 @@ export function parseKeyring(text: string): Map<EntityName, KeyringEntry> {
       entries.set(name, current)
       continue
     }
-    const setting = /^([a-z]+(?:\s+[a-z]+)?)\s*=\s*(.*)$/.exec(line)
+    const setting = /^([a-z]+(?:\s+[a-z]+)?)\s*=(.*)$/.exec(line)
     if (!setting || !current) throw invalid(number, current ? 'neither a section nor "name = value"' : 'a setting before any [entity]')
     const name = (setting[1] as string).replace(/\s+/g, ' ')
-    const value = unquote(setting[2] as string)
+    const value = unquote((setting[2] as string).trim())
     if (name === 'key') {
       try {
         current.key = parseKey(value)

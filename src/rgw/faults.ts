@@ -49,15 +49,28 @@ const codes: Readonly<Record<number, string>> = {
   504: 'GatewayTimeout',
 }
 
+type Matcher = (text: string) => boolean
+
 const invalid = (text: string): SepiolaError => new SepiolaError('EINVAL', text)
 const isWhole = (value: number, min: number, max: number): boolean => Number.isInteger(value) && value >= min && value <= max
 
-function patternOf(text: string): RegExp {
-  const parts = text.split(/\*+/).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
-  return new RegExp(`^${parts.join('.*')}$`, 's')
+/** `*` stands for any text. */
+function patternOf(pattern: string): Matcher {
+  const [first = '', ...middle] = pattern.split('*')
+  const last = middle.pop()
+  if (last === undefined) return (text) => text === first
+  return (text) => {
+    let at = first.length
+    for (const part of middle) {
+      const found = text.indexOf(part, at)
+      if (found < 0) return false
+      at = found + part.length
+    }
+    return at <= text.length - last.length && text.startsWith(first) && text.endsWith(last)
+  }
 }
 /** The operation, and the bucket with its key; a bucket alone stands for all that is in it. */
-function patternsOf({ on }: S3Fault): { operation: RegExp; target: RegExp } {
+function patternsOf({ on }: S3Fault): { operation: Matcher; target: Matcher } {
   const space = on.trim().indexOf(' ')
   const [operation, target] = space < 0 ? [on.trim(), '*'] : [on.trim().slice(0, space), on.trim().slice(space).trim()]
   return { operation: patternOf(operation), target: patternOf(target.includes('/') || target === '*' ? target : `${target}/*`) }
@@ -68,7 +81,7 @@ export function checkFault(fault: S3Fault): S3Fault {
   const { on, status, code, cut, half, after, delayMs, times } = fault
   if (typeof on !== 'string' || on.trim() === '') throw invalid("an S3 fault is for an operation, a bucket and a key: 'PutObject photos/*'")
   const { operation } = patternsOf(fault)
-  if (![...operationNames].some((name) => operation.test(name)))
+  if (![...operationNames].some((name) => operation(name)))
     throw invalid(`'${on.trim().split(' ')[0]}' is no operation of S3: PutObject, GetObject, List* and the like are`)
   if (status !== undefined && status !== 200 && !isWhole(status, 400, 599))
     throw invalid(`an S3 fault has a status from 400 to 599, or 200 with an error in the document, not ${status}`)
@@ -97,8 +110,8 @@ export interface FaultyCall {
 
 interface Active {
   readonly fault: S3Fault
-  readonly operation: RegExp
-  readonly target: RegExp
+  readonly operation: Matcher
+  readonly target: Matcher
   left: number
 }
 
@@ -124,7 +137,7 @@ export class FaultPoint {
   /** Does the work of a request, unless the first fault that is for it has other plans. */
   async answer(call: FaultyCall, work: () => Promise<S3Response>): Promise<S3Response> {
     const target = `${call.bucket}/${call.key}`
-    const met = this.#active.find((one) => one.left > 0 && one.operation.test(call.operation) && one.target.test(target))
+    const met = this.#active.find((one) => one.left > 0 && one.operation(call.operation) && one.target(target))
     if (!met) return work()
     met.left--
     const { fault } = met

@@ -268,6 +268,7 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   ssh2: ['src/cephfs/sftp/'],
   preact: ['dashboard/page/'],
   '@preact/signals': ['dashboard/page/'],
+  re2js: ['src/mon/core/auth/'],
   chardet: ['dashboard/page/browse/'],
   uplot: ['dashboard/page/'],
   '@noble/hashes': ['dashboard/lab/runtime/'],
@@ -567,7 +568,7 @@ describe('imports', () => {
           .slice(0, i.specifier.startsWith('@') ? 2 : 1)
           .join('/')
         const isBundled =
-          /^(dashboard\/(page|lab)\/|src\/(env\/node\/(otlp|pino)\.ts|rgw\/|cephfs\/sftp\/))/.test(i.from) &&
+          /^(dashboard\/(page|lab)\/|src\/(env\/node\/(otlp|pino)\.ts|rgw\/|cephfs\/sftp\/|mon\/core\/auth\/))/.test(i.from) &&
           name in manifest.devDependencies
         if (!declared.includes(name) && !isBundled) return [`${i.from}: ${name} is not a dependency of package.json`]
         return packages[name]?.some((prefix) => i.from.startsWith(prefix)) ? [] : [`${i.from} may not import the package ${name}`]

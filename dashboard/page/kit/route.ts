@@ -3,7 +3,7 @@ import { signal } from '@preact/signals'
 import { type Query, search } from './api.ts'
 
 function current(): { readonly view: string; readonly params: URLSearchParams } {
-  const [, view = '', params] = /^#\/([^?]*)(.*)$/.exec(location.hash) ?? []
+  const [, view = '', params] = /^#\/([^?]*)(.*)/.exec(location.hash) ?? []
   return { view, params: new URLSearchParams(params) }
 }
 

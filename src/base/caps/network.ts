@@ -28,7 +28,7 @@ function ipv6(text: string): bigint | undefined {
 
 /** An IP address as a number; undefined: it is none. */
 export function parseAddress(text: string): { address: bigint; bits: 32 | 128 } | undefined {
-  const bare = text.replace(/^\[(.*)\]$/, '$1').replace(/%.*$/, '')
+  const bare = text.replace(/^\[(.*)\]$/, '$1').replace(/%.*/s, '')
   const v4 = ipv4(bare.replace(/^::ffff:(?=\d+\.)/i, ''))
   if (v4 !== undefined) return { address: v4, bits: 32 }
   const v6 = ipv6(bare)

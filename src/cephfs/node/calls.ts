@@ -1,7 +1,9 @@
 // The calls of node:fs/promises on a mounted file system. A FileSystem hands them out; among themselves they never go through what a program has put in
 // place of one.
+
 import { Buffer } from 'node:buffer'
 import { Cap, MdsOp } from '../../../proto/mod.ts'
+import { trimTrailing } from '../../base/mod.ts'
 import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import { Errno, throwIfAborted } from '../client/errors.ts'
@@ -257,7 +259,7 @@ export class FsCalls {
   async #mkdirs(path: string, mode: number): Promise<string | undefined> {
     try {
       await this.#mkdir(path, mode)
-      return path.length > 1 ? path.replace(/\/+$/, '') : path
+      return path.length > 1 ? trimTrailing(path, '/') : path
     } catch (error) {
       const { code } = error as Errno
       if (code === 'ENOENT' && dirname(path) !== path && path !== '') {
@@ -324,7 +326,7 @@ export class FsCalls {
       const target = await this.#client.paths.place(to, 'EBUSY')
       if (source.name === SNAP_DIR || target.name === SNAP_DIR) throw new Errno('EPERM')
       if (source.mustBeDirectory || target.mustBeDirectory) {
-        if (!(await this.#client.paths.walk(from.replace(/\/+$/, ''), { follow: false })).inode.isDirectory) throw new Errno('ENOTDIR')
+        if (!(await this.#client.paths.walk(trimTrailing(from, '/'), { follow: false })).inode.isDirectory) throw new Errno('ENOTDIR')
       }
       await this.#client.names.rename(source, target)
     })

@@ -83,7 +83,7 @@ export function invalidArgValue(name: string, value: unknown, reason = 'is inval
 export function outOfRange(name: string, range: string, value: unknown): RangeError {
   let shown = inspect(value)
   if ((typeof value === 'number' && Number.isInteger(value) && Math.abs(value) > 2 ** 32) || typeof value === 'bigint') {
-    shown = String(value).replace(/\B(?=(\d{3})+$)/g, '_')
+    shown = typeof value === 'number' && Math.abs(value) >= 1e21 ? String(value) : value.toLocaleString('en-US').replaceAll(',', '_')
     if (typeof value === 'bigint') shown += 'n'
   }
   return coded(new RangeError(`The value of "${name}" is out of range. It must be ${range}. Received ${shown}`), 'ERR_OUT_OF_RANGE')

@@ -33,7 +33,13 @@ function partOf(name: string): Part {
   if (!/[*?[]|[+@!]\(/.test(name)) return name
   const step = parseNames([...name])
   // Most names differ in what is plain text at the ends.
-  const [, head = '', tail = ''] = name.includes('(') ? [] : (/^([^*?[]*).*?([^*?\]]*)$/s.exec(name) ?? [])
+  const head = name.includes('(') ? '' : (name.split(/[*?[]/)[0] as string)
+  const tail = name.includes('(')
+    ? ''
+    : (name
+        .slice(head.length)
+        .split(/[*?\]]/)
+        .at(-1) as string)
   return (text) => {
     if (!text.startsWith(head) || !text.endsWith(tail)) return false
     const chars = [...text]

@@ -1,6 +1,6 @@
 // Paths as callers give them (text, bytes, file URLs), and what node:path does with their text. Relative paths start at the mount's root.
 import { fileURLToPath } from 'node:url'
-import { nameOfBytes } from '../../base/mod.ts'
+import { nameOfBytes, trimTrailing } from '../../base/mod.ts'
 import { invalidArgType, invalidArgValue } from './errors.ts'
 
 export type PathLike = string | Buffer | URL
@@ -42,10 +42,10 @@ export const absolutePath = (path: string): string => {
   return joined.length > 1 && joined.endsWith('/') ? joined.slice(0, -1) : joined
 }
 export function dirname(path: string): string {
-  const at = path.replace(/\/+$/, '').lastIndexOf('/')
+  const at = trimTrailing(path, '/').lastIndexOf('/')
   return at < 0 ? '.' : at === 0 ? '/' : path.slice(0, at)
 }
 export function basename(path: string): string {
-  const trimmed = path.replace(/\/+$/, '')
+  const trimmed = trimTrailing(path, '/')
   return trimmed.slice(trimmed.lastIndexOf('/') + 1)
 }

@@ -116,7 +116,8 @@ export async function* watch(
 function ignoring(ignore: WatchOptions['ignore'] | null): (filename: string) => boolean {
   if (ignore === undefined || ignore === null) return () => false
   const one = (ignored: unknown, name: string): ((filename: string) => boolean) => {
-    if (Object.prototype.toString.call(ignored) === '[object RegExp]') return (filename) => filename.search(ignored as RegExp) >= 0
+    if (Object.prototype.toString.call(ignored) === '[object RegExp]')
+      return (filename) => (ignored as RegExp)[Symbol.search](filename) >= 0
     if (typeof ignored === 'function') return ignored as (filename: string) => boolean
     if (typeof ignored !== 'string') throw invalidArgType(name, 'one of type string or function or an instance of RegExp', ignored)
     if (ignored === '') throw invalidArgValue(name, ignored, 'must be a non-empty string')

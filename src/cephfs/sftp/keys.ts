@@ -21,7 +21,7 @@ export function fingerprintOf(hostKey: string): string {
   const key = utils.parseKey(hostKey)
   if (key instanceof Error || Array.isArray(key) || !key.isPrivateKey())
     throw new SepiolaError('EINVAL', `no private key that can be read${key instanceof Error ? `: ${key.message}` : ''}`)
-  return `SHA256:${sha256(key.getPublicSSH()).toString('base64').replace(/=+$/, '')}`
+  return `SHA256:${sha256(key.getPublicSSH()).toString('base64').replaceAll('=', '')}`
 }
 
 export interface AuthorizedKey {

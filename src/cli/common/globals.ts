@@ -166,7 +166,7 @@ export function parseFlags<S extends FlagSpec>(
     parsed = parseArgs({ args: [...argv], options, allowPositionals: true, strict: true })
   } catch (cause) {
     const said = (cause as Error).message.replace(/\. To specify.*$/s, '')
-    const ambiguous = /^Option '(?:-\w, )?(--?[\w-]+)[^']*' argument is ambiguous/.exec(said)?.[1]
+    const ambiguous = /^Option '(?:-\w, )?(-[\w-]+)(?: [^']*)?' argument is ambiguous/.exec(said)?.[1]
     if (ambiguous) throw new UsageError(`${ambiguous} needs a value; one that begins with a dash is written ${ambiguous}=-VALUE`)
     const unknown = /^Unknown option '(--[\w-]+)'/.exec(said)?.[1]
     const [near] = unknown

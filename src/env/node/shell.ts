@@ -1,11 +1,15 @@
 // Commands that are shown to be pasted, for the shell of this machine: a POSIX one, or cmd and PowerShell.
+
+import { trimTrailing } from '../../base/mod.ts'
 import { shellWord } from '../../base/shell-word.ts'
 import { thisSystem } from './system.ts'
 
 /** Double quotes are what both shells of Windows know. No path there holds one. */
 export function commandWord(text: string, system = thisSystem): string {
   if (system !== 'windows') return shellWord(text)
-  return /^[\w./\\:+-]+$/.test(text) ? text : `"${text.replace(/\\+$/, '$&$&').replaceAll('"', '""')}"`
+  if (/^[\w./\\:+-]+$/.test(text)) return text
+  const lastBackslashes = text.slice(trimTrailing(text, '\\').length)
+  return `"${text.replaceAll('"', '""')}${lastBackslashes}"`
 }
 
 /** The lines that set variables for the commands after them. */

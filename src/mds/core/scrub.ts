@@ -1,6 +1,8 @@
 // Scrub: walks the tree while it is in use and compares what must agree: names and counts of fragments, statistics, link counts, and where
 // directories say they are. It changes nothing.
+
 import { pb } from '../../../proto/mod.ts'
+import { trimTrailing } from '../../base/mod.ts'
 import { type Cache, PAGE_MAX } from './cache.ts'
 import { MdsError, Need } from './errors.ts'
 import { fragContains, fragOid, isFragTree, nameHash, ROOT_FRAG } from './frag.ts'
@@ -63,7 +65,7 @@ export class Scrub {
         this.#finish()
         return
       }
-      this.#queue = [{ ino: root ?? this.#core.root.ino, path: path === '/' ? '' : path.replace(/\/+$/, '') }]
+      this.#queue = [{ ino: root ?? this.#core.root.ino, path: path === '/' ? '' : trimTrailing(path, '/') }]
       this.#next()
     })
   }

@@ -1,6 +1,6 @@
 // Asks Vault's transit engine for the keys of objects. The named key never leaves Vault, and nothing is remembered here: what Vault stops opening is closed at once.
 import { readFile } from 'node:fs/promises'
-import { type Options, textOf } from '../../base/mod.ts'
+import { type Options, textOf, trimTrailing } from '../../base/mod.ts'
 import { S3Error } from '../errors.ts'
 import { requestJson } from '../http/json.ts'
 import type { KeyService, SealedKey } from '../master-keys.ts'
@@ -59,7 +59,7 @@ export class Vault implements KeyService {
     const headers: Record<string, string> = {}
     if (option('token_file')) headers['x-vault-token'] = textOf(await readFile(option('token_file'))).trim()
     if (option('namespace')) headers['x-vault-namespace'] = option('namespace')
-    const url = [option('addr'), option('prefix'), path].map((part) => part.replace(/^\/+|\/+$/g, '')).join('/')
+    const url = [option('addr'), option('prefix'), path].map((part) => trimTrailing(part, '/').replace(/^\/+/, '')).join('/')
     return requestJson(url, { method: 'POST', headers, body: JSON.stringify(body) })
   }
 }

@@ -1,4 +1,5 @@
 // A form as the PUT that it stands for: its fields are the headers of the object, and the answer is one for a browser.
+import { trimTrailing } from '../../base/mod.ts'
 import { S3Error } from '../errors.ts'
 import type { ParsedRequest, RawBody } from '../request.ts'
 import type { S3Response } from '../s3/operation.ts'
@@ -103,7 +104,7 @@ function answerOf(
   return ({ headers: about }) => {
     const etag = String(about?.['etag'] ?? '')
     const path = key.split('/').map(encodeURIComponent).join('/')
-    const location = `${protocol}://${headers.get('host') ?? ''}${rawPath.replace(/\/*$/, '/')}${path}`
+    const location = `${protocol}://${headers.get('host') ?? ''}${trimTrailing(rawPath, '/')}/${path}`
     if (page !== undefined && URL.canParse(page)) {
       const url = new URL(page)
       for (const [name, value] of Object.entries({ bucket, key, etag })) url.searchParams.set(name, value)

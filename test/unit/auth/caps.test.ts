@@ -258,6 +258,7 @@ describe('mon caps', () => {
     'allow command "a" with',
     'allow command "a" with b',
     'allow command "a" with b regex "("',
+    'allow command "a" with b regex "(?=a)a"',
     'allow command "a" with b=1 b=2',
     'allow r network x',
     'profile nobody',

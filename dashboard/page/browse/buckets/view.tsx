@@ -96,7 +96,7 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
   const crumbs: Crumb[] = [
     [s3Text.all, href('buckets')],
     [bucket, href('buckets', { bucket })],
-    ...[...prefix.matchAll(/[^/]*\//g)].map(
+    ...[...prefix.matchAll(/[^/]*\//gy)].map(
       ({ 0: part, index }): Crumb => [part.slice(0, -1), href('buckets', { bucket, prefix: prefix.slice(0, index) + part })],
     ),
   ]
@@ -104,7 +104,7 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
     const query = { bucket, key: prefix + name }
     return { door: 'buckets', query, command: aws('s3', 'cp', `./${name}`, s3Url(query)) }
   }
-  const create = (name: string) => makeFolder({ bucket, key: `${prefix}${name.replace(/^\/+|\/+$/g, '')}/` })
+  const create = (name: string) => makeFolder({ bucket, key: `${prefix}${name.replace(/^\/+|(?<!\/)\/+$/g, '')}/` })
   return (
     <Browser
       crumbs={crumbs}

@@ -33,7 +33,7 @@ export function asScript(chunk: string): string {
   const lastLine = chunk.lastIndexOf('\n', chunk.length - 2) + 1
   const exported = EXPORT.exec(chunk.slice(lastLine))?.[1]
   const body = chunk.slice(from, exported === undefined ? undefined : lastLine)
-  const names = exported?.replace(/([\w$]+) as ([\w$]+)/g, '$2: $1') ?? ''
+  const names = exported?.replace(/(^|[^\w$])([\w$]+) as ([\w$]+)/g, '$1$3: $2') ?? ''
   return `${head}${body.replace(IN_BODY, (word) => (word === 'import' ? '$module.import' : '$module'))}return {${names}} })`
 }
 

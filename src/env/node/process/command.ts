@@ -1,8 +1,9 @@
 // Runs a command of the user's on this terminal, as a shell would.
+
 import { spawn } from 'node:child_process'
 import { statSync } from 'node:fs'
 import { win32 } from 'node:path'
-import { SepiolaError } from '../../../base/mod.ts'
+import { SepiolaError, trimTrailing } from '../../../base/mod.ts'
 import { INTERRUPTS } from '../program.ts'
 import { codeOf, thisSystem } from '../system.ts'
 import { statusOf } from './background.ts'
@@ -26,8 +27,9 @@ const isFileHere = (path: string): boolean => {
   }
 }
 const escaped = (text: string): string => text.replace(/[()[\]%!^"`<>&|;, *?]/g, '^$&')
+const withLastBackslashesDoubled = (text: string): string => text + text.slice(trimTrailing(text, '\\').length)
 /** As the C runtime of a program reads a word: backslashes count double before a quote. */
-const quoted = (word: string): string => `"${word.replace(/(\\*)("|$)/g, (_, slashes, quote) => `${slashes}${slashes}${quote && '\\"'}`)}"`
+const quoted = (word: string): string => `"${word.split('"').map(withLastBackslashesDoubled).join('\\"')}"`
 
 /**
  * Windows starts only `.exe` files by a bare name. npm, npx and what packages install are `.cmd` files, which need cmd.exe. It reads their arguments

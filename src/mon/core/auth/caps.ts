@@ -5,6 +5,7 @@
 //   [allow] profile NAME [network CIDR]
 // VALUE of regex matches the whole argument. A command belongs to the service that its first word names (`mon` where that names none). Keys
 // (`auth`) ask for x beside r or w. What is kept under `config-key` may be secret: only `allow *`, or a grant that names it, opens it.
+import { RE2JS } from 're2js'
 import { type CapParse, type CapReader, capProblem, isInNetwork, type NetworkRange, parseGrants, parseNetwork } from '../../../base/mod.ts'
 
 interface Rights {
@@ -133,9 +134,10 @@ function parseEnd(reader: CapReader): NetworkRange | undefined {
   if (!reader.key('network')) return undefined
   return parseNetwork(reader.value()) ?? reader.fail()
 }
+/** RE2 matches in linear time, and refuses what would not: back references and lookaheads. */
 function isRegex(text: string): boolean {
   try {
-    return new RegExp(text) instanceof RegExp
+    return RE2JS.compile(text) !== undefined
   } catch {
     return false
   }
@@ -210,7 +212,7 @@ function follows(rules: ReadonlyMap<string, ArgumentRule>, args: Readonly<Record
   for (const [key, { how, value }] of rules) {
     const text = flat[key] === undefined || flat[key] === null ? undefined : String(flat[key])
     if (text === undefined) return false
-    if (how === '=' ? text !== value : how === 'prefix' ? !text.startsWith(value) : !new RegExp(`^(?:${value})$`).test(text)) return false
+    if (how === '=' ? text !== value : how === 'prefix' ? !text.startsWith(value) : !RE2JS.matches(value, text)) return false
     given.delete(key)
   }
   // Who may make keys of one kind makes none of another.

@@ -143,7 +143,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
   const minimalConf = ({ speaksCeph }: CommandRequest, { fsid, mons }: MonContext): CommandResult => {
     const hosts = mons
       .map(({ addr }) => addr.replace(/\/.*/, ''))
-      .map((host) => (speaksCeph ? `[v2:${host.replace(/^[^[].*:.*(?=:)/, '[$&]')}/0]` : host))
+      .map((host) => (speaksCeph ? `[v2:${withBrackets(host)}/0]` : host))
       .join(',')
     return { rc: 0, outs: '', out: `# minimal ceph.conf for ${fsid}\n[global]\n\tfsid = ${fsid}\n\tmon_host = ${hosts}` }
   }
@@ -323,4 +323,10 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
       return { type: 'ConfigUpdate', body: { version, values: valuesOfKind(subscriber, false) }, next: version + 1 }
     },
   }
+}
+
+/** Puts the IPv6 address of HOST:PORT in brackets. */
+function withBrackets(address: string): string {
+  const host = address.slice(0, address.lastIndexOf(':'))
+  return host.includes(':') && !host.startsWith('[') ? `[${host}]${address.slice(host.length)}` : address
 }

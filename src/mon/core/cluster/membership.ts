@@ -89,7 +89,7 @@ function add(changes: MonMapChanges, entry: Entry, context: MonContext, asksItse
 
 /** HOST:PORT, also as Ceph writes it: `v2:HOST:PORT/0`, `[v2:HOST:PORT,v1:HOST:PORT]`. @throws SepiolaError EINVAL. */
 function addressOf(given: string): pb.Addr.$Properties {
-  const bare = (/^\[v2:(.*?)(?:,v1:.*)?\]$/.exec(given)?.[1] ?? given.replace(/^v2:/, '')).replace(/\/\d+$/, '')
+  const bare = (/^\[v2:([^,]*)(?:,v1:.*)?\]$/.exec(given)?.[1] ?? given.replace(/^v2:/, '')).replace(/\/\d+$/, '')
   try {
     const [addr] = parseMonHosts([bare])
     if (addr && /^[\w.:-]{1,253}$/.test(addr.host)) return { ...addr, nonce: 0 }

@@ -69,7 +69,7 @@ export function optionalWhole(request: CommandRequest, name: string, bounds: { m
 }
 export function real(request: CommandRequest, name: string, { min, max }: { min: number; max: number }): number {
   const value = text(request, name)
-  const n = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(value) ? Number(value) : Number.NaN
+  const n = /^[+-]?(\d+(?:\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(value) ? Number(value) : Number.NaN
   if (!(n >= min && n <= max)) throw invalid(`${name} must be a number between ${min} and ${max}, not '${value}'`)
   return n
 }

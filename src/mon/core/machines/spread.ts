@@ -53,8 +53,9 @@ function stepsFor(size: number, hosts: readonly Host[], root: number, hostType: 
 function isOwn(steps: Steps, root: number, hostType: number): boolean {
   const text = steps.flatMap(({ op, arg1, arg2 }) => (op === RuleOp.setChooseTries ? [] : `${op} ${arg1} ${arg2}`)).join()
   const { take, chooseFirstn: choose, chooseleafFirstn: leaf, emit } = RuleOp
-  const choices = [`${choose} 0 0`, `${leaf} 0 ${hostType}`, `${choose} [1-9]\\d* ${hostType},${choose} [1-9]\\d* 0`]
-  return new RegExp(`^${take} ${root} 0,(${choices.join('|')}),${emit} 0 0$`).test(text)
+  const [hosts, osds] = steps.filter(({ op, arg1 }) => op === choose && arg1 > 0).map(({ arg1 }) => arg1)
+  const choices = [`${choose} 0 0`, `${leaf} 0 ${hostType}`, `${choose} ${hosts} ${hostType},${choose} ${osds} 0`]
+  return choices.some((choice) => text === `${take} ${root} 0,${choice},${emit} 0 0`)
 }
 
 /** undefined: an OSD stands in no host. */

@@ -5,18 +5,13 @@ import type { CsvOutput, Output } from './types.ts'
 
 export type RowWriter = (row: Struct) => string
 
-/** A pattern that finds any of these texts, whatever their characters mean in a pattern. */
-function anyOf(texts: readonly string[]): RegExp {
-  return new RegExp(texts.map((text) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|'), 'g')
-}
-
 function csvWriter({ fieldDelimiter, recordDelimiter, quote, quoteEscape, quoteFields }: CsvOutput): RowWriter {
-  const needsQuotes = anyOf([fieldDelimiter, recordDelimiter, quote, '\r', '\n'])
-  const needsEscape = anyOf([quote, quoteEscape])
+  const needsQuotes = [fieldDelimiter, recordDelimiter, quote, '\r', '\n']
+  const escaped = (text: string, mark: string): string => text.split(mark).join(quoteEscape + mark)
   const field = (value: Value): string => {
     const text = textOf(value ?? '')
-    if (quote === '' || (quoteFields === 'ASNEEDED' && text.search(needsQuotes) < 0)) return text
-    return quote + text.replace(needsEscape, (mark) => quoteEscape + mark) + quote
+    if (quote === '' || (quoteFields === 'ASNEEDED' && !needsQuotes.some((mark) => text.includes(mark)))) return text
+    return quote + escaped(quoteEscape === quote ? text : escaped(text, quoteEscape), quote) + quote
   }
   return ({ values }) => {
     let line = field(values[0])

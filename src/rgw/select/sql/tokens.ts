@@ -31,7 +31,7 @@ export class Tokens {
     this.#next = this.#read()
   }
 
-  #match(shape: RegExp): string | undefined {
+  #consume(shape: RegExp): string | undefined {
     shape.lastIndex = this.#at
     const text = shape.exec(this.#sql)?.[0]
     this.#at += text?.length ?? 0
@@ -40,11 +40,11 @@ export class Tokens {
 
   #read(): Token {
     let at = this.#at
-    while (this.#match(BLANK)) at = this.#at
+    while (this.#consume(BLANK)) at = this.#at
     const first = this.#sql[at]
     if (first === undefined) return { kind: 'end', text: '', key: '', at }
     for (const [kind, shape] of shapes) {
-      const text = this.#match(shape)
+      const text = this.#consume(shape)
       if (text === undefined) continue
       if (kind === 'word' || kind === 'symbol') return { kind, text, key: text.toUpperCase(), at }
       return { kind, text: kind === 'number' ? text : text.slice(1, -1).replaceAll(first + first, first), key: '', at }

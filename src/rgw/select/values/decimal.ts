@@ -1,4 +1,5 @@
 // DECIMAL: numbers in base ten with 38 significant digits, so that sums of prices are exact.
+import { trimTrailing } from '../../../base/mod.ts'
 import { S3Error } from '../../errors.ts'
 
 const PRECISION = 38
@@ -68,7 +69,8 @@ export class Decimal {
     const quotient = widened / other.units
     // One more digit stands for the rest, so that a little more than a half is not rounded as a half.
     if (widened % other.units !== 0n) return new Decimal(quotient * 10n + (quotient < 0n ? -1n : 1n), scale + extra + 1)
-    const zeros = Math.min(extra, /0*$/.exec(quotient.toString())?.[0].length ?? 0)
+    const digits = quotient.toString()
+    const zeros = Math.min(extra, digits.length - trimTrailing(digits, '0').length)
     return new Decimal(quotient / tenTo(zeros), scale + extra - zeros)
   }
 

@@ -45,7 +45,7 @@ function merge(grants: readonly string[], fs: string, parts: readonly Part[]): s
   return merged
 }
 /** Lists of groups have commas, too. */
-const split = (caps = ''): string[] => (caps === '' ? [] : caps.split(/\s*[,;]\s*(?=allow\b|profile\b)/))
+const split = (caps = ''): string[] => (caps === '' ? [] : caps.split(/[,;]\s*(?=allow\b|profile\b)/).map((grant) => grant.trim()))
 
 export function fsAuthorizeCommand(auth: AuthService, fsmap: FsMapService): Command {
   const run = (request: CommandRequest, context: MonContext): CommandResult => {

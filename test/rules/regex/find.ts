@@ -1,0 +1,59 @@
+// Finds the regular expressions of a source file: literals, and RegExp calls whose arguments are constant.
+import { parseAst } from 'rolldown/parseAst'
+
+export interface Pattern {
+  readonly source: string
+  readonly flags: string
+}
+export interface Occurrence {
+  readonly line: number
+  /** Undefined if the expression is built at run time. */
+  readonly pattern: Pattern | undefined
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: the walk visits every kind of ESTree node.
+type Node = Record<string, any>
+
+function walk(node: unknown, visit: (node: Node) => void): void {
+  if (typeof node !== 'object' || node === null) return
+  if ('type' in node) visit(node)
+  for (const child of Object.values(node)) walk(child, visit)
+}
+
+/** String methods that compile their argument if it is not a RegExp. */
+const COMPILING_METHODS = new Set(['match', 'matchAll', 'search'])
+
+export function findPatterns(file: string, text: string): Occurrence[] {
+  const program = parseAst(text, { lang: file.endsWith('.tsx') ? 'tsx' : 'ts' }) as Node
+  const constants = new Map<string, Node>()
+  for (const statement of program.body) {
+    const declaration = statement.declaration ?? statement
+    if (declaration.kind === 'const') for (const { id, init } of declaration.declarations) if (init) constants.set(id.name, init)
+  }
+  const resolve = (node: Node): Node => (node.type === 'Identifier' && constants.has(node.name) ? resolve(constants.get(node.name)!) : node)
+  const join = (parts: (string | undefined)[]): string | undefined => (parts.includes(undefined) ? undefined : parts.join(''))
+  function constantText(expression: Node): string | undefined {
+    const node = resolve(expression)
+    if (node.type === 'Literal') return node.regex ? undefined : String(node.value)
+    if (node.type === 'BinaryExpression' && node.operator === '+') return join([constantText(node.left), constantText(node.right)])
+    if (node.type === 'MemberExpression' && node.property.name === 'source') return resolve(node.object).regex?.pattern
+    if (node.type !== 'TemplateLiteral') return undefined
+    return join(node.quasis.flatMap((quasi: Node, n: number) => [quasi.value.cooked, quasi.tail ? '' : constantText(node.expressions[n])]))
+  }
+  const isRegExp = (node: Node): boolean => node.regex !== undefined || node.callee?.name === 'RegExp'
+
+  const found: Occurrence[] = []
+  const add = (node: Node, source: string | undefined, flags: string | undefined): void => {
+    const pattern = source === undefined || flags === undefined ? undefined : { source, flags }
+    found.push({ line: text.slice(0, node.start).split('\n').length, pattern })
+  }
+  walk(program, (node) => {
+    if (node.regex) return add(node, node.regex.pattern, node.regex.flags)
+    const [first, second] = node.arguments ?? []
+    if (!first) return
+    if (isRegExp(node)) add(node, constantText(first), second ? constantText(second) : '')
+    else if (!node.callee.computed && COMPILING_METHODS.has(node.callee.property?.name) && !second && !isRegExp(resolve(first)))
+      add(node, constantText(first), '')
+  })
+  return found
+}
