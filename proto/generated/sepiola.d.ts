@@ -5507,6 +5507,8 @@ export namespace sepiola {
     checksumType: string
     storageClass: string
     pool: string
+    initiator: string
+    policyHeaders: RgwPair.$Properties[]
     lock?: RgwLock.$Properties | null
     acl?: RgwAcl.$Properties | null
     crypt?: RgwCrypt.$Properties | null
@@ -5527,6 +5529,8 @@ export namespace sepiola {
       checksumType?: string | null
       storageClass?: string | null
       pool?: string | null
+      initiator?: string | null
+      policyHeaders?: RgwPair.$Properties[] | null
       lock?: RgwLock.$Properties | null
       acl?: RgwAcl.$Properties | null
       crypt?: RgwCrypt.$Properties | null

@@ -11928,6 +11928,8 @@ class RgwUpload {
     this.checksumType = ''
     this.storageClass = ''
     this.pool = ''
+    this.initiator = ''
+    this.policyHeaders = w.NONE
     this.lock = null
     this.acl = null
     this.crypt = null
@@ -11958,6 +11960,9 @@ function writeRgwUpload(m, b, p) {
   if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
   v = m.pool
   if (v != null && v !== '') { b[p++] = 82; p = w.writeText(b, p, v) }
+  v = m.initiator
+  if (v != null && v !== '') { b[p++] = 90; p = w.writeText(b, p, v) }
+  { const list = m.policyHeaders; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 98; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   v = m.lock
   if (v != null) { b[p++] = 162; b[p++] = 1; s = p++; p = writeRgwLock(v, b, p); p = w.writeLength(b, s, p) }
   v = m.acl
@@ -11983,6 +11988,8 @@ function readRgwUpload(b, p, to) {
       case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.checksumType = v; continue
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
       case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.pool = v; continue
+      case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.initiator = v; continue
+      case 98: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.policyHeaders === w.NONE) m.policyHeaders = [v]; else m.policyHeaders.push(v); continue
       case 162: e = w.readEnd(b, p, to); v = readRgwLock(b, w.readTo, e); p = e; m.lock = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 250: e = w.readEnd(b, p, to); v = readRgwCrypt(b, w.readTo, e); p = e; m.crypt = v; continue

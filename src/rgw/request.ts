@@ -171,15 +171,12 @@ export function parseRequest(
   return { method: wire.method, rawPath, query, headers, bucket, key, signersNowMs: wire.signersNowMs }
 }
 
-/**
- * The headers of a request with a signed URL: metadata may be in the query, and counts as a header unless it is one as well. Nothing else does,
- * as with S3: SDKs put there, for one, the checksum of an empty body.
- */
-export function headersOfSignedUrl({ headers, query }: SignedHead): ReadonlyMap<string, string> {
-  const added = query
-    .map(([name, value]) => [name.toLowerCase(), value] as const)
-    .filter(([name]) => name.startsWith('x-amz-meta-') || name === 'x-amz-security-token')
-  return added.length === 0 ? headers : new Map([...headers, ...added.filter(([name]) => !headers.has(name))])
+/** For a header that came as a form field or in a query, where any text is possible. @throws S3Error InvalidArgument if HTTP could not carry it. */
+export function checkHeaderText(name: string, value: string): void {
+  if (!/^[!#$%&'*+.^_`|~\w-]+$/.test(name))
+    throw new S3Error('InvalidArgument', `${JSON.stringify(name)} is not a valid name for an HTTP header.`, { ArgumentName: name })
+  if (/[^\t -~\x80-\uffff]/.test(value))
+    throw new S3Error('InvalidArgument', `The value of ${name} must not contain line breaks or control characters.`, { ArgumentName: name })
 }
 
 /** Whether a request says that it is signed, in a header or in its URL: it is refused then unless that holds. */

@@ -1,13 +1,15 @@
+// Identifies the sender of a request: by its signature, in any of its forms, or as anonymous.
 import type { Policy } from './access/policy.ts'
 import type { Requester } from './access/principals.ts'
 import type { Bucket } from './bucket/layout.ts'
 import { S3Error } from './errors.ts'
 import { type Holder, holderOf, tokenOf } from './identity/holder.ts'
 import { formClaim } from './post/claim.ts'
-import { bucketOfHost, headersOfSignedUrl, isContainerName, type ParsedRequest } from './request.ts'
+import { bucketOfHost, isContainerName, type ParsedRequest } from './request.ts'
 import { corsHeaders } from './s3/cors.ts'
 import type { S3Call } from './s3/operation.ts'
-import { parseClaim, SigningKeys, unsigned, verifySignature } from './sigv4/authenticate.ts'
+import { parseClaim, SigningKeys, unsigned, verifySignature, withoutPayload } from './sigv4/authenticate.ts'
+import { checkSingleValues, headersOfSignedUrl } from './sigv4/signed-query.ts'
 import { parseClaimV2, verifySignatureV2 } from './sigv4/version-2.ts'
 import type { Store } from './store.ts'
 import { boundTo, isOfForeignPage } from './unsigned.ts'
@@ -53,11 +55,12 @@ export class Senders {
     const old = parseClaimV2(request, nowMs, this.#skewMaxMs)
     if (old) {
       const { user, requester, secret } = await holderOf(store, old.accessKey, tokenOf(request))
-      // A version 2 signature covers metadata in the query as if it came in headers.
-      const headers = old.presigned ? headersOfSignedUrl(request) : request.headers
+      checkSingleValues(request)
+      // A version 2 signature covers x-amz-* parameters as if they were headers.
+      const headers = old.presigned ? headersOfSignedUrl(request, 2) : request.headers
       const hosted = bucketOfHost(headers.get('host') ?? '', this.#options.domains) !== undefined
       verifySignatureV2({ ...request, headers }, old, secret, hosted)
-      return { user, requester, verified: unsigned(old.accessKey), headers }
+      return { user, requester, verified: withoutPayload(old), headers }
     }
     const claim = parseClaim(request, nowMs, undefined, this.#skewMaxMs)
     if (!claim) {
@@ -67,7 +70,8 @@ export class Senders {
     }
     const { user, requester, secret } = await holderOf(store, claim.accessKey, tokenOf(request))
     const verified = verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, secret, claim.scope))
-    return { user, requester, verified, headers: claim.presigned ? headersOfSignedUrl(request) : request.headers }
+    checkSingleValues(request)
+    return { user, requester, verified, headers: claim.presigned ? headersOfSignedUrl(request, 4) : request.headers }
   }
 
   /** A browser's form brings its own signature. */
@@ -76,7 +80,7 @@ export class Senders {
     const signer = claim && (await holderOf(this.#options.store, claim.accessKey, fields.get('x-amz-security-token')))
     const { user, requester, secret } = signer ?? (await this.#unsigned(request))
     claim?.verify(secret, this.#signingKeys)
-    return { user, requester, verified: unsigned(claim?.accessKey ?? '') }
+    return { user, requester, verified: claim ? withoutPayload(claim) : unsigned('') }
   }
 
   /** Of a call of IAM, STS or SNS. @param hash of its body. */

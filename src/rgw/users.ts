@@ -234,12 +234,16 @@ export class UserStore {
   }
 
   /** Reads every user: there is no index of addresses, which hardly anybody grants anything to. */
-  async byEmail(email: string): Promise<User[]> {
-    const wanted = email.toLowerCase()
+  byEmail(email: string): Promise<User[]> {
+    return this.byEmails([email])
+  }
+  /** The users that have any of these addresses, found in one scan. */
+  async byEmails(emails: readonly string[]): Promise<User[]> {
+    const wanted = new Set(emails.filter((email) => email !== '').map((email) => email.toLowerCase()))
     const found: User[] = []
-    await forEachLimit(wanted === '' ? [] : await this.ls(), 16, async (uid) => {
+    await forEachLimit(wanted.size === 0 ? [] : await this.ls(), 16, async (uid) => {
       const user = await this.#find(uid)
-      if (user?.email.toLowerCase() === wanted) found.push(user)
+      if (user && wanted.has(user.email.toLowerCase())) found.push(user)
     })
     return found
   }

@@ -66,16 +66,13 @@ export const grants = (list: readonly Grant[], permission: Permission, who: Requ
 
 export type AclRule = readonly [of: 'bucket' | 'object', permission: Permission]
 
+/** The guide's table "Mapping of ACL permissions and access policy permissions". */
 const byPermission: Readonly<Record<string, string>> = {
   'bucket READ': 'ListBucket ListBucketVersions ListBucketMultipartUploads',
-  'bucket WRITE': 'PutObject DeleteObject DeleteObjectVersion AbortMultipartUpload ListMultipartUploadParts',
+  'bucket WRITE': 'PutObject DeleteObject',
   'bucket READ_ACP': 'GetBucketAcl',
   'bucket WRITE_ACP': 'PutBucketAcl',
-  'object READ':
-    'GetObject GetObjectVersion GetObjectAttributes GetObjectVersionAttributes GetObjectTagging GetObjectVersionTagging GetObjectTorrent ' +
-    'GetObjectVersionTorrent GetObjectRetention GetObjectLegalHold',
-  'object WRITE':
-    'PutObjectTagging PutObjectVersionTagging DeleteObjectTagging DeleteObjectVersionTagging PutObjectRetention PutObjectLegalHold RestoreObject',
+  'object READ': 'GetObject GetObjectVersion GetObjectAttributes GetObjectVersionAttributes GetObjectTorrent GetObjectVersionTorrent',
   'object READ_ACP': 'GetObjectAcl GetObjectVersionAcl',
   'object WRITE_ACP': 'PutObjectAcl PutObjectVersionAcl',
 }
@@ -84,5 +81,5 @@ const rules = new Map(
     names.split(' ').map((name): [string, AclRule] => [`s3:${name}`, rule.split(' ') as unknown as AclRule]),
   ),
 )
-/** Which grant lets somebody do a thing; undefined: none does, it is for the bucket's owner. */
+/** The grant that allows an action. Undefined: no grant does, and the action is reserved for the bucket's owner. */
 export const aclRuleOf = (action: string): AclRule | undefined => rules.get(action)

@@ -33,6 +33,9 @@ export interface ObjectAccess {
   readonly acl: readonly Grant[] | undefined
 }
 
+/** The requester is creating the object in question, or initiated the multipart upload in question. */
+export type Relation = 'creator' | 'initiator'
+
 export interface Decision {
   readonly allowed: boolean
   /** For people. */
@@ -55,7 +58,7 @@ const stated = (allowed: boolean, found: Found): Decision => ({
 })
 
 /** @param object undefined: there is none yet, or the bucket itself is meant. */
-export function decide(question: Question, bucket: BucketAccess | undefined, object?: ObjectAccess): Decision {
+export function decide(question: Question, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
   const { who, action } = question
   const ownsBucket = bucket !== undefined && owns(who, bucket.owner)
   if (ownsBucket && !bucket.policy && !bucket.acl && !object?.acl && who.policies.length === 0 && !who.sessionPolicies) return isOwner
@@ -73,12 +76,25 @@ export function decide(question: Question, bucket: BucketAccess | undefined, obj
   const open = findStatement(ofBucket, 'Allow', question)
   const restricted = open !== undefined && bucket?.restrictPublicBuckets === true && bucket.isPolicyPublic && who.uid !== bucket.owner
   if (open && !restricted) return stated(true, open)
-  const rest = byOwnerOrAcl(who, action, bucket, object)
+  const rest = byOwnerOrAcl(who, action, bucket, object, relation)
   if (rest.allowed || !restricted) return rest
   return { allowed: false, reason: "the bucket's policy is public, which its public access block restricts to the owner" }
 }
 
-function byOwnerOrAcl(who: Requester, action: string, bucket: BucketAccess | undefined, object: ObjectAccess | undefined): Decision {
+/** The action whose ACL grant also allows `action` in this situation. */
+function grantedWith(action: string, ownsBucket: boolean, relation: Relation | undefined): string {
+  if (ownsBucket) return action === 's3:DeleteObjectVersion' ? 's3:DeleteObject' : action
+  // A grantee of WRITE chooses the ACL and the tags of the objects that it creates, but not their locks.
+  return relation === 'creator' && (action === 's3:PutObjectAcl' || action === 's3:PutObjectTagging') ? 's3:PutObject' : action
+}
+
+function byOwnerOrAcl(
+  who: Requester,
+  action: string,
+  bucket: BucketAccess | undefined,
+  object: ObjectAccess | undefined,
+  relation: Relation | undefined,
+): Decision {
   if (!bucket) {
     // The service itself: making buckets, listing one's own.
     if (who.uid === undefined) return { allowed: false, reason: 'the request is not signed' }
@@ -87,7 +103,8 @@ function byOwnerOrAcl(who: Requester, action: string, bucket: BucketAccess | und
   const ownsBucket = owns(who, bucket.owner)
   // In buckets of its own an admin is a user like others: what ACLs and policies do can be tried out there.
   if (who.admin && !who.role && !ownsBucket) return isAdmin
-  const rule = aclRuleOf(action)
+  if (relation === 'initiator') return { allowed: true, reason: 'the requester initiated the upload' }
+  const rule = aclRuleOf(grantedWith(action, ownsBucket, relation))
   if (!rule) return ownsBucket ? isOwner : nobody(who, 'only the owner of the bucket may do it')
   const [of, permission] = rule
   if (of === 'object' && !object) return ownsBucket ? isOwner : nobody(who, 'there is no such object')
@@ -114,6 +131,15 @@ const nobody = ({ role }: Requester, reason: string): Decision => ({
   reason: `no policy allows it, and ${role ? 'a role has nothing but its policies' : reason}`,
 })
 
-/** Whether what an object's ACL or tags say could matter: then its head must be at hand. */
-export const needsObject = (action: string): boolean => aclRuleOf(action)?.[0] === 'object'
+/** Actions on an existing object that no ACL grants. Conditions on the object's tags still apply to them. */
+const ungrantedObjectActions = new Set(
+  (
+    'GetObjectTagging GetObjectVersionTagging PutObjectTagging PutObjectVersionTagging DeleteObjectTagging DeleteObjectVersionTagging ' +
+    'GetObjectRetention PutObjectRetention GetObjectLegalHold PutObjectLegalHold RestoreObject'
+  )
+    .split(' ')
+    .map((name) => `s3:${name}`),
+)
+/** Whether the object's ACL or tags can affect the decision, so that its head must be read first. */
+export const needsObject = (action: string): boolean => aclRuleOf(action)?.[0] === 'object' || ungrantedObjectActions.has(action)
 export type { AclRule }

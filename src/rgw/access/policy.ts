@@ -34,6 +34,14 @@ export interface Question {
   /** arn:aws:s3:::bucket/key */
   readonly resource: string
   readonly keys: Keys
+  /** Set for a preliminary question, which is answered as favourably as the values that are still unknown could make it. */
+  readonly pending?: Pending | undefined
+}
+export interface Pending {
+  /** Whether the value of a condition key is still unknown. */
+  isKey(name: string): boolean
+  /** The resource is any object below `resource`, which ends with a slash. */
+  readonly isObject: boolean
 }
 
 /** `bucket`: names principals, and resources of one bucket, if that is named. `identity`: a user's or a role's own. `trust`: who may act in a role. */
@@ -156,14 +164,23 @@ export function parsePolicy(text: string, of: PolicyKind, name: string): Policy 
   return { name, statements }
 }
 
+function coversResource({ effect, resources, notResources }: Statement, { resource, keys, pending }: Question): boolean {
+  if (!resources) return true
+  if (!pending?.isObject) return resources.some((one) => one.matches(resource, keys)) !== notResources
+  if (effect === 'Allow') return true
+  // A pattern that matches both the empty key and an arbitrary key matches every key.
+  return !notResources && resources.some((one) => one.matches(resource, keys) && one.matches(`${resource}\0`, keys))
+}
+
 /** Why a statement says nothing about a question; undefined when it does. */
-export function mismatch(statement: Statement, { who, action, resource, keys }: Question): string | undefined {
-  const { principals, actions, notActions, resources, notResources, conditions } = statement
+export function mismatch(statement: Statement, question: Question): string | undefined {
+  const { who, action, keys, pending } = question
+  const { effect, principals, actions, notActions, conditions } = statement
   const name = action.toLowerCase()
   if (actions.some((one) => one.matches(name)) === notActions) return 'another action'
   if (principals && !includes(principals, who)) return 'another principal'
-  if (resources && resources.some((one) => one.matches(resource, keys)) === notResources) return 'another resource'
-  const unmet = conditions.find((condition) => !condition.holds(keys))
+  if (!coversResource(statement, question)) return 'another resource'
+  const unmet = conditions.find((condition) => (pending?.isKey(condition.key) ? effect === 'Deny' : !condition.holds(keys)))
   return unmet && `${unmet.operator} of ${unmet.key} does not hold`
 }
 

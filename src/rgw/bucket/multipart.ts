@@ -66,6 +66,8 @@ export class Multipart {
     options: {
       metadata: Metadata
       owner: string
+      initiator?: string | undefined
+      policyHeaders?: pb.RgwPair.$Properties[] | undefined
       acl?: pb.RgwAcl.$Properties | undefined
       lock?: Lock | undefined
       checksum?: { algorithm: ChecksumAlgorithm; type: ChecksumType } | undefined
@@ -77,6 +79,7 @@ export class Multipart {
     const upload: pb.RgwUpload.$Properties = {
       uploadId,
       owner: options.owner,
+      initiator: options.initiator === options.owner ? undefined : options.initiator,
       startedMs: this.#context.env.clock.now(),
       checksumAlgorithm: options.checksum?.algorithm ?? '',
       checksumType: options.checksum?.type ?? '',
@@ -93,26 +96,31 @@ export class Multipart {
       throw error
     }
     await this.#context.pools.nonEc.operate(uploadName(bucket.id, key, uploadId), (op) =>
-      op
-        .create({ exclusive: true })
-        .setXattr(
-          UPLOAD_XATTR,
-          encodeRecord(pb.RgwUpload, { ...upload, metadata: options.metadata, acl: options.acl, lock: options.lock, crypt: options.crypt }),
-        ),
+      op.create({ exclusive: true }).setXattr(
+        UPLOAD_XATTR,
+        encodeRecord(pb.RgwUpload, {
+          ...upload,
+          metadata: options.metadata,
+          acl: options.acl,
+          lock: options.lock,
+          crypt: options.crypt,
+          policyHeaders: options.policyHeaders,
+        }),
+      ),
     )
     return uploadId
   }
 
   /** @throws S3Error NoSuchUpload. */
   async get(bucket: Bucket, key: string, uploadId: string): Promise<pb.RgwUpload> {
-    const upload = await this.#find(bucket, key, uploadId)
+    const upload = await this.find(bucket, key, uploadId)
     if (!upload) throw new S3Error('NoSuchUpload', undefined, { UploadId: uploadId })
     return upload
   }
   async has(bucket: Bucket, key: string, uploadId: string): Promise<boolean> {
-    return (await this.#find(bucket, key, uploadId)) !== undefined
+    return (await this.find(bucket, key, uploadId)) !== undefined
   }
-  async #find(bucket: Bucket, key: string, uploadId: string): Promise<pb.RgwUpload | undefined> {
+  async find(bucket: Bucket, key: string, uploadId: string): Promise<pb.RgwUpload | undefined> {
     if (!/^[0-9a-f]{24}$/.test(uploadId)) return undefined
     try {
       const bytes = await this.#context.pools.nonEc.getXattr(uploadName(bucket.id, key, uploadId), UPLOAD_XATTR)
@@ -249,7 +257,7 @@ export class Multipart {
       readonly cryptKey?: ((upload: pb.RgwUpload) => Promise<Uint8Array | undefined>) | undefined
     },
   ): Promise<StoredHead> {
-    const upload = await this.#find(bucket, key, uploadId)
+    const upload = await this.find(bucket, key, uploadId)
     if (!upload) return this.#completedHead(bucket, key, uploadId)
     await options.check?.(upload)
     const { parts: stored } = await this.listParts(bucket, key, uploadId, 0, MAX_PARTS)
@@ -294,7 +302,7 @@ export class Multipart {
     const { bucket: now, pending } = await this.#objects.prepare(bucket, key, head.tag as string, 'put')
     // Where another completion or an abort has ended the upload meanwhile, its parts may be gone. From here on the pending entry protects them
     // (gc-early.ts).
-    const open = await this.#find(bucket, key, uploadId).catch((error) => {
+    const open = await this.find(bucket, key, uploadId).catch((error) => {
       this.#index.complete(bucket, pending, { kind: 'unchanged' })
       throw error
     })
@@ -361,7 +369,7 @@ export class Multipart {
     if (!/^[0-9a-f]{24}$/.test(uploadId)) throw new S3Error('NoSuchUpload', undefined, { UploadId: uploadId })
     const listed = uploadKey(key, uploadId)
     const shard = shardName(bucket.id, shardOf(key, bucket.shards))
-    const upload = await this.#find(bucket, key, uploadId)
+    const upload = await this.find(bucket, key, uploadId)
     if (!upload) {
       const found = await this.#context.pools.index.omapGetByKeys(shard, [listed]).catch((error) => {
         if (isCode(error, 'ENOENT')) return new Map<string, Uint8Array>()

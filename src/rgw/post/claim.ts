@@ -2,10 +2,13 @@
 import { createHmac } from 'node:crypto'
 import { S3Error } from '../errors.ts'
 import { equalSignatures, parseCredential, type SigningKeys } from '../sigv4/authenticate.ts'
-import { sign } from '../sigv4/canonical.ts'
+import { parseAmzDate, type Scope, sign } from '../sigv4/canonical.ts'
 
 export interface FormClaim {
   readonly accessKey: string
+  /** Of version 4 only. */
+  readonly amzDate?: string
+  readonly scope?: Scope
   /** @throws S3Error SignatureDoesNotMatch. */
   verify(secret: string, keys: SigningKeys): void
 }
@@ -36,12 +39,19 @@ export function formClaim(fields: ReadonlyMap<string, string>): FormClaim | unde
     if (need('x-amz-algorithm', 'X-Amz-Algorithm') !== 'AWS4-HMAC-SHA256') {
       throw new S3Error('InvalidArgument', 'X-Amz-Algorithm only supports "AWS4-HMAC-SHA256".')
     }
-    need('x-amz-date', 'X-Amz-Date')
+    const amzDate = need('x-amz-date', 'X-Amz-Date')
     const { accessKey, scope } = parseCredential(
       need('x-amz-credential', 'X-Amz-Credential'),
       (message) => new S3Error('InvalidArgument', `Error parsing the X-Amz-Credential parameter; ${message}`),
     )
-    return { accessKey, verify: (secret, keys) => matches(accessKey, policy, sign(keys.get(accessKey, secret, scope), policy), signature) }
+    const verify = (secret: string, keys: SigningKeys): void => {
+      matches(accessKey, policy, sign(keys.get(accessKey, secret, scope), policy), signature)
+      if (parseAmzDate(amzDate) === undefined || !amzDate.startsWith(scope.date)) {
+        const message = `X-Amz-Date must have the form YYYYMMDDTHHMMSSZ and the date of X-Amz-Credential, ${scope.date}.`
+        throw new S3Error('InvalidArgument', message, { ArgumentName: 'X-Amz-Date', ArgumentValue: amzDate })
+      }
+    }
+    return { accessKey, amzDate, scope, verify }
   }
   if (fields.has('awsaccesskeyid') || fields.has('signature')) {
     const [accessKey, policy, signature] = [need('AWSAccessKeyId'), need('policy'), need('signature')]

@@ -1,7 +1,7 @@
 // A form as the PUT that it stands for: its fields are the headers of the object, and the answer is one for a browser.
 import { trimTrailing } from '../../base/mod.ts'
 import { S3Error } from '../errors.ts'
-import type { ParsedRequest, RawBody } from '../request.ts'
+import { checkHeaderText, type ParsedRequest, type RawBody } from '../request.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { parseXml, xmlDocument } from '../xml.ts'
 import type { Form } from './form.ts'
@@ -75,6 +75,7 @@ function headersOf(request: ParsedRequest, fields: ReadonlyMap<string, string>):
     const pairs = tags.map((tag) => [tag.must('Key').text, tag.must('Value').text].map(encodeURIComponent).join('='))
     headers.set('x-amz-tagging', pairs.join('&'))
   }
+  for (const [name, value] of headers) checkHeaderText(name, value)
   return headers
 }
 

@@ -1,16 +1,15 @@
 // DELETE /bucket/key?uploadId
 import { S3Error } from '../errors.ts'
-import { httpTime, type Operation, ownBucket } from './operation.ts'
+import { existing, uploadIdOf, uploadToManage } from './multipart-access.ts'
+import { httpTime, type Operation } from './operation.ts'
 
 const INITIATED = 'x-amz-if-match-initiated-time'
 
 export const abortMultipartUpload: Operation = async (call) => {
-  const bucket = await ownBucket(call)
-  const { multipart } = call.store
-  const uploadId = call.query.get('uploadId') ?? ''
+  const { bucket, upload } = await uploadToManage(call)
   const begun = call.headers.get(INITIATED)
-  if (begun !== undefined && httpTime(Date.parse(begun)) !== httpTime((await multipart.get(bucket, call.key, uploadId)).startedMs))
+  if (begun !== undefined && httpTime(Date.parse(begun)) !== httpTime(existing(call, upload).startedMs))
     throw new S3Error('PreconditionFailed', undefined, { Condition: INITIATED })
-  await multipart.abort(bucket, call.key, uploadId)
+  await call.store.multipart.abort(bucket, call.key, uploadIdOf(call))
   return { status: 204 }
 }

@@ -1,6 +1,8 @@
-// Checks that a call is allowed. `ownBucket` is the way to a bucket's record, and asks whether the call's action is allowed; actions on an object whose ACL or
-// tags could matter are decided when its head is at hand (`openObject`, `permitHead`). A call that ends without a decision is refused (gateway.ts).
-import { type Decision, decide, needsObject, type ObjectAccess } from '../access/decide.ts'
+// Authorizes S3 calls. `ownBucket` loads the bucket's record and checks the call's action. An action that the object's ACL or tags can affect is checked
+// once the head has been read (`openObject`, `permitHead`). A call that ends without a decision fails (gateway.ts).
+import { aclRuleOf } from '../access/acl.ts'
+import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../access/decide.ts'
+import type { Pending } from '../access/policy.ts'
 import type { Requester } from '../access/principals.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
@@ -33,20 +35,25 @@ export interface Asked {
   readonly requestTags?: readonly Tag[] | undefined
   /** Of another key than the call's own. */
   readonly versionId?: string | undefined
+  readonly locationConstraint?: string | undefined
+  readonly relation?: Relation | undefined
 }
 
 const objectOf = (head: Head): ObjectAccess => ({ owner: head.owner, acl: grantsOf(head.acl) })
 const arnOfResource = (bucket: string, key: string): string => `arn:aws:s3:::${bucket}${key === '' ? '' : `/${key}`}`
 
-function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: Asked, head?: Head): Decision {
+function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: Asked, head?: Head, pending?: Pending): Decision {
   const { access } = call
+  const { requestTags, locationConstraint } = asked
+  const versionId = asked.key === undefined ? call.query.get('versionId') : asked.versionId
   const question = {
     who: access.requester,
     action: asked.action ?? access.action,
-    resource: arnOfResource(bucket?.name ?? call.bucket, asked.key ?? call.key),
-    keys: requestKeys(call, { bucketOwner: bucket?.owner, head, requestTags: asked.requestTags }),
+    resource: arnOfResource(bucket?.name ?? call.bucket, asked.key ?? call.key) + (pending?.isObject ? '/' : ''),
+    keys: requestKeys(call, { bucketOwner: bucket?.owner, head, requestTags, versionId, locationConstraint }),
+    pending,
   }
-  return decide(question, bucket && accessOf(bucket), head && objectOf(head))
+  return decide(question, bucket && accessOf(bucket), head && objectOf(head), asked.relation)
 }
 
 function refuse(call: S3Call, bucket: Bucket | undefined, asked: Asked, reason: string): S3Error {
@@ -60,34 +67,63 @@ function refuse(call: S3Call, bucket: Bucket | undefined, asked: Asked, reason: 
 export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: Asked, head?: Head): boolean =>
   decisionOf(call, bucket, asked, head).allowed
 
-/** Actions that headers of a request ask for beside its own. They need no permission of theirs, as with Ceph's gateway, but may be denied. */
-function besides({ headers }: S3Call, action: string): string[] {
-  if (action.startsWith('s3:GetObject') && action.endsWith('Attributes')) return [action.replace('Attributes', '')]
-  if (action !== 's3:PutObject') return []
-  const found: string[] = []
-  if (headers.has('x-amz-tagging')) found.push('s3:PutObjectTagging')
-  if ([...headers.keys()].some((name) => name === 'x-amz-acl' || name.startsWith('x-amz-grant-'))) found.push('s3:PutObjectAcl')
-  if (headers.has('x-amz-object-lock-mode')) found.push('s3:PutObjectRetention')
-  if (headers.has('x-amz-object-lock-legal-hold')) found.push('s3:PutObjectLegalHold')
-  return found
-}
-
 /** @param bucket undefined: the service itself is asked. @throws S3Error AccessDenied. */
 export function permit(call: S3Call, bucket: Bucket | undefined, asked: Asked = {}, head?: Head): void {
   call.access.decided = true
   const decision = decisionOf(call, bucket, asked, head)
   if (!decision.allowed) throw refuse(call, bucket, asked, decision.reason)
-  if (!bucket || (!accessOf(bucket).policy && call.access.requester.policies.length === 0)) return
-  for (const action of besides(call, asked.action ?? call.access.action)) {
-    const { allowed, by, reason } = decisionOf(call, bucket, { ...asked, action }, head)
-    if (!allowed && by) throw refuse(call, bucket, { ...asked, action }, reason)
-  }
 }
 
-/** The call's bucket, if it belongs to whom the client expects, and the call may do what it asks for. @throws S3Error NoSuchBucket, AccessDenied. */
+/** For an action that needs no Allow of its own in this call. @throws S3Error AccessDenied if a policy denies it explicitly. */
+export function checkNotDenied(call: S3Call, bucket: Bucket | undefined, asked: Asked, head?: Head): void {
+  const { allowed, by, reason } = decisionOf(call, bucket, asked, head)
+  if (!allowed && by) throw refuse(call, bucket, asked, reason)
+}
+
+/** Prefixes of the condition keys whose values can come from a request's document or from a stored object. */
+const lateKeys = [
+  's3:existingobjecttag',
+  's3:requestobjecttag',
+  'aws:requesttag',
+  'aws:tagkeys',
+  's3:object-lock-',
+  's3:locationconstraint',
+]
+const isLateKey = (name: string): boolean => lateKeys.some((prefix) => name.startsWith(prefix))
+const pendingDocument: Pending = { isKey: isLateKey, isObject: false }
+const pendingObjects: Pending = { isKey: (name) => name === 's3:versionid' || isLateKey(name), isObject: true }
+
+/**
+ * Refuses a call that no document and no object could make acceptable, so that it costs no parsing. This does not replace `permit`.
+ * @throws S3Error AccessDenied.
+ */
+export function precheck(call: S3Call, bucket: Bucket | undefined): void {
+  const { allowed, reason } = decisionOf(call, bucket, {}, undefined, pendingDocument)
+  if (!allowed) throw refuse(call, bucket, {}, reason)
+}
+
+/** As `permit`, where the values of some more condition keys can no longer be known and nothing depends on them. @throws S3Error AccessDenied. */
+export function permitDespite(call: S3Call, bucket: Bucket, isUnknown: (name: string) => boolean): void {
+  call.access.decided = true
+  const { allowed, reason } = decisionOf(call, bucket, {}, undefined, {
+    isKey: (name) => isUnknown(name) || isLateKey(name),
+    isObject: false,
+  })
+  if (!allowed) throw refuse(call, bucket, {}, reason)
+}
+
+/** As `precheck`, for a call whose document names the objects. @throws S3Error AccessDenied unless one of the actions could be allowed on an object. */
+export function precheckObjects(call: S3Call, bucket: Bucket, actions: readonly string[]): void {
+  const decisions = actions.map((action) => decisionOf(call, bucket, { action }, undefined, pendingObjects))
+  if (!decisions.some(({ allowed }) => allowed)) throw refuse(call, bucket, {}, decisions[0]?.reason ?? '')
+}
+
+/** The call's bucket, if it has the expected owner and the call's action is allowed as far as the bucket decides it. @throws S3Error NoSuchBucket, AccessDenied. */
 export async function ownBucket(call: S3Call): Promise<Bucket> {
   const bucket = await expectedBucket(call)
-  if (!needsObject(call.access.action)) permit(call, bucket)
+  const { action } = call.access
+  if (!needsObject(action)) permit(call, bucket)
+  else if (!aclRuleOf(action)) precheck(call, bucket)
   return bucket
 }
 /** The call's bucket, for an operation that asks by itself what it may do with each key. @throws S3Error NoSuchBucket, AccessDenied. */
@@ -116,8 +152,7 @@ export async function concealing<T>(call: S3Call, bucket: Bucket, asked: Asked, 
     return await work
   } catch (error) {
     if (!(error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion', 'MethodNotAllowed'].includes(error.code))) throw error
-    const decision = decisionOf(call, bucket, asked)
-    if (!decision.allowed && decision.by) throw refuse(call, bucket, asked, decision.reason)
+    checkNotDenied(call, bucket, asked)
     if (isAllowed({ ...call, query: new Query([['prefix', asked.key ?? call.key]]) }, bucket, { action: 's3:ListBucket', key: '' }))
       throw error
     throw refuse(call, bucket, asked, 'there is no such object, which only those may know who may list the bucket')
@@ -137,5 +172,5 @@ export async function openObject(
   return opened
 }
 
-/** What a copy does to its source. */
-export const copiedAction = (versionId: string | undefined): string => actionFor('s3:GetObject', versionId)
+/** The action of reading an object, or the named version of it. */
+export const readAction = (versionId: string | undefined): string => actionFor('s3:GetObject', versionId)

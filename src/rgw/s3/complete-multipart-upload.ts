@@ -8,7 +8,8 @@ import { writeCondition } from './conditions.ts'
 import { checkGivenKey, cryptHeaders, objectKey } from './encryption.ts'
 import { announce } from './events.ts'
 import { expirationHeader } from './lifecycle.ts'
-import { type Operation, ownBucket, protocolOf, quoted, unquoted } from './operation.ts'
+import { uploadIdOf, uploadToWrite } from './multipart-access.ts'
+import { type Operation, protocolOf, quoted, unquoted } from './operation.ts'
 import { newVersionHeaders } from './version-ids.ts'
 
 const DOCUMENT_MAX_BYTES = 4 << 20
@@ -26,7 +27,8 @@ function partOf(part: XmlElement): CompletePart {
 }
 
 export const completeMultipartUpload: Operation = async (call) => {
-  const { store, key, headers, query } = call
+  const { store, key, headers } = call
+  const { bucket } = await uploadToWrite(call)
   // The checksum headers here are of the object, not of this document.
   const own = new Map([...headers].filter(([name]) => !name.startsWith('x-amz-checksum-')))
   const { body } = await readDocument(call.body, own, call.verified, DOCUMENT_MAX_BYTES)
@@ -34,9 +36,8 @@ export const completeMultipartUpload: Operation = async (call) => {
   if (parts.length > MAX_PARTS) throw new S3Error('MalformedXML')
   const size = headers.get('x-amz-mp-object-size')
   if (size !== undefined && !/^\d{1,15}$/.test(size)) throw new S3Error('InvalidRequest', 'The value of x-amz-mp-object-size is not valid.')
-  const bucket = await ownBucket(call)
-  const head = await store.multipart.complete(bucket, key, query.get('uploadId') ?? '', parts, {
-    condition: writeCondition(headers),
+  const head = await store.multipart.complete(bucket, key, uploadIdOf(call), parts, {
+    condition: writeCondition(call, bucket),
     checksum: headerChecksum(headers),
     checksumType: headers.get('x-amz-checksum-type')?.toUpperCase(),
     size: size === undefined ? undefined : Number(size),

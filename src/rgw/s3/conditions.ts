@@ -1,7 +1,8 @@
 // Conditional requests (RFC 9110, section 13, with S3's choices): what a request demands of the object that is there.
-import type { Head } from '../bucket/layout.ts'
+import type { Bucket, Head } from '../bucket/layout.ts'
 import { S3Error } from '../errors.ts'
-import { httpTime, quoted, unquoted } from './operation.ts'
+import { permit, readAction } from './access.ts'
+import { httpTime, quoted, type S3Call, unquoted } from './operation.ts'
 
 const matches = (list: string, etag: string): boolean =>
   list.split(',').some((one) => one.trim() === '*' || unquoted(one.trim().replace(/^W\//, '')) === etag)
@@ -42,8 +43,18 @@ export function checkCopySource(headers: ReadonlyMap<string, string>, head: Head
   if (checkRead(headers, head, 'x-amz-copy-source-') === 'not modified') throw failed('x-amz-copy-source-If-None-Match')
 }
 
+/** Comparing an ETag reveals something about the object's content, so it needs the right to read the object. */
+function permitComparison(call: S3Call, bucket: Bucket, ifMatch: string, current: Head, { key, versionId }: Target): void {
+  if (ifMatch !== '*') permit(call, bucket, { key, versionId, action: readAction(versionId) }, current)
+}
+interface Target {
+  readonly key: string
+  readonly versionId?: string | undefined
+}
+
 /** What must hold of the object that a write replaces; undefined when nothing is demanded. @throws S3Error. */
-export function writeCondition(headers: ReadonlyMap<string, string>): ((current: Head | undefined) => void) | undefined {
+export function writeCondition(call: S3Call, bucket: Bucket): ((current: Head | undefined) => void) | undefined {
+  const { headers, key } = call
   const ifMatch = headers.get('if-match')
   const ifNoneMatch = headers.get('if-none-match')
   if (ifMatch === undefined && ifNoneMatch === undefined) return undefined
@@ -51,6 +62,7 @@ export function writeCondition(headers: ReadonlyMap<string, string>): ((current:
     if (ifNoneMatch !== undefined && current && matches(ifNoneMatch, current.etag)) throw failed('If-None-Match')
     if (ifMatch !== undefined) {
       if (!current) throw new S3Error('NoSuchKey')
+      permitComparison(call, bucket, ifMatch, current, { key })
       if (!matches(ifMatch, current.etag)) throw failed('If-Match')
     }
   }
@@ -69,7 +81,12 @@ export const removalDemands = (headers: ReadonlyMap<string, string>): RemovalDem
 })
 
 /** Undefined when nothing is demanded. An object that is not there fails an ETag alone. @throws S3Error InvalidArgument. */
-export function removalCondition({ etag, modified, size }: RemovalDemands): ((current: Head | undefined) => void) | undefined {
+export function removalCondition(
+  call: S3Call,
+  bucket: Bucket,
+  target: Target,
+  { etag, modified, size }: RemovalDemands,
+): ((current: Head | undefined) => void) | undefined {
   if (etag === undefined && modified === undefined && size === undefined) return undefined
   const at = dateOf(modified)
   if (modified !== undefined && at === undefined) throw new S3Error('InvalidArgument', 'The time that the object must have is not valid.')
@@ -80,6 +97,7 @@ export function removalCondition({ etag, modified, size }: RemovalDemands): ((cu
       if (etag !== undefined) throw new S3Error('NoSuchKey')
       return
     }
+    if (etag !== undefined) permitComparison(call, bucket, etag, current, target)
     if (etag !== undefined && !matches(etag, current.etag)) throw failed('If-Match')
     if (at !== undefined && Math.floor(at / 1000) !== Math.floor(current.mtimeMs / 1000)) throw failed('x-amz-if-match-last-modified-time')
     if (size !== undefined && Number(size) !== current.size) throw failed('x-amz-if-match-size')

@@ -4,14 +4,16 @@ import type { StoredHead } from '../bucket/versions.ts'
 import { type ChecksumAlgorithm, checksumElement, wantedAlgorithm } from '../checksum/mod.ts'
 import { S3Error } from '../errors.ts'
 import { xmlDocument } from '../xml.ts'
+import { checkNotDenied, expectedBucket, permit, precheck } from './access.ts'
+import { actionFor } from './actions.ts'
 import { writeCondition } from './conditions.ts'
 import { openSource, uploadOf } from './copy-source.ts'
 import { asksForCrypt, cryptHeaders, newCrypt } from './encryption.ts'
 import { announce } from './events.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
-import { newObject } from './new-object.ts'
-import { isoTime, type Operation, ownBucket, quoted, refuseHeaders, type S3Call } from './operation.ts'
+import { newObject, tagsOfMetadata } from './new-object.ts'
+import { isoTime, type Operation, quoted, refuseHeaders, type S3Call } from './operation.ts'
 import { newVersionHeaders } from './version-ids.ts'
 
 /** COPY (the default) or REPLACE. */
@@ -28,13 +30,13 @@ export const copyObject: Operation = async (call) => {
   refuseHeaders(headers, { locks: true })
   const metadataDirective = directive(call, 'x-amz-metadata-directive')
   const taggingDirective = directive(call, 'x-amz-tagging-directive')
-  const condition = writeCondition(headers)
   const given = call.metadata ?? metadataOf(headers)
   const wanted = wantedAlgorithm(headers)
-  const target = await ownBucket(call)
-  const own = await newObject(call, target)
+  const target = await expectedBucket(call)
+  // The tags of the new object may come from the source.
+  precheck(call, target)
+  const condition = writeCondition(call, target)
   const source = await openSource(call)
-  const crypt = await newCrypt(call, target)
   const { head: from, key: fromKey } = source.opened
   const max = call.options.get('rgw_max_put_size_bytes')
   if (from.size > max) {
@@ -46,9 +48,17 @@ export const copyObject: Operation = async (call) => {
     redirect: given.redirect,
     tags: (taggingDirective === 'COPY' ? from.metadata?.tags : given.tags) ?? [],
   }
+  const requestTags = tagsOfMetadata(metadata)
+  permit(call, target, { requestTags })
+  if (taggingDirective === 'COPY' && requestTags.length > 0) {
+    const { versionId } = source
+    checkNotDenied(call, source.bucket, { key: fromKey, versionId, action: actionFor('s3:GetObjectTagging', versionId) }, from)
+  }
+  const own = await newObject(call, target, metadata)
+  const crypt = await newCrypt(call, target)
   const algorithm = wanted ?? ((from.checksum?.algorithm || undefined) as ChecksumAlgorithm | undefined)
   // Where each object is a version of its own, a copy takes nothing's place.
-  const inPlace = source.bucket.id === target.id && fromKey === call.key && !(source.named && target.versioning !== '')
+  const inPlace = source.bucket.id === target.id && fromKey === call.key && !(source.versionId !== undefined && target.versioning !== '')
   let head: StoredHead
   if (inPlace) {
     const changes = wanted || given.redirect || from.storageClass || headers.has('x-amz-storage-class') || asksForCrypt(headers)

@@ -7,26 +7,29 @@ import { type ChecksumAlgorithm, startChecksum } from '../checksum/mod.ts'
 import { S3Error } from '../errors.ts'
 import { strictText } from '../request.ts'
 import { percentDecode } from '../sigv4/canonical.ts'
-import { copiedAction, openObject } from './access.ts'
+import { openObject, readAction } from './access.ts'
 import { checkCopySource } from './conditions.ts'
 import { COPY_SOURCE, objectKey } from './encryption.ts'
 import { type S3Call, sourceBucket } from './operation.ts'
 import { checkReadable } from './restore-object.ts'
 import { checkedVersion } from './version-ids.ts'
 
+const VERSION_MARK = '?versionId='
+
 export interface CopySource {
   readonly bucket: Bucket
   readonly opened: OpenedObject
   /** Of its data, where that is encrypted. */
   readonly cryptKey: Uint8Array | undefined
-  /** The client has named the version. */
-  readonly named: boolean
+  /** The version that the client named, if any. */
+  readonly versionId: string | undefined
 }
 
 /** @throws S3Error InvalidArgument, NoSuchBucket, NoSuchKey, AccessDenied, PreconditionFailed. */
 export async function openSource(call: S3Call): Promise<CopySource> {
   const given = call.headers.get('x-amz-copy-source') ?? ''
-  const [path, version] = given.split('?versionId=')
+  const mark = given.indexOf(VERSION_MARK)
+  const [path, version] = mark < 0 ? [given] : [given.slice(0, mark), given.slice(mark + VERSION_MARK.length)]
   const versionId = checkedVersion(version)
   const bytes = percentDecode(Buffer.from(path ?? '', 'utf8').toString('latin1'))
   const decoded = ((bytes && strictText(bytes)) ?? '').replace(/^\//, '')
@@ -38,7 +41,7 @@ export async function openSource(call: S3Call): Promise<CopySource> {
     })
   }
   const bucket = await sourceBucket(call, decoded.slice(0, slash))
-  const asked = { key: decoded.slice(slash + 1), action: copiedAction(version), versionId }
+  const asked = { key: decoded.slice(slash + 1), action: readAction(version), versionId }
   const opened = await openObject(call, bucket, { offset: 0, length: undefined }, asked).catch((error: unknown) => {
     if (!(error instanceof S3Error && error.code === 'MethodNotAllowed')) throw error
     throw new S3Error('InvalidRequest', 'The source of a copy request may not specifically refer to a delete marker by version id.')
@@ -46,7 +49,7 @@ export async function openSource(call: S3Call): Promise<CopySource> {
   checkCopySource(call.headers, opened.head)
   checkReadable(call, opened.head)
   const cryptKey = await objectKey(call, opened.head.crypt, COPY_SOURCE)
-  return { bucket, opened, cryptKey, named: versionId !== undefined }
+  return { bucket, opened, cryptKey, versionId }
 }
 
 /** Bytes [from, to) of the source, as an upload. */

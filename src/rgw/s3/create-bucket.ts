@@ -7,13 +7,13 @@ import type { BucketSettings } from '../bucket/buckets.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { keepsLocks, LOCK_SETTING } from '../bucket/locks.ts'
 import { settingOf } from '../bucket/settings.ts'
-import { aclRecord } from '../bucket-access.ts'
+import { aclRecord, grantsOf } from '../bucket-access.ts'
 import { S3Error } from '../errors.ts'
 import { isBucketName } from '../request.ts'
 import { parseXml, xmlDocument } from '../xml.ts'
-import { permit } from './access.ts'
-import { ownerships } from './access-settings.ts'
-import { grantsOfHeaders } from './grantees.ts'
+import { type Asked, checkNotDenied, isAllowed, permit, precheck } from './access.ts'
+import { ownershipControls, ownerships } from './access-settings.ts'
+import { checkAcl, grantsOfHeaders } from './grantees.ts'
 import { checkTags } from './metadata.ts'
 import { newLockSetting } from './object-lock.ts'
 import { type Operation, refuseHeaders, regionOf, type S3Call } from './operation.ts'
@@ -39,14 +39,55 @@ async function accessSettings(call: S3Call): Promise<BucketSettings> {
   }
 }
 
+/** s3:CreateBucket, and the action of each setting that the request makes. @param existing the bucket, if it is created again. @throws S3Error AccessDenied. */
+function permitSettings(call: S3Call, existing: Bucket | undefined, { acl, settings }: BucketSettings, asked: Asked): void {
+  const sets = (name: string): boolean => settings?.some((setting) => setting.name === name) ?? false
+  const actions = [
+    's3:CreateBucket',
+    ...(acl ? ['s3:PutBucketAcl'] : []),
+    ...(sets(ownershipControls.name) ? ['s3:PutBucketOwnershipControls'] : []),
+    ...(sets(LOCK_SETTING) ? ['s3:PutBucketObjectLockConfiguration', 's3:PutBucketVersioning'] : []),
+    ...(sets(bucketTagging.name) ? ['s3:TagResource'] : []),
+  ]
+  for (const action of actions) permit(call, existing, { ...asked, action })
+  if (sets(bucketTagging.name)) checkNotDenied(call, existing, { ...asked, action: 's3:PutBucketTagging' })
+}
+
+/** In us-east-1 the owner may create a bucket again, which replaces its ACL. @throws S3Error BucketAlreadyOwnedByYou, AccessDenied. */
+async function createAgain(call: S3Call, settings: BucketSettings, asked: Asked, alreadyOwned: unknown): Promise<void> {
+  const { buckets } = call.store
+  const check = (existing: Bucket): void => {
+    // A client must not believe that the bucket has locks, tags or an ownership that it lacks.
+    const has = ({ name, document }: pb.RgwSetting.$Properties): boolean =>
+      name === LOCK_SETTING
+        ? keepsLocks(existing)
+        : Buffer.from(document ?? '').equals(settingOf(existing, name ?? '') ?? new Uint8Array(0))
+    if (existing.owner !== call.user.uid || regionOf(existing, call.region) !== 'us-east-1' || !settings.settings?.every(has))
+      throw alreadyOwned
+    // Clients create a bucket only to be sure that it exists. They expect this error, not AccessDenied.
+    const mayReset = !existing.acl || isAllowed(call, existing, { action: 's3:PutBucketAcl' })
+    if (!settings.acl && !(mayReset && isAllowed(call, existing, asked))) throw alreadyOwned
+    permitSettings(call, existing, settings, asked)
+    if (settings.acl) checkAcl(existing, grantsOf(settings.acl) ?? [])
+  }
+  const existing = await buckets.get(call.bucket)
+  check(existing)
+  if (!existing.acl && !settings.acl) return
+  await buckets.update(call.bucket, (current) => {
+    check(current)
+    return { ...current, acl: settings.acl ?? null } as Bucket
+  })
+}
+
 export const createBucket: Operation = async (call) => {
   const { store, user, bucket, body, headers, verified, region } = call
-  permit(call, undefined)
+  precheck(call, undefined)
   // No label of a host's name begins or ends with '-'. Buckets that have such a name already stay usable.
   if (!isBucketName(bucket) || (/\.-|-\./.test(bucket) && !(await store.buckets.find(bucket))))
     throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
   refuseHeaders(headers)
   let constraint = ''
+  let locationConstraint: string | undefined
   let tags: Tag[] = []
   const { body: document } = await readDocument(body, headers, verified, 16_384)
   if (document.byteLength > 0) {
@@ -54,6 +95,7 @@ export const createBucket: Operation = async (call) => {
     configuration.refuse('Location', 'Bucket')
     if (configuration.one('Tags')) tags = checkTags(tagsOf(configuration, 'Tags'), 'Bucket')
     constraint = configuration.one('LocationConstraint')?.text.trim() ?? ''
+    locationConstraint = constraint || undefined
     if (['us-east-1', 'default', region].includes(constraint)) constraint = ''
     // A client of one region makes buckets there alone, one of us-east-1 everywhere; who does not sign names none.
     const signed = verified.claim.scope.region || 'us-east-1'
@@ -67,10 +109,10 @@ export const createBucket: Operation = async (call) => {
   const access = await accessSettings(call)
   const tagging = xmlDocument('Tagging', { TagSet: { Tag: tags.map(({ name, value }) => ({ Key: name, Value: value })) } })
   if (tags.length > 0) access.settings?.push({ name: bucketTagging.name, document: Buffer.from(tagging) })
-  const asked = headers.get('x-amz-bucket-object-lock-enabled')?.toLowerCase() ?? 'false'
-  if (asked !== 'true' && asked !== 'false')
+  const lockHeader = headers.get('x-amz-bucket-object-lock-enabled')?.toLowerCase() ?? 'false'
+  if (lockHeader !== 'true' && lockHeader !== 'false')
     throw new S3Error('InvalidArgument', undefined, { ArgumentName: 'x-amz-bucket-object-lock-enabled' })
-  const locks = asked === 'true'
+  const locks = lockHeader === 'true'
   const settings: BucketSettings = !locks
     ? access
     : {
@@ -79,21 +121,14 @@ export const createBucket: Operation = async (call) => {
         versioning: 'Enabled',
         versionedMs: store.context.env.clock.now(),
       }
+  const asked = { requestTags: tags, locationConstraint }
+  permitSettings(call, undefined, settings, asked)
   try {
     await store.buckets.create(bucket, user.uid, user.maxBuckets, constraint, settings)
   } catch (error) {
-    // In us-east-1 alone it may be done again.
     store.buckets.forget(bucket)
-    const existing = isAgain(error) ? await store.buckets.get(bucket) : undefined
-    if (!existing || regionOf(existing, region) !== 'us-east-1') throw error
-    // But a client must not believe that it has locks, tags or an ownership that it has not.
-    const has = ({ name, document }: pb.RgwSetting.$Properties): boolean =>
-      name === LOCK_SETTING
-        ? keepsLocks(existing)
-        : Buffer.from(document ?? '').equals(settingOf(existing, name ?? '') ?? new Uint8Array(0))
-    if (!settings.settings?.every(has)) throw error
-    // It sets the ACL anew, as with AWS.
-    if (existing.acl || settings.acl) await store.buckets.update(bucket, (current) => ({ ...current, acl: settings.acl ?? null }) as Bucket)
+    if (!isAgain(error)) throw error
+    await createAgain(call, settings, asked, error)
   }
   return { status: 200, headers: { location: `/${bucket}` }, body: new Uint8Array(0) }
 }

@@ -6,6 +6,7 @@ import { xmlDocument } from '../xml.ts'
 import { cryptHeaders, newCrypt } from './encryption.ts'
 import { abortHeaders } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
+import { accessRecord } from './multipart-access.ts'
 import { newObject } from './new-object.ts'
 import { type Operation, ownBucket, refuseHeaders } from './operation.ts'
 
@@ -23,8 +24,9 @@ export const createMultipartUpload: Operation = async (call) => {
   }
   const checksum = algorithm && { algorithm, type: type ?? defaultChecksumType(algorithm) }
   const bucket = await ownBucket(call)
+  const own = await newObject(call, bucket, metadata)
   const crypt = (await newCrypt(call, bucket))?.record
-  const uploadId = await store.multipart.create(bucket, key, { metadata, ...(await newObject(call, bucket)), checksum, crypt })
+  const uploadId = await store.multipart.create(bucket, key, { metadata, ...own, ...accessRecord(call), checksum, crypt })
   return {
     status: 200,
     headers: {

@@ -8,8 +8,8 @@ import { versionHeaders, versionOf } from './version-ids.ts'
 
 export const deleteObject: Operation = async (call) => {
   const versionId = versionOf(call.query)
-  const condition = removalCondition(removalDemands(call.headers))
   const bucket = await ownBucket(call)
+  const condition = removalCondition(call, bucket, { key: call.key, versionId }, removalDemands(call.headers))
   const removed = await call.store.objects.remove(bucket, call.key, condition, {
     versionId,
     owner: call.user.uid,

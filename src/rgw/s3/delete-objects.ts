@@ -5,7 +5,7 @@ import { isVersionId } from '../bucket/history.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
 import { KEY_MAX_BYTES } from '../request.ts'
 import { parseXml, type XmlNode, xmlDocument } from '../xml.ts'
-import { expectedBucket, permit } from './access.ts'
+import { expectedBucket, permit, precheckObjects } from './access.ts'
 import { actionFor } from './actions.ts'
 import { removalCondition } from './conditions.ts'
 import { announceRemoval } from './events.ts'
@@ -18,6 +18,8 @@ const AT_A_TIME = 16
 
 export const deleteObjects: Operation = async (call) => {
   const { store } = call
+  const bucket = await expectedBucket(call)
+  precheckObjects(call, bucket, ['s3:DeleteObject', 's3:DeleteObjectVersion'])
   const { body, verifiedBy } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   if (verifiedBy !== 'md5' && verifiedBy !== 'checksum') {
     throw new S3Error('InvalidRequest', 'Missing required header for this request: Content-MD5 OR x-amz-checksum-*')
@@ -30,18 +32,18 @@ export const deleteObjects: Operation = async (call) => {
     demands: { etag: object.one('ETag')?.text, modified: object.one('LastModifiedTime')?.text, size: object.one('Size')?.text },
   }))
   if (objects.length === 0 || objects.length > KEYS_MAX) throw new S3Error('MalformedXML')
-  const bucket = await expectedBucket(call)
   const results: XmlNode[] = new Array(objects.length)
   await forEachLimit(objects.entries(), AT_A_TIME, async ([n, { key, version, demands }]) => {
     try {
-      permit(call, bucket, { key, action: actionFor('s3:DeleteObject', version || undefined) })
-      if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
       const versionId = version || undefined
+      const target = { key, versionId }
+      permit(call, bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
+      if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
       if (versionId !== undefined && versionId !== 'null' && !isVersionId(versionId)) throw new S3Error('NoSuchVersion')
-      const removed = await store.objects.remove(bucket, key, removalCondition(demands), {
+      const removed = await store.objects.remove(bucket, key, removalCondition(call, bucket, target, demands), {
         versionId,
         owner: call.user.uid,
-        bypass: bypassOf(call, bucket, { key }),
+        bypass: bypassOf(call, bucket, target),
       })
       await announceRemoval(call, bucket, key, versionId, removed)
       const marker = removed.marker ? { DeleteMarker: true, DeleteMarkerVersionId: removed.versionId } : {}

@@ -126,7 +126,7 @@ export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: B
   const id = mode === 'AES256' ? '' : (keyId ?? ((standard?.mode === mode && standard.keyId) || DEFAULT_KEY_ID))
   const context = mode === 'AES256' ? '' : contextOf(headers)
   const { key, ...sealed } = await call.keys.create(id, context)
-  const bucketKey = (headers.get(`${HEADER}-bucket-key-enabled`) ?? String(standard?.bucketKey ?? false)) === 'true'
+  const bucketKey = (headers.get(`${HEADER}-bucket-key-enabled`)?.toLowerCase() ?? String(standard?.bucketKey ?? false)) === 'true'
   return { key, record: { mode, keyId: id, ...sealed, context, bucketKey: mode === 'aws:kms' && bucketKey } }
 }
 

@@ -6,10 +6,10 @@ import { type ChecksumAlgorithm, checksumElement } from '../checksum/mod.ts'
 import { S3Error } from '../errors.ts'
 import { wholeNumber } from '../request.ts'
 import { type XmlNode, xmlDocument } from '../xml.ts'
-import { openObject } from './access.ts'
+import { openObject, permit, readAction } from './access.ts'
 import { objectKey } from './encryption.ts'
 import { httpTime, type Operation, ownBucket } from './operation.ts'
-import { versionHeaders } from './version-ids.ts'
+import { versionHeaders, versionOf } from './version-ids.ts'
 
 const known = new Set(['ETag', 'Checksum', 'ObjectParts', 'StorageClass', 'ObjectSize'])
 
@@ -42,6 +42,7 @@ export const getObjectAttributes: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const opened = await openObject(call, bucket, undefined)
   const { head, versionId } = opened
+  permit(call, bucket, { action: readAction(versionOf(call.query)) }, head)
   await objectKey(call, head.crypt)
   const { checksum } = head
   return {

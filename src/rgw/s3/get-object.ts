@@ -5,7 +5,8 @@ import type { Bucket } from '../bucket/layout.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
 import { type ChecksumAlgorithm, checksumHeader } from '../checksum/mod.ts'
 import { S3Error } from '../errors.ts'
-import { openObject } from './access.ts'
+import { isAllowed, openObject } from './access.ts'
+import { actionFor } from './actions.ts'
 import { checkRead, notModifiedHeaders, rangeHolds } from './conditions.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { expirationHeader } from './lifecycle.ts'
@@ -81,13 +82,16 @@ function responseHeaders(
   span: Span,
   partNumber: number | undefined,
 ): Record<string, string> {
-  const { head, versionId, lock } = opened
+  const { head, versionId } = opened
   if (call.headers.has('x-amz-server-side-encryption'))
     throw new S3Error('InvalidArgument', 'x-amz-server-side-encryption header is not supported for this operation.')
   const checksum = call.headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED'
   const headers = objectHeaders(head, { checksum: checksum && span.to - span.from === head.size })
+  const tags = head.metadata?.tags?.length ?? 0
+  if (tags > 0 && isAllowed(call, bucket, { action: actionFor('s3:GetObjectTagging', call.query.get('versionId')) }, head))
+    headers['x-amz-tagging-count'] = String(tags)
   if (partNumber !== undefined && head.parts > 0) Object.assign(headers, partHeaders(opened, partNumber, checksum))
-  Object.assign(headers, versionHeaders(versionId), lockHeaders(lock), cryptHeaders(head.crypt), classHeaders(call, head))
+  Object.assign(headers, versionHeaders(versionId), lockHeaders(call, bucket, opened), cryptHeaders(head.crypt), classHeaders(call, head))
   if (call.query.get('versionId') === undefined) Object.assign(headers, expirationHeader(bucket, call.key, head))
   // As with AWS: else anybody could make an address at which a public object passes for something else.
   if (call.access.requester.uid === undefined && [...call.query.names()].some((name) => name.startsWith('response-')))

@@ -19,38 +19,57 @@ const grantHeaders: Readonly<Record<string, Permission>> = {
 const invalid = (name: string, value: string, what = 'Invalid id'): S3Error =>
   new S3Error('InvalidArgument', what, { ArgumentName: name, ArgumentValue: value })
 
-async function granteeOf(call: S3Call, kind: string, value: string): Promise<Pick<Grant, 'id' | 'group'>> {
-  const { users } = call.store
-  if (kind === 'uri') {
-    const group = groupOf(value)
-    if (!group) throw invalid('uri', value, 'Invalid group uri')
-    return { group }
-  }
-  if (kind === 'id') {
-    if (value === call.user.uid) return { id: value }
-    try {
-      return { id: (await users.info(value)).uid }
-    } catch (error) {
-      if (isCode(error, 'ENOENT', 'EINVAL')) throw invalid('CanonicalUser/ID', value)
-      throw error
-    }
-  }
-  const found = await users.byEmail(value)
-  if (found.length === 1) return { id: found[0]?.uid }
-  throw new S3Error(found.length === 0 ? 'UnresolvableGrantByEmailAddress' : 'AmbiguousGrantByEmailAddress')
+const tooMany = (): S3Error => new S3Error('MalformedACLError', `An ACL can have at most ${GRANTS_MAX} grants.`)
+
+/** A grant as the client wrote it. */
+interface NamedGrant {
+  /** id, uri or emailaddress. */
+  readonly kind: string
+  readonly value: string
+  readonly permission: Permission
 }
 
-/** `id="alice", uri="..."` */
-async function headerGrants(call: S3Call, text: string, permission: Permission): Promise<Grant[]> {
-  const found = [...text.matchAll(/\s*(id|uri|emailAddress)\s*=\s*(?:"([^"]*)"|([^,"\s]+))\s*(?:,|$)/gi)]
-  if (found.length === 0 || found.map(([all]) => all).join('') !== text)
-    throw invalid('x-amz-grant', text, 'Argument format not recognized')
+async function knownUid({ user, store }: S3Call, id: string): Promise<string> {
+  if (id === user.uid) return id
+  try {
+    return (await store.users.info(id)).uid
+  } catch (error) {
+    if (isCode(error, 'ENOENT', 'EINVAL')) throw invalid('CanonicalUser/ID', id)
+    throw error
+  }
+}
+
+/** Looks up the grantees. All e-mail addresses together cost one scan of the users. */
+async function resolve(call: S3Call, named: readonly NamedGrant[]): Promise<Grant[]> {
+  const addressed = await call.store.users.byEmails(named.filter(({ kind }) => kind === 'emailaddress').map(({ value }) => value))
   return Promise.all(
-    found.map(async ([, kind = '', quoted, plain]) => ({
-      ...(await granteeOf(call, kind.toLowerCase(), quoted ?? plain ?? '')),
-      permission,
-    })),
+    named.map(async ({ kind, value, permission }): Promise<Grant> => {
+      if (kind === 'id') return { id: await knownUid(call, value), permission }
+      if (kind === 'uri') {
+        const group = groupOf(value)
+        if (!group) throw invalid('uri', value, 'Invalid group uri')
+        return { group, permission }
+      }
+      const found = addressed.filter(({ email }) => email.toLowerCase() === value.toLowerCase())
+      if (found.length === 1) return { id: found[0]?.uid, permission }
+      throw new S3Error(found.length === 0 ? 'UnresolvableGrantByEmailAddress' : 'AmbiguousGrantByEmailAddress')
+    }),
   )
+}
+
+/** Parses `id="alice", uri="..."`. */
+function headerGrants(text: string, permission: Permission): NamedGrant[] {
+  const found: NamedGrant[] = []
+  // Anchored, so that each character is read once.
+  const first = /^(id|uri|emailAddress)\s*=\s*(?:"([^"]*)"|([^,"\s]+))\s*(?:,|$)/i
+  let rest = text.trimStart()
+  do {
+    const [all, kind, quoted, plain] = first.exec(rest) ?? []
+    if (all === undefined || kind === undefined) throw invalid('x-amz-grant', text, 'Argument format not recognized')
+    if (found.push({ kind: kind.toLowerCase(), value: quoted ?? plain ?? '', permission }) > GRANTS_MAX) throw tooMany()
+    rest = rest.slice(all.length).trimStart()
+  } while (rest !== '')
+  return found
 }
 
 /** What headers grant; undefined when they say nothing of it. @throws S3Error. */
@@ -68,15 +87,18 @@ export async function grantsOfHeaders(call: S3Call, owner: string, bucketOwner: 
     return grants
   }
   if (given.length === 0) return undefined
-  return (await Promise.all(given.map(({ value, permission }) => headerGrants(call, value, permission)))).flat()
+  const named = given.flatMap(({ value, permission }) => headerGrants(value, permission))
+  if (named.length > GRANTS_MAX) throw tooMany()
+  return resolve(call, named)
 }
 
 /** @throws S3Error MalformedACLError, InvalidArgument. */
 export async function grantsOfDocument(call: S3Call, document: XmlElement): Promise<Grant[]> {
   const grants = document.must('AccessControlList').all('Grant')
-  if (grants.length > GRANTS_MAX) throw new S3Error('MalformedACLError')
-  return Promise.all(
-    grants.map(async (grant) => {
+  if (grants.length > GRANTS_MAX) throw tooMany()
+  return resolve(
+    call,
+    grants.map((grant) => {
       const text = grant.must('Permission').text.trim()
       const permission = permissions.find((one) => one === text)
       const grantee = grant.must('Grantee')
@@ -84,7 +106,7 @@ export async function grantsOfDocument(call: S3Call, document: XmlElement): Prom
         .map((name, n) => [name, grantee.one(['ID', 'URI', 'EmailAddress'][n] as string)] as const)
         .find(([, one]) => one !== undefined) ?? [undefined, undefined]
       if (!permission || !kind || !element) throw new S3Error('MalformedACLError')
-      return { ...(await granteeOf(call, kind, element.text.trim())), permission }
+      return { kind, value: element.text.trim(), permission }
     }),
   )
 }

@@ -5,6 +5,7 @@ import { classOf } from '../bucket/storage-classes.ts'
 import { wholeNumber } from '../request.ts'
 import { xmlDocument } from '../xml.ts'
 import { ownerNames } from './list-objects.ts'
+import { initiatorOf } from './multipart-access.ts'
 import { encodeKey, encodingType, isoTime, type Operation, ownBucket, ownerNode } from './operation.ts'
 
 const LAST_ID = '\u{10ffff}'
@@ -23,7 +24,7 @@ export const listMultipartUploads: Operation = async (call) => {
   const encode = (text: string): string => encodeKey(text, encoding)
   const owners = await ownerNames(
     call,
-    uploads.map(({ upload }) => upload.owner),
+    uploads.flatMap(({ upload }) => [upload.owner, initiatorOf(upload)]),
   )
   const at = last.lastIndexOf('\u0000')
   return {
@@ -40,12 +41,12 @@ export const listMultipartUploads: Operation = async (call) => {
       MaxUploads: max,
       IsTruncated: truncated,
       Upload: uploads.map(({ key, uploadId, upload }) => {
-        const owner = ownerNode(upload.owner, owners.get(upload.owner) ?? '')
+        const initiator = initiatorOf(upload)
         return {
           Key: encode(key),
           UploadId: uploadId,
-          Initiator: owner,
-          Owner: owner,
+          Initiator: ownerNode(initiator, owners.get(initiator) ?? ''),
+          Owner: ownerNode(upload.owner, owners.get(upload.owner) ?? ''),
           StorageClass: classOf(upload),
           Initiated: isoTime(upload.startedMs),
           ChecksumAlgorithm: upload.checksumAlgorithm || undefined,

@@ -91,7 +91,7 @@ export const listObjectsV2: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const listing = await listObjects(call.store.context, call.store.index, bucket, { prefix, delimiter, after, max })
   const encode = (text: string): string => encodeKey(text, encoding)
-  const owners = query.get('fetch-owner') === 'true' ? await ownerNames(call, ownersOf(listing)) : undefined
+  const owners = query.get('fetch-owner')?.toLowerCase() === 'true' ? await ownerNames(call, ownersOf(listing)) : undefined
   return {
     status: 200,
     body: xmlDocument('ListBucketResult', {

@@ -7,18 +7,20 @@ import { xmlDocument } from '../xml.ts'
 import { checkGivenKey } from './encryption.ts'
 import { abortHeaders } from './lifecycle.ts'
 import { ownerNames } from './list-objects.ts'
-import { isoTime, type Operation, ownBucket, ownerNode, quoted } from './operation.ts'
+import { existing, initiatorOf, uploadIdOf, uploadToManage } from './multipart-access.ts'
+import { isoTime, type Operation, ownerNode, quoted } from './operation.ts'
 
 export const listParts: Operation = async (call) => {
   const { store, key, query } = call
-  const uploadId = query.get('uploadId') ?? ''
+  const uploadId = uploadIdOf(call)
   const max = wholeNumber('max-parts', query.get('max-parts'), 1000, 0, 1000)
   const marker = wholeNumber('part-number-marker', query.get('part-number-marker'), 0, 0, 10_000)
-  const bucket = await ownBucket(call)
-  const upload = await store.multipart.get(bucket, key, uploadId)
+  const { bucket, upload: found } = await uploadToManage(call)
+  const upload = existing(call, found)
   await checkGivenKey(call, upload.crypt)
   const { parts, truncated } = await store.multipart.listParts(bucket, key, uploadId, marker, max)
-  const owner = ownerNode(upload.owner, (await ownerNames(call, [upload.owner])).get(upload.owner) ?? '')
+  const initiator = initiatorOf(upload)
+  const names = await ownerNames(call, [upload.owner, initiator])
   return {
     status: 200,
     headers: abortHeaders(bucket, key, upload.startedMs),
@@ -26,8 +28,8 @@ export const listParts: Operation = async (call) => {
       Bucket: bucket.name,
       Key: key,
       UploadId: uploadId,
-      Initiator: owner,
-      Owner: owner,
+      Initiator: ownerNode(initiator, names.get(initiator) ?? ''),
+      Owner: ownerNode(upload.owner, names.get(upload.owner) ?? ''),
       StorageClass: classOf(upload),
       PartNumberMarker: marker,
       // None behind the last part: the paginator of the SDK for JavaScript goes on while there is one, whatever IsTruncated says.

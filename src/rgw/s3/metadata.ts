@@ -21,7 +21,12 @@ export const REDIRECT = 'x-amz-website-redirect-location'
 const REDIRECT_MAX_BYTES = 2048
 
 // aws-chunked is how the body travelled, not what it is.
-const withoutChunked = (encoding: string): string => encoding.replace(/(^|,)\s*aws-chunked\s*(?=,|$)/gi, '').replace(/^\s*,\s*/, '')
+const withoutChunked = (encoding: string): string =>
+  encoding
+    .split(',')
+    .filter((coding) => coding.trim().toLowerCase() !== 'aws-chunked')
+    .join(',')
+    .trim()
 
 /** RFC 2047 words, as clients send what is not ASCII, one or several in a row; left alone when it is none, or not UTF-8. */
 function decodeWords(value: string): string {
@@ -52,10 +57,7 @@ export function metadataOf(headers: ReadonlyMap<string, string>): Metadata {
   for (const [header, value] of headers) {
     if (!header.startsWith('x-amz-meta-')) continue
     const name = header.slice('x-amz-meta-'.length)
-    // In a signed URL or a form it may be anything, and no answer could carry it.
-    if (!/^[!#$%&'*+.^_`|~\w-]+$/.test(name)) {
-      throw new S3Error('InvalidArgument', 'The name of user metadata must be one that an HTTP header can have.', { ArgumentName: header })
-    }
+    if (name === '') throw new S3Error('InvalidArgument', 'The name of user metadata must not be empty.', { ArgumentName: header })
     bytes += Buffer.byteLength(name) + Buffer.byteLength(value)
     user.push({ name, value: decodeWords(value) })
   }
@@ -84,9 +86,9 @@ export function checkTags(tags: Tag[], of: 'Object' | 'Bucket' = 'Object'): Tag[
   return tags
 }
 
-/** S3 answers user metadata in ASCII alone. */
+/** S3 returns user metadata in printable ASCII. */
 const encodeWord = (value: string): string =>
-  /^\p{ASCII}*$/u.test(value) ? headerText(value) : `=?UTF-8?B?${Buffer.from(value, 'utf8').toString('base64')}?=`
+  /^[\t -~]*$/.test(value) ? value : `=?UTF-8?B?${Buffer.from(value, 'utf8').toString('base64')}?=`
 
 // Headers are latin1: UTF-8 goes as its bytes, which is what clients read back; control characters cannot go at all.
 export const headerText = (value: string): string =>
@@ -106,8 +108,6 @@ export function objectHeaders(head: Head, options: { checksum: boolean }): Recor
   }
   for (const { name, value } of head.metadata?.user ?? []) headers[`x-amz-meta-${name}`] = encodeWord(value ?? '')
   if (head.metadata?.redirect) headers[REDIRECT] = headerText(head.metadata.redirect)
-  const tags = head.metadata?.tags?.length ?? 0
-  if (tags > 0) headers['x-amz-tagging-count'] = String(tags)
   if (options.checksum && head.checksum?.algorithm) {
     headers[checksumHeader(head.checksum.algorithm as ChecksumAlgorithm)] = head.checksum.value ?? ''
     headers['x-amz-checksum-type'] = head.checksum.type ?? ''

@@ -2,6 +2,7 @@
 
 import { S3Error } from '../errors.ts'
 import type { Query } from '../request.ts'
+import { subResources } from '../sub-resources.ts'
 import { abortMultipartUpload } from './abort-multipart-upload.ts'
 import { acceleration } from './acceleration.ts'
 import {
@@ -39,6 +40,7 @@ import { flushBucketLogging, getBucketLogging, putBucketLogging } from './loggin
 import { deleteNamed, getNamed, namedSettings, putNamed } from './named-settings.ts'
 import { getObjectLegalHold, getObjectRetention, objectLock, putObjectLegalHold, putObjectRetention } from './object-lock.ts'
 import type { Operation } from './operation.ts'
+import { checkParameters } from './parameters.ts'
 import { putObject } from './put-object.ts'
 import { requestPayment } from './request-payment.ts'
 import { restoreObject } from './restore-object.ts'
@@ -48,53 +50,6 @@ import { bucketTagging, deleteObjectTagging, getObjectTagging, putObjectTagging 
 import { uploadPart, uploadPartCopy } from './upload-part.ts'
 import { getBucketVersioning, putBucketVersioning } from './versioning.ts'
 import { website } from './website.ts'
-
-/** Query parameters that make a request another operation. Every other parameter qualifies one, or is ignored. */
-const subResources = new Set([
-  'abac',
-  'accelerate',
-  'acl',
-  'analytics',
-  'annotation',
-  'append',
-  'attributes',
-  'cors',
-  'default-storage-class',
-  'delete',
-  'encryption',
-  'intelligent-tiering',
-  'inventory',
-  'legal-hold',
-  'lifecycle',
-  'location',
-  'logging',
-  'metadataAnnotationTable',
-  'metadataConfiguration',
-  'metadataInventoryTable',
-  'metadataJournalTable',
-  'metadataTable',
-  'metrics',
-  'notification',
-  'object-lock',
-  'ownershipControls',
-  'policy',
-  'policyStatus',
-  'publicAccessBlock',
-  'renameObject',
-  'replication',
-  'requestPayment',
-  'restore',
-  'retention',
-  'select',
-  'session',
-  'tagging',
-  'torrent',
-  'uploadId',
-  'uploads',
-  'versioning',
-  'versions',
-  'website',
-])
 
 export const bucketOperations = {
   'GET ': listObjectsV1,
@@ -211,7 +166,7 @@ export function subResourceOf(method: string, query: Query): string {
   return ''
 }
 
-/** @throws S3Error NotImplemented, MethodNotAllowed. */
+/** @throws S3Error NotImplemented, MethodNotAllowed, InvalidArgument. */
 export function route(method: string, bucket: string, key: string, query: Query, headers: ReadonlyMap<string, string>): Route {
   if (!methods.has(method)) throw new S3Error('MethodNotAllowed', undefined, { Method: method })
   const sub = subResourceOf(method, query)
@@ -233,5 +188,6 @@ export function route(method: string, bucket: string, key: string, query: Query,
     if (bucket === '' && method !== 'GET') throw new S3Error('MethodNotAllowed', undefined, { Method: method })
     throw new S3Error('NotImplemented', sub === '' ? undefined : `${method} ?${sub} is not implemented.`)
   }
+  checkParameters(method, key === '' ? undefined : sub, query, headers)
   return { operation, action, slow: operation === copyObject || operation === uploadPartCopy || operation === completeMultipartUpload }
 }

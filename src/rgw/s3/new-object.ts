@@ -1,14 +1,16 @@
 // Whose a new object is, who else is granted something on it, what keeps it and where it goes: by the bucket's settings, and what the request says.
 
 import type { pb } from '../../../proto/mod.ts'
-import { ofOwner } from '../access/acl.ts'
-import type { Bucket } from '../bucket/layout.ts'
+import { type Grant, ofOwner } from '../access/acl.ts'
+import type { Bucket, Metadata } from '../bucket/layout.ts'
 import type { Lock } from '../bucket/locks.ts'
 import { type Placement, STANDARD } from '../bucket/storage-classes.ts'
 import { accessOf, aclRecord } from '../bucket-access.ts'
+import { type Asked, checkNotDenied, permit } from './access.ts'
 import { checkAcl, grantsOfHeaders } from './grantees.ts'
 import { newLock } from './object-lock.ts'
 import type { S3Call } from './operation.ts'
+import type { Tag } from './tags.ts'
 
 export interface NewObject {
   readonly owner: string
@@ -24,21 +26,44 @@ const speaksOfAcl = (headers: S3Call['headers']): boolean => {
   return false
 }
 
-/** @throws S3Error. */
-export async function newObject(call: S3Call, bucket: Bucket): Promise<NewObject> {
-  const { owner, acl } = await ownerAndAcl(call, bucket)
+export const tagsOfMetadata = ({ tags }: Metadata): Tag[] =>
+  (tags ?? []).map(({ name, value }) => ({ name: name ?? '', value: value ?? '' }))
+
+/**
+ * Tags, a lock and an ACL each need an action of their own beside s3:PutObject (S3 user guide, "Required permissions for Amazon S3 API operations").
+ * @throws S3Error.
+ */
+export async function newObject(call: S3Call, bucket: Bucket, metadata: Metadata): Promise<NewObject> {
+  const { headers } = call
+  const asked = { requestTags: tagsOfMetadata(metadata), relation: 'creator' } as const
+  if (asked.requestTags.length > 0) permit(call, bucket, { ...asked, action: 's3:PutObjectTagging' })
+  if (headers.has('x-amz-object-lock-mode') || headers.has('x-amz-object-lock-retain-until-date'))
+    permit(call, bucket, { ...asked, action: 's3:PutObjectRetention' })
+  if (headers.has('x-amz-object-lock-legal-hold')) permit(call, bucket, { ...asked, action: 's3:PutObjectLegalHold' })
+  const { owner, acl } = await ownerAndAcl(call, bucket, asked)
   const lock = newLock(call, bucket)
   const storageClass = call.headers.get('x-amz-storage-class') || STANDARD
   return { owner, acl, lock, placement: storageClass === STANDARD ? undefined : await call.store.classes.placementOf(storageClass) }
 }
 
-async function ownerAndAcl(call: S3Call, bucket: Bucket): Promise<Pick<NewObject, 'owner' | 'acl'>> {
+/**
+ * An ACL that names only the writer and the bucket's owner needs no Allow: AWS's own policies for log delivery and cross-account uploads allow s3:PutObject
+ * alone and require bucket-owner-full-control, and some clients send `private` with every upload.
+ */
+const sharesObject = (grants: readonly Grant[], writer: string, bucket: Bucket): boolean =>
+  grants.some(({ id }) => id !== writer && id !== bucket.owner)
+
+async function ownerAndAcl(call: S3Call, bucket: Bucket, asked: Asked): Promise<Pick<NewObject, 'owner' | 'acl'>> {
   const { uid, admin } = call.access.requester
   const { ownership } = accessOf(bucket)
   // What nobody has signed is the bucket owner's: somebody must be able to read it.
   const writer = ownership === 'BucketOwnerEnforced' ? bucket.owner : (uid ?? bucket.owner)
   const given = speaksOfAcl(call.headers) ? await grantsOfHeaders(call, writer, bucket.owner) : undefined
-  if (given) checkAcl(bucket, given)
+  if (given) {
+    const check = sharesObject(given, writer, bucket) ? permit : checkNotDenied
+    check(call, bucket, { ...asked, action: 's3:PutObjectAcl' })
+    checkAcl(bucket, given)
+  }
   if (ownership === 'BucketOwnerEnforced') return { owner: bucket.owner, acl: undefined }
   if (ownership === 'BucketOwnerPreferred' && call.headers.get('x-amz-acl') === 'bucket-owner-full-control')
     return { owner: bucket.owner, acl: undefined }

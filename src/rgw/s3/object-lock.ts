@@ -93,12 +93,14 @@ export function newLock({ headers, store }: S3Call, bucket: Bucket): Lock | unde
   return hold === undefined ? undefined : { legalHold }
 }
 
-/** The headers of GET and HEAD. */
-export function lockHeaders(lock: Lock | undefined): Record<string, string> {
+/** The headers of GET and HEAD. Each needs the action that reads the same setting. */
+export function lockHeaders(call: S3Call, bucket: Bucket, { head, lock }: OpenedObject): Record<string, string> {
   const headers: Record<string, string> = {}
-  if (lock?.mode) headers['x-amz-object-lock-mode'] = lock.mode
-  if (lock?.retainUntilMs) headers['x-amz-object-lock-retain-until-date'] = new Date(lock.retainUntilMs).toISOString()
-  if (lock?.legalHold) headers['x-amz-object-lock-legal-hold'] = 'ON'
+  if (lock?.mode && isAllowed(call, bucket, { action: 's3:GetObjectRetention' }, head)) {
+    headers['x-amz-object-lock-mode'] = lock.mode
+    if (lock.retainUntilMs) headers['x-amz-object-lock-retain-until-date'] = new Date(lock.retainUntilMs).toISOString()
+  }
+  if (lock?.legalHold && isAllowed(call, bucket, { action: 's3:GetObjectLegalHold' }, head)) headers['x-amz-object-lock-legal-hold'] = 'ON'
   return headers
 }
 
@@ -136,6 +138,7 @@ export const getObjectRetention: Operation = async (call) => {
 
 /** A document without mode and date takes the retention away. */
 export const putObjectRetention: Operation = async (call) => {
+  await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const document = parseXml(body, 'Retention')
   const [text, until] = ['Mode', 'RetainUntilDate'].map((name) => document.one(name)?.text.trim())
@@ -164,6 +167,7 @@ export const getObjectLegalHold: Operation = async (call) => {
 }
 
 export const putObjectLegalHold: Operation = async (call) => {
+  await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const legalHold = holdOf(parseXml(body, 'LegalHold').one('Status')?.text.trim())
   const headers = new Map(call.headers).set('x-amz-object-lock-legal-hold', legalHold ? 'ON' : 'OFF')

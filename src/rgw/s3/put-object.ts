@@ -15,11 +15,11 @@ export const putObject: Operation = async (call) => {
   const { store, headers, signal } = call
   refuseHeaders(headers, { locks: true })
   const metadata = call.metadata ?? metadataOf(headers)
-  const condition = writeCondition(headers)
   const maxBytes = call.options.get('rgw_max_put_size_bytes')
   using upload = openUpload(call.body, headers, call.verified, { maxBytes, digests: store.context.env.digests })
   const bucket = await ownBucket(call)
-  const { owner, acl, lock, placement } = await newObject(call, bucket)
+  const condition = writeCondition(call, bucket)
+  const { owner, acl, lock, placement } = await newObject(call, bucket, metadata)
   const crypt = await newCrypt(call, bucket)
   if (condition) {
     // What cannot hold now is refused before the body has crossed the wire; what counts is checked again with the write.

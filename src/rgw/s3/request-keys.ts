@@ -14,6 +14,10 @@ export interface Known {
   readonly head?: Head | undefined
   /** Those that a document asks for; else those of the header count. */
   readonly requestTags?: readonly Tag[] | undefined
+  /** Of the object in question. It is not in the query for a copy's source or for an entry of DeleteObjects. */
+  readonly versionId?: string | undefined
+  /** From the document of CreateBucket. */
+  readonly locationConstraint?: string | undefined
 }
 
 type Source = (call: S3Call, known: Known) => string | undefined
@@ -38,7 +42,8 @@ const single: Readonly<Record<string, Source>> = {
   's3:prefix': ({ query }) => query.get('prefix'),
   's3:delimiter': ({ query }) => query.get('delimiter'),
   's3:max-keys': ({ query }) => query.get('max-keys'),
-  's3:versionid': ({ query }) => query.get('versionId'),
+  's3:versionid': (_call, { versionId }) => versionId,
+  's3:locationconstraint': (_call, { locationConstraint }) => locationConstraint,
   's3:authtype': ({ access, verified, method, query }) => {
     if (access.requester.uid === undefined) return undefined
     // A form is the one POST without a query.

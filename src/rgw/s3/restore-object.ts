@@ -29,7 +29,7 @@ export function classHeaders(call: S3Call, head: Head): Record<string, string> |
 
 /** For listings, where the client asks for it. */
 export const restoreStatus = (call: S3Call, entry: DirEntry): XmlNode | undefined =>
-  call.headers.get('x-amz-optional-object-attributes') === 'RestoreStatus' && isRestored(call, entry)
+  call.headers.get('x-amz-optional-object-attributes')?.toLowerCase() === 'restorestatus' && isRestored(call, entry)
     ? { IsRestoreInProgress: false, RestoreExpiryDate: isoTime(entry.restoredUntilMs) }
     : undefined
 

@@ -45,6 +45,7 @@ async function setTags(call: S3Call, tags: Tag[], event: 'Put' | 'Delete'): Prom
 }
 
 export const putObjectTagging: Operation = async (call) => {
+  await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const headers = await setTags(call, checkTags(tagsOf(parseXml(body, 'Tagging'))), 'Put')
   return { status: 200, headers, body: new Uint8Array(0) }

@@ -6,7 +6,8 @@ import { S3Error } from '../errors.ts'
 import { xmlDocument } from '../xml.ts'
 import { openSource, uploadOf } from './copy-source.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
-import { isoTime, type Operation, ownBucket, quoted, refuseHeaders, type S3Call } from './operation.ts'
+import { existing, uploadIdOf, uploadToWrite } from './multipart-access.ts'
+import { isoTime, type Operation, quoted, refuseHeaders, type S3Call } from './operation.ts'
 
 function partNumberOf({ query }: S3Call): number {
   const text = query.get('partNumber') ?? ''
@@ -24,9 +25,9 @@ export const uploadPart: Operation = async (call) => {
   const { store, key, headers, signal } = call
   refuseHeaders(headers)
   const number = partNumberOf(call)
-  const uploadId = call.query.get('uploadId') ?? ''
-  const bucket = await ownBucket(call)
-  const { checksumAlgorithm, crypt, pool } = await store.multipart.get(bucket, key, uploadId)
+  const uploadId = uploadIdOf(call)
+  const { bucket, upload: found } = await uploadToWrite(call)
+  const { checksumAlgorithm, crypt, pool } = existing(call, found)
   const cryptKey = await objectKey(call, crypt)
   using body = openUpload(call.body, headers, call.verified, {
     maxBytes: call.options.get('rgw_max_put_size_bytes'),
@@ -45,9 +46,9 @@ export const uploadPartCopy: Operation = async (call) => {
   const { store, key, headers, signal } = call
   refuseHeaders(headers)
   const number = partNumberOf(call)
-  const uploadId = call.query.get('uploadId') ?? ''
-  const bucket = await ownBucket(call)
-  const { checksumAlgorithm, crypt, pool } = await store.multipart.get(bucket, key, uploadId)
+  const uploadId = uploadIdOf(call)
+  const { bucket, upload: found } = await uploadToWrite(call)
+  const { checksumAlgorithm, crypt, pool } = existing(call, found)
   const cryptKey = await objectKey(call, crypt)
   const source = await openSource(call)
   const { size } = source.opened.head

@@ -263,3 +263,10 @@ export const unsigned = (accessKey: string, payloadHash = 'UNSIGNED-PAYLOAD'): V
   },
   key: new Uint8Array(0),
 })
+
+/** A verified signature that does not cover the body, with what policy conditions can ask about it. Version 2 has no date or scope. */
+export function withoutPayload(signed: Pick<Claim, 'accessKey'> & Partial<Pick<Claim, 'amzDate' | 'scope' | 'presigned'>>): Verified {
+  const { claim, key } = unsigned(signed.accessKey)
+  const { amzDate = claim.amzDate, scope = claim.scope, presigned = claim.presigned } = signed
+  return { claim: { ...claim, amzDate, scope, presigned }, key }
+}

@@ -3,46 +3,39 @@
 import { createHmac } from 'node:crypto'
 import { S3Error } from '../errors.ts'
 import type { ParsedRequest } from '../request.ts'
+import { subResources } from '../sub-resources.ts'
 import { equalSignatures, MAX_SKEW_MS } from './authenticate.ts'
 
-/** The query parameters that a version 2 signature covers. */
-const signedParameters = new Set([
-  'accelerate',
-  'acl',
-  'analytics',
-  'cors',
+/**
+ * The query parameters that a signature must cover. AWS's list lacks the newer sub-resources, such as `retention`. They are required here: otherwise the
+ * holder of a signed request could add one and run another operation.
+ */
+const signedParameters: ReadonlySet<string> = new Set([
+  ...subResources,
   'defaultObjectAcl',
-  'delete',
-  'inventory',
-  'lifecycle',
-  'location',
-  'logging',
-  'metrics',
-  'notification',
-  'object-lock',
   'partNumber',
-  'policy',
-  'replication',
-  'requestPayment',
   'response-cache-control',
   'response-content-disposition',
   'response-content-encoding',
   'response-content-language',
   'response-content-type',
   'response-expires',
-  'restore',
-  'select',
   'select-type',
   'storageClass',
-  'tagging',
-  'torrent',
-  'uploadId',
-  'uploads',
   'versionId',
-  'versioning',
-  'versions',
-  'website',
 ])
+
+/** Values are signed unescaped, so `partNumber=1%26uploadId%3D2` would have the signature of `partNumber=1&uploadId=2`. @throws S3Error InvalidArgument. */
+function checkUnambiguous({ query }: ParsedRequest): void {
+  for (const [name, value] of query) {
+    if (!signedParameters.has(name)) continue
+    const [, ...others] = value.split('&')
+    if (others.some((other) => signedParameters.has(other.split('=', 1)[0] ?? ''))) {
+      const message = `The value of ${name} contains another query parameter, which Signature Version 2 cannot sign. Use Signature Version 4.`
+      throw new S3Error('InvalidArgument', message, { ArgumentName: name, ArgumentValue: value })
+    }
+  }
+}
 
 export interface ClaimV2 {
   readonly accessKey: string
@@ -115,13 +108,19 @@ function stringToSignV2(request: ParsedRequest, date: string, hosted: boolean): 
 
 /** @throws S3Error SignatureDoesNotMatch. */
 export function verifySignatureV2(request: ParsedRequest, claim: ClaimV2, secret: string, hosted: boolean): void {
+  checkUnambiguous(request)
   const text = stringToSignV2(request, claim.date, hosted)
   // Some clients ask for /bucket and sign /bucket/.
   const texts =
-    hosted || request.key !== '' ? [text] : [text, stringToSignV2({ ...request, rawPath: `${request.rawPath}/` }, claim.date, hosted)]
+    hosted || request.key !== '' || request.rawPath.endsWith('/')
+      ? [text]
+      : [text, stringToSignV2({ ...request, rawPath: `${request.rawPath}/` }, claim.date, hosted)]
   const sign = (one: string): string => createHmac('sha1', secret).update(one, 'utf8').digest('base64')
   if (!texts.some((one) => equalSignatures(sign(one), claim.signature))) {
-    throw new S3Error('SignatureDoesNotMatch', undefined, {
+    const sub = request.query.find(([name]) => subResources.has(name))?.[0]
+    const hint =
+      sub && `The request signature does not match. It must cover ?${sub}; if the client does not sign that, use Signature Version 4.`
+    throw new S3Error('SignatureDoesNotMatch', hint, {
       AWSAccessKeyId: claim.accessKey,
       StringToSign: text,
       SignatureProvided: claim.signature,
