@@ -91,7 +91,7 @@ const lateKeys = [
 ]
 const isLateKey = (name: string): boolean => lateKeys.some((prefix) => name.startsWith(prefix))
 const pendingDocument: Pending = { isKey: isLateKey, isObject: false }
-const pendingObjects: Pending = { isKey: (name) => name === 's3:versionid' || isLateKey(name), isObject: true }
+const pendingObjects: Pending = { isKey: (name) => name === 's3:versionid' || name === 's3:if-match' || isLateKey(name), isObject: true }
 
 /**
  * Refuses a call that no document and no object could make acceptable, so that it costs no parsing. This does not replace `permit`.

@@ -10,11 +10,20 @@ import { actionFor } from './actions.ts'
 import { removalCondition } from './conditions.ts'
 import { announceRemoval } from './events.ts'
 import { bypassOf } from './object-lock.ts'
-import type { Operation } from './operation.ts'
+import type { Operation, S3Call } from './operation.ts'
 
 const KEYS_MAX = 1000
 const DOCUMENT_MAX_BYTES = 4 << 20
 const AT_A_TIME = 16
+
+/** Policy conditions on s3:if-match see the ETag of an entry. The request's own If-Match header has no effect, so it must not satisfy them. */
+function withIfMatch(call: S3Call, etag: string | undefined): S3Call {
+  if (etag === call.headers.get('if-match')) return call
+  const headers = new Map(call.headers)
+  if (etag === undefined) headers.delete('if-match')
+  else headers.set('if-match', etag)
+  return { ...call, headers }
+}
 
 export const deleteObjects: Operation = async (call) => {
   const { store } = call
@@ -37,7 +46,7 @@ export const deleteObjects: Operation = async (call) => {
     try {
       const versionId = version || undefined
       const target = { key, versionId }
-      permit(call, bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
+      permit(withIfMatch(call, demands.etag), bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
       if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
       if (versionId !== undefined && versionId !== 'null' && !isVersionId(versionId)) throw new S3Error('NoSuchVersion')
       const removed = await store.objects.remove(bucket, key, removalCondition(call, bucket, target, demands), {

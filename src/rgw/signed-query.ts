@@ -1,8 +1,8 @@
 // The query of a signed request. SDKs move the x-amz-* headers of a presigned request into its URL, and they apply from there.
-import { parseAlgorithm, startChecksum } from '../checksum/mod.ts'
-import { S3Error } from '../errors.ts'
-import { checkHeaderText } from '../request.ts'
-import type { SignedHead } from './canonical.ts'
+import { parseAlgorithm, startChecksum } from './checksum/mod.ts'
+import { S3Error } from './errors.ts'
+import { checkHeaderText } from './request.ts'
+import type { SignedHead } from './sigv4/canonical.ts'
 
 /** Signatures sort the query, so they do not cover which of two values comes first. @throws S3Error InvalidArgument. */
 export function checkSingleValues({ query }: SignedHead): void {
