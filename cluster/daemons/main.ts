@@ -1,7 +1,9 @@
 // The body of a daemon's process: `sepiola daemon NAME --dir D`, started by `up`, `cluster start` and Cluster.start.
+
 import { existsSync } from 'node:fs'
+import { clearInterval, setInterval, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hostPort, SepiolaError } from '../../src/base/mod.ts'
+import { hostPort, isError, SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
 import {
   countBuffers,
@@ -86,8 +88,8 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
   let isRunning = false
   const fail = async (what: string, cause: unknown): Promise<never> => {
     const error = isRunning && isMoved(dir) ? new Error(movedText(dir), { cause }) : cause
-    const message = error instanceof Error ? error.message : String(error)
-    log.error({ daemon: name, err: error instanceof Error ? (error.stack ?? message) : message }, what)
+    const message = isError(error) ? error.message : String(error)
+    log.error({ daemon: name, err: isError(error) ? (error.stack ?? message) : message }, what)
     await tellParent({ error: `${name}: ${message}`, code: (error as { code?: unknown } | undefined)?.code })
     process.exit(1)
   }

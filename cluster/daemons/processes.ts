@@ -2,6 +2,7 @@
 
 import { closeSync, openSync, rmSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
+import { setTimeout } from 'node:timers'
 import { fileURLToPath } from 'node:url'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { isRunning, type ProcessName, type Receiver, roomToStart, sendSignal, signalIn, startInBackground } from '../../src/env/node/mod.ts'

@@ -1,4 +1,5 @@
 // The body of the dashboard's process. It is no daemon of the cluster: no fault reaches it, so that it can show and end them all.
+import { setInterval } from 'node:timers'
 import { startDashboard } from '../../dashboard/mod.ts'
 import { createPinoLogger, receiveSignals } from '../../src/env/node/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'

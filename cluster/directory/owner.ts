@@ -1,6 +1,8 @@
 // The owner of a directory's daemons: those that a program started (`sepiola up` in the foreground, Cluster.start) end with it, however it ends.
 // run/owner.json names it by pid and start time; without that file daemons go on by themselves.
+
 import { readFileSync, rmSync, statSync } from 'node:fs'
+import { clearInterval, setInterval } from 'node:timers'
 import { isRunning, type ProcessName, thisProcess } from '../../src/env/node/mod.ts'
 import { replaceFile } from './files.ts'
 import { paths } from './layout.ts'

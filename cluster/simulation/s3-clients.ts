@@ -1,5 +1,7 @@
 // A request handler and retries for AWS's SDK, and a fetch: S3 clients take them in place of the network.
+
 import { Readable } from 'node:stream'
+import { isAbortSignal } from '../../src/base/mod.ts'
 import type { Random } from '../../src/env/mod.ts'
 import type { WholeAnswer } from '../../src/rgw/mod.ts'
 import type { Driver } from './driver.ts'
@@ -26,7 +28,7 @@ export function sdkSettings(link: S3Link, driver: Driver, random: Random): Simul
     forcePathStyle: true,
     requestHandler: {
       async handle(request, options) {
-        const signal = options?.abortSignal instanceof AbortSignal ? options.abortSignal : undefined
+        const signal = isAbortSignal(options?.abortSignal) ? options.abortSignal : undefined
         const headers = Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name.toLowerCase(), String(value)]))
         const attempts = Number(/max=(\d+)/.exec(headers['amz-sdk-request'] ?? '')?.[1] ?? ATTEMPTS)
         const known = <T extends object>(outcome: T): T => {

@@ -1,4 +1,5 @@
 // The account of a run, over all its workers: operations, the longest wait of a client, and violations.
+import { setTimeout } from 'node:timers'
 export type Door = 'rados' | 's3'
 
 export interface Fault {

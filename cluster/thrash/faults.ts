@@ -1,7 +1,9 @@
 // Faults of a run: one lane of faults for the OSDs, one for the monitors and the rest, each fault over before the next of its lane begins. One OSD at a
 // time is in trouble, so that with three copies nothing may be lost; damage to bytes on disk stays with one victim for the whole run.
+
 import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
+import { setImmediate } from 'node:timers'
 import type { Runner } from '../daemons/runner.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
 import { daemonState, isAlive } from '../directory/states.ts'

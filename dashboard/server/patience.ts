@@ -1,4 +1,5 @@
 // A bound on the wait for a cluster that may be broken, with an error that names who does not answer.
+import { clearTimeout, setTimeout } from 'node:timers'
 import { HttpError } from './http/route.ts'
 
 export const READ_MS = 10_000

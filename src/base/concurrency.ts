@@ -1,4 +1,5 @@
 // Runs operations side by side, up to a limit.
+import { isPromise } from './realms.ts'
 
 /**
  * Runs `action` for each item, at most `limit` at a time; an item is taken when its turn comes. After the first failure, of an action or of
@@ -16,7 +17,7 @@ export async function forEachLimit<T>(
     try {
       while (!over) {
         const taken = iterator.next()
-        const next = taken instanceof Promise ? await taken : taken
+        const next = isPromise(taken) ? await taken : taken
         if (next.done) over = true
         else await action(next.value)
       }

@@ -72,3 +72,29 @@ export function nearestNames(typed: readonly string[], names: readonly string[],
     .slice(0, max)
     .map(({ name }) => name)
 }
+
+const keyWords = (key: string): string[] =>
+  key
+    .slice(0, WORD_CHARS_MAX)
+    .replace(/(?<=[a-z\d])(?=[A-Z])/g, ' ')
+    .toLowerCase()
+    .split(/[ _-]/)
+
+/** The known key that `typed` is a misspelling of: it differs in case and separators, or by one letter (two letters in a long key). */
+export function misspelledKey(typed: string, known: readonly string[]): string | undefined {
+  const letters = keyWords(typed).join('')
+  const costs = known.map((key) => distance(letters, keyWords(key).join('')))
+  const least = Math.min(...costs)
+  return least <= (letters.length < 3 ? 0 : letters.length < 7 ? 1 : 2) ? known[costs.indexOf(least)] : undefined
+}
+
+/** The known key nearest to `typed`: a misspelling, else the key that shares the most words with it ('slowDisk' gives 'diskSlowMs'). */
+export function nearestKey(typed: string, known: readonly string[]): string | undefined {
+  const words = keyWords(typed)
+  const overlaps = known.map(keyWords).map((others) => {
+    const shared = words.filter((word) => others.some((other) => unlike(word, other) < NEAR)).length
+    return shared / Math.max(words.length, others.length)
+  })
+  const most = Math.max(...overlaps)
+  return misspelledKey(typed, known) ?? (most >= 0.5 ? known[overlaps.indexOf(most)] : undefined)
+}

@@ -1,6 +1,6 @@
 // A request's body on its way in: unwrapped from aws-chunked, counted, and checked against every hash that the client has sent.
 import { createHash } from 'node:crypto'
-import { joinChunks } from '../base/mod.ts'
+import { isPromise, joinChunks } from '../base/mod.ts'
 import type { Digested, Digests } from '../env/mod.ts'
 import type { StoredChecksum, Upload } from './bucket/objects.ts'
 import { BodyDigests } from './checksum/body-digests.ts'
@@ -162,7 +162,7 @@ class CheckedBody implements Upload, Disposable {
         this.#ended = true
         this.#checkLength()
         const digested = this.#digests.end()
-        this.#checkDigests(digested instanceof Promise ? await digested : digested)
+        this.#checkDigests(isPromise(digested) ? await digested : digested)
         return undefined
       }
       this.#wireBytes += chunk.byteLength

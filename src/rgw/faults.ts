@@ -1,5 +1,5 @@
 // Errors on demand: requests that a fault is for are answered otherwise than they would be, as AWS would answer on a bad day.
-import { SepiolaError } from '../base/mod.ts'
+import { isBytes, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { sleep } from './bucket/context.ts'
 import { messageOf } from './errors.ts'
@@ -160,7 +160,7 @@ export class FaultPoint {
 }
 
 const hasBody = ({ status, body, length }: S3Response): boolean =>
-  status !== 204 && body !== undefined && (typeof body === 'string' || body instanceof Uint8Array ? body.length : (length ?? 0)) > 0
+  status !== 204 && body !== undefined && (typeof body === 'string' || isBytes(body) ? body.length : (length ?? 0)) > 0
 
 function errorOf(fault: S3Fault, status: number, { id, method, rawPath }: FaultyCall): S3Response {
   const code = fault.code ?? codes[status] ?? 'InternalError'

@@ -1,4 +1,5 @@
 // A request and its answer, each in one piece: the gateway without HTTP, for a simulation, where there are no sockets.
+import { isBytes } from '../base/mod.ts'
 import type { Random } from '../env/mod.ts'
 import { errorResponse, type Handler } from './gateway.ts'
 import { newRequestId, type WireRequest } from './request.ts'
@@ -58,7 +59,7 @@ export async function answerWhole(gateway: Handler, random: Random, request: Who
 }
 
 async function gather({ body = '' }: S3Response): Promise<{ body: Uint8Array; isWhole: boolean }> {
-  if (typeof body === 'string' || body instanceof Uint8Array) return { body: Buffer.from(body), isWhole: true }
+  if (typeof body === 'string' || isBytes(body)) return { body: Buffer.from(body), isWhole: true }
   const chunks: Uint8Array[] = []
   let isWhole = true
   try {

@@ -2,6 +2,7 @@
 // A mount is left to finish instead, for the next metadata server would make all clients wait for a session that has left unheard.
 
 import { once } from 'node:events'
+import { clearTimeout, setTimeout } from 'node:timers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SepiolaError } from '../../../src/base/mod.ts'
 import { Rados } from '../../../src/librados/mod.ts'

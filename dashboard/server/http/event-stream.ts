@@ -1,4 +1,5 @@
 // Server-Sent Events: the response to a call stays open, and the server pushes into it.
+import { clearInterval, setInterval } from 'node:timers'
 import type { Call } from './route.ts'
 
 export interface EventStream {

@@ -1,6 +1,8 @@
 // Answers slow calls with tickets. A browser has six connections for all tabs: calls that wait for a broken cluster would leave none for its cure.
 // And a proxy gives up on a response after a minute.
+
 import { randomUUID } from 'node:crypto'
+import { setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { type Call, HttpError, type Route, type Routes, required, sendJson } from './route.ts'

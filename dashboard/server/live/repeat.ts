@@ -1,4 +1,5 @@
 // Repeats a piece of work, never two runs at once. It does not keep the process alive.
+import { clearTimeout, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterHost } from '../host.ts'
 

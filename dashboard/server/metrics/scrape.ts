@@ -1,4 +1,5 @@
 // One scrape: asks monitors and daemons, each for a bounded time, and notes who has not answered.
+import { clearTimeout, setTimeout } from 'node:timers'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { ClusterHost } from '../host.ts'
 import { Exposition } from './exposition.ts'

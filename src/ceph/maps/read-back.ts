@@ -1,13 +1,13 @@
 // Reads a map back before anybody gets it. A client of Ceph that cannot decode a map aborts its process, and one that decodes other numbers
 // than were meant sends its operations to the wrong OSDs.
-import { equalBytes, SepiolaError } from '../../base/mod.ts'
+import { equalBytes, isBytes, SepiolaError } from '../../base/mod.ts'
 import { type Codec, decode, encode, Reader } from '../encoding/mod.ts'
 
 /** The path of the first field of `meant` that `read` has otherwise. */
 function difference(meant: unknown, read: unknown): string | undefined {
   if (meant === undefined || meant === read) return undefined
   if (typeof meant !== 'object' || typeof read !== 'object' || !meant || !read) return ''
-  if (meant instanceof Uint8Array) return equalBytes(meant, read as Uint8Array) ? undefined : ''
+  if (isBytes(meant)) return equalBytes(meant, read as Uint8Array) ? undefined : ''
   for (const [key, value] of Object.entries(meant)) {
     const below = difference(value, (read as Record<string, unknown>)[key])
     if (below !== undefined) return `.${key}${below}`

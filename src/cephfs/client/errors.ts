@@ -1,5 +1,5 @@
 // Errors inside the client: an `Errno` carries the bare code, and whoever serves the caller adds the call's name and paths.
-import { SepiolaError } from '../../base/mod.ts'
+import { isError, SepiolaError } from '../../base/mod.ts'
 
 /** Linux errno and libuv's words for it, as Node prints them. Those libuv does not name have Linux' words. */
 export const errnoTable = {
@@ -57,7 +57,7 @@ export class Errno extends Error {
   }
 }
 export const isErrno = (error: unknown, ...codes: FsCode[]): error is Errno =>
-  error instanceof Error && codes.includes((error as { code?: unknown }).code as FsCode)
+  isError(error) && codes.includes((error as { code?: unknown }).code as FsCode)
 
 /** The code that an error of librados or of the client stands for; undefined: not an operating error. */
 export function operatingCode(error: unknown): FsCode | undefined {

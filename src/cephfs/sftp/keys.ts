@@ -1,7 +1,7 @@
 // Keys of the SSH side: the server's host key, and the keys that may log in.
 import { createHash, timingSafeEqual } from 'node:crypto'
 import ssh2 from 'ssh2'
-import { SepiolaError } from '../../base/mod.ts'
+import { isError, SepiolaError } from '../../base/mod.ts'
 
 const { utils } = ssh2
 
@@ -10,7 +10,7 @@ export function generateHostKey(): string {
   // ssh2 1.17 drops the zero that one public key in 256 begins with, and nobody can read what it then writes.
   for (;;) {
     const key = utils.generateKeyPairSync('ed25519', { comment: 'sepiola' }).private
-    if (!(utils.parseKey(key) instanceof Error)) return key
+    if (!isError(utils.parseKey(key))) return key
   }
 }
 
@@ -19,8 +19,8 @@ const sha256 = (data: Uint8Array | string): Buffer => createHash('sha256').updat
 /** "SHA256:...", as ssh-keygen -l and ssh show it. @throws SepiolaError EINVAL when it is no private key. */
 export function fingerprintOf(hostKey: string): string {
   const key = utils.parseKey(hostKey)
-  if (key instanceof Error || Array.isArray(key) || !key.isPrivateKey())
-    throw new SepiolaError('EINVAL', `no private key that can be read${key instanceof Error ? `: ${key.message}` : ''}`)
+  if (isError(key) || Array.isArray(key) || !key.isPrivateKey())
+    throw new SepiolaError('EINVAL', `no private key that can be read${isError(key) ? `: ${key.message}` : ''}`)
   return `SHA256:${sha256(key.getPublicSSH()).toString('base64').replaceAll('=', '')}`
 }
 
@@ -45,7 +45,7 @@ export function parseAuthorizedKeys(text: string, file: string): AuthorizedKey[]
     const [type = ''] = line.split(/\s+/, 1)
     if (!keyTypes.test(type)) throw bad(`'${type.slice(0, 40)}' is no kind of key that is taken; options before a key are not supported`)
     const key = utils.parseKey(line)
-    if (key instanceof Error || Array.isArray(key)) throw bad(`not a public key${key instanceof Error ? `: ${key.message}` : ''}`)
+    if (isError(key) || Array.isArray(key)) throw bad(`not a public key${isError(key) ? `: ${key.message}` : ''}`)
     keys.push({
       type: key.type,
       blob: key.getPublicSSH(),

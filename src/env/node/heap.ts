@@ -1,5 +1,6 @@
 // Sets V8 for programs that hold much in buffers. To be called once a program has loaded: V8 takes compiled code only from where its settings were the
 // same, and Node's own modules come compiled for the usual ones. Without them each process takes 60 ms longer to start.
+import { setInterval } from 'node:timers'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { KEEP_CODE } from './chunks/script.ts'

@@ -2,7 +2,7 @@
 // The same seed and the same code make the same run, event for event; `traceHash` shows it.
 //
 // Code under simulation must wait for nothing but its Env: real I/O or timers would come back at another event in each run.
-import { assert, type Logger, SepiolaError, silentLogger } from '../../base/mod.ts'
+import { assert, isError, type Logger, SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Env, LoadPerCpu, Network, TimerHandle } from '../types.ts'
 import { createSimDisk, isWritePoint, type StorageDriver, type StorageOp } from './disk.ts'
 import { createSimKv } from './kv.ts'
@@ -459,7 +459,7 @@ export class SimWorld {
 function describe(fields: object): string {
   try {
     return JSON.stringify(fields, (_, value: unknown) =>
-      value instanceof Error ? (value.stack ?? value.message) : typeof value === 'bigint' ? `${value}` : value,
+      isError(value) ? (value.stack ?? value.message) : typeof value === 'bigint' ? `${value}` : value,
     )
   } catch {
     return '{...}'

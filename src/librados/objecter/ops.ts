@@ -1,6 +1,6 @@
 // The builders behind `operate` and `operateRead`: steps in wire form, their payloads, and the readers of each step's result.
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, EMPTY_BYTES, utf8 } from '../../base/mod.ts'
+import { type Chunks, chunksLength, EMPTY_BYTES, isBytes, utf8 } from '../../base/mod.ts'
 import type {
   AllocHint,
   ChecksumOptions,
@@ -28,13 +28,13 @@ export type WireResult = pb.OpResult
 
 /** @throws TypeError for what is no payload: it would fail where nobody waits for it. */
 export function asChunks(data: Payload): Chunks {
-  if (data instanceof Uint8Array) return [data]
-  if (Array.isArray(data) && data.every((chunk) => chunk instanceof Uint8Array)) return data
+  if (isBytes(data)) return [data]
+  if (Array.isArray(data) && data.every((chunk) => isBytes(chunk))) return data
   throw new TypeError('data must be a Uint8Array or a list of them')
 }
 function asBytes(value: Uint8Array | string): Uint8Array {
   if (typeof value === 'string') return utf8(value)
-  if (value instanceof Uint8Array) return value
+  if (isBytes(value)) return value
   throw new TypeError('a value must be a Uint8Array or a string')
 }
 /** @throws TypeError for what is no list: a string would be one of its characters, an object an empty one. */

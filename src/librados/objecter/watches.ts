@@ -3,7 +3,7 @@
 // knows it, it is lost for good, and its owner is told: notifies may have been missed.
 
 import { type MessageBody, OpCode, OpFlag, pb, WatchOp } from '../../../proto/mod.ts'
-import { assert, type Chunks, EMPTY_BYTES, errno, errorText, utf8 } from '../../base/mod.ts'
+import { assert, type Chunks, EMPTY_BYTES, errno, errorText, isBytes, utf8 } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { Message, Session } from '../../msg/mod.ts'
 import { type CallOptions, type NotifyAnswer, type NotifyResult, RadosError, type Watch, type WatchHandlers } from '../types.ts'
@@ -32,8 +32,7 @@ function milliseconds(value: number, min: number): number {
   if (!Number.isSafeInteger(value) || value < min || value > 0x7fff_ffff) throw new RangeError(`not a timeout in ms: ${value}`)
   return value
 }
-const asPayload = (answer: unknown): Uint8Array =>
-  answer instanceof Uint8Array ? answer : typeof answer === 'string' ? utf8(answer) : EMPTY_BYTES
+const asPayload = (answer: unknown): Uint8Array => (isBytes(answer) ? answer : typeof answer === 'string' ? utf8(answer) : EMPTY_BYTES)
 
 class LingeringWatch implements Watch {
   readonly oid: string

@@ -1,6 +1,8 @@
 // Changes that go to the journal together, as one event: each key once, each inode once, as they are in the end. A directory in which a hundred files are made
 // is written once for all of them, and what came and went in between not at all.
+
 import { pb } from '../../../proto/mod.ts'
+import { isBytes } from '../../base/mod.ts'
 import { headKey } from './frag.ts'
 import type { Frag, Inode } from './inode.ts'
 import type { Overlay, Value } from './overlay.ts'
@@ -70,7 +72,7 @@ export class Batch {
     const before = keys.get(key)
     if (put.value === undefined && before?.fresh) keys.delete(key)
     else keys.set(key, before?.fresh ? { value: put.value, fresh: true } : put)
-    this.bytes += put.value instanceof Uint8Array ? put.value.byteLength : 0
+    this.bytes += isBytes(put.value) ? put.value.byteLength : 0
   }
 
   /** The event, which the overlay has from now on. */

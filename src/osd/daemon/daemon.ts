@@ -2,7 +2,7 @@
 // monitors. Messages that know of a later map than ours wait for it.
 
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
-import { assert, type Chunks, type Logger, type Options, type PgId, parseEntity, SepiolaError } from '../../base/mod.ts'
+import { assert, type Chunks, isError, type Logger, type Options, type PgId, parseEntity, SepiolaError } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Addr, Dispatcher, Message, Messenger, Session } from '../../msg/types.ts'
@@ -226,7 +226,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
 
   fatal(error: unknown): void {
     if (this.#boot.state === 'stopped') return
-    const cause = error instanceof Error ? error : new Error(String(error))
+    const cause = isError(error) ? error : new Error(String(error))
     this.log.error({ error: cause.message, stack: cause.stack }, 'this OSD cannot go on')
     this.halt()
     this.#onFatal(cause)

@@ -1,7 +1,7 @@
 // A compound operation on one object: its steps run in order on a view of the object that already shows what earlier steps changed;
 // the changes are handed back, to be applied all together or not at all. Result codes are librados'.
 import { OpCode, type pb } from '../../../proto/mod.ts'
-import { chunksLength, EMPTY_BYTES, errno, type Later, SepiolaError } from '../../base/mod.ts'
+import { chunksLength, EMPTY_BYTES, errno, isPromise, type Later, SepiolaError } from '../../base/mod.ts'
 import { type Change, checkTransaction, toStoreOps } from '../../store/mod.ts'
 import type { ObjectContext, ObjectKey } from '../core/mod.ts'
 import { attrSteps } from './attrs.ts'
@@ -96,7 +96,7 @@ class Operation {
       let end: OpOutcome | undefined
       try {
         const done = this.#begin(step, payload)
-        if (done instanceof Promise) return this.#goOn(done, i, changesBefore)
+        if (isPromise(done)) return this.#goOn(done, i, changesBefore)
         end = this.#take(done)
       } catch (error) {
         end = this.#caught(error, step, changesBefore)

@@ -1,6 +1,6 @@
 // `Image`: one RBD image, or a snapshot of it, as its users see it: bytes at offsets, durable once acknowledged.
 
-import { forEachLimit, joinChunks } from '../../base/mod.ts'
+import { forEachLimit, isBytes, joinChunks } from '../../base/mod.ts'
 import { checkText, mapExtent, objectBytes, type Striping } from '../../librados/mod.ts'
 import { type CallOptions, type IoCtx, type Payload, RadosError } from '../../librados/types.ts'
 import { type ChildImage, childrenOf } from '../records/children.ts'
@@ -156,7 +156,7 @@ export class Image implements BlockDevice, AsyncDisposable {
    */
   async compareAndWrite(offset: number, expected: Payload, data: Payload, { signal }: BlockIoOptions = {}): Promise<void> {
     const { session } = this
-    const [old, fresh] = [expected, data].map((payload) => (payload instanceof Uint8Array ? payload : joinChunks(payload)))
+    const [old, fresh] = [expected, data].map((payload) => (isBytes(payload) ? payload : joinChunks(payload)))
     if (!old || !fresh || old.byteLength !== fresh.byteLength || old.byteLength === 0) {
       throw new RadosError('EINVAL', `image ${this.name}: compareAndWrite takes as many bytes to write as to compare`)
     }

@@ -1,6 +1,6 @@
 // Changes of data objects: plain writes, copy-up of what a parent showed until now, removal; each preceded by its entry in the object map.
 
-import { type Chunks, chunksLength, sliceChunks } from '../../base/mod.ts'
+import { type Chunks, chunksLength, isBytes, sliceChunks } from '../../base/mod.ts'
 import { ObjectState } from '../../ceph/encoding/mod.ts'
 import { absent, isCode, type Piece } from '../../librados/mod.ts'
 import { type CallOptions, NO_SNAPS, type Payload, type WriteOp } from '../../librados/types.ts'
@@ -10,8 +10,8 @@ import type { View } from './view.ts'
 const TAIL_BYTES = 4096
 const COPY_UPS_MAX = 10
 
-export const chunksOf = (data: Payload): Chunks => (data instanceof Uint8Array ? [data] : data)
-export const payloadLength = (data: Payload): number => (data instanceof Uint8Array ? data.byteLength : chunksLength(data))
+export const chunksOf = (data: Payload): Chunks => (isBytes(data) ? [data] : data)
+export const payloadLength = (data: Payload): number => (isBytes(data) ? data.byteLength : chunksLength(data))
 
 const zeros = Buffer.alloc(TAIL_BYTES)
 /** Without the zeros at its end, by blocks. */
@@ -92,7 +92,7 @@ export function writeObject(
   options: CallOptions = {},
 ): Promise<void> {
   const chunks = chunksOf(data)
-  const whole = data instanceof Uint8Array && pieces.length === 1 && pieces[0]?.length === data.byteLength
+  const whole = isBytes(data) && pieces.length === 1 && pieces[0]?.length === data.byteLength
   const build = (op: WriteOp): void => {
     for (const { offset, length, at } of pieces) op.write(whole ? data : sliceChunks(chunks, at, length), offset)
   }

@@ -1,7 +1,7 @@
 // Serves block devices over NBD on TCP and Unix sockets: many exports, each device opened once for all its connections.
 import { lstatSync, unlinkSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { type Logger, SepiolaError } from '../../base/mod.ts'
+import { isError, type Logger, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { ExportProvider } from '../types.ts'
 import { Budget } from './budget.ts'
@@ -81,7 +81,7 @@ export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
     const code = error instanceof SepiolaError ? error.code : 'defect'
     // A client may go on for long: each kind of failure of a device is told once.
     if (!failed.has(`${name} ${code}`))
-      log.warn({ device: name, err: error instanceof Error ? error.message : String(error) }, 'an nbd request failed')
+      log.warn({ device: name, err: isError(error) ? error.message : String(error) }, 'an nbd request failed')
     if (failed.size < FAILURES_TOLD_MAX) failed.add(`${name} ${code}`)
     if (code !== 'ESHUTDOWN' || shutOut) return
     shutOut = true

@@ -1,6 +1,6 @@
 // Access explained to administrators: ACLs as radosgw-admin shows them, and a decision with its reasons.
 
-import { SepiolaError } from '../../base/mod.ts'
+import { parseJsonFile, SepiolaError, textOf } from '../../base/mod.ts'
 import { type Grant, ofOwner, type Permission } from '../access/acl.ts'
 import { decide, type ObjectAccess } from '../access/decide.ts'
 import { isKnownAction, knownActions } from '../access/known-actions.ts'
@@ -101,8 +101,10 @@ function keysOf(given: readonly string[], question: Pick<Question, 'who'>, head:
 }
 
 function readPolicy(document: Uint8Array, bucket: string): Policy {
+  const text = textOf(document)
+  parseJsonFile(text, 'the policy') // Its message names the line and the cause, which the S3 API's message does not.
   try {
-    return parsePolicy(new TextDecoder().decode(document), { kind: 'bucket', bucket }, 'the policy')
+    return parsePolicy(text, { kind: 'bucket', bucket }, 'the policy')
   } catch (error) {
     if (error instanceof PolicyError) throw new SepiolaError('EINVAL', `the policy is not valid: ${error.message}`)
     throw error

@@ -4,7 +4,7 @@
 // It reads sockets by itself. Node's server makes two streams for each request, a third of what a small one costs, and a buffer for each 64 KiB of a body.
 import { createServer, type OnReadOpts, type Server, Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
-import { EMPTY_BYTES, giveBack, type Logger, SepiolaError, utf8 } from '../../base/mod.ts'
+import { EMPTY_BYTES, giveBack, isBytes, isError, type Logger, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
 import { errorResponse, type Handler } from '../gateway.ts'
@@ -174,7 +174,7 @@ export class HttpShell implements ConnectionHost {
     wire.notes.error = known
     if (known.status >= 500) {
       const cause = error instanceof S3Error ? error.cause : error
-      const err = cause instanceof Error ? (cause.stack ?? String(cause)) : String(cause ?? error)
+      const err = isError(cause) ? (cause.stack ?? String(cause)) : String(cause ?? error)
       this.#options.log.error({ id: wire.id, method: wire.method, url: wire.url, code: known.code, err }, 'request failed')
     }
     try {
@@ -197,7 +197,7 @@ export class HttpShell implements ConnectionHost {
     const headers = typeof body === 'string' ? { ...XML, ...answer.headers } : answer.headers
     // A HEAD tells of a body that is not sent; without a length of its own it tells nothing.
     if (head.method === 'HEAD') return void reply.send(status, headers, answer.length)
-    if (typeof body === 'object' && !(body instanceof Uint8Array)) return this.#stream(answer, body, exchange, notes)
+    if (typeof body === 'object' && !isBytes(body)) return this.#stream(answer, body, exchange, notes)
     const bytes = typeof body === 'string' ? Buffer.from(body, 'utf8') : (body ?? EMPTY_BYTES)
     const length = answer.length ?? bytes.byteLength
     if (answer.cut) {

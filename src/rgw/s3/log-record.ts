@@ -1,4 +1,5 @@
 // A request as a line of its bucket's access log, in the 26 fields of S3's user guide ("Amazon S3 server access log format").
+import { isBytes } from '../../base/mod.ts'
 import { S3Error } from '../errors.ts'
 import { targetOf } from '../logs/target.ts'
 import { subResourceOf } from './mod.ts'
@@ -47,7 +48,7 @@ function uriOf({ rawPath, query }: S3Call): string {
 
 /** Bytes of the answer's body, and of the whole object that the request was about. */
 function sizesOf(call: S3Call, { body, length, headers }: S3Response): [sent: number, object: string | number | undefined] {
-  const bytes = length ?? (typeof body === 'string' || body instanceof Uint8Array ? Buffer.byteLength(body) : 0)
+  const bytes = length ?? (typeof body === 'string' || isBytes(body) ? Buffer.byteLength(body) : 0)
   const read = headers?.['accept-ranges'] && (String(headers['content-range'] ?? '').split('/')[1] ?? bytes)
   const written = headers?.['etag'] && (call.headers.get('x-amz-decoded-content-length') ?? call.headers.get('content-length'))
   return [call.method === 'HEAD' ? 0 : bytes, read ?? written]

@@ -1,7 +1,7 @@
 // The write-ahead log: makes records durable, in order. Whatever is added while a sync runs goes together into the next frame, which costs one
 // write and one sync; that sync covers the blocks that its records have placed, too. A frame is begun only when the one before is durable.
 // Frames fill one half of the log, then the other, which by then must be checkpointed.
-import { assert, SepiolaError } from '../../base/mod.ts'
+import { assert, isError, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Run } from './allocator.ts'
 import { encodeFrame, frameBlocks, lengthBytes } from './frame.ts'
@@ -178,7 +178,7 @@ export class Log {
   /** Everything fails from here on; what is not durable yet is told so. */
   fail(cause: unknown): SepiolaError {
     if (this.#failure) return this.#failure
-    const message = cause instanceof Error ? cause.message : String(cause)
+    const message = isError(cause) ? cause.message : String(cause)
     const failure = new SepiolaError('EIO', `the store failed: ${message}`, { cause })
     this.#failure = failure
     this.#open = undefined

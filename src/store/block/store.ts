@@ -1,6 +1,6 @@
 // BlockStore: the ObjectStore on a disk. One block file for data and the write-ahead log, LevelDB for metadata. Transactions go to the log
 // (transactions.ts), and reads see them from then on.
-import { type Chunks, chunksLength, type Later, type Logger, type Options, SepiolaError, whenThere } from '../../base/mod.ts'
+import { type Chunks, chunksLength, isPromise, type Later, type Logger, type Options, SepiolaError, whenThere } from '../../base/mod.ts'
 import type { Disk, Env } from '../../env/mod.ts'
 import { checkTransaction, describeObject, reverseBits } from '../order.ts'
 import { ReadErrors } from '../read-errors.ts'
@@ -287,7 +287,7 @@ export class BlockStore implements ObjectStore {
     this.#readErrors.check(cid, oid)
     for (let tries = 0; ; tries++) {
       const found = this.#find(cid, oid)
-      const onode = found instanceof Promise ? await found : found
+      const onode = isPromise(found) ? await found : found
       if (!onode) throw absent(cid, oid)
       try {
         return await this.#readData(onode, cid, oid, offset, length)
@@ -329,7 +329,7 @@ export class BlockStore implements ObjectStore {
   }
   getAttrSoon(cid: CollectionId, oid: ObjectKey, name: string): Later<Uint8Array | undefined> {
     const found = this.#find(cid, oid)
-    return found instanceof Promise ? found.then((onode) => onode?.attrs.get(name)) : found?.attrs.get(name)
+    return isPromise(found) ? found.then((onode) => onode?.attrs.get(name)) : found?.attrs.get(name)
   }
   async getAttrs(cid: CollectionId, oid: ObjectKey): Promise<Map<string, Uint8Array>> {
     const { attrs } = await this.#must(cid, oid)

@@ -3,6 +3,7 @@
 // - It has a connection of its own: evicting a session fences its connection, which must not be the whole dashboard's.
 // - One that was evicted, or has a call that got no answer, serves no new request and ends with its last. So nothing piles up.
 // - It is let go only when a metadata server answers: the next one would make all clients wait for a session that has left unheard.
+import { clearTimeout, setTimeout } from 'node:timers'
 import { currentFsMap, FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import type { ClusterHost } from '../../host.ts'

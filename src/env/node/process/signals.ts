@@ -5,7 +5,9 @@
 //   INBOX.SIGSTOP                               it renames the file to INBOX.stopped, and stands still until that is gone
 //
 // SIGCONT removes those two. Every other signal ends the process.
+
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { setInterval } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { renameOverSync } from '../files.ts'
 import { block, type System, thisSystem } from '../system.ts'

@@ -1,6 +1,6 @@
 // Calls methods of object classes as steps of an operation.
 import { isWriteOp, OpCode, type pb } from '../../../../proto/mod.ts'
-import { EMPTY_BYTES, type ErrorCode, errno, SepiolaError } from '../../../base/mod.ts'
+import { EMPTY_BYTES, type ErrorCode, errno, isBytes, SepiolaError } from '../../../base/mod.ts'
 import { type OpResultData, StepFailed } from '../result.ts'
 import { changesWatchers } from '../watch.ts'
 import { findMethod } from './registry.ts'
@@ -23,7 +23,7 @@ export async function callMethod(run: RunningSteps, perform: Perform, cls: strin
   try {
     const given = (await method.run(object, input)) ?? EMPTY_BYTES
     const { rval, output } = given instanceof MethodAnswer ? given : { rval: 0, output: given }
-    if (!(output instanceof Uint8Array) || output.length > OUTPUT_BYTES_MAX) throw new StepFailed(-errno.EIO)
+    if (!isBytes(output) || output.length > OUTPUT_BYTES_MAX) throw new StepFailed(-errno.EIO)
     const data = output.length === 0 ? [] : [output]
     if (rval < 0) throw new StepFailed(rval, run.origin.caller.speaksCeph ? data : [])
     return { result: { rval, dataLen: output.length }, data }
