@@ -1,6 +1,8 @@
 // The entries for `require()`: beside each bundle a file that hands it to Node's own loader, and the declarations that go with it.
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { versionCheck } from './build-version-check.ts'
 
 /**
  * Node requires an ES module as it is, so a program that both imports and requires the package has it once. Jest has a loader of its own, which
@@ -8,6 +10,7 @@ import { join } from 'node:path'
  * Jest is given the context that the test file runs in. Bun and Deno get the chunk itself, as package.json has it for their imports.
  */
 const loader = (name: string): string => `// Loads ${name}.js with Node's own loader, also where a test runner has put another in its place.
+${versionCheck()}
 const { getBuiltinModule, versions } = require('node:vm').runInThisContext('process')
 const entry = versions.bun || versions.deno ? './chunks/${name}.js' : './${name}.js'
 module.exports = getBuiltinModule('node:module').createRequire(__filename)(entry)${name === 'jest' ? '.inContext(globalThis)' : ''}

@@ -1,11 +1,13 @@
 // The files that people run and import: dist/sepiola.js and one for each export. They hand a chunk to dist/loader.js (src/env/node/chunks), which runs it
 // as a script; every chunk is checked to mean the same as one.
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Script } from 'node:vm'
 import { type BuildOptions, build, type Metafile, transformSync } from 'esbuild'
 import { parseSync } from 'rolldown/utils'
 import { asScript, IN_BODY } from '../src/env/node/chunks/script.ts'
+import { versionCheck } from './build-version-check.ts'
 
 export const LOADER_ENTRY = 'src/env/node/chunks/loader.ts'
 export const programEntry = { name: 'program', source: 'src/cli/main.ts' } as const
@@ -15,9 +17,13 @@ const chunkOf = (name: string): string => `dist/chunks/${name}.js`
 /** In this form, tools that gather the files of a deployment find the chunk. */
 const urlOf = (name: string): string => `new URL('./chunks/${name}.js', import.meta.url)`
 
+/** The loader is evaluated before the version check of an entry, so it must load on a Node without `getBuiltinModule`. */
+const LOADER_BANNER = 'const require = (name) => process.getBuiltinModule?.(name) ?? {};'
+
 /** Bun and Deno have caches of their own, and Deno may not be allowed to read files. */
 const PROGRAM_FILE = `#!/usr/bin/env node
 import { runProgram } from './loader.js'
+${versionCheck('console.error(message); process.exit(1)')}
 if (process.versions.bun || process.versions.deno) await import('./chunks/${programEntry.name}.js')
 else runProgram(${urlOf(programEntry.name)})
 `
@@ -48,7 +54,10 @@ function exportFile(name: string, { exports, imports }: Outputs[string], startsC
   return [
     ...packages.map((one) => `import * as ${one} from '${one}'`),
     `import { ${load} } from './loader.js'`,
-    `const all = ${load}(${urlOf(name)}${packages.length > 0 ? `, { ${packages.join(', ')} }` : ''})`,
+    versionCheck(),
+    `const chunk = ${load}(${urlOf(name)}${packages.length > 0 ? `, { ${packages.join(', ')} }` : ''})`,
+    // Jest evaluates this file in the context of the test file, which has the hooks.
+    `const all = ${name === 'jest' ? '{ ...chunk, ...chunk.inContext(globalThis) }' : 'chunk'}`,
     `export const {\n${named.map((one) => `  ${one},\n`).join('')}} = all`,
     ...(exports.includes('default') ? ['export default all.default'] : []),
     '',
@@ -68,7 +77,7 @@ export async function buildEntries(
     for (const { path, external } of outputs[chunk]?.imports ?? []) if (!external) chunks.add(path)
   }
   const dist = join(root, 'dist')
-  await build({ ...options, entryPoints: [LOADER_ENTRY], outfile: join(dist, 'loader.js') })
+  await build({ ...options, banner: { js: LOADER_BANNER }, entryPoints: [LOADER_ENTRY], outfile: join(dist, 'loader.js') })
   writeFileSync(join(dist, 'sepiola.js'), PROGRAM_FILE, { mode: 0o755 })
   for (const [name, source] of exported)
     writeFileSync(join(dist, `${name}.js`), exportFile(name, outputs[chunkOf(name)] as Outputs[string], source.startsWith('cluster/')))

@@ -23,7 +23,8 @@ export function linker(cache: CodeCache): (chunk: string, packages?: Readonly<Re
       link: beside,
       import: (specifier) => (specifier.startsWith('.') ? Promise.resolve(specifier).then(beside) : import(specifier)),
     })
-    linked.set(chunk, exports)
+    // A test runner gives each test file its own copy of its package, and the chunk must use that copy.
+    if (Object.keys(packages).length === 0) linked.set(chunk, exports)
     return exports
   }
 }

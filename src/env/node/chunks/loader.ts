@@ -1,8 +1,10 @@
 // dist/loader.js, through which the command and every export of the package get their chunks. A process has it once, and so each chunk once.
+
 import module from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { cachedDataVersionTag } from 'node:v8'
+import { runInThisContext } from 'node:vm'
 import { crc32 } from 'node:zlib'
 import { thisRuntime } from '../runtime.ts'
 import { cacheFolder } from './cache-folder.ts'
@@ -25,11 +27,26 @@ function useCache(kind: string): void {
   process.once(KEEP_CODE, () => cache.close())
 }
 
+type Library = (chunk: URL, packages?: Readonly<Record<string, Exports>>) => Exports
+
+/**
+ * Jest and Vitest's vm pools evaluate this file again in the context of each test file, with their own `process` and `createRequire`. Such a copy
+ * delegates to the copy in Node's main context. undefined: this is that copy.
+ */
+function mainLoader(): { library: Library; cachedLibrary: Library } | undefined {
+  const main = runInThisContext('globalThis') as typeof globalThis
+  if (main === globalThis) return undefined
+  const path = fileURLToPath(import.meta.url)
+  return main.process.getBuiltinModule('node:module').createRequire(path)(path)
+}
+
 /** An export of the package that leaves nothing on the disk. */
-export const library = (chunk: URL, packages?: Readonly<Record<string, Exports>>): Exports => link(fileURLToPath(chunk), packages)
+export const library: Library = (chunk, packages) => mainLoader()?.library(chunk, packages) ?? link(fileURLToPath(chunk.href), packages)
 
 /** An export that starts clusters: its code is kept once one has started. */
-export const cachedLibrary: typeof library = (chunk, packages) => {
+export const cachedLibrary: Library = (chunk, packages) => {
+  const main = mainLoader()
+  if (main) return main.cachedLibrary(chunk, packages)
   useCache('embedded')
   return library(chunk, packages)
 }
