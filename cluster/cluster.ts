@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { SepiolaError, silentLogger } from '../src/base/mod.ts'
+import { checkOptions, SepiolaError, silentLogger } from '../src/base/mod.ts'
 import { anchor, createNodeEnv, keepCompiledCode, removeTreeAtEnd, removeTreeSync } from '../src/env/node/mod.ts'
 import { Awaited, type Rados } from '../src/librados/mod.ts'
 import { bringUp, type Risen } from './bring-up/bring-up.ts'
@@ -35,7 +35,7 @@ import { type DaemonState, isAlive } from './directory/states.ts'
 import { daemonTls } from './directory/tls.ts'
 import { type Variables, variablesOf } from './environment.ts'
 import { faultAdvice } from './faults/advice.ts'
-import type { Faults } from './faults/injected.ts'
+import { checkFaults, type Faults } from './faults/injected.ts'
 import type { Partition } from './faults/partitions.ts'
 import { checkS3Faults } from './faults/s3-faults.ts'
 import { Lifeline } from './lifeline.ts'
@@ -44,7 +44,7 @@ import { makeFromState, type Origin } from './restore/start-from.ts'
 import { States } from './restore/states.ts'
 import { type S3Access, s3Access } from './s3.ts'
 import { awaitMonitor } from './setup/monitors.ts'
-import { type ClusterOptions, registerClasses } from './setup/options.ts'
+import { type ClusterOptions, checkClusterOptions, registerClasses } from './setup/options.ts'
 import type { OsdPlace } from './setup/osds.ts'
 import { isPortTaken } from './setup/ports.ts'
 import { type Prepared, prepare } from './setup/prepare.ts'
@@ -134,6 +134,7 @@ export class Cluster implements AsyncDisposable {
    * holds something else), EACCES and the like (it cannot be written to), EIO (daemons could not start that it needs), ETIMEDOUT.
    */
   static async start(options: ClusterOptions = {}): Promise<Cluster> {
+    checkClusterOptions(options)
     try {
       return await Cluster.#attempt(options)
     } catch (error) {
@@ -384,6 +385,7 @@ export class Cluster implements AsyncDisposable {
    * @throws SepiolaError EINVAL.
    */
   async inject(daemon: string, faults: Faults): Promise<void> {
+    checkFaults(faults)
     await checkS3Faults(daemon, faults)
     await this.#runner.inject(this.#known(daemon), faults)
   }
@@ -394,8 +396,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Resolves once all running OSDs are up and every PG is active+clean. @throws SepiolaError ETIMEDOUT with the last status. */
-  waitForClean({ timeoutMs = 60_000 }: { timeoutMs?: number } = {}): Promise<void> {
-    return waitForClean(this, timeoutMs)
+  async waitForClean(options: { timeoutMs?: number } = {}): Promise<void> {
+    checkOptions(options, { timeoutMs: 'number' })
+    await waitForClean(this, options.timeoutMs ?? 60_000)
   }
 
   /** Tells of each daemon whose state changes until the signal aborts (false) or all daemons have been stopped in order (true). */

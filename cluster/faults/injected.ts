@@ -1,7 +1,7 @@
 // Faults on purpose in one daemon's disk and network, beyond kill, pause and partition. An Env is wrapped; what it does depends on the faults in
 // force, which may change at any time. Without faults calls go straight through.
 import { readFileSync } from 'node:fs'
-import { INJECTED, SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, INJECTED, SepiolaError, unknownName } from '../../src/base/mod.ts'
 import type { Connection, Disk, DiskFaults, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { isStoredFault, s3FaultText } from './s3-faults.ts'
@@ -25,9 +25,23 @@ const faultKeys = {
 } as const
 export const faultNames = Object.keys(faultKeys) as (keyof typeof faultKeys)[]
 
+/** Checks what a program injects. `checkS3Faults` checks the entries of `s3`. @throws SepiolaError EINVAL. */
+export function checkFaults(faults: Faults): void {
+  if (faults === undefined || faults === null)
+    throw new SepiolaError('EINVAL', `the faults must be an object, not ${faults}; {} ends all faults`)
+  checkOptions(
+    faults,
+    { diskError: 'boolean', diskFull: 'boolean', diskSlowMs: 'number', netDelayMs: 'number', netDrop: 'boolean', s3: 'array' },
+    'fault',
+  )
+  for (const name of ['diskSlowMs', 'netDelayMs'] as const) {
+    const ms = faults[name] ?? 0
+    if (!(ms >= 0 && ms <= MS_MAX)) throw new SepiolaError('EINVAL', `fault '${name}' takes milliseconds from 0 to ${MS_MAX}, not ${ms}`)
+  }
+}
+
 function keyOf(name: string): keyof Faults {
-  if (!Object.hasOwn(faultKeys, name))
-    throw new SepiolaError('EINVAL', `'${name}' is no fault: there are ${faultNames.join(', ')}, s3, clear`)
+  if (!Object.hasOwn(faultKeys, name)) throw new SepiolaError('EINVAL', unknownName('fault', name, [...faultNames, 's3', 'clear']))
   return faultKeys[name as keyof typeof faultKeys]
 }
 

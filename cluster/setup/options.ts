@@ -1,7 +1,7 @@
 // ClusterOptions, and their checks, before anything is written.
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { type Logger, OptionError, parseOption, SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, describeValue, type Logger, OptionError, type OptionTypes, parseOption, SepiolaError } from '../../src/base/mod.ts'
 import type { ObjectClass } from '../../src/osd/mod.ts'
 import type { S3EventListener } from '../../src/rgw/mod.ts'
 import type { ClusterState } from '../state/state.ts'
@@ -107,6 +107,63 @@ export interface DashboardOptions {
 /** Files by their paths; `ca` for clients, where the certificate is neither its own authority's nor a public one. */
 export type S3TlsChoice = boolean | { readonly cert: string; readonly key: string; readonly ca?: string }
 
+export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
+  mons: 'number',
+  osds: 'number',
+  rgw: 'number',
+  mds: 'number',
+  size: 'number',
+  mode: 'string',
+  store: 'string',
+  dir: 'string',
+  host: 'string',
+  machine: 'boolean|string',
+  portBase: 'number',
+  s3Port: 'number',
+  accessKey: 'string',
+  secretKey: 'string',
+  s3Host: 'string',
+  s3Region: 'string',
+  s3Domains: 'string[]',
+  s3Tls: 'boolean|object',
+  s3Anonymous: 'boolean|string[]',
+  buckets: 'string[]',
+  users: 'array',
+  onS3Event: 'function',
+  dashboard: 'boolean|object',
+  options: 'object',
+  cephProtocol: 'boolean',
+  tls: 'boolean|object',
+  classes: 'string[]|object',
+  topology: 'object',
+  from: 'string|object',
+  now: 'function',
+  keepAlive: 'boolean',
+  timeoutMs: 'number',
+  onProgress: 'function',
+  onWarning: 'function',
+  signal: 'signal',
+  log: 'object',
+}
+export const DASHBOARD_OPTIONS: OptionTypes<DashboardOptions> = { host: 'string', port: 'number', password: 'string', origins: 'string[]' }
+
+/** Checks the names and types of the options, and of the objects inside them. @throws SepiolaError EINVAL. */
+export function checkClusterOptions(options: ClusterOptions): void {
+  checkOptions(options, CLUSTER_OPTIONS)
+  const { tls, s3Tls, dashboard, users } = options
+  if (typeof tls === 'object') checkOptions(tls, { cert: 'string', key: 'string', ca: 'string' }, 'tls option')
+  if (typeof s3Tls === 'object') checkOptions(s3Tls, { cert: 'string', key: 'string', ca: 'string' }, 's3Tls option')
+  if (typeof dashboard === 'object') checkOptions(dashboard, DASHBOARD_OPTIONS, 'dashboard option')
+  for (const user of users ?? []) {
+    if (typeof user !== 'object' || user === null)
+      throw invalid(`option 'users' takes objects such as { uid: 'alice' }, not ${describeValue(user)}`)
+    // The entries of `cluster.s3.users` have these names.
+    if ('accessKeyId' in user && !user.accessKey)
+      throw invalid("a user's keys are called accessKey and secretKey, not accessKeyId and secretAccessKey")
+    checkOptions(user, { uid: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
+  }
+}
+
 export type DaemonOptions = Readonly<Record<string, string | number | boolean>>
 
 export const invalid = (text: string): SepiolaError => new SepiolaError('EINVAL', text)
@@ -114,7 +171,7 @@ export const invalid = (text: string): SepiolaError => new SepiolaError('EINVAL'
 /** @throws SepiolaError EINVAL. */
 export function checkRange(what: string, value: number | undefined, min: number, max: number): void {
   if (value !== undefined && (!Number.isInteger(value) || value < min || value > max)) {
-    throw invalid(`${what} must be a whole number from ${min} to ${max}, not ${value}`)
+    throw invalid(`${what} must be a whole number from ${min} to ${max}, not ${typeof value === 'number' ? value : describeValue(value)}`)
   }
 }
 

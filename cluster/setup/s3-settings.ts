@@ -18,15 +18,12 @@ export interface S3User {
 
 const randomText = (alphabet: string, length: number): string =>
   Array.from(randomBytes(length), (byte) => alphabet[byte % alphabet.length] as string).join('')
-const newAccessKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZ234567', 20)
-const newSecretKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-', 40)
+export const newAccessKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZ234567', 20)
+export const newSecretKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-', 40)
 
 /** @throws SepiolaError EINVAL: the gateways would not take it. */
 export async function checkS3(asked: ClusterOptions): Promise<void> {
   const { accessKey, secretKey, s3Region, s3Host, s3Domains = [], buckets = [], users = [] } = asked
-  // Else the user would get a random key, without a word.
-  if (users.some((user) => 'accessKeyId' in user && !user.accessKey))
-    throw invalid("a user's keys are called accessKey and secretKey, not accessKeyId and secretAccessKey")
   const keys = [{ accessKey, secretKey }, ...users]
   if (keys.some((one) => (one.accessKey === undefined) !== (one.secretKey === undefined)))
     throw invalid('an access key and its secret key are given together or not at all')

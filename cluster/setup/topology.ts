@@ -3,7 +3,7 @@
 //     "hosts": [ { "name": "a1", "rack": "a", "osds": 2, "mons": 1 }, { "name": "b1", "rack": "b", "osds": 2, "mons": 1, "mds": 1, "rgw": 1 }, ... ] }
 // A host may name a bucket of every CRUSH type above it (chassis, rack, row, pdu, pod, room, datacenter, zone, region).
 import { readFileSync } from 'node:fs'
-import { SepiolaError, textOf } from '../../src/base/mod.ts'
+import { parseJsonFile, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { DEFAULT_TYPES, isValidCrushName } from '../../src/crush/mod.ts'
 
 const LEVELS = DEFAULT_TYPES.slice(2, -1)
@@ -112,9 +112,5 @@ export function readTopology(path: string): Topology {
   } catch (cause) {
     throw new SepiolaError('ENOENT', `cannot read the topology ${path}: ${(cause as Error).message}`, { cause })
   }
-  try {
-    return JSON.parse(text) as Topology
-  } catch (cause) {
-    throw new SepiolaError('EINVAL', `the topology ${path} is not JSON: ${(cause as Error).message}`, { cause })
-  }
+  return parseJsonFile(text, `the topology ${path}`) as Topology
 }
