@@ -247,7 +247,7 @@ const pureNode: Readonly<Record<string, readonly string[]>> = {
     'KeyObject',
   ],
   'node:zlib': ['crc32', 'createGunzip'],
-  'node:stream': ['Readable', 'Writable', 'Transform'],
+  'node:stream': ['Readable', 'Writable', 'Transform', 'addAbortSignal'],
   'node:stream/web': ['ReadableStream', 'WritableStream'],
   'node:events': ['EventEmitter'],
   'node:readline': ['createInterface'],

@@ -67,7 +67,7 @@ export class OpenFiles {
     const { O_CREAT, O_EXCL, O_DIRECTORY, O_NOFOLLOW } = constants
     const parsed = parsePath(path)
     const follow = (flags & O_NOFOLLOW) === 0 && (flags & (O_CREAT | O_EXCL)) !== (O_CREAT | O_EXCL)
-    if ((flags & O_CREAT) === 0 || parsed.names.length === 0 || parsed.names.at(-1) === '..') {
+    if ((flags & O_CREAT) === 0 || parsed.names.length === 0 || parsed.dot || parsed.names.at(-1) === '..') {
       const { inode } = await this.#paths.walk(path, { follow })
       if (inode.isSymlink) throw new Errno('ELOOP')
       if ((flags & O_CREAT) !== 0) throw new Errno((flags & O_EXCL) !== 0 ? 'EEXIST' : 'EISDIR')

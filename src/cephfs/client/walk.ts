@@ -63,7 +63,11 @@ export class PathWalker {
     const { names, directory, dot } = parsePath(path)
     const name = names.pop()
     if (name === undefined) throw new Errno(root)
-    if (name === '..' || dot) throw new Errno(dots)
+    if (name === '..' || dot) {
+      // The directory before the dots must exist.
+      await this.placeIn(dot ? [...names, name] : names, name, true)
+      throw new Errno(dots)
+    }
     checkName(name)
     return this.placeIn(names, name, directory)
   }

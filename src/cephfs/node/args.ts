@@ -1,10 +1,12 @@
 // Checks the arguments of calls, and refuses them as node:fs/promises does, with its codes and sentences.
+
 import { Buffer } from 'node:buffer'
 import { LockType } from '../../../proto/mod.ts'
 import { constants } from '../client/constants.ts'
 import type { LockRange } from '../client/locks.ts'
 import { type Time, timeOfMs } from '../client/time.ts'
 import { codedTypeError, invalidArgType, invalidArgValue, outOfRange, validateSignal } from './errors.ts'
+import { type OptionNames, refuseMisspelled } from './option-names.ts'
 
 export type BufferEncodingOption = BufferEncoding | 'buffer'
 export interface EncodingOptions {
@@ -35,14 +37,15 @@ export function validateObject(value: unknown, name: string): void {
   if (value === null || typeof value !== 'object' || Array.isArray(value)) throw invalidArgType(name, 'of type object', value)
 }
 /** Options that may also be an encoding alone. */
-export function getOptions<T extends object>(options: unknown, defaults: T): T {
-  if (options === null || options === undefined || typeof options === 'function') return { ...defaults }
-  if (typeof options === 'string') return { ...defaults, encoding: checkEncoding(options) } as T
+export function getOptions<T extends object>(options: unknown, names: OptionNames<T>): T {
+  if (options === null || options === undefined || typeof options === 'function') return {} as T
+  if (typeof options === 'string') return { encoding: checkEncoding(options) } as T
   if (typeof options !== 'object') throw invalidArgType('options', 'one of type string or object', options)
   const { encoding, signal } = options as { encoding?: unknown; signal?: unknown }
   if (encoding !== undefined && encoding !== null && encoding !== 'buffer') checkEncoding(encoding)
   validateSignal(signal, 'options.signal')
-  return { ...defaults, ...(options as T) }
+  refuseMisspelled(options as T, names)
+  return { ...(options as T) }
 }
 function checkEncoding(encoding: unknown): string {
   if (encoding !== 'buffer' && !(typeof encoding === 'string' && Buffer.isEncoding(encoding))) {
@@ -189,6 +192,16 @@ export function cpOptions(options: unknown): Required<Omit<CpOptions, 'filter'>>
   }
   if (options === undefined) return defaults
   validateObject(options, 'options')
+  refuseMisspelled(options as CpOptions, {
+    dereference: true,
+    errorOnExist: true,
+    filter: true,
+    force: true,
+    mode: true,
+    preserveTimestamps: true,
+    recursive: true,
+    verbatimSymlinks: true,
+  })
   const given = { ...defaults, ...(options as CpOptions) }
   for (const name of ['dereference', 'errorOnExist', 'force', 'preserveTimestamps', 'recursive', 'verbatimSymlinks'] as const) {
     validateBoolean(given[name], `options.${name}`)
@@ -214,6 +227,7 @@ export function rmOptions(options: unknown): Required<RmOptions> {
   const defaults = { recursive: false, force: false, retryDelay: 100, maxRetries: 0 }
   if (options === undefined) return defaults
   validateObject(options, 'options')
+  refuseMisspelled(options as RmOptions, { force: true, maxRetries: true, recursive: true, retryDelay: true })
   const given = { ...defaults, ...(options as RmOptions) }
   validateBoolean(given.recursive, 'options.recursive')
   validateInteger(given.retryDelay, 'options.retryDelay', 0, 2 ** 31 - 1)

@@ -3,10 +3,11 @@
 
 import { Buffer } from 'node:buffer'
 import { Cap, MdsOp } from '../../../proto/mod.ts'
-import { trimTrailing } from '../../base/mod.ts'
+import { checkOptions, trimTrailing } from '../../base/mod.ts'
 import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import { Errno, throwIfAborted } from '../client/errors.ts'
+import type { Inode } from '../client/inode.ts'
 import type { Mount } from '../client/mount.ts'
 import { parsePath } from '../client/paths.ts'
 import { SNAP_DIR } from '../client/snap-directory.ts'
@@ -31,23 +32,38 @@ import {
   validateInteger,
   validateReadBuffer,
 } from './args.ts'
-import type { DisposableDirectory, ReadFileOptions, StatOptions, WriteFileOptions } from './call-types.ts'
+import {
+  type DisposableDirectory,
+  READ_FILE_OPTIONS,
+  type ReadFileOptions,
+  STAT_OPTIONS,
+  type StatOptions,
+  WRITE_FILE_OPTIONS,
+  type WriteFileOptions,
+} from './call-types.ts'
 import { copyFileData, cp } from './cp.ts'
 import { Dir } from './dir.ts'
 import { type CallName, codedError, invalidArgValue, publicError, validateSignal } from './errors.ts'
 import { FileHandle } from './file-handle.ts'
 import { type GlobOptions, glob } from './glob.ts'
-import { dirname, type PathLike, pathText } from './paths.ts'
+import { type MkdirOptions, mkdir, mkdirs, mkdtemp } from './mkdir.ts'
+import { refuseMisspelled } from './option-names.ts'
+import { type PathLike, pathText } from './paths.ts'
 import { directoryPages, type NamedCall, type OpendirOptions, type ReaddirOptions, readdir } from './readdir.ts'
 import { rm } from './rm.ts'
 import { BigIntStats, type Dirent, Stats, StatsFs } from './stats.ts'
-import { ReadStream, type ReadStreamOptions, WriteStream, type WriteStreamOptions } from './streams.ts'
-import { type WatchEvent, type WatchOptions, watch } from './watch.ts'
+import {
+  READ_STREAM_OPTIONS,
+  ReadStream,
+  type ReadStreamOptions,
+  WRITE_STREAM_OPTIONS,
+  WriteStream,
+  type WriteStreamOptions,
+} from './streams.ts'
+import { WATCH_OPTIONS, type WatchEvent, type WatchOptions, watch } from './watch.ts'
 
 /** How long each step of an unmount waits for calls in flight and for the MDS. */
 const UNMOUNT_MS = 5000
-const TEMP_LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'
-const MKDTEMP_TRIES = 100
 
 export class FsCalls {
   readonly #mount: Mount
@@ -107,7 +123,7 @@ export class FsCalls {
   readFile(path: PathLike | FileHandle, options: (ReadFileOptions & { encoding: BufferEncoding }) | BufferEncoding): Promise<string>
   readFile(path: PathLike | FileHandle, options?: ReadFileOptions | BufferEncoding | null): Promise<Buffer | string>
   async readFile(path: PathLike | FileHandle, options?: unknown): Promise<Buffer | string> {
-    const given = getOptions<ReadFileOptions>(options, {})
+    const given = getOptions<ReadFileOptions>(options, READ_FILE_OPTIONS)
     if (path instanceof FileHandle) return path.readFile(given as EncodingOptions)
     validateReadBuffer(given.buffer)
     throwIfAborted(given.signal)
@@ -125,7 +141,7 @@ export class FsCalls {
     await this.#writeFile(path, data, options, 'a')
   }
   async #writeFile(path: PathLike | FileHandle, data: unknown, options: unknown, defaultFlag: string): Promise<void> {
-    const { flag, mode, ...given } = getOptions<WriteFileOptions>(options, {})
+    const { flag, mode, ...given } = getOptions<WriteFileOptions>(options, WRITE_FILE_OPTIONS)
     validateBoolean(given.flush ?? false, 'options.flush')
     const content = contentOf(data, (given.encoding ?? 'utf8') as BufferEncoding)
     if (path instanceof FileHandle) return path.writeFile(content, given as EncodingOptions)
@@ -156,6 +172,7 @@ export class FsCalls {
   stat(path: PathLike, options: StatOptions & { bigint: true; throwIfNoEntry?: boolean }): Promise<BigIntStats>
   stat(path: PathLike, options?: StatOptions & { throwIfNoEntry?: boolean }): Promise<Stats | BigIntStats>
   async stat(path: PathLike, options: StatOptions & { throwIfNoEntry?: boolean } = {}): Promise<Stats | BigIntStats> {
+    refuseMisspelled(options, { ...STAT_OPTIONS, throwIfNoEntry: true })
     try {
       return await this.#stat('stat', path, true, options)
     } catch (error) {
@@ -168,6 +185,7 @@ export class FsCalls {
   lstat(path: PathLike, options: StatOptions & { bigint: true }): Promise<BigIntStats>
   lstat(path: PathLike, options?: StatOptions): Promise<Stats | BigIntStats>
   async lstat(path: PathLike, options: StatOptions = {}): Promise<Stats | BigIntStats> {
+    refuseMisspelled(options, STAT_OPTIONS)
     return this.#stat('lstat', path, false, options)
   }
   #stat(syscall: string, path: PathLike, follow: boolean, { bigint, signal }: StatOptions): Promise<Stats | BigIntStats> {
@@ -224,6 +242,7 @@ export class FsCalls {
   statfs(path: PathLike, options: { bigint: true }): Promise<StatsFs<bigint>>
   statfs(path: PathLike, options?: { bigint?: boolean }): Promise<StatsFs>
   async statfs(path: PathLike, options: { bigint?: boolean } = {}): Promise<StatsFs> {
+    refuseMisspelled(options, { bigint: true })
     const text = pathText(path)
     return this.#call({ syscall: 'statfs', path: text }, async () => {
       const { inode } = await this.#client.paths.walk(text)
@@ -241,61 +260,25 @@ export class FsCalls {
   mkdir(path: PathLike, options?: { recursive?: boolean; mode?: number | string } | number | string | null): Promise<string | undefined>
   async mkdir(path: PathLike, options?: unknown): Promise<string | undefined> {
     const given = typeof options === 'number' || typeof options === 'string' ? { mode: options } : (options ?? {})
-    const { recursive = false, mode } = given as { recursive?: boolean; mode?: number | string }
+    refuseMisspelled(given as MkdirOptions, { recursive: true, mode: true })
+    const { recursive = false, mode } = given as MkdirOptions
     const text = pathText(path)
     validateBoolean(recursive, 'options.recursive')
     const permissions = fileMode(mode, 'mode', 0o777) & ~this.#umask
-    return this.#call({ syscall: 'mkdir', path: text }, () =>
-      recursive ? this.#mkdirs(text, permissions) : this.#mkdir(text, permissions),
-    )
-  }
-  async #mkdir(path: string, mode: number): Promise<undefined> {
-    const place = await this.#client.paths.place(path, 'EEXIST')
-    if (place.name === SNAP_DIR) throw new Errno('EEXIST')
-    if (this.#client.caps.name(place.directory, place.name)) throw new Errno('EEXIST')
-    await this.#client.names.mkdir(place, mode)
-  }
-  /** The first directory that had to be made. */
-  async #mkdirs(path: string, mode: number): Promise<string | undefined> {
-    try {
-      await this.#mkdir(path, mode)
-      return path.length > 1 ? trimTrailing(path, '/') : path
-    } catch (error) {
-      const { code } = error as Errno
-      if (code === 'ENOENT' && dirname(path) !== path && path !== '') {
-        const first = await this.#mkdirs(dirname(path), mode)
-        const made = await this.#mkdirs(path, mode)
-        return first ?? made
-      }
-      if (code !== 'EEXIST') throw error
-      const { inode } = await this.#client.paths.walk(path)
-      if (!inode.isDirectory) throw error
-      return undefined
-    }
+    return this.#call({ syscall: 'mkdir', path: text }, () => (recursive ? mkdirs : mkdir)(this.#client, text, permissions))
   }
   mkdtemp(prefix: PathLike, options?: { encoding?: BufferEncoding | null } | BufferEncoding | null): Promise<string>
   mkdtemp(prefix: PathLike, options: { encoding: 'buffer' } | 'buffer'): Promise<Buffer>
   mkdtemp(prefix: PathLike, options?: EncodingOptions | BufferEncoding | null): Promise<string | Buffer>
   async mkdtemp(prefix: PathLike, options?: unknown): Promise<string | Buffer> {
-    const { encoding } = getOptions<EncodingOptions>(options, {})
+    const { encoding } = getOptions<EncodingOptions>(options, { encoding: true })
     return encodeName(await this.#mkdtemp(pathText(prefix, 'prefix')), encoding)
   }
   async #mkdtemp(prefix: string): Promise<string> {
-    return this.#call({ syscall: 'mkdtemp', path: `${prefix}XXXXXX` }, async () => {
-      for (let attempt = 1; ; attempt++) {
-        const letters = [...this.#client.port.env.random.bytes(6)].map((byte) => TEMP_LETTERS[byte % TEMP_LETTERS.length])
-        const path = `${prefix}${letters.join('')}`
-        try {
-          await this.#mkdir(path, 0o700)
-          return path
-        } catch (error) {
-          if ((error as Errno).code !== 'EEXIST' || attempt >= MKDTEMP_TRIES) throw error
-        }
-      }
-    })
+    return this.#call({ syscall: 'mkdtemp', path: `${prefix}XXXXXX` }, () => mkdtemp(this.#client, prefix))
   }
   async mkdtempDisposable(prefix: PathLike, options?: EncodingOptions | BufferEncoding | null): Promise<DisposableDirectory> {
-    const { encoding } = getOptions<EncodingOptions>(options, {})
+    const { encoding } = getOptions<EncodingOptions>(options, { encoding: true })
     const path = await this.#mkdtemp(pathText(prefix, 'prefix'))
     const remove = (): Promise<void> => this.rm(path, { recursive: true, force: true })
     return { path: encodeName(path, encoding) as string, remove, [Symbol.asyncDispose]: remove }
@@ -314,7 +297,7 @@ export class FsCalls {
     const text = pathText(path)
     await this.#call({ syscall: 'unlink', path: text }, async () => {
       const place = await this.#client.paths.place(text, 'EISDIR')
-      if (place.mustBeDirectory) throw new Errno((await this.#client.paths.walk(text)).inode.isDirectory ? 'EISDIR' : 'ENOTDIR')
+      if (place.mustBeDirectory) throw new Errno((await this.#lastName(text)).isDirectory ? 'EISDIR' : 'ENOTDIR')
       if (place.name === SNAP_DIR) throw new Errno('EISDIR')
       await this.#client.names.unlink(place)
     })
@@ -326,7 +309,7 @@ export class FsCalls {
       const target = await this.#client.paths.place(to, 'EBUSY')
       if (source.name === SNAP_DIR || target.name === SNAP_DIR) throw new Errno('EPERM')
       if (source.mustBeDirectory || target.mustBeDirectory) {
-        if (!(await this.#client.paths.walk(trimTrailing(from, '/'), { follow: false })).inode.isDirectory) throw new Errno('ENOTDIR')
+        if (!(await this.#lastName(from)).isDirectory) throw new Errno('ENOTDIR')
       }
       await this.#client.names.rename(source, target)
     })
@@ -350,11 +333,15 @@ export class FsCalls {
       await this.#client.names.symlink(content, await this.#newName(text))
     })
   }
+  /** The inode of the path's last name itself: a trailing slash does not follow a symlink in calls that change the name. */
+  async #lastName(path: string): Promise<Inode> {
+    return (await this.#client.paths.walk(trimTrailing(path, '/'), { follow: false })).inode
+  }
   async #newName(path: string) {
     const place = await this.#client.paths.place(path, 'EEXIST')
     if (place.name === SNAP_DIR) throw new Errno('EEXIST')
     if (place.mustBeDirectory) {
-      await this.#client.paths.walk(path)
+      await this.#lastName(path)
       throw new Errno('EEXIST')
     }
     return place
@@ -363,7 +350,7 @@ export class FsCalls {
   readlink(path: PathLike, options: { encoding: 'buffer' } | 'buffer'): Promise<Buffer>
   readlink(path: PathLike, options?: EncodingOptions | BufferEncoding | null): Promise<string | Buffer>
   async readlink(path: PathLike, options?: unknown): Promise<string | Buffer> {
-    const { encoding } = getOptions<EncodingOptions>(options, {})
+    const { encoding } = getOptions<EncodingOptions>(options, { encoding: true })
     const text = pathText(path, 'oldPath')
     return this.#call({ syscall: 'readlink', path: text }, async () => {
       const { inode } = await this.#client.paths.walk(text, { follow: false })
@@ -375,7 +362,7 @@ export class FsCalls {
   realpath(path: PathLike, options: { encoding: 'buffer' } | 'buffer'): Promise<Buffer>
   realpath(path: PathLike, options?: EncodingOptions | BufferEncoding | null): Promise<string | Buffer>
   async realpath(path: PathLike, options?: unknown): Promise<string | Buffer> {
-    const { encoding } = getOptions<EncodingOptions>(options, {})
+    const { encoding } = getOptions<EncodingOptions>(options, { encoding: true })
     const text = pathText(path)
     const walk = async (): Promise<string> => `/${(await this.#client.paths.walk(text)).names.join('/')}`
     return encodeName(await this.#call({ syscall: 'realpath', path: text }, walk), encoding)
@@ -391,10 +378,19 @@ export class FsCalls {
   readdir(path: PathLike, options: { encoding: 'buffer'; withFileTypes: true; recursive?: boolean }): Promise<Dirent<Buffer>[]>
   readdir(path: PathLike, options: EncodingOptions & { withFileTypes: true; recursive?: boolean }): Promise<Dirent[]>
   async readdir(path: PathLike, options?: unknown): Promise<unknown[]> {
-    return readdir(this.#client, this.#named, pathText(path), getOptions<ReaddirOptions>(options, {}))
+    return readdir(
+      this.#client,
+      this.#named,
+      pathText(path),
+      getOptions<ReaddirOptions>(options, { encoding: true, withFileTypes: true, recursive: true }),
+    )
   }
   async opendir(path: PathLike, options?: OpendirOptions | BufferEncoding | null): Promise<Dir> {
-    const { encoding, bufferSize = 32, recursive = false } = getOptions<OpendirOptions>(options, {})
+    const {
+      encoding,
+      bufferSize = 32,
+      recursive = false,
+    } = getOptions<OpendirOptions>(options, { encoding: true, bufferSize: true, recursive: true })
     const text = pathText(path)
     validateInteger(bufferSize, 'options.bufferSize', 1, 2 ** 32 - 1)
     return this.#call({ syscall: 'opendir', path: text }, async () => {
@@ -422,11 +418,11 @@ export class FsCalls {
   // --- streams and changes ---
 
   createReadStream(path: PathLike, options?: ReadStreamOptions | BufferEncoding | null): ReadStream {
-    const { flags = 'r', mode } = getOptions<ReadStreamOptions>(options, {})
+    const { flags = 'r', mode } = getOptions<ReadStreamOptions>(options, READ_STREAM_OPTIONS)
     return new ReadStream(pathText(path), () => this.open(path, flags, mode), options)
   }
   createWriteStream(path: PathLike, options?: WriteStreamOptions | BufferEncoding | null): WriteStream {
-    const { flags = 'w', mode } = getOptions<WriteStreamOptions>(options, {})
+    const { flags = 'w', mode } = getOptions<WriteStreamOptions>(options, WRITE_STREAM_OPTIONS)
     return new WriteStream(pathText(path), () => this.open(path, flags, mode), options)
   }
   /**
@@ -441,11 +437,16 @@ export class FsCalls {
   watch(path: PathLike, options?: (WatchOptions & EncodingOptions) | BufferEncoding): AsyncGenerator<WatchEvent<string | Buffer>, undefined>
   async *watch(path: PathLike, options?: unknown): AsyncGenerator<never, undefined> {
     if (this.#mount.starting) await this.#mount.starting
-    yield* watch(this.#client, pathText(path, 'filename'), getOptions<WatchOptions & EncodingOptions>(options, {})) as AsyncGenerator<never>
+    yield* watch(
+      this.#client,
+      pathText(path, 'filename'),
+      getOptions<WatchOptions & EncodingOptions>(options, WATCH_OPTIONS),
+    ) as AsyncGenerator<never>
   }
 
   /** Through which dentries a path leads to its inode, and in which objects its bytes are. @throws Error ENOENT, EINVAL (offset beyond the end). */
-  whereIs(path: PathLike, range: { offset?: number; length?: number; objectsMax?: number } = {}): Promise<WhereFile> {
+  async whereIs(path: PathLike, range: { offset?: number; length?: number; objectsMax?: number } = {}): Promise<WhereFile> {
+    checkOptions(range, { offset: 'number', length: 'number', objectsMax: 'number' })
     const text = pathText(path)
     return this.#call({ syscall: 'stat', path: text }, async () => {
       await this.#client.getattr((await this.#client.paths.walk(text)).inode)
@@ -464,8 +465,10 @@ export class FsCalls {
     path: PathLike,
     name: string,
     value: string | NodeJS.ArrayBufferView,
-    { create = false, replace = false }: { create?: boolean; replace?: boolean } = {},
+    options: { create?: boolean; replace?: boolean } = {},
   ): Promise<void> {
+    checkOptions(options, { create: 'boolean', replace: 'boolean' })
+    const { create, replace } = options
     const text = pathText(path)
     const bytes = typeof value === 'string' ? Buffer.from(value) : bytesOf(value)
     const request = { op: MdsOp.setxattr, name, value: bytes, flags: (create ? 1 : 0) | (replace ? 2 : 0) }

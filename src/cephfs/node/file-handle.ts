@@ -1,9 +1,9 @@
 // FileHandle in the shape of node:fs/promises: the same calls, the same errors, on an open file of the file system.
+
 import { Buffer } from 'node:buffer'
 import { EventEmitter } from 'node:events'
-import type { Interface } from 'node:readline'
-import { createInterface } from 'node:readline'
 import type { ReadableStream } from 'node:stream/web'
+import { checkOptions, isBytes } from '../../base/mod.ts'
 import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import type { ReadCursor } from '../client/data/read-ahead.ts'
@@ -28,8 +28,10 @@ import {
   validatePosition,
   validateReadBuffer,
 } from './args.ts'
-import type { StatOptions } from './call-types.ts'
+import { READ_FILE_OPTIONS, type ReadFileOptions, STAT_OPTIONS, type StatOptions } from './call-types.ts'
 import { codedError, fileClosed, invalidArgType, invalidArgValue, outOfRange, publicError, validateSignal } from './errors.ts'
+import { type LineReader, lineReader } from './lines.ts'
+import { refuseMisspelled } from './option-names.ts'
 import { BigIntStats, Stats } from './stats.ts'
 import { ReadStream, type ReadStreamOptions, WriteStream, type WriteStreamOptions, webStream } from './streams.ts'
 
@@ -42,11 +44,6 @@ export interface ReadOptions {
   offset?: number | null
   length?: number | null
   position?: number | bigint | null
-}
-interface ReadFileOptions {
-  /** Read into this, or into what it returns for the file's size. */
-  buffer?: NodeJS.ArrayBufferView | ((size: number) => NodeJS.ArrayBufferView)
-  signal?: AbortSignal
 }
 export interface ReadResult<B = NodeJS.ArrayBufferView> {
   bytesRead: number
@@ -118,6 +115,7 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
           throw invalidArgType('buffer', 'an instance of Buffer, TypedArray, or DataView', buffer)
         }
       } else if (offsetOrOptions !== null && typeof offsetOrOptions === 'object') options = offsetOrOptions
+      refuseMisspelled(options, { buffer: true, offset: true, length: true, position: true })
       const offset = options.offset ?? 0
       validateInteger(offset, 'offset', 0)
       const length = options.length ?? buffer.byteLength - offset
@@ -160,10 +158,10 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
 
   readFile(options?: (ReadFileOptions & { encoding?: null }) | null): Promise<Buffer>
   readFile(options: (ReadFileOptions & { encoding: BufferEncoding }) | BufferEncoding): Promise<string>
-  readFile(options?: (ReadFileOptions & EncodingOptions) | BufferEncoding | null): Promise<Buffer | string>
+  readFile(options?: ReadFileOptions | BufferEncoding | null): Promise<Buffer | string>
   async readFile(options?: unknown): Promise<Buffer | string> {
     return this.#use('readFile', async () => {
-      const { encoding, signal, buffer } = getOptions<ReadFileOptions & EncodingOptions>(options, {})
+      const { encoding, signal, buffer } = getOptions<ReadFileOptions>(options, READ_FILE_OPTIONS)
       if (buffer !== undefined) {
         const content = await this.#readFileInto(buffer, signal)
         return encoding && encoding !== 'buffer' ? content.toString(encoding) : content
@@ -235,8 +233,10 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
       let offset: number | null | undefined
       let length: unknown = lengthOrEncoding
       let position: unknown = positionArgument
-      if (offsetOrPosition !== null && typeof offsetOrPosition === 'object') ({ offset, length, position } = offsetOrPosition)
-      else offset = offsetOrPosition
+      if (offsetOrPosition !== null && typeof offsetOrPosition === 'object') {
+        refuseMisspelled(offsetOrPosition, { offset: true, length: true, position: true })
+        ;({ offset, length, position } = offsetOrPosition)
+      } else offset = offsetOrPosition
       const start = offset ?? 0
       validateInteger(start, 'offset', 0)
       const count = typeof length === 'number' ? length : data.byteLength - start
@@ -280,13 +280,17 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
     options?: (EncodingOptions & { signal?: AbortSignal | undefined; flush?: boolean }) | BufferEncoding | null,
   ): Promise<void> {
     return this.#use('writeFile', async () => {
-      const given = getOptions<EncodingOptions & { signal?: AbortSignal; flush?: boolean }>(options, {})
+      const given = getOptions<EncodingOptions & { signal?: AbortSignal; flush?: boolean }>(options, {
+        encoding: true,
+        signal: true,
+        flush: true,
+      })
       const { signal, flush = false } = given
       validateBoolean(flush, 'options.flush')
       const encoding = (given.encoding ?? 'utf8') as BufferEncoding
       const content = contentOf(data, encoding)
       throwIfAborted(signal)
-      if (content instanceof Uint8Array) await this.#writeAll(content, signal)
+      if (isBytes(content)) await this.#writeAll(content, signal)
       else {
         for await (const piece of content) {
           throwIfAborted(signal)
@@ -327,7 +331,9 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   stat(options?: StatOptions & { bigint?: false }): Promise<Stats>
   stat(options: StatOptions & { bigint: true }): Promise<BigIntStats>
   stat(options?: StatOptions): Promise<Stats | BigIntStats>
-  async stat({ bigint = false, signal }: StatOptions = {}): Promise<Stats | BigIntStats> {
+  async stat(options: StatOptions = {}): Promise<Stats | BigIntStats> {
+    refuseMisspelled(options, STAT_OPTIONS)
+    const { bigint, signal } = options
     return this.#use('fstat', async () => {
       validateSignal(signal)
       throwIfAborted(signal)
@@ -371,24 +377,27 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
    * An advisory lock on the whole file (flock(2)), held by this handle until it is unlocked or closed.
    * @throws EAGAIN with `nonBlocking` when another holds it; AbortError.
    */
-  flock(type: 'shared' | 'exclusive' | 'unlock', options: LockOptions = {}): Promise<void> {
+  async flock(type: 'shared' | 'exclusive' | 'unlock', options: LockOptions = {}): Promise<void> {
+    checkOptions(options, { nonBlocking: 'boolean', signal: 'signal' })
     return this.#lock('flock', () => {
       validateLock(type)
       return this.#locks.flock(type, options)
     })
   }
   /** An advisory lock on bytes, of this handle (Linux' open file description locks); `length` absent: to the end and beyond. */
-  lock(type: 'shared' | 'exclusive' | 'unlock', range: LockRange & LockOptions = {}): Promise<void> {
+  async lock(type: 'shared' | 'exclusive' | 'unlock', range: LockRange & LockOptions = {}): Promise<void> {
+    checkOptions(range, { start: 'number', length: 'number', nonBlocking: 'boolean', signal: 'signal' })
     return this.#lock('fcntl', () => {
       validateLock(type, range)
       return this.#locks.range(type, range)
     })
   }
   /** Who keeps this handle from such a lock; undefined: nobody. */
-  testLock(
+  async testLock(
     type: 'shared' | 'exclusive',
     range: LockRange = {},
   ): Promise<{ type: 'shared' | 'exclusive'; start: number; length: number } | undefined> {
+    checkOptions(range, { start: 'number', length: 'number' })
     return this.#lock('fcntl', () => {
       validateLock(type, range)
       return this.#locks.test(type, range)
@@ -407,10 +416,11 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
     return new WriteStream(undefined, this, options)
   }
   /** The file's lines, without their ends. */
-  readLines(options?: ReadStreamOptions): Interface {
-    return createInterface({ input: this.createReadStream(options), crlfDelay: Number.POSITIVE_INFINITY })
+  readLines(options?: ReadStreamOptions): LineReader {
+    return lineReader(this.createReadStream(options))
   }
   readableWebStream(options: { type?: 'bytes'; autoClose?: boolean } = {}): ReadableStream {
+    refuseMisspelled(options, { type: true, autoClose: true })
     if (this.#fd === -1) throw codedError('ERR_INVALID_STATE', 'Invalid state: The FileHandle is closed')
     if (this.#streaming) throw codedError('ERR_INVALID_STATE', 'Invalid state: The FileHandle is locked')
     this.#streaming = true

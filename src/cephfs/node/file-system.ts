@@ -1,5 +1,7 @@
 // FileSystem: a mounted CephFS in the shape of node:fs/promises. A program written for `fs.promises` takes it as its `fs`.
+
 import type * as node from 'node:fs/promises'
+import { checkOptions } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { ClusterPort } from '../client/cluster-port.ts'
 import { constants } from '../client/constants.ts'
@@ -60,6 +62,16 @@ export class FileSystem extends Base implements AsyncDisposable {
     const { root = '/', fs, uid = 0, gid = 0, gids = [], umask = 0o022, maxInodes, signal } = options
     for (const [name, value] of Object.entries({ uid, gid })) validateInteger(value, `options.${name}`, 0, 2 ** 32 - 2)
     validateInteger(umask, 'options.umask', 0, 0o777)
+    checkOptions(options, {
+      root: 'string',
+      fs: 'string',
+      uid: 'number',
+      gid: 'number',
+      gids: 'number[]',
+      umask: 'number',
+      maxInodes: 'number',
+      signal: 'signal',
+    })
     const mount = new Mount(port, { fs, credentials: { uid, gid, gids }, inodesMax: maxInodes })
     port.awaited?.begin()
     try {

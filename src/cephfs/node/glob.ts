@@ -5,6 +5,7 @@ import { validateBoolean, validateInteger, validateObject } from './args.ts'
 import type { FsCalls } from './calls.ts'
 import { invalidArgType } from './errors.ts'
 import { GLOBSTAR, matchesPath, type Part, parseGlob } from './glob-pattern.ts'
+import { refuseMisspelled } from './option-names.ts'
 import { absolutePath, basename, dirname, joinPath, pathText } from './paths.ts'
 import { Dirent } from './stats.ts'
 
@@ -54,6 +55,7 @@ function distance(root: string, path: string): { up: number; down: number } {
 
 export async function* glob(fs: FsCalls, patterns: unknown, options: GlobOptions): AsyncGenerator<string | Dirent, undefined> {
   validateObject(options, 'options')
+  refuseMisspelled(options, { cwd: true, exclude: true, withFileTypes: true, followSymlinks: true, maxDepth: true })
   const { cwd, followSymlinks, withFileTypes } = options
   const maxDepth = options.maxDepth ?? Number.POSITIVE_INFINITY
   const root = absolutePath(pathText(cwd ?? '/', 'options.cwd'))

@@ -1,12 +1,11 @@
 // Paths as callers give them (text, bytes, file URLs), and what node:path does with their text. Relative paths start at the mount's root.
 import { fileURLToPath } from 'node:url'
-import { nameOfBytes, trimTrailing } from '../../base/mod.ts'
+import { isBytes, nameOfBytes, trimTrailing } from '../../base/mod.ts'
 import { invalidArgType, invalidArgValue } from './errors.ts'
 
 export type PathLike = string | Buffer | URL
 
-const isUrl = (value: unknown): value is URL =>
-  value instanceof URL || (typeof value === 'object' && value !== null && 'href' in value && 'protocol' in value)
+const isUrl = (value: unknown): value is URL => typeof value === 'object' && value !== null && 'href' in value && 'protocol' in value
 
 /**
  * The path's text. Of bytes that are not UTF-8 it is text that is not well-formed either, which `parsePath` refuses: so the error names the call.
@@ -14,7 +13,7 @@ const isUrl = (value: unknown): value is URL =>
  */
 export function pathText(path: unknown, name = 'path'): string {
   const given = isUrl(path) ? fileURLToPath(path) : path
-  if (typeof given !== 'string' && !(given instanceof Uint8Array)) {
+  if (typeof given !== 'string' && !isBytes(given)) {
     throw invalidArgType(name, 'of type string or an instance of Buffer or URL', given)
   }
   if (typeof given === 'string' ? given.includes('\0') : given.includes(0)) {

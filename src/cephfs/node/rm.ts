@@ -1,10 +1,10 @@
 // fs.rm: single files, and whole trees, with node:fs' refusals. Entries of a directory go several at a time.
-import { forEachLimit } from '../../base/mod.ts'
+
+import { forEachLimit, trimTrailing } from '../../base/mod.ts'
 import type { ClusterPort } from '../client/cluster-port.ts'
 import type { RmOptions } from './args.ts'
 import type { FsCalls } from './calls.ts'
 import { systemError } from './errors.ts'
-import { joinPath } from './paths.ts'
 
 const PARALLEL_MAX = 32
 const RETRIED: readonly unknown[] = ['EBUSY', 'EMFILE', 'ENFILE', 'ENOTEMPTY', 'EPERM']
@@ -12,7 +12,8 @@ const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code
 
 export async function rm(fs: FsCalls, { env, awaited }: ClusterPort, path: string, options: Required<RmOptions>): Promise<void> {
   try {
-    if ((await fs.lstat(path)).isDirectory() && !options.recursive) {
+    const isDirectory = (await fs.lstat(path)).isDirectory()
+    if (isDirectory && !options.recursive) {
       throw systemError('ERR_FS_EISDIR', 'Path is a directory', {
         code: 'EISDIR',
         message: 'is a directory',
@@ -21,6 +22,8 @@ export async function rm(fs: FsCalls, { env, awaited }: ClusterPort, path: strin
         errno: 21,
       })
     }
+    // 'link/' names the directory behind a symlink. Node removes neither, and reports no error.
+    if (isDirectory && path.endsWith('/') && (await fs.lstat(trimTrailing(path, '/') || '/')).isSymbolicLink()) return
   } catch (error) {
     if (options.force && codeOf(error) === 'ENOENT') return
     throw error
@@ -56,8 +59,9 @@ async function remove(fs: FsCalls, path: string): Promise<void> {
     if (codeOf(error) !== 'ENOTEMPTY') throw error
   }
   const entries = await fs.readdir(path, { withFileTypes: true })
+  // Not normalized: 'link/..' is the parent of the link's target.
   await forEachLimit(entries, PARALLEL_MAX, (entry) =>
-    entry.isDirectory() ? remove(fs, joinPath(path, entry.name)) : unlink(fs, joinPath(path, entry.name)),
+    entry.isDirectory() ? remove(fs, `${path}/${entry.name}`) : unlink(fs, `${path}/${entry.name}`),
   )
   try {
     await fs.rmdir(path)

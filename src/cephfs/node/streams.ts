@@ -1,9 +1,11 @@
 // Streams over an open file, with the options, events and properties of fs.ReadStream and fs.WriteStream.
-import { Readable, Writable } from 'node:stream'
+
+import { addAbortSignal, Readable, Writable } from 'node:stream'
 import { ReadableStream } from 'node:stream/web'
 import { getOptions, validateBoolean, validateInteger } from './args.ts'
 import { outOfRange } from './errors.ts'
 import type { FileHandle } from './file-handle.ts'
+import type { OptionNames } from './option-names.ts'
 
 export interface ReadStreamOptions {
   flags?: string
@@ -29,6 +31,18 @@ export interface WriteStreamOptions {
   flush?: boolean
   signal?: AbortSignal | null
 }
+const STREAM_OPTIONS = {
+  flags: true,
+  mode: true,
+  encoding: true,
+  autoClose: true,
+  emitClose: true,
+  start: true,
+  highWaterMark: true,
+  signal: true,
+} as const
+export const READ_STREAM_OPTIONS: OptionNames<ReadStreamOptions> = { ...STREAM_OPTIONS, end: true }
+export const WRITE_STREAM_OPTIONS: OptionNames<WriteStreamOptions> = { ...STREAM_OPTIONS, flush: true }
 /** A file that is open, or what opens it. */
 type Source = FileHandle | (() => Promise<FileHandle>)
 
@@ -49,7 +63,7 @@ export class ReadStream extends Readable {
   #handle: FileHandle | undefined
 
   constructor(path: string | undefined, source: Source, options?: ReadStreamOptions | BufferEncoding | null) {
-    const given = getOptions<ReadStreamOptions>(options, {})
+    const given = getOptions<ReadStreamOptions>(options, READ_STREAM_OPTIONS)
     const { start, end = Number.POSITIVE_INFINITY, autoClose = true, emitClose = true, encoding, highWaterMark, signal } = given
     if (start !== undefined) validateInteger(start, 'start', 0)
     if (end !== Number.POSITIVE_INFINITY) {
@@ -61,7 +75,6 @@ export class ReadStream extends Readable {
       emitClose,
       highWaterMark: highWaterMark ?? READ_HIGH_WATER,
       ...(encoding ? { encoding } : {}),
-      ...(signal ? { signal } : {}),
     })
     this.path = path
     if (path !== undefined) [this.flags, this.mode] = [given.flags ?? 'r', given.mode ?? 0o666]
@@ -70,6 +83,8 @@ export class ReadStream extends Readable {
     this.pos = start
     this.#source = source
     if (typeof source !== 'function') this.#take(source)
+    // Not through `super`: a signal that has aborted already destroys the stream, which needs its fields.
+    if (signal) addAbortSignal(signal, this)
   }
   get autoClose(): boolean {
     return stateOf(this).autoDestroy
@@ -132,7 +147,7 @@ export class WriteStream extends Writable {
   #handle: FileHandle | undefined
 
   constructor(path: string | undefined, source: Source, options?: WriteStreamOptions | BufferEncoding | null) {
-    const given = getOptions<WriteStreamOptions>(options, {})
+    const given = getOptions<WriteStreamOptions>(options, WRITE_STREAM_OPTIONS)
     const { start, autoClose = true, emitClose = true, encoding, highWaterMark, flush, signal } = given
     if (flush !== undefined && flush !== null) validateBoolean(flush, 'options.flush')
     if (start !== undefined) validateInteger(start, 'start', 0)
@@ -142,7 +157,6 @@ export class WriteStream extends Writable {
       decodeStrings: true,
       highWaterMark: highWaterMark ?? WRITE_HIGH_WATER,
       ...(encoding ? { defaultEncoding: encoding } : {}),
-      ...(signal ? { signal } : {}),
     })
     this.path = path
     if (path !== undefined) [this.flags, this.mode] = [given.flags ?? 'w', given.mode ?? 0o666]
@@ -151,6 +165,7 @@ export class WriteStream extends Writable {
     this.#source = source
     if (typeof source !== 'function') this.#take(source)
     this.flush = flush ?? false
+    if (signal) addAbortSignal(signal, this)
   }
   get autoClose(): boolean {
     return stateOf(this).autoDestroy

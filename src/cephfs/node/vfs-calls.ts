@@ -10,7 +10,14 @@ import { FileHandle } from './file-handle.ts'
 import type { FileSystem } from './file-system.ts'
 import { pathText } from './paths.ts'
 import { Dirent } from './stats.ts'
-import { ReadStream, type ReadStreamOptions, WriteStream, type WriteStreamOptions } from './streams.ts'
+import {
+  READ_STREAM_OPTIONS,
+  ReadStream,
+  type ReadStreamOptions,
+  WRITE_STREAM_OPTIONS,
+  WriteStream,
+  type WriteStreamOptions,
+} from './streams.ts'
 
 /** Their first argument is a path, and their result has none. */
 const PLAIN = [
@@ -52,7 +59,7 @@ export function vfsCalls(fs: FileSystem, point: VfsPoint): VfsCalls {
     (Reflect.apply(fs[name], fs, [inner(path), ...rest]) as Promise<T>).catch(withMountPoint)
   const placed = <T>(entry: T): T => (entry instanceof Dirent ? Object.assign(entry, { parentPath: outside(entry.parentPath) }) : entry)
   const named = (name: 'realpath' | 'mkdtemp' | 'readlink') => async (path: unknown, options: unknown) => {
-    const { encoding } = getOptions<EncodingOptions>(options, {})
+    const { encoding } = getOptions<EncodingOptions>(options, { encoding: true })
     const found = await call<string>(name, path)
     return encodeName(found.startsWith('/') ? outside(found) : found, encoding)
   }
@@ -142,11 +149,11 @@ export function vfsCalls(fs: FileSystem, point: VfsPoint): VfsCalls {
       return handles.has(first as object) || inside(first) !== undefined || (OF_TWO_PATHS.includes(name) && inside(second) !== undefined)
     },
     createReadStream(path, options) {
-      const { flags = 'r', mode } = getOptions<ReadStreamOptions>(options, {})
+      const { flags = 'r', mode } = getOptions<ReadStreamOptions>(options, READ_STREAM_OPTIONS)
       return new ReadStream(pathText(path), () => open(path, flags, mode), options as ReadStreamOptions)
     },
     createWriteStream(path, options) {
-      const { flags = 'w', mode } = getOptions<WriteStreamOptions>(options, {})
+      const { flags = 'w', mode } = getOptions<WriteStreamOptions>(options, WRITE_STREAM_OPTIONS)
       return new WriteStream(pathText(path), () => open(path, flags, mode), options as WriteStreamOptions)
     },
     refusal(path) {

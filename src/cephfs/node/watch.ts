@@ -7,6 +7,7 @@ import type { Inode } from '../client/inode.ts'
 import { type EncodingOptions, encodeName, validateBoolean, validateInteger } from './args.ts'
 import { codedError, invalidArgType, invalidArgValue, publicError } from './errors.ts'
 import { matchesPath, parseGlob } from './glob-pattern.ts'
+import type { OptionNames } from './option-names.ts'
 import { basename, joinPath } from './paths.ts'
 
 export interface WatchOptions {
@@ -21,6 +22,16 @@ export interface WatchOptions {
   signal?: AbortSignal
   /** Between two looks, milliseconds; default 500. */
   intervalMs?: number
+}
+export const WATCH_OPTIONS: OptionNames<WatchOptions & EncodingOptions> = {
+  recursive: true,
+  persistent: true,
+  maxQueue: true,
+  overflow: true,
+  ignore: true,
+  signal: true,
+  intervalMs: true,
+  encoding: true,
 }
 type Ignored = string | RegExp | ((filename: string) => boolean)
 export interface WatchEvent<Name = string> {

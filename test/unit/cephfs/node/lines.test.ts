@@ -1,0 +1,57 @@
+// FileHandle.readLines is both a readline Interface and an iterator that may be read at any later time.
+import { once } from 'node:events'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { FileSystem } from '../../../../src/cephfs/mod.ts'
+import { Mounted } from '../../../support/mounted.ts'
+
+let mounted: Mounted
+let fs: FileSystem
+beforeAll(async () => {
+  mounted = await Mounted.create()
+  fs = await mounted.mount()
+  await fs.writeFile('/list', 'a\nb\r\nc\rd')
+})
+afterAll(() => mounted.end())
+
+/** Takes as long as a reader that had started at once would need. */
+const otherWork = async (): Promise<unknown> => Array.fromAsync((await fs.open('/list')).readLines())
+
+test('a loop that begins late gets every line', async () => {
+  const lines = (await fs.open('/list')).readLines()
+  await otherWork()
+  expect(await Array.fromAsync(lines)).toEqual(['a', 'b', 'c', 'd'])
+})
+
+test('a listener that is added late gets every line', async () => {
+  const lines = (await fs.open('/list')).readLines()
+  await otherWork()
+  const heard: string[] = []
+  await once(
+    lines.on('line', (line) => heard.push(line)),
+    'close',
+  )
+  expect(heard).toEqual(['a', 'b', 'c', 'd'])
+})
+
+test('next() takes a header, and a loop takes the rest', async () => {
+  const lines = (await fs.open('/list')).readLines()
+  expect(await lines.next()).toEqual({ value: 'a', done: false })
+  await otherWork()
+  expect(await Array.fromAsync(lines)).toEqual(['b', 'c', 'd'])
+  expect((await lines.next()).done).toBe(true)
+})
+
+test('leaving the loop closes the handle', async () => {
+  const handle = await fs.open('/list')
+  for await (const _ of handle.readLines({ highWaterMark: 1 })) break
+  await expect.poll(() => handle.fd).toBe(-1)
+})
+
+test('a loop fails, and does not hang, if the handle was closed or the file cannot be read', async () => {
+  const handle = await fs.open('/list')
+  const lines = handle.readLines()
+  await handle.close()
+  await otherWork()
+  await expect(lines.next()).rejects.toMatchObject({ code: 'ERR_STREAM_PREMATURE_CLOSE' })
+  await expect((await fs.open('/list', 'a')).readLines().next()).rejects.toMatchObject({ code: 'EBADF' })
+})
