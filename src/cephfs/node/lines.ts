@@ -1,6 +1,7 @@
 // The result of FileHandle.readLines: a readline Interface, as in Node, that is also an iterator. Unlike Node's it reads nothing until it has a
 // consumer, so a loop that begins late still gets every line.
-import { createInterface, type Interface } from 'node:readline'
+import type { Interface } from 'node:readline'
+import { createInterface } from 'node:readline'
 import { codedError } from './errors.ts'
 import type { ReadStream } from './streams.ts'
 

@@ -12,7 +12,8 @@ import type { ChunkBody, Exports } from './script.ts'
 export function linker(cache: CodeCache): (chunk: string, packages?: Readonly<Record<string, Exports>>) => Exports {
   const linked = new Map<string, Exports>()
   return function link(chunk, packages = {}) {
-    const known = linked.get(chunk)
+    // A test runner gives each test file its own copy of its package, and the chunk must run again with that copy.
+    const known = Object.keys(packages).length === 0 ? linked.get(chunk) : undefined
     if (known) return known
     const url = pathToFileURL(chunk).href
     const beside = (specifier: string): Exports => packages[specifier] ?? link(join(dirname(chunk), specifier))
@@ -23,8 +24,7 @@ export function linker(cache: CodeCache): (chunk: string, packages?: Readonly<Re
       link: beside,
       import: (specifier) => (specifier.startsWith('.') ? Promise.resolve(specifier).then(beside) : import(specifier)),
     })
-    // A test runner gives each test file its own copy of its package, and the chunk must use that copy.
-    if (Object.keys(packages).length === 0) linked.set(chunk, exports)
+    linked.set(chunk, exports)
     return exports
   }
 }
