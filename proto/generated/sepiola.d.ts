@@ -4989,6 +4989,9 @@ export namespace sepiola {
     attached: string[]
     caps: RgwPair.$Properties[]
     subusers: RgwPair.$Properties[]
+    uniqueId: string
+    path: string
+    tags: RgwPair.$Properties[]
     swiftKeys: RgwPair.$Properties[]
     swiftMetadata: RgwSwiftItem.$Properties[]
     constructor(properties?: RgwUser.$Properties)
@@ -5012,6 +5015,9 @@ export namespace sepiola {
       attached?: string[] | null
       caps?: RgwPair.$Properties[] | null
       subusers?: RgwPair.$Properties[] | null
+      uniqueId?: string | null
+      path?: string | null
+      tags?: RgwPair.$Properties[] | null
       swiftKeys?: RgwPair.$Properties[] | null
       swiftMetadata?: RgwSwiftItem.$Properties[] | null
     }
@@ -5073,6 +5079,7 @@ export namespace sepiola {
     clientIds: string[]
     thumbprints: string[]
     createdMs: number
+    tags: RgwPair.$Properties[]
     constructor(properties?: RgwOidcProvider.$Properties)
     static encode(message: RgwOidcProvider.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5086,6 +5093,7 @@ export namespace sepiola {
       clientIds?: string[] | null
       thumbprints?: string[] | null
       createdMs?: number | null
+      tags?: RgwPair.$Properties[] | null
     }
   }
   class RgwSecret {
@@ -5601,6 +5609,7 @@ export namespace sepiola {
     owner: string
     createdMs: number
     attributes: RgwPair.$Properties[]
+    ownerId: string
     constructor(properties?: RgwTopic.$Properties)
     static encode(message: RgwTopic.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5614,6 +5623,7 @@ export namespace sepiola {
       owner?: string | null
       createdMs?: number | null
       attributes?: RgwPair.$Properties[] | null
+      ownerId?: string | null
     }
   }
   class RgwEvent {
@@ -5623,6 +5633,7 @@ export namespace sepiola {
     sequencer: string
     queuedMs: number
     body: string
+    recipient: string
     constructor(properties?: RgwEvent.$Properties)
     static encode(message: RgwEvent.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -5636,6 +5647,7 @@ export namespace sepiola {
       sequencer?: string | null
       queuedMs?: number | null
       body?: string | null
+      recipient?: string | null
     }
   }
   class StateHead {

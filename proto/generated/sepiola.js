@@ -10818,6 +10818,9 @@ class RgwUser {
     this.attached = w.NONE
     this.caps = w.NONE
     this.subusers = w.NONE
+    this.uniqueId = ''
+    this.path = ''
+    this.tags = w.NONE
     this.swiftKeys = w.NONE
     this.swiftMetadata = w.NONE
     if (m !== undefined) w.assign(this, m)
@@ -10850,6 +10853,11 @@ function writeRgwUser(m, b, p) {
   { const list = m.attached; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 250; b[p++] = 1; p = w.writeText(b, p, v) } }
   { const list = m.caps; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 130; b[p++] = 2; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   { const list = m.subusers; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 138; b[p++] = 2; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.uniqueId
+  if (v != null && v !== '') { b[p++] = 146; b[p++] = 2; p = w.writeText(b, p, v) }
+  v = m.path
+  if (v != null && v !== '') { b[p++] = 154; b[p++] = 2; p = w.writeText(b, p, v) }
+  { const list = m.tags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 162; b[p++] = 2; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   { const list = m.swiftKeys; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   { const list = m.swiftMetadata; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 202; b[p++] = 2; s = p++; p = writeRgwSwiftItem(v, b, p); p = w.writeLength(b, s, p) } }
   return p
@@ -10875,6 +10883,9 @@ function readRgwUser(b, p, to) {
       case 250: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.attached === w.NONE) m.attached = [v]; else m.attached.push(v); continue
       case 258: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.caps === w.NONE) m.caps = [v]; else m.caps.push(v); continue
       case 266: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.subusers === w.NONE) m.subusers = [v]; else m.subusers.push(v); continue
+      case 274: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.uniqueId = v; continue
+      case 282: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.path = v; continue
+      case 290: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
       case 322: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.swiftKeys === w.NONE) m.swiftKeys = [v]; else m.swiftKeys.push(v); continue
       case 330: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
     }
@@ -10996,6 +11007,7 @@ class RgwOidcProvider {
     this.clientIds = w.NONE
     this.thumbprints = w.NONE
     this.createdMs = 0
+    this.tags = w.NONE
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwOidcProvider, m) }
@@ -11013,6 +11025,7 @@ function writeRgwOidcProvider(m, b, p) {
   { const list = m.thumbprints; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 42; p = w.writeText(b, p, v) } }
   v = m.createdMs
   if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  { const list = m.tags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 58; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   return p
 }
 function readRgwOidcProvider(b, p, to) {
@@ -11028,6 +11041,7 @@ function readRgwOidcProvider(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.clientIds === w.NONE) m.clientIds = [v]; else m.clientIds.push(v); continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.thumbprints === w.NONE) m.thumbprints = [v]; else m.thumbprints.push(v); continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
+      case 58: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12130,6 +12144,7 @@ class RgwTopic {
     this.owner = ''
     this.createdMs = 0
     this.attributes = w.NONE
+    this.ownerId = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwTopic, m) }
@@ -12148,6 +12163,8 @@ function writeRgwTopic(m, b, p) {
   v = m.createdMs
   if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
   { const list = m.attributes; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 50; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.ownerId
+  if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwTopic(b, p, to) {
@@ -12163,6 +12180,7 @@ function readRgwTopic(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.owner = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
       case 50: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.attributes === w.NONE) m.attributes = [v]; else m.attributes.push(v); continue
+      case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.ownerId = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12177,6 +12195,7 @@ class RgwEvent {
     this.sequencer = ''
     this.queuedMs = 0
     this.body = ''
+    this.recipient = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwEvent, m) }
@@ -12196,6 +12215,8 @@ function writeRgwEvent(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
   v = m.body
   if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
+  v = m.recipient
+  if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwEvent(b, p, to) {
@@ -12211,6 +12232,7 @@ function readRgwEvent(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.sequencer = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.queuedMs = v; continue
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.body = v; continue
+      case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.recipient = v; continue
     }
     p = w.skip(b, p, to, t)
   }

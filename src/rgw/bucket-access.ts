@@ -2,7 +2,8 @@
 import type { pb } from '../../proto/mod.ts'
 import type { Grant, Group, Permission } from './access/acl.ts'
 import type { BucketAccess, Ownership } from './access/decide.ts'
-import { type Policy, parsePolicy } from './access/policy.ts'
+import { parseStoredPolicy } from './access/parse-policy.ts'
+import type { Policy } from './access/policy.ts'
 import { isPublicPolicy } from './access/public.ts'
 import type { Bucket } from './bucket/layout.ts'
 import { settingOf } from './bucket/settings.ts'
@@ -19,21 +20,9 @@ export const aclRecord = (grants: readonly Grant[]): pb.RgwAcl.$Properties => ({
   grants: grants.map(({ id, group, permission }) => ({ id, group, permission })),
 })
 
-/** In place of a policy that this version cannot read: nobody but the owner gets to mend it. */
-const unreadable: Policy = parsePolicy(
-  '{"Statement":{"Effect":"Deny","Principal":"*","Action":"*","Resource":"*"}}',
-  { kind: 'bucket' },
-  "the bucket's policy, which cannot be read,",
-)
-
 function policyOf(bucket: Bucket): Policy | undefined {
   const document = settingOf(bucket, 'policy')
-  if (!document) return undefined
-  try {
-    return parsePolicy(new TextDecoder().decode(document), { kind: 'bucket' }, "the bucket's policy")
-  } catch {
-    return unreadable
-  }
+  return document && parseStoredPolicy(new TextDecoder().decode(document), 'bucket', "the bucket's policy")
 }
 
 /** A setting beside the policy: it came with x-amz-confirm-remove-self-bucket-access. */

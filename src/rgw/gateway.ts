@@ -3,8 +3,9 @@
 import type { Options } from '../base/mod.ts'
 import { S3Error, s3ErrorOf } from './errors.ts'
 import type { FaultPoint } from './faults.ts'
-import { errorOf, isServiceCall, readParams } from './identity/call.ts'
+import { errorOf, isServiceCall, paramsOf, readParams } from './identity/call.ts'
 import type { Holder } from './identity/holder.ts'
+import type { FetchJson } from './identity/provider-keys.ts'
 import { STS, serveCall } from './identity/service.ts'
 import type { LogGatherer } from './logs/gatherer.ts'
 import type { MasterKeys } from './master-keys.ts'
@@ -39,7 +40,7 @@ export interface GatewayOptions extends SenderOptions {
   readonly region: string
   readonly options: Options
   /** Reads what providers of web identities say of themselves. */
-  readonly fetchJson: (url: string) => Promise<unknown>
+  readonly fetchJson: FetchJson
   readonly faults: FaultPoint
 }
 
@@ -200,18 +201,19 @@ export class Gateway implements Handler {
 
   /** A call of IAM or STS. */
   async #serveCall(request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
-    const { store } = this.#options
+    const { store, fetchJson, region, options } = this.#options
     const { id } = wire
-    let holder: Holder
-    let params: ReadonlyMap<string, string>
+    let sender: Holder & { readonly region?: string }
+    let form: string
     try {
       const { text, hash } = await readParams(wire.body)
-      params = new Map(new URLSearchParams(text))
-      holder = await this.#senders.ofServiceCall(request, hash)
+      form = text
+      sender = await this.#senders.ofServiceCall(request, hash)
     } catch (error) {
       return errorOf(error, STS, id)
     }
-    return serveCall({ id, params, store, fetchJson: this.#options.fetchJson, ...holder })
+    const context = { peer: peerOf(wire, request, options), headers: request.headers, region: sender.region || region }
+    return serveCall({ id, params: paramsOf(request, form), store, fetchJson, user: sender.user, requester: sender.requester, ...context })
   }
 }
 
@@ -238,6 +240,7 @@ function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Opti
   return {
     address: forwarded?.split(',')[0]?.trim() || peer.address,
     secure: peer.secure || (https && options.get('rgw_trust_forwarded_https')),
+    tlsVersion: peer.tlsVersion,
   }
 }
 

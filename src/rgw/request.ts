@@ -41,6 +41,8 @@ export interface Peer {
   readonly address: string | undefined
   /** Whether it came over TLS. */
   readonly secure: boolean
+  /** 1.2 or 1.3, if the gateway itself ends the TLS connection. */
+  readonly tlsVersion?: string | undefined
 }
 export interface RawBody {
   /** The next bytes off the wire; undefined at the end of the message. */

@@ -84,14 +84,14 @@ export class Senders {
   }
 
   /** Of a call of IAM, STS or SNS. @param hash of its body. */
-  async ofServiceCall(request: ParsedRequest, hash: string): Promise<Holder> {
+  async ofServiceCall(request: ParsedRequest, hash: string): Promise<Holder & { readonly region?: string }> {
     const { store } = this.#options
     const claim = parseClaim(request, request.signersNowMs ?? store.context.env.clock.now(), hash, this.#skewMaxMs)
     if (!claim) return nobody
     const holder = await holderOf(store, claim.accessKey, tokenOf(request))
     verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, holder.secret, claim.scope))
     if (claim.payloadHash !== hash) throw new S3Error('XAmzContentSHA256Mismatch')
-    return holder
+    return { ...holder, region: claim.scope.region }
   }
 
   async #unsigned(request: ParsedRequest): Promise<Holder> {

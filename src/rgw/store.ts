@@ -60,10 +60,10 @@ export class Store {
     this.multipart = new Multipart(context, this.index, this.gc, this.objects, budget, slow)
     this.classes = new StorageClasses(context)
     this.transitions = new Transitions(context, { objects: this.objects, versions, gc, budget, slow })
-    this.events = new Events(context, send)
+    this.users = new UserStore(context.env, context.pools)
+    this.events = new Events(context, send, this.users)
     const { objects, multipart, classes, transitions, events } = this
     this.lifecycle = new Lifecycle(context, this.buckets, { index, objects, multipart, classes, transitions, events, region })
-    this.users = new UserStore(context.env, context.pools)
     this.roles = new Roles(context.env, context.pools)
     this.sessions = new Sessions(context.env, context.pools)
     this.providers = new Providers(context.env, context.pools)

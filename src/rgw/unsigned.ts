@@ -3,7 +3,8 @@
 // and was made to point here (DNS rebinding).
 
 import { isAddress } from './access/address.ts'
-import { type Policy, parsePolicy } from './access/policy.ts'
+import { parsePolicy } from './access/parse-policy.ts'
+import type { Policy } from './access/policy.ts'
 
 const hostName = (host: string): string =>
   host

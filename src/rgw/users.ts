@@ -44,6 +44,11 @@ export interface User {
   readonly swiftKeys: readonly Named[]
   /** The metadata of its Swift account. */
   readonly swiftMetadata: readonly pb.RgwSwiftItem.$Properties[]
+  /** Undefined in records of earlier releases: use `uniqueIdOf`. */
+  readonly uniqueId?: string | undefined
+  /** Its IAM path; undefined: '/'. */
+  readonly path?: string | undefined
+  readonly tags?: readonly Named[] | undefined
 }
 export interface UserChange {
   readonly displayName?: string | undefined
@@ -73,10 +78,14 @@ export const anonymous: User = {
 const requesters = new WeakMap<User, Requester>([[anonymous, { uid: undefined, admin: false, policies: [] }]])
 /** As decisions on access see a user. Its policies are read once per record. */
 export function requesterOf(user: User): Requester {
-  const known = requesters.get(user) ?? { uid: user.uid, admin: user.admin, policies: identityPolicies(user, `user ${user.uid}`) }
+  const { uid, path, admin, tags } = user
+  const known = requesters.get(user) ?? { uid, path, admin, tags, policies: identityPolicies(user, `user ${uid}`) }
   requesters.set(user, known)
   return known
 }
+
+/** Distinguishes a user from earlier and later users of the same name, and survives a rename. It contains a slash, which no uid does. */
+export const uniqueIdOf = ({ uniqueId, uid, createdMs }: User): string => uniqueId ?? `${uid}/${createdMs}`
 
 const DEFAULT_MAX_BUCKETS = 1000
 const KEYS_MAX = 100
@@ -96,7 +105,8 @@ const decodeUser = (bytes: Uint8Array): User => {
   const [policies, caps, subusers] = [record.policies, record.caps, record.subusers].map(namedOf) as [Named[], Named[], Named[]]
   const { uid, displayName, email, suspended, maxBuckets, admin, createdMs, attached } = record
   const swift = { swiftKeys: namedOf(record.swiftKeys), swiftMetadata: record.swiftMetadata }
-  return { uid, displayName, email, suspended, maxBuckets, admin, keys, createdMs, policies, attached, caps, subusers, ...swift }
+  const iam = { uniqueId: record.uniqueId || undefined, path: record.path || undefined, tags: namedOf(record.tags) }
+  return { uid, displayName, email, suspended, maxBuckets, admin, keys, createdMs, policies, attached, caps, subusers, ...swift, ...iam }
 }
 const encodeUser = (user: User): Uint8Array => {
   const { keys, policies, attached, caps, subusers } = user
@@ -109,6 +119,7 @@ const encodeUser = (user: User): Uint8Array => {
     subusers: [...subusers],
     swiftKeys: [...user.swiftKeys],
     swiftMetadata: [...user.swiftMetadata],
+    tags: [...(user.tags ?? [])],
   })
 }
 
@@ -161,6 +172,8 @@ export class UserStore {
     maxBuckets?: number | undefined
     /** It gets its keys later. */
     keyless?: boolean | undefined
+    path?: string | undefined
+    tags?: readonly Named[] | undefined
   }): Promise<User> {
     const uid = checkUid(options.uid)
     if (options.displayName === '' || options.displayName.length > 256) throw invalid('a display name has 1 to 256 characters')
@@ -183,14 +196,17 @@ export class UserStore {
       subusers: [],
       swiftKeys: [],
       swiftMetadata: [],
+      uniqueId: `${uid}/${Buffer.from(this.#env.random.bytes(8)).toString('hex')}`,
+      path: options.path,
+      tags: options.tags ?? [],
     }
-    if (await this.#find(uid)) throw new SepiolaError('EEXIST', `user '${uid}' exists already`)
+    if (await this.find(uid)) throw new SepiolaError('EEXIST', `user '${uid}' exists already`)
     if (key) await this.#claimKey(key.accessKey, uid)
     try {
       await this.#pools.users.operate(uid, (op) => op.create({ exclusive: true }).writeFull(encodeUser(user)))
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
-      const other = await this.#find(uid)
+      const other = await this.find(uid)
       if (key && !other?.keys.some((k) => k.accessKey === key.accessKey)) await this.#pools.keys.remove(key.accessKey).catch(() => {})
       throw new SepiolaError('EEXIST', `user '${uid}' exists already`)
     }
@@ -210,14 +226,14 @@ export class UserStore {
       if (!isCode(error, 'EEXIST')) throw error
       const holder = fromUtf8(await keys.read(accessKey))
       if (holder === uid) return
-      const user = await this.#find(holder)
+      const user = await this.find(holder)
       if (user?.keys.some((k) => k.accessKey === accessKey))
         throw new SepiolaError('EEXIST', `access key '${accessKey}' belongs to user '${holder}'`)
       await keys.writeFull(accessKey, Buffer.from(uid))
     }
   }
 
-  async #find(uid: string): Promise<User | undefined> {
+  async find(uid: string): Promise<User | undefined> {
     try {
       return decodeUser(await this.#pools.users.read(uid))
     } catch (error) {
@@ -228,7 +244,7 @@ export class UserStore {
 
   /** @throws SepiolaError ENOENT. */
   async info(uid: string): Promise<User> {
-    const user = await this.#find(checkUid(uid))
+    const user = await this.find(checkUid(uid))
     if (!user) throw new SepiolaError('ENOENT', `there is no user '${uid}'`)
     return user
   }
@@ -242,7 +258,7 @@ export class UserStore {
     const wanted = new Set(emails.filter((email) => email !== '').map((email) => email.toLowerCase()))
     const found: User[] = []
     await forEachLimit(wanted.size === 0 ? [] : await this.ls(), 16, async (uid) => {
-      const user = await this.#find(uid)
+      const user = await this.find(uid)
       if (user && wanted.has(user.email.toLowerCase())) found.push(user)
     })
     return found
@@ -342,13 +358,13 @@ export class UserStore {
    */
   async rename(uid: string, newUid: string, moveBuckets: () => Promise<void>): Promise<User> {
     const user = await this.info(uid)
-    const renamed = { ...user, uid: checkUid(newUid) }
+    const renamed = { ...user, uid: checkUid(newUid), uniqueId: uniqueIdOf(user) }
     if (newUid === uid) return user
     try {
       await this.#pools.users.operate(newUid, (op) => op.create({ exclusive: true }).writeFull(encodeUser(renamed)))
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
-      const other = await this.#find(newUid)
+      const other = await this.find(newUid)
       // Keys belong to one user: another one with the same is this one, half renamed.
       if (!other || other.createdMs !== user.createdMs || JSON.stringify(other.keys) !== JSON.stringify(user.keys))
         throw new SepiolaError('EEXIST', `user '${newUid}' exists already`)
@@ -384,7 +400,7 @@ export class UserStore {
   /** For sessions; remembered for a few seconds. */
   byUid(uid: string): Promise<User | undefined> {
     // No access key has a slash.
-    return this.#byKey.get(`uid/${uid}`, () => this.#find(uid))
+    return this.#byKey.get(`uid/${uid}`, () => this.find(uid))
   }
 
   /** For authentication; remembered for a few seconds. Undefined: no such key. */
@@ -397,7 +413,7 @@ export class UserStore {
         if (isCode(error, 'ENOENT', 'EINVAL')) return undefined
         throw error
       }
-      const user = await this.#find(uid)
+      const user = await this.find(uid)
       return user?.keys.some((k) => k.accessKey === accessKey) ? user : undefined
     })
   }

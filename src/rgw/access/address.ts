@@ -1,9 +1,12 @@
 // IP addresses and ranges of them (CIDR), as conditions on aws:SourceIp name them.
 
-interface Address {
+export interface Address {
   readonly bits: 32 | 128
   readonly value: bigint
 }
+
+/** The longest IPv6 address with a zone. */
+const ADDRESS_MAX = 64
 
 function parseV4(text: string): bigint | undefined {
   if (!/^\d{1,3}(\.\d{1,3}){3}$/.test(text)) return undefined
@@ -12,10 +15,10 @@ function parseV4(text: string): bigint | undefined {
 }
 
 function parseV6(text: string): bigint | undefined {
-  const mapped = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text)
-  if (mapped) {
-    const v4 = parseV4(mapped[2] as string)
-    return v4 === undefined ? undefined : parseV6(`${mapped[1]}${(v4 >> 16n).toString(16)}:${(v4 & 0xffffn).toString(16)}`)
+  const lastGroup = text.lastIndexOf(':') + 1
+  if (text.includes('.', lastGroup)) {
+    const v4 = parseV4(text.slice(lastGroup))
+    return v4 === undefined ? undefined : parseV6(`${text.slice(0, lastGroup)}${(v4 >> 16n).toString(16)}:${(v4 & 0xffffn).toString(16)}`)
   }
   const halves = text.split('::')
   if (halves.length > 2) return undefined
@@ -28,10 +31,11 @@ function parseV6(text: string): bigint | undefined {
 }
 
 /** An address of IPv4 inside IPv6 is that of IPv4. */
-function parseAddress(text: string): Address | undefined {
+export function parseAddress(text: string): Address | undefined {
+  if (text.length > ADDRESS_MAX) return undefined
   const v4 = parseV4(text)
   if (v4 !== undefined) return { bits: 32, value: v4 }
-  const v6 = parseV6(text.replace(/%.*$/, ''))
+  const v6 = parseV6(text.replace(/%.*/s, ''))
   if (v6 === undefined) return undefined
   return v6 >> 32n === 0xffffn ? { bits: 32, value: v6 & 0xffff_ffffn } : { bits: 128, value: v6 }
 }
@@ -44,16 +48,15 @@ export interface AddressRange extends Address {
 
 /** `192.0.2.0/24`, or an address alone; undefined when it is neither. */
 export function parseRange(text: string): AddressRange | undefined {
-  const [name = '', length] = text.trim().split('/')
+  const [name = '', length, extra] = text.trim().split('/')
   const address = parseAddress(name)
-  if (!address || (length !== undefined && !/^\d{1,3}$/.test(length))) return undefined
+  if (!address || extra !== undefined || (length !== undefined && !/^\d{1,3}$/.test(length))) return undefined
   const prefix = length === undefined ? address.bits : Number(length)
   return prefix > address.bits ? undefined : { ...address, prefix }
 }
 
-export function isInside(range: AddressRange, text: string): boolean {
-  const address = parseAddress(text)
-  if (!address || address.bits !== range.bits) return false
+export function isInside(range: AddressRange, address: Address): boolean {
+  if (address.bits !== range.bits) return false
   const rest = BigInt(range.bits - range.prefix)
   return address.value >> rest === range.value >> rest
 }

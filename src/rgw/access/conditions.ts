@@ -3,9 +3,10 @@
 //   a key that the request has not   fails a condition, but holds for operators that negate, with ...IfExists and with ForAllValues
 //   several values of the policy     any of them does; for operators that negate none of them may
 //   several values of the request    ForAllValues: each must hold; ForAnyValue, or nothing: one must
-import { isInside, parseRange } from './address.ts'
-import { type Keys, Pattern } from './pattern.ts'
-import { PolicyError } from './policy-error.ts'
+import { isInside, parseAddress, parseRange } from './address.ts'
+import type { Budget } from './budget.ts'
+import { arnParts, type Keys, Pattern } from './pattern.ts'
+import { PolicyError, quote } from './policy-error.ts'
 
 export interface Condition {
   /** As the policy has it. */
@@ -13,23 +14,42 @@ export interface Condition {
   /** In lower case. */
   readonly key: string
   readonly values: readonly string[]
-  readonly holds: (keys: Keys) => boolean
+  /** The keys that variables in its values name, in lower case. */
+  readonly variables: readonly string[]
+  /** @throws EvaluationError. */
+  readonly holds: (keys: Keys, budget: Budget) => boolean
 }
 
-/** Whether a value of the request is what a value of the policy asks for. */
-type Test = (given: string, keys: Keys) => boolean
-type Operator = (value: string, variables: boolean) => Test
+/** Whether a value of the request matches any value of the policy. */
+type Test = (given: string, keys: Keys, budget: Budget) => boolean
+/** @throws PolicyError. */
+type Operator = (values: readonly string[], variables: boolean) => Test
 
-const number = (text: string): number => (/^\s*[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?\s*$/i.test(text) ? Number(text) : Number.NaN)
-/** ISO 8601, or seconds since 1970. */
-const date = (text: string): number => (/^\d+(\.\d+)?$/.test(text) ? Number(text) * 1000 : Date.parse(text))
+/** Characters of a number or a date. */
+const SCALAR_MAX = 64
+/** What comparing two addresses costs, in steps of the budget. */
+const RANGE_STEPS = 20
+
+const number = (text: string): number =>
+  text.length <= SCALAR_MAX && /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i.test(text.trim()) ? Number(text) : Number.NaN
+/** ISO 8601, or seconds since 1970. A time without a zone is UTC, wherever the gateway runs. */
+function date(text: string): number {
+  if (text.length > SCALAR_MAX) return Number.NaN
+  if (/^\d+(?:\.\d+)?$/.test(text)) return Number(text) * 1000
+  return Date.parse(/^\d{4}-\d\d-\d\dT[\d:.]+$/.test(text) ? `${text}Z` : text)
+}
 
 const compared =
   (read: (text: string) => number, what: string, holds: (given: number, wanted: number) => boolean): Operator =>
-  (value) => {
-    const wanted = read(value)
-    if (Number.isNaN(wanted)) throw new PolicyError(`'${value}' is not ${what}`)
-    return (given) => holds(read(given), wanted)
+  (values) => {
+    const wanted = values.map((value) => {
+      if (Number.isNaN(read(value))) throw new PolicyError(`${quote(value)} is not ${what}`)
+      return read(value)
+    })
+    return (text) => {
+      const given = read(text)
+      return wanted.some((one) => holds(given, one))
+    }
   }
 const comparisons = (kind: string, read: (text: string) => number, what: string): Record<string, Operator> => ({
   [`${kind}Equals`]: compared(read, what, (a, b) => a === b),
@@ -39,54 +59,72 @@ const comparisons = (kind: string, read: (text: string) => number, what: string)
   [`${kind}GreaterThanEquals`]: compared(read, what, (a, b) => a >= b),
 })
 
-const equals: Operator = (value, variables) => {
-  const pattern = new Pattern(value, variables)
-  return (given, keys) => pattern.text(keys) === given
-}
-const like: Operator = (value, variables) => {
-  const pattern = new Pattern(value, variables)
-  return (given, keys) => pattern.matches(given, keys)
+const equals =
+  (fold: (text: string) => string): Operator =>
+  (values, variables) => {
+    const patterns = values.map((value) => new Pattern(value, variables))
+    const fixed = new Set(patterns.filter((one) => one.variables.length === 0).map((one) => fold(one.text() as string)))
+    const variable = patterns.filter((one) => one.variables.length > 0)
+    return (text, keys, budget) => {
+      const given = fold(text)
+      const isEqual = (wanted: string | undefined): boolean => wanted !== undefined && fold(wanted) === given
+      return fixed.has(given) || variable.some((one) => isEqual(one.text(keys, budget)))
+    }
+  }
+const like: Operator = (values, variables) => {
+  const patterns = values.map((value) => new Pattern(value, variables))
+  return (given, keys, budget) => patterns.some((one) => one.matches(given, keys, budget))
 }
 /** Each of an ARN's six parts by itself: '*' does not reach over a colon. */
-const arnLike: Operator = (value, variables) => {
-  const parts = arnParts(value).map((part) => new Pattern(part, variables))
-  if (parts.length !== 6 && value !== '*') throw new PolicyError(`'${value}' is not an ARN`)
-  return (given, keys) => {
+const arnLike: Operator = (values, variables) => {
+  const arns = values
+    .filter((value) => value !== '*')
+    .map((value) => {
+      const parts = arnParts(value, variables)
+      if (parts.length !== 6) throw new PolicyError(`${quote(value)} is not an ARN`)
+      return parts.map((part) => new Pattern(part, variables))
+    })
+  if (arns.length < values.length) return () => true
+  return (given, keys, budget) => {
     const own = arnParts(given)
-    return value === '*' || (own.length === 6 && parts.every((part, n) => part.matches(own[n] as string, keys)))
+    return own.length === 6 && arns.some((parts) => parts.every((part, n) => part.matches(own[n] as string, keys, budget)))
   }
 }
-/** At most six, the last with all the colons that are left; those of variables do not count. */
-function arnParts(arn: string): string[] {
-  const parts = ['']
-  let depth = 0
-  for (const letter of arn) {
-    if (letter === '{') depth++
-    else if (letter === '}') depth--
-    if (letter === ':' && depth === 0 && parts.length < 6) parts.push('')
-    else parts[parts.length - 1] += letter
-  }
-  return parts
+
+function booleans(values: readonly string[]): Set<string> {
+  const other = values.find((value) => !/^(?:true|false)$/i.test(value))
+  if (other !== undefined) throw new PolicyError(`${quote(other)} is neither true nor false`)
+  return new Set(values.map((value) => value.toLowerCase()))
 }
 
 const operators: Readonly<Record<string, Operator>> = {
-  StringEquals: equals,
-  StringEqualsIgnoreCase: (value, variables) => {
-    const pattern = new Pattern(value, variables)
-    return (given, keys) => pattern.text(keys)?.toLowerCase() === given.toLowerCase()
-  },
+  StringEquals: equals((text) => text),
+  StringEqualsIgnoreCase: equals((text) => text.toLowerCase()),
   StringLike: like,
   ...comparisons('Numeric', number, 'a number'),
   ...comparisons('Date', date, 'a date'),
-  Bool: (value) => {
-    if (!/^(true|false)$/i.test(value)) throw new PolicyError(`'${value}' is neither true nor false`)
-    return (given) => given.toLowerCase() === value.toLowerCase()
+  Bool: (values) => {
+    const wanted = booleans(values)
+    return (given) => wanted.has(given.toLowerCase())
   },
-  BinaryEquals: equals,
-  IpAddress: (value) => {
-    const range = parseRange(value)
-    if (!range) throw new PolicyError(`'${value}' is not an address or a range of addresses`)
-    return (given) => isInside(range, given)
+  BinaryEquals: (values) => {
+    const other = values.find((value) => Buffer.from(value, 'base64').toString('base64') !== value)
+    if (other !== undefined) throw new PolicyError(`${quote(other)} is not Base64`)
+    const wanted = new Set(values)
+    // The request's value is either Base64 itself, as a header with a digest is, or text.
+    return (given) => wanted.has(given) || wanted.has(Buffer.from(given).toString('base64'))
+  },
+  IpAddress: (values) => {
+    const ranges = values.map((value) => {
+      const range = parseRange(value)
+      if (!range) throw new PolicyError(`${quote(value)} is not an address or a range of addresses`)
+      return range
+    })
+    return (given, _keys, budget) => {
+      budget.spend((ranges.length + 10) * RANGE_STEPS)
+      const address = parseAddress(given)
+      return address !== undefined && ranges.some((range) => isInside(range, address))
+    }
   },
   ArnEquals: arnLike,
   ArnLike: arnLike,
@@ -101,36 +139,46 @@ const negated: Readonly<Record<string, string>> = {
   ArnNotEquals: 'ArnEquals',
   ArnNotLike: 'ArnLike',
 }
+export const operatorNames: readonly string[] = [...Object.keys(operators), ...Object.keys(negated), 'Null']
 /** As IAM, whatever the case of an operator's letters. */
-const spelled = new Map([...Object.keys(operators), ...Object.keys(negated), 'Null'].map((name) => [name.toLowerCase(), name]))
+const spelled = new Map(operatorNames.map((name) => [name.toLowerCase(), name]))
 
 /** @throws PolicyError. */
+export function parseOperator(operator: string): { name: string; quantifier: string | undefined; ifExists: boolean } {
+  const lower = operator.toLowerCase()
+  const quantifier = ['forallvalues:', 'foranyvalue:'].find((prefix) => lower.startsWith(prefix))
+  const ifExists = lower.endsWith('ifexists')
+  const name = spelled.get(lower.slice(quantifier?.length, ifExists ? -'ifexists'.length : undefined))
+  if (name === undefined || (name === 'Null' && (ifExists || quantifier)))
+    throw new PolicyError(`invalid condition type: ${quote(operator)}`)
+  return { name, quantifier, ifExists }
+}
+
+/** Whether the key may be used is for the caller to check (condition-keys.ts). @throws PolicyError. */
 export function parseCondition(operator: string, key: string, values: readonly string[], variables: boolean): Condition {
-  const [, quantifier, word = ''] = /^(?:(ForAllValues|ForAnyValue):)?(.*)$/i.exec(operator) ?? []
-  const ifExists = /IfExists$/i.test(word)
-  const name = spelled.get(word.replace(/IfExists$/i, '').toLowerCase())
+  const { name, quantifier, ifExists } = parseOperator(operator)
   const wanted = key.toLowerCase()
-  if (name === undefined || (name === 'Null' && (ifExists || quantifier))) throw new PolicyError(`invalid condition type: ${operator}`)
-  if (!/^[\w-][^\s]*:.+$/.test(key)) throw new PolicyError(`invalid condition key: ${key}`)
-  const base = { operator, key: wanted, values }
+  if (!/^[^\s:]+:./.test(key)) throw new PolicyError(`invalid condition key: ${quote(key)}`)
+  const base = { operator, key: wanted, values, variables: values.flatMap((value) => new Pattern(value, variables).variables) }
   if (name === 'Null') {
-    if (values.length === 0 || values.some((value) => !/^(true|false)$/i.test(value)))
-      throw new PolicyError('the values of a Null condition are true or false')
-    return { ...base, holds: (keys) => values.some((value) => (value.toLowerCase() === 'true') === !keys(wanted)?.length) }
+    if (values.length === 0) throw new PolicyError('the values of a Null condition are true or false')
+    const isNull = booleans(values)
+    return { ...base, holds: (keys) => isNull.has(String(!keys(wanted)?.length)) }
   }
   const isNegated = Object.hasOwn(negated, name)
-  const make = operators[isNegated ? (negated[name] as string) : name] as Operator
-  const tests = values.map((value) => make(value, variables))
-  const one = (given: string, keys: Keys): boolean => tests.some((test) => test(given, keys)) !== isNegated
-  const all = quantifier?.toLowerCase() === 'forallvalues'
-  const whenMissing = ifExists || all || (isNegated && !quantifier)
+  const test = (operators[isNegated ? (negated[name] as string) : name] as Operator)(values, variables)
+  // A negated operator without a quantifier refuses whichever value is named.
+  const needsAll = quantifier === 'forallvalues:' || (isNegated && !quantifier)
   return {
     ...base,
-    holds(keys) {
+    holds(keys, budget) {
       const given = keys(wanted)
-      if (!given?.length) return whenMissing
-      // A negated operator without a quantifier refuses whichever value is named.
-      return all || (isNegated && !quantifier) ? given.every((value) => one(value, keys)) : given.some((value) => one(value, keys))
+      if (!given?.length) return ifExists || needsAll
+      const passes = (value: string): boolean => {
+        budget.spend(value.length + values.length)
+        return test(value, keys, budget) !== isNegated
+      }
+      return needsAll ? given.every(passes) : given.some(passes)
     },
   }
 }

@@ -8,7 +8,7 @@
 //
 // Pure and synchronous: whoever asks has the bucket's record and the object's head at hand.
 import { type AclRule, aclRuleOf, type Grant, grants } from './acl.ts'
-import { type Found, findStatement, type Policy, type Question } from './policy.ts'
+import { explain, type Found, findStatement, type Policy, type Question, supportedPart } from './policy.ts'
 import type { Requester } from './principals.ts'
 
 export type Ownership = 'ObjectWriter' | 'BucketOwnerPreferred' | 'BucketOwnerEnforced'
@@ -53,7 +53,7 @@ const policyActions = new Set(['s3:GetBucketPolicy', 's3:PutBucketPolicy', 's3:D
 
 const stated = (allowed: boolean, found: Found): Decision => ({
   allowed,
-  reason: `${found.policy.name} ${allowed ? 'allows' : 'denies'} it in statement ${found.statement.sid || found.statement.number}`,
+  reason: explain(found),
   by: found,
 })
 
@@ -65,8 +65,9 @@ export function decide(question: Question, bucket: BucketAccess | undefined, obj
   const own = [...who.policies, ...(who.sessionPolicies ?? [])]
   const ofBucket = bucket?.policy ? [bucket.policy] : []
   const mayMend = bucket?.bindsOwner ? who.admin && !ownsBucket : ownsBucket
-  const denied =
-    findStatement(own, 'Deny', question) ?? (mayMend && policyActions.has(action) ? undefined : findStatement(ofBucket, 'Deny', question))
+  // The owner has not confirmed the wider effect that an unsupported statement has now.
+  const binding = !policyActions.has(action) ? ofBucket : mayMend ? [] : ownsBucket ? ofBucket.map(supportedPart) : ofBucket
+  const denied = findStatement(own, 'Deny', question) ?? findStatement(binding, 'Deny', question)
   if (denied) return stated(false, denied)
   for (const policy of who.sessionPolicies ?? []) {
     if (!findStatement([policy], 'Allow', question)) return { allowed: false, reason: `${policy.name} does not allow it` }

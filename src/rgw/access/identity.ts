@@ -1,5 +1,6 @@
 // The rights that a user or a role brings along wherever it goes: policies of its own, AWS's that are attached to it, and bounds of subusers.
-import { type Policy, parsePolicy } from './policy.ts'
+import { parsePolicy, parseStoredPolicy } from './parse-policy.ts'
+import type { Policy } from './policy.ts'
 
 const managed = (actions: string | readonly string[]): string =>
   JSON.stringify({ Version: '2012-10-17', Statement: { Effect: 'Allow', Action: actions, Resource: '*' } })
@@ -23,15 +24,7 @@ interface Holder {
   readonly attached: readonly string[]
 }
 
-/** One that cannot be read denies everything: what it was to deny is not known. */
-const unreadable = managed('*').replace('Allow', 'Deny')
-function read(text: string, name: string): Policy {
-  try {
-    return parsePolicy(text, { kind: 'identity' }, name)
-  } catch {
-    return parsePolicy(unreadable, { kind: 'identity' }, `${name}, which cannot be read,`)
-  }
-}
+const read = (text: string, name: string): Policy => parseStoredPolicy(text, 'identity', name)
 
 export const identityPolicies = ({ policies, attached }: Holder, whose: string): readonly Policy[] => [
   ...policies.map(({ name, value }) => read(value, `policy ${name} of ${whose}`)),
@@ -39,7 +32,7 @@ export const identityPolicies = ({ policies, attached }: Holder, whose: string):
 ]
 
 const reads = ['s3:Get*', 's3:List*']
-const writes = ['s3:Put*', 's3:Delete*', 's3:Create*', 's3:Abort*', 's3:RestoreObject', 's3:BypassGovernanceRetention']
+const writes = ['s3:Put*', 's3:Delete*', 's3:Create*', 's3:Abort*', 's3:RestoreObject', 's3:TagResource', 's3:BypassGovernanceRetention']
 const bounds: Readonly<Record<string, Policy>> = Object.fromEntries(
   Object.entries({ read: reads, write: writes, readwrite: [...reads, ...writes], full: ['*'] }).map(([permission, actions]) => [
     permission,
@@ -49,4 +42,4 @@ const bounds: Readonly<Record<string, Policy>> = Object.fromEntries(
 export const subuserPermissions = Object.keys(bounds)
 /** What a subuser may do at most; nothing, if it has no permission. */
 export const subuserBound = (permission: string): Policy =>
-  bounds[permission] ?? parsePolicy(unreadable, { kind: 'identity' }, "the subuser's missing permission")
+  bounds[permission] ?? parsePolicy(managed('*').replace('Allow', 'Deny'), { kind: 'identity' }, "the subuser's missing permission")

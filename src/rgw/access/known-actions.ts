@@ -1,4 +1,5 @@
-// Actions that S3's policies know (service authorization reference, "Actions defined by Amazon S3"), of buckets and what is in them.
+// The actions that policies are evaluated for (service authorization reference): S3's on buckets and objects, and those of IAM, STS and SNS
+// that the gateway serves.
 import type { Pattern } from './pattern.ts'
 
 const objects =
@@ -10,7 +11,7 @@ const objects =
 const buckets =
   'CreateBucket CreateBucketMetadataTableConfiguration DeleteBucket DeleteBucketMetadataTableConfiguration DeleteBucketPolicy ' +
   'DeleteBucketWebsite DeleteReplicationConfiguration ListAllMyBuckets ListBucket ListBucketMultipartUploads ListBucketVersions CreateSession ' +
-  'GetBucketPolicyStatus GetBucketMetadataTableConfiguration'
+  'GetBucketPolicyStatus GetBucketMetadataTableConfiguration TagResource UntagResource ListTagsForResource'
 /** Each with Get and with Put before it. */
 const settings =
   'AccelerateConfiguration AnalyticsConfiguration BucketAbac BucketAcl BucketCORS BucketLocation BucketLogging BucketNotification ' +
@@ -26,3 +27,24 @@ const lower = knownActions.map((name) => name.toLowerCase())
 
 /** Whether a pattern in lower case stands for at least one. */
 export const isKnownAction = (pattern: Pattern): boolean => lower.some((name) => pattern.matches(name))
+
+const of = (service: string, names: string): string[] => names.split(' ').map((name) => `${service}:${name}`)
+/** Actions that exist for users and for roles. */
+const ofIdentities =
+  'Create# Get# Update# Delete# List#s Tag# Untag# List#Tags Put#Policy Get#Policy Delete#Policy List#Policies Attach#Policy Detach#Policy ' +
+  'ListAttached#Policies'
+
+export const iamActions: readonly string[] = [
+  ...of('iam', ofIdentities.replaceAll('#', 'User')),
+  ...of('iam', ofIdentities.replaceAll('#', 'Role')),
+  ...of('iam', 'UpdateAssumeRolePolicy CreateAccessKey ListAccessKeys UpdateAccessKey DeleteAccessKey'),
+  ...of('iam', 'Create# Get# Delete# List#s Tag#'.replaceAll('#', 'OpenIDConnectProvider')),
+]
+export const snsActions: readonly string[] = of('sns', 'CreateTopic ListTopics GetTopic GetTopicAttributes SetTopicAttributes DeleteTopic')
+
+/** The actions that each kind of policy is asked about. */
+export const evaluatedActions = {
+  bucket: knownActions,
+  identity: [...knownActions, ...iamActions, ...snsActions, 'sts:AssumeRole', 'sts:GetSessionToken'],
+  trust: ['sts:AssumeRole', 'sts:AssumeRoleWithWebIdentity'],
+} as const

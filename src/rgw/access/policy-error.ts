@@ -2,3 +2,9 @@
 export class PolicyError extends Error {
   override readonly name = 'PolicyError'
 }
+
+/** A statement cannot be evaluated for one request. A Deny then applies, and an Allow does not. */
+export class EvaluationError extends Error {}
+
+/** A part of a policy, shortened for an error message. */
+export const quote = (text: string): string => `'${text.length > 120 ? `${text.slice(0, 120)}...` : text}'`

@@ -2,23 +2,17 @@
 import { type AddressRange, parseRange } from './address.ts'
 import type { Condition } from './conditions.ts'
 import type { Policy, Statement } from './policy.ts'
+import { isFixed } from './principals.ts'
 
 /** Keys that, held to fixed values, name those who come in. */
 const naming = new Set([
   'aws:sourceip',
   'aws:sourcearn',
-  'aws:sourcevpc',
-  'aws:sourcevpce',
-  'aws:sourceowner',
   'aws:sourceaccount',
   'aws:userid',
   'aws:username',
   'aws:principalarn',
   'aws:principalaccount',
-  'aws:principalorgid',
-  'aws:principalorgpaths',
-  's3:dataaccesspointarn',
-  's3:dataaccesspointaccount',
 ])
 const fixing = /^(ForAnyValue:)?(StringEquals|StringEqualsIgnoreCase|StringLike|ArnEquals|ArnLike|IpAddress)$/i
 
@@ -28,13 +22,13 @@ const isNarrow = ({ bits, prefix }: AddressRange): boolean => prefix >= (bits ==
 function names({ operator, key, values }: Condition): boolean {
   if (!naming.has(key) || !fixing.test(operator) || values.length === 0) return false
   return values.every((value) => {
-    if (key !== 'aws:sourceip') return !/[*?]|\$\{/.test(value)
+    if (key !== 'aws:sourceip') return !/[*?]|\$\{/.test(value) && value.toLowerCase() !== 'anonymous'
     const range = parseRange(value)
     return range !== undefined && isNarrow(range)
   })
 }
 
-const isPublicStatement = ({ effect, principals, conditions }: Statement): boolean =>
-  effect === 'Allow' && principals !== undefined && (principals.anybody || principals.not) && !conditions.some(names)
+const isPublicStatement = ({ effect, principals, conditions, unsupported }: Statement): boolean =>
+  effect === 'Allow' && unsupported === undefined && principals !== undefined && !isFixed(principals) && !conditions.some(names)
 
 export const isPublicPolicy = ({ statements }: Policy): boolean => statements.some(isPublicStatement)

@@ -3,11 +3,13 @@
 import { parseJsonFile, SepiolaError, textOf } from '../../base/mod.ts'
 import { type Grant, ofOwner, type Permission } from '../access/acl.ts'
 import { decide, type ObjectAccess } from '../access/decide.ts'
+import { globalKey, type RequestContext, tagValues } from '../access/global-keys.ts'
 import { isKnownAction, knownActions } from '../access/known-actions.ts'
+import { parsePolicy } from '../access/parse-policy.ts'
 import { type Keys, Pattern } from '../access/pattern.ts'
-import { mismatch, type Policy, parsePolicy, type Question } from '../access/policy.ts'
+import { mismatch, type Policy, type Question } from '../access/policy.ts'
 import { PolicyError } from '../access/policy-error.ts'
-import { arnOf, principalKey, type Requester } from '../access/principals.ts'
+import { arnOf, type Requester } from '../access/principals.ts'
 import type { Head } from '../bucket/layout.ts'
 import { accessOf, grantsOf } from '../bucket-access.ts'
 import type { Store } from '../store.ts'
@@ -78,7 +80,7 @@ export interface AccessTest {
   readonly document: Uint8Array | undefined
 }
 
-function keysOf(given: readonly string[], question: Pick<Question, 'who'>, head: Head | undefined, nowMs: number): Keys {
+function keysOf(given: readonly string[], context: RequestContext, head: Head | undefined): Keys {
   const values = new Map<string, string[]>()
   for (const one of given) {
     const at = one.indexOf('=')
@@ -89,14 +91,8 @@ function keysOf(given: readonly string[], question: Pick<Question, 'who'>, head:
   return (name) => {
     const found = values.get(name)
     if (found) return found
-    const tag = name.startsWith('s3:existingobjecttag/') ? name.slice('s3:existingobjecttag/'.length) : undefined
-    const value =
-      tag === undefined
-        ? name === 'aws:currenttime'
-          ? new Date(nowMs).toISOString()
-          : principalKey(question.who, name)
-        : head?.metadata?.tags?.find((one) => one.name?.toLowerCase() === tag)?.value
-    return value === undefined || value === null ? undefined : [value]
+    if (name.startsWith('s3:existingobjecttag/')) return tagValues(head?.metadata?.tags, name)
+    return globalKey(context, name === 's3:resourceaccount' ? 'aws:resourceaccount' : name)
   }
 }
 
@@ -114,7 +110,7 @@ function readPolicy(document: Uint8Array, bucket: string): Policy {
 async function requesterFor(store: Store, { uid, role: name }: AccessTest): Promise<Requester> {
   if (name === undefined) return requesterOf(uid === undefined ? anonymous : await store.users.info(uid))
   const role = await store.roles.info(name)
-  return { uid: uid ?? '', admin: false, role: { name, id: role.id, session: 'test' }, policies: store.roles.policiesOf(role) }
+  return store.roles.requesterOf(role, uid ?? '', 'test')
 }
 
 /** What the gateway would decide, and why. @throws SepiolaError ENOENT (bucket or user), EINVAL. */
@@ -130,7 +126,7 @@ export function testAccess(store: Store, test: AccessTest): Promise<object> {
       who,
       action: knownActions.find((name) => name.toLowerCase() === action.toLowerCase()) ?? action,
       resource: `arn:aws:s3:::${bucket.name}${test.key === undefined ? '' : `/${test.key}`}`,
-      keys: keysOf(test.conditions, { who }, head, store.context.env.clock.now()),
+      keys: keysOf(test.conditions, { who, nowMs: store.context.env.clock.now(), resourceOwner: bucket.owner }, head),
     }
     const access = accessOf(bucket)
     const document = test.document && readPolicy(test.document, bucket.name)
@@ -150,6 +146,7 @@ export function testAccess(store: Store, test: AccessTest): Promise<object> {
           effect: one.effect,
           applies: why === undefined,
           ...(why ? { because: why } : {}),
+          ...(one.unsupported ? { unsupported: one.unsupported } : {}),
         }
       }),
     }

@@ -116,6 +116,7 @@ const isGone = (error: unknown): boolean => error instanceof S3Error && (error.c
 /** Gives a user another id, with its keys, buckets and objects; requests may be refused meanwhile. @throws SepiolaError ENOENT, EEXIST, EINVAL. */
 export function renameUser(store: Store, uid: string, newUid: string, work: Work): Promise<User> {
   return store.users.rename(uid, newUid, async () => {
+    await store.events.topics.rename(await store.users.info(uid), newUid)
     // Also what the new id has: an earlier attempt may have come no further than the bucket itself.
     const owned = [...(await store.buckets.list(uid)), ...(await store.buckets.list(newUid))]
     for (const name of new Set(owned.map((bucket) => bucket.name))) await chownBucket(store, name, newUid, '', work)

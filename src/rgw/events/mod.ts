@@ -5,14 +5,17 @@
 import { SepiolaError } from '../../base/mod.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import type { Bucket } from '../bucket/layout.ts'
+import type { UserStore } from '../users.ts'
 import { isFor, notificationsOf } from './configuration.ts'
 import { type Delivery, EventQueue, type QueuedEvent } from './queue.ts'
+import { recipientsOf } from './recipients.ts'
 import { type Cause, eventRecord, type KeyChange, type S3Event, testEvent } from './record.ts'
-import { queueName, type Topic, Topics, topicOfArn } from './topics.ts'
+import { queueName, reaches, recipientOf, type Topic, Topics, topicOfArn } from './topics.ts'
 
 /** No topic can have this name. */
 const LISTENER = '.listener'
 const LOOK_EVERY_MS = 10_000
+const ATTRIBUTES_MAX = 32_768
 
 /** Takes an event, or rejects. */
 export type Push = (endpoint: string, body: string, options: { readonly verifyTls: boolean; readonly signal: AbortSignal }) => Promise<void>
@@ -25,12 +28,14 @@ export class Events {
   readonly topics: Topics
   readonly #context: StoreContext
   readonly #push: Push
+  readonly #users: Pick<UserStore, 'byUid'>
   readonly #queues = new Map<string, EventQueue>()
   #listener: S3EventListener | undefined
   #timer: { cancel(): void } | undefined
   #lastMicros = 0
 
-  constructor(context: StoreContext, push: Push) {
+  constructor(context: StoreContext, push: Push, users: Pick<UserStore, 'byUid'>) {
+    this.#users = users
     this.#context = context
     this.#push = push
     this.topics = new Topics(context)
@@ -62,19 +67,28 @@ export class Events {
   /** Durable once resolved, for all who want it. @param name ObjectCreated:Put and the like. */
   async announce(cause: Cause, bucket: Bucket, name: string, change: KeyChange): Promise<void> {
     const at = { nowMs: this.#context.env.clock.now(), sequencer: this.#nextSequencer() }
-    const add = (topic: string, configurationId: string): Promise<void> => {
+    const add = (topic: string, configurationId: string, recipient?: string): Promise<void> => {
       const record = eventRecord(cause, bucket, name, change, { ...at, configurationId })
       const event = { group: `${bucket.id}/${change.key}`, queuedMs: at.nowMs, sequencer: at.sequencer, body: JSON.stringify(record) }
-      return this.#queueOf(topic).add(event)
+      return this.#queueOf(topic).add({ ...event, recipient })
     }
     const wanted = notificationsOf(bucket).filter((one) => isFor(one, name, change.key))
     await Promise.all([
       ...(this.#listener ? [add(LISTENER, '')] : []),
       ...wanted.map(async ({ id, topicArn }) => {
         const topic = await this.topics.find(topicOfArn(topicArn) ?? '')
-        if (topic?.attributes.get('push-endpoint')) await add(topic.name, id)
+        if (!topic?.attributes.get('push-endpoint')) return
+        if (await this.#mayReceive(topic, bucket)) await add(topic.name, id, recipientOf(topic))
+        else this.#context.log.warn({ bucket: bucket.name, topic: topic.name }, 'event dropped: the topic belongs to another user')
       }),
     ])
+  }
+
+  /** Earlier releases did not record the topics' owners. Their configurations reach topics of the bucket's owner and of admins. */
+  async #mayReceive(topic: Topic, bucket: Bucket): Promise<boolean> {
+    const recipients = recipientsOf(bucket)
+    if (recipients) return reaches(topic, recipients.get(topic.name) ?? '')
+    return topic.owner === bucket.owner || (await this.#users.byUid(topic.owner))?.admin === true
   }
 
   /** What S3 sends to those who are going to have notifications. */
@@ -83,7 +97,15 @@ export class Events {
     const body = JSON.stringify(testEvent(bucket.name, cause.id, queuedMs))
     const reachable = topics.filter(({ attributes }) => attributes.get('push-endpoint'))
     await Promise.all(
-      reachable.map(({ name }) => this.#queueOf(name).add({ group: bucket.id, queuedMs, sequencer: this.#nextSequencer(), body })),
+      reachable.map((topic) =>
+        this.#queueOf(topic.name).add({
+          group: bucket.id,
+          queuedMs,
+          sequencer: this.#nextSequencer(),
+          body,
+          recipient: recipientOf(topic),
+        }),
+      ),
     )
   }
 
@@ -113,7 +135,14 @@ export class Events {
     const verifyTls = attributes.get('verify-ssl') !== 'false'
     const retries = Number(attributes.get('max_retries'))
     return {
-      send: (event, signal) => this.#push(endpoint, messageOf(event, attributes.get('OpaqueData')), { verifyTls, signal }),
+      send: async (event, signal) => {
+        const { recipient } = event
+        if (!recipient || reaches(topic, recipient))
+          return this.#push(endpoint, messageOf(event, attributes.get('OpaqueData')), { verifyTls, signal })
+        // Either the event was for an earlier owner of the name, and is dropped, or this gateway remembers an earlier owner.
+        const current = await this.topics.read(name)
+        if (current && reaches(current, recipient)) throw new Error(`the topic '${name}' has a new owner`)
+      },
       maxAgeMs: seconds(attributes.get('time_to_live')),
       maxRetries: retries > 0 ? retries : undefined,
       retryMs: seconds(attributes.get('retry_sleep_duration')),
@@ -130,6 +159,8 @@ function messageOf({ body }: QueuedEvent, opaqueData: string | undefined): strin
 /** What a topic's owner may ask for. @throws SepiolaError EINVAL. */
 export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
   const wrong = (name: string, why: string): SepiolaError => new SepiolaError('EINVAL', `Invalid parameter: ${name}: ${why}`)
+  const size = [...attributes].reduce((sum, [name, value]) => sum + name.length + value.length, 0)
+  if (size > ATTRIBUTES_MAX) throw wrong('Attributes', `a topic's attributes have at most ${ATTRIBUTES_MAX} characters in total`)
   for (const [name, value] of attributes) {
     switch (name) {
       case 'push-endpoint':
@@ -145,7 +176,7 @@ export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
         break
       case 'cloudevents':
       case 'use-ssl':
-        if (value !== 'false') throw wrong(name, 'not to be had')
+        if (value !== 'false') throw wrong(name, 'not supported')
         break
       case 'time_to_live':
       case 'max_retries':
@@ -153,7 +184,7 @@ export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
         if (value !== 'None' && !/^\d{1,9}$/.test(value)) throw wrong(name, 'a whole number is wanted')
         break
       default:
-        if (value !== '') throw wrong(name, 'not to be had')
+        if (value !== '') throw wrong(name, 'not supported')
     }
   }
 }

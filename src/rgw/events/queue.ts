@@ -24,6 +24,8 @@ export interface QueuedEvent {
   readonly queuedMs: number
   /** JSON. */
   readonly body: string
+  /** Who owned the topic when the event was queued (topics.ts). Empty or undefined: not recorded. */
+  readonly recipient?: string | undefined
 }
 
 /** How a topic wants its events. */

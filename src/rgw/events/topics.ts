@@ -5,10 +5,13 @@ import { BriefCache } from '../bucket/cache.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
+import { type User, uniqueIdOf } from '../users.ts'
 
 export interface Topic {
   readonly name: string
   readonly owner: string
+  /** The owner's unique id. Undefined in topics of earlier releases, whose owner is known by name alone. */
+  readonly ownerId?: string | undefined
   readonly createdMs: number
   /** As their owner gave them: push-endpoint, OpaqueData ... */
   readonly attributes: ReadonlyMap<string, string>
@@ -16,11 +19,23 @@ export interface Topic {
 
 const TOPICS = 'topics'
 const decode = (bytes: Uint8Array): Topic => {
-  const { name, owner, createdMs, attributes } = decodeRecord(pb.RgwTopic, bytes, 'a topic')
-  return { name, owner, createdMs, attributes: new Map((attributes ?? []).map((one) => [one.name ?? '', one.value ?? ''])) }
+  const { name, owner, ownerId, createdMs, attributes } = decodeRecord(pb.RgwTopic, bytes, 'a topic')
+  return {
+    name,
+    owner,
+    ownerId: ownerId || undefined,
+    createdMs,
+    attributes: new Map((attributes ?? []).map((one) => [one.name ?? '', one.value ?? ''])),
+  }
 }
 const encode = ({ attributes, ...topic }: Topic): Uint8Array =>
   encodeRecord(pb.RgwTopic, { ...topic, attributes: [...attributes].map(([name, value]) => ({ name, value })) })
+
+/** Whom a topic's events reach: its owner's unique id, or else the owner's name. The two forms never collide. */
+export const recipientOf = ({ owner, ownerId }: Topic): string => ownerId ?? owner
+export const reaches = ({ owner, ownerId }: Topic, recipient: string): boolean => recipient === ownerId || recipient === owner
+export const isOwnedBy = ({ owner, ownerId }: Topic, user: User): boolean =>
+  ownerId === undefined ? owner === user.uid : ownerId === uniqueIdOf(user)
 
 export const queueName = (topic: string): string => `queue.${topic}`
 
@@ -40,14 +55,22 @@ export class Topics {
   /** Remembered for a few seconds. */
   find(name: string): Promise<Topic | undefined> {
     return this.#cache.get(name, async () => {
-      try {
-        const bytes = (await this.#context.pools.events.omapGetByKeys(TOPICS, [name])).get(name)
-        return bytes && decode(bytes)
-      } catch (error) {
-        if (isCode(error, 'ENOENT')) return undefined
-        throw error
-      }
+      const bytes = await this.#record(name)
+      return bytes && decode(bytes)
     })
+  }
+  /** As it is stored now. */
+  read(name: string): Promise<Topic | undefined> {
+    this.#cache.delete(name)
+    return this.find(name)
+  }
+  async #record(name: string): Promise<Uint8Array | undefined> {
+    try {
+      return (await this.#context.pools.events.omapGetByKeys(TOPICS, [name])).get(name)
+    } catch (error) {
+      if (isCode(error, 'ENOENT')) return undefined
+      throw error
+    }
   }
 
   async all(): Promise<Topic[]> {
@@ -61,16 +84,44 @@ export class Topics {
   }
 
   /** Makes a topic, or gives one that is there other attributes. @throws SepiolaError EPERM for somebody else's. */
-  async put(name: string, owner: string, attributes: ReadonlyMap<string, string>): Promise<void> {
-    this.#cache.delete(name)
-    const before = await this.find(name)
-    if (before && before.owner !== owner) throw new SepiolaError('EPERM', `the topic '${name}' is somebody else's`)
+  put(name: string, owner: string, attributes: ReadonlyMap<string, string>, ownerId?: string): Promise<void> {
+    return this.#change(name, (before) => {
+      const isOwn = !before || (before.ownerId && ownerId ? before.ownerId === ownerId : before.owner === owner)
+      if (!isOwn) throw new SepiolaError('EPERM', `the topic '${name}' is somebody else's`)
+      return { name, owner, ownerId: ownerId ?? before?.ownerId, createdMs: before?.createdMs ?? this.#context.env.clock.now(), attributes }
+    })
+  }
+  /** Keeps a user's topics with the user when it is renamed. */
+  async rename(user: User, newUid: string): Promise<void> {
+    for (const { name } of (await this.all()).filter((topic) => isOwnedBy(topic, user)))
+      await this.#change(name, (topic) =>
+        topic && isOwnedBy(topic, user) ? { ...topic, owner: newUid, ownerId: uniqueIdOf(user) } : undefined,
+      )
+  }
+  /** Writes a record only if it has not changed since it was read, so that two users cannot both create a topic. */
+  async #change(name: string, change: (before: Topic | undefined) => Topic | undefined): Promise<void> {
     const { events } = this.#context.pools
-    // In this order: whoever finds the topic finds its queue.
-    await events.operate(queueName(name), (op) => op.create())
-    const record = encode({ name, owner, createdMs: before?.createdMs ?? this.#context.env.clock.now(), attributes })
-    await events.operate(TOPICS, (op) => op.create().omapSet([[name, record]]))
-    this.#cache.delete(name)
+    for (let attempt = 0; attempt < 10; attempt++) {
+      const before = await this.#record(name)
+      const topic = change(before && decode(before))
+      if (!topic) return
+      // In this order: whoever finds the topic finds its queue.
+      await events.operate(queueName(name), (op) => op.create())
+      try {
+        await events.operate(TOPICS, (op) =>
+          op
+            .create()
+            .omapCmp(name, 'eq', before ?? new Uint8Array(0))
+            .omapSet([[name, encode(topic)]]),
+        )
+        return
+      } catch (error) {
+        if (!isCode(error, 'ECANCELED')) throw error
+      } finally {
+        this.#cache.delete(name)
+      }
+    }
+    throw new SepiolaError('EAGAIN', `the topic '${name}' is being changed by others`)
   }
 
   /** With what has not been delivered yet. */

@@ -6,6 +6,7 @@
 // Bytes that come before their turn are held, and the socket is not read while too many wait.
 import type { OnReadOpts, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
+import type { TLSSocket } from 'node:tls'
 import { allocateBytes } from '../../base/mod.ts'
 import type { Env, TimerHandle, Timers } from '../../env/mod.ts'
 import { S3Error } from '../errors.ts'
@@ -85,7 +86,9 @@ export class HttpConnection implements RequestSink, BodySource {
       },
     })
     this.#socket = socket
-    this.peer = { address: socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, ''), secure: 'encrypted' in socket }
+    const secure = 'encrypted' in socket
+    const tlsVersion = secure ? (socket as TLSSocket).getProtocol()?.slice('TLSv'.length) : undefined
+    this.peer = { address: socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, ''), secure, tlsVersion }
     socket.on('data', (bytes: Buffer) => this.#onBytes(bytes, bytes.byteLength))
     socket.on('error', () => {})
     // Who sends no more is taken to be gone, as by other servers.

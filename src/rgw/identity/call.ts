@@ -3,34 +3,54 @@
 import { joinChunks, SepiolaError } from '../../base/mod.ts'
 import type { Requester } from '../access/principals.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
-import type { ParsedRequest, RawBody } from '../request.ts'
+import type { ParsedRequest, Peer, RawBody } from '../request.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { sha256Hex } from '../sigv4/canonical.ts'
 import type { Store } from '../store.ts'
 import type { Named, User } from '../users.ts'
 import { type XmlNode, xmlDocument } from '../xml.ts'
+import type { Input } from './input.ts'
+import type { FetchJson } from './provider-keys.ts'
+import { ServiceError } from './service-error.ts'
 
-export interface ServiceCall {
+/** A call as it arrives, with its verified sender. */
+export interface ServiceRequest {
   readonly id: string
-  readonly params: ReadonlyMap<string, string>
+  /** From the form and from the query string. */
+  readonly params: readonly (readonly [name: string, value: string])[]
   readonly user: User
   readonly requester: Requester
+  readonly peer: Peer
+  readonly headers: ReadonlyMap<string, string>
+  readonly region: string
   readonly store: Store
-  /** Reads a document of a provider of web identities. */
-  readonly fetchJson: (url: string) => Promise<unknown>
+  readonly fetchJson: FetchJson
 }
-/** @returns what stands in the result; undefined: nothing. */
-export type ServiceAction = (call: ServiceCall) => Promise<XmlNode | undefined>
+export interface ServiceCall extends Omit<ServiceRequest, 'params'> {
+  readonly input: Input
+}
 
-export class ServiceError extends Error {
-  readonly code: string
-  readonly status: number
-  constructor(code: string, message: string, status = 400) {
-    super(message)
-    this.code = code
-    this.status = status
-  }
+/** What a call acts on, as policies see it. */
+export interface Target {
+  readonly arn: string
+  /** Another name under which a Deny applies too. */
+  readonly alias?: string | undefined
+  readonly tags?: readonly Named[] | undefined
+  /** The owner of a topic. */
+  readonly owner?: string | undefined
 }
+/** An action that a call needs on a target. */
+export type Permission = readonly [action: string, target: Target]
+
+export interface ServiceOperation {
+  /** The parameters that it honours. Every other parameter is refused. */
+  readonly takes: readonly string[]
+  /** All must be granted before it runs. @param action the operation's own, such as iam:GetUser. */
+  needs(call: ServiceCall, action: string): Promise<readonly Permission[]>
+  /** @returns what stands in the result; undefined: nothing. */
+  run(call: ServiceCall): Promise<XmlNode | undefined>
+}
+export type ServiceOperations = Readonly<Record<string, ServiceOperation>>
 
 /** S3 has no POST on the service itself. */
 export const isServiceCall = ({ method, bucket, headers }: ParsedRequest): boolean =>
@@ -50,28 +70,13 @@ export async function readParams(body: RawBody): Promise<{ readonly text: string
   return { text: new TextDecoder().decode(bytes), hash: sha256Hex(bytes) }
 }
 
-/** @throws ServiceError. */
-export function need({ params }: ServiceCall, name: string): string {
-  const value = params.get(name)
-  if (!value) throw new ServiceError('ValidationError', `The request must contain the parameter ${name}.`)
-  return value
-}
-/** NAME.member.1, NAME.member.2 ... */
-export function members({ params }: ServiceCall, name: string, field = ''): string[] {
-  const found: string[] = []
-  for (let n = 1; ; n++) {
-    const value = params.get(`${name}.member.${n}${field === '' ? '' : `.${field}`}`)
-    if (value === undefined) return found
-    found.push(value)
-  }
-}
-export function tagsOf(call: ServiceCall): Named[] {
-  const values = members(call, 'Tags', 'Value')
-  return members(call, 'Tags', 'Key').map((name, n) => ({ name, value: values[n] ?? '' }))
-}
+/** All parameters of a call. Those of a presigned URL belong to its signature. */
+export const paramsOf = ({ query }: ParsedRequest, form: string): ServiceRequest['params'] => [
+  ...query.filter(([name]) => !name.toLowerCase().startsWith('x-amz-')),
+  ...new URLSearchParams(form),
+]
+
 export const listOf = (items: readonly (XmlNode | string)[]): XmlNode => ({ member: items })
-/** These services answer whole lists. */
-export const whole = { IsTruncated: false }
 
 export const answerOf = (action: string, namespace: string, id: string, result: XmlNode | undefined): S3Response => ({
   status: 200,
@@ -103,7 +108,7 @@ function known(error: unknown): { readonly code: string; readonly status: number
 /** @throws whatever is a fault of the gateway, for its log. */
 export function errorOf(error: unknown, namespace: string, id: string): S3Response {
   const { code, status, message } = known(error)
-  if (status >= 500) throw error instanceof S3Error ? error : s3ErrorOf(error)
+  if (status >= 500 && !(error instanceof ServiceError)) throw error instanceof S3Error ? error : s3ErrorOf(error)
   const body = xmlDocument('ErrorResponse', { Error: { Type: 'Sender', Code: code, Message: message }, RequestId: id }, namespace)
   return { status, headers: { 'content-type': 'text/xml' }, body }
 }

@@ -1,11 +1,13 @@
 // Whose an access key is: a user's, one of its subusers', or a session's.
+import { claimKeys } from '../access/condition-keys.ts'
 import { subuserBound } from '../access/identity.ts'
-import { parsePolicy } from '../access/policy.ts'
-import type { Requester } from '../access/principals.ts'
+import { parseStoredPolicy } from '../access/parse-policy.ts'
+import { PROVIDER_ARN, type Requester, type TokenFacts } from '../access/principals.ts'
 import { S3Error } from '../errors.ts'
 import type { SignedHead } from '../sigv4/canonical.ts'
 import type { Store } from '../store.ts'
-import { anonymous, requesterOf, type User } from '../users.ts'
+import { anonymous, requesterOf, type User, uniqueIdOf } from '../users.ts'
+import type { IssuedSession } from './sessions.ts'
 
 export interface Holder {
   readonly user: User
@@ -48,23 +50,22 @@ export function subuserRequester(user: User, subuser: string): Requester {
   return { ...requesterOf(user), subuser, sessionPolicies: [subuserBound(permission)] }
 }
 
-async function ofSession({ users, roles, sessions }: Store, accessKey: string, token: string): Promise<Holder> {
-  const { session, secretKey } = await sessions.open(token, accessKey)
-  const { uid, role: roleName, name = '' } = session
+function factsOf({ issuedMs, provider, claims = {} }: IssuedSession): TokenFacts {
+  return provider === undefined ? { issuedMs } : { issuedMs, provider: `${PROVIDER_ARN}${provider}`, claims: claimKeys(provider, claims) }
+}
+
+async function ofSession({ users, roles, sessions }: Store, accessKey: string, text: string): Promise<Holder> {
+  const { session, secretKey: secret } = await sessions.open(text, accessKey)
+  const { uid, userId, subuser, role: roleName, roleId, name = '' } = session
   const user = uid.startsWith(WEB_IDENTITY)
     ? { ...anonymous, uid, displayName: uid.slice(WEB_IDENTITY.length), maxBuckets: 1000 }
     : await users.byUid(uid)
-  if (!user) throw unknown(accessKey)
-  if (roleName === undefined) return { user, secret: secretKey, requester: requesterOf(user) }
+  if (!user || (userId !== undefined && userId !== uniqueIdOf(user))) throw unknown(accessKey)
+  const token = factsOf(session)
+  if (roleName === undefined)
+    return { user, secret, requester: { ...(subuser === undefined ? requesterOf(user) : subuserRequester(user, subuser)), token } }
   const role = await roles.brief(roleName)
-  if (!role) throw new S3Error('AccessDenied', 'The role of this session is gone.')
-  const sessionPolicies = session.policies?.map((text) => parsePolicy(text, { kind: 'identity' }, 'the policy of the session'))
-  const requester = {
-    uid,
-    admin: false,
-    role: { name: role.name, id: role.id, session: name },
-    policies: roles.policiesOf(role),
-    sessionPolicies,
-  }
-  return { user, secret: secretKey, requester }
+  if (!role || (roleId !== undefined && roleId !== role.id)) throw new S3Error('AccessDenied', 'The role of this session was deleted.')
+  const sessionPolicies = session.policies?.map((policy) => parseStoredPolicy(policy, 'identity', 'the policy of the session'))
+  return { user, secret, requester: { ...roles.requesterOf(role, uid, name), token, sessionPolicies } }
 }

@@ -1,44 +1,60 @@
 // Providers of web identities (OpenID Connect): an administrator names them, and roles trust those whom they vouch for.
 import { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import { SepiolaError, trimTrailing } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import { PROVIDER_ARN } from '../access/principals.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
 import type { Pools } from '../rados.ts'
+import { type Named, namedOf } from '../users.ts'
+import { ProviderKeys } from './provider-keys.ts'
 
 export interface Provider {
   /** As it was named, with its scheme. */
   readonly url: string
   /** Audiences that its tokens may be for; none: any. */
   readonly clientIds: readonly string[]
+  /** SHA-1 digests of certificates that are trusted for it, beside the system's authorities. */
   readonly thumbprints: readonly string[]
   readonly createdMs: number
+  readonly tags?: readonly Named[] | undefined
 }
 
-const ARN = 'arn:aws:iam:::oidc-provider/'
+const URL_MAX = 255
+const CLIENT_IDS_MAX = 100
+const THUMBPRINTS_MAX = 5
+
 /** How policies name it: without a scheme. */
-export const providerName = (url: string): string => url.replace(/^https?:\/\//, '').replace(/\/+$/, '')
-export const providerArn = ({ url }: Pick<Provider, 'url'>): string => `${ARN}${providerName(url)}`
+export const providerName = (url: string): string => trimTrailing(url.replace(/^https?:\/\//, ''), '/')
+export const providerArn = ({ url }: Pick<Provider, 'url'>): string => `${PROVIDER_ARN}${providerName(url)}`
+/** The name in a URL, with or without a scheme, or in an ARN with any account. */
+export const providerNameIn = (text: string): string => providerName(text.replace(/^arn:[^:]*:iam::[^:]*:oidc-provider\//, ''))
 
 export class Providers {
+  readonly keys: ProviderKeys
   readonly #env: Pick<Env, 'clock'>
   readonly #pool: Pools['providers']
 
   constructor(env: Pick<Env, 'clock'>, pools: Pick<Pools, 'providers'>) {
     this.#env = env
     this.#pool = pools.providers
+    this.keys = new ProviderKeys(env.clock)
   }
 
   /** @throws SepiolaError EINVAL, EEXIST. */
   async create(given: Pick<Provider, 'url'> & Partial<Provider>): Promise<Provider> {
-    const url = given.url.replace(/\/+$/, '')
-    if (!/^https?:\/\/[^\s?#@]+$/.test(url) || !URL.canParse(url))
+    const url = trimTrailing(given.url, '/')
+    if (url.length > URL_MAX || !/^https?:\/\/[^\s?#@]+$/.test(url) || !URL.canParse(url))
       throw new SepiolaError('EINVAL', `'${given.url}' is no address of a provider`)
-    const provider = { url, clientIds: given.clientIds ?? [], thumbprints: given.thumbprints ?? [], createdMs: this.#env.clock.now() }
+    const { clientIds = [], thumbprints = [], tags = [] } = given
+    if (clientIds.length > CLIENT_IDS_MAX) throw new SepiolaError('EINVAL', `a provider has at most ${CLIENT_IDS_MAX} client ids`)
+    if (thumbprints.length > THUMBPRINTS_MAX) throw new SepiolaError('EINVAL', `a provider has at most ${THUMBPRINTS_MAX} thumbprints`)
+    const provider = { url, clientIds, thumbprints, tags, createdMs: this.#env.clock.now() }
     const record = encodeRecord(pb.RgwOidcProvider, {
       ...provider,
       clientIds: [...provider.clientIds],
       thumbprints: [...provider.thumbprints],
+      tags: [...tags],
     })
     try {
       await this.#pool.operate(providerName(url), (op) => op.create({ exclusive: true }).writeFull(record))
@@ -51,11 +67,11 @@ export class Providers {
   /** By its URL, with or without a scheme, or its ARN. */
   async find(name: string): Promise<Provider | undefined> {
     try {
-      const key = providerName(name.replace(/^arn:[^:]*:iam::[^:]*:oidc-provider\//, ''))
-      const { url, clientIds, thumbprints, createdMs } = decodeRecord(pb.RgwOidcProvider, await this.#pool.read(key), 'a provider')
-      return { url, clientIds, thumbprints, createdMs }
+      const record = await this.#pool.read(providerNameIn(name))
+      const { url, clientIds, thumbprints, createdMs, tags } = decodeRecord(pb.RgwOidcProvider, record, 'a provider')
+      return { url, clientIds, thumbprints, createdMs, tags: namedOf(tags) }
     } catch (error) {
-      if (isCode(error, 'ENOENT', 'EINVAL')) return undefined
+      if (isCode(error, 'ENOENT', 'EINVAL', 'ENAMETOOLONG')) return undefined
       throw error
     }
   }

@@ -3,9 +3,10 @@ import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { identityPolicies } from '../access/identity.ts'
-import { type Policy, type PolicyKind, parsePolicy } from '../access/policy.ts'
+import { type PolicyKind, parsePolicy, parseStoredPolicy } from '../access/parse-policy.ts'
+import type { Policy } from '../access/policy.ts'
 import { PolicyError } from '../access/policy-error.ts'
-import { roleArn } from '../access/principals.ts'
+import { type Requester, roleArn } from '../access/principals.ts'
 import { BriefCache } from '../bucket/cache.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
@@ -28,6 +29,10 @@ export interface Role {
 export const SESSION_MIN_S = 900
 export const SESSION_MAX_S = 43_200
 const SESSION_S = 3600
+/** Characters other than white space, of a trust policy and of all inline policies of one user or role. AWS allows at most half. */
+export const POLICIES_MAX = 20_480
+
+export const policySize = (text: string): number => text.replace(/\s/g, '').length
 
 const invalid = (message: string): SepiolaError => new SepiolaError('EINVAL', message)
 const encodeRole = (role: Role): Uint8Array =>
@@ -40,6 +45,7 @@ function decodeRole(bytes: Uint8Array): Role {
 
 /** @throws SepiolaError EINVAL for a document that is no such policy. */
 export function checkPolicy(text: string, kind: Extract<PolicyKind, { kind: 'identity' | 'trust' }>['kind']): string {
+  if (policySize(text) > POLICIES_MAX) throw invalid(`the policy is not valid: it has more than ${POLICIES_MAX} characters`)
   try {
     parsePolicy(text, { kind }, '')
     return text
@@ -60,6 +66,7 @@ export class Roles {
   readonly #pool: Pools['roles']
   readonly #cache: BriefCache<Role | undefined>
   readonly #policies = new WeakMap<Role, readonly Policy[]>()
+  readonly #trusts = new WeakMap<Role, Policy>()
 
   constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'roles'>) {
     this.#env = env
@@ -95,7 +102,7 @@ export class Roles {
     return role
   }
 
-  async #find(name: string): Promise<Role | undefined> {
+  async find(name: string): Promise<Role | undefined> {
     try {
       return decodeRole(await this.#pool.read(name))
     } catch (error) {
@@ -105,19 +112,19 @@ export class Roles {
   }
   /** @throws SepiolaError ENOENT. */
   async info(name: string): Promise<Role> {
-    const role = await this.#find(name)
+    const role = await this.find(name)
     if (!role) throw new SepiolaError('ENOENT', `there is no role '${name}'`)
     return role
   }
   /** Remembered for a few seconds. */
   brief(name: string): Promise<Role | undefined> {
-    return this.#cache.get(name, () => this.#find(name))
+    return this.#cache.get(name, () => this.find(name))
   }
   /** By name. */
   async list(pathPrefix = '/'): Promise<Role[]> {
     const names: string[] = []
     for await (const { oid } of this.#pool.list()) names.push(oid)
-    const roles = await Promise.all(names.sort().map((name) => this.#find(name)))
+    const roles = await Promise.all(names.sort().map((name) => this.find(name)))
     return roles.filter((role) => role !== undefined).filter(({ path }) => path.startsWith(pathPrefix))
   }
 
@@ -151,6 +158,17 @@ export class Roles {
     const known = this.#policies.get(role) ?? identityPolicies(role, `role ${role.name}`)
     this.#policies.set(role, known)
     return known
+  }
+  /** Who may assume a role; read once per record. */
+  trustOf(role: Role): Policy {
+    const known = this.#trusts.get(role) ?? parseStoredPolicy(role.trust, 'trust', `the trust policy of role ${role.name}`)
+    this.#trusts.set(role, known)
+    return known
+  }
+  /** A session in a role, opened by `uid`, as decisions on access see it. */
+  requesterOf(role: Role, uid: string, session: string): Requester {
+    const { name, path, id, tags } = role
+    return { uid, admin: false, role: { name, path, id, session }, tags, policies: this.policiesOf(role) }
   }
 }
 

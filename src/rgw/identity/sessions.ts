@@ -13,12 +13,24 @@ const KEY_OBJECT = 'session_key'
 export interface Session {
   /** Whose are the things that it makes. */
   readonly uid: string
+  /** Binds it to that very user (`uniqueIdOf`), and not to a later user of the same name. Web identities have none. */
+  readonly userId?: string | undefined
+  /** Set: a subuser opened it for itself. */
+  readonly subuser?: string | undefined
   /** The role that it acts in, and what the session is called. */
   readonly role?: string | undefined
   readonly name?: string | undefined
+  /** Binds it to that very role. */
+  readonly roleId?: string | undefined
+  /** Of a web identity: the name of its provider, and the claims that policies may ask for. */
+  readonly provider?: string | undefined
+  readonly claims?: Readonly<Record<string, readonly string[]>> | undefined
   /** Policies that each must allow a thing, too. */
   readonly policies?: readonly string[] | undefined
   readonly expiresMs: number
+}
+export interface IssuedSession extends Session {
+  readonly issuedMs: number
 }
 export interface Credentials {
   readonly accessKey: string
@@ -60,17 +72,18 @@ export class Sessions {
 
   async issue(session: Session): Promise<Credentials> {
     const accessKey = `ASIA${Buffer.from(this.#env.random.bytes(8)).toString('hex').toUpperCase()}`
-    const said = Buffer.from(JSON.stringify({ ...session, accessKey })).toString('base64url')
+    const said = Buffer.from(JSON.stringify({ ...session, issuedMs: this.#env.clock.now(), accessKey })).toString('base64url')
     return { accessKey, secretKey: await this.#sign('secret', said), token: `${said}.${await this.#sign('token', said)}` }
   }
 
   /** @throws S3Error InvalidToken, ExpiredToken. */
-  async open(token: string, accessKey: string): Promise<{ readonly session: Session; readonly secretKey: string }> {
+  async open(token: string, accessKey: string): Promise<{ readonly session: IssuedSession; readonly secretKey: string }> {
     const [said = '', signature = ''] = token.split('.')
     if (!equalSignatures(await this.#sign('token', said), signature)) throw new S3Error('InvalidToken')
-    const session = JSON.parse(Buffer.from(said, 'base64url').toString()) as Session & { readonly accessKey: string }
+    const session = JSON.parse(Buffer.from(said, 'base64url').toString()) as IssuedSession & { readonly accessKey: string }
     if (session.accessKey !== accessKey) throw new S3Error('InvalidToken')
-    if (this.#env.clock.now() > session.expiresMs) throw new S3Error('ExpiredToken')
+    // Tokens of earlier releases have no time of issue, and name their user and role only by name. Clients fetch new ones.
+    if (session.issuedMs === undefined || this.#env.clock.now() > session.expiresMs) throw new S3Error('ExpiredToken')
     return { session, secretKey: await this.#sign('secret', said) }
   }
 }

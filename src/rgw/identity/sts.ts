@@ -1,110 +1,128 @@
 // STS: temporary credentials, for oneself or for a role that one may act in.
-import { findStatement, type Policy, parsePolicy, type Question } from '../access/policy.ts'
-import { arnOf, principalKey, type Requester, roleArn, sessionArn } from '../access/principals.ts'
+import { claimKeys, sessionClaims } from '../access/condition-keys.ts'
+import { userIdOf } from '../access/global-keys.ts'
+import { explain, findStatement, type Question } from '../access/policy.ts'
+import { arnOf, type Requester, roleArn, sessionArn } from '../access/principals.ts'
+import { uniqueIdOf } from '../users.ts'
 import type { XmlNode } from '../xml.ts'
-import { need, type ServiceAction, type ServiceCall, ServiceError } from './call.ts'
+import { accessDenied, prohibition, questionOf } from './authorize.ts'
+import type { ServiceCall, ServiceOperations } from './call.ts'
 import { WEB_IDENTITY } from './holder.ts'
+import { identityTarget, ROLE } from './iam-common.ts'
 import { providerArn, providerName } from './providers.ts'
-import { checkPolicy, checkSessionLength, type Role } from './roles.ts'
-import type { Credentials, Session } from './sessions.ts'
+import { checkPolicy, type Role } from './roles.ts'
+import { ServiceError } from './service-error.ts'
+import type { Session } from './sessions.ts'
 import { webIdentityOf } from './web-identity.ts'
 
-const POLICY_MAX = 2048
+/** Characters of a session policy, and of the claims that a session keeps. Both travel in the session token with every request. */
+const PACKED_MAX = 2048
 const SELF_S = 43_200
-const SELF_MAX_S = 129_600
+const ROLE_S = 3600
+/** The longest session that another role's session can open. */
+const CHAINED_MAX_S = 3600
 
-const credentialsNode = ({ accessKey, secretKey, token }: Credentials, { expiresMs }: Session): XmlNode => ({
-  AccessKeyId: accessKey,
-  SecretAccessKey: secretKey,
-  SessionToken: token,
-  Expiration: new Date(expiresMs).toISOString(),
-})
-
-const denied = (who: Requester, action: string, resource: string): ServiceError =>
-  new ServiceError(
-    'AccessDenied',
-    `User: ${arnOf(who) ?? 'anonymous'} is not authorized to perform: ${action} on resource: ${resource}`,
-    403,
-  )
-
-/** A role's trust must name who asks, and nothing of the asker's own may deny it. */
-export function checkTrust(role: Role, question: Question): void {
-  const trust: Policy = parsePolicy(role.trust, { kind: 'trust' }, `the trust of role ${role.name}`)
-  const { who, action, resource } = question
-  if (findStatement([...who.policies, trust], 'Deny', question) || !findStatement([trust], 'Allow', question))
-    throw denied(who, action, resource)
+async function credentialsNode({ store }: ServiceCall, identity: Omit<Session, 'expiresMs'>, seconds: number): Promise<XmlNode> {
+  const expiresMs = store.context.env.clock.now() + seconds * 1000
+  const { accessKey, secretKey, token } = await store.sessions.issue({ ...identity, expiresMs })
+  return { AccessKeyId: accessKey, SecretAccessKey: secretKey, SessionToken: token, Expiration: new Date(expiresMs).toISOString() }
 }
 
-/** The role that a call names, and a session in it. @throws ServiceError, SepiolaError. */
-export async function roleSession(call: ServiceCall, uid: string): Promise<{ role: Role; session: Session; name: string }> {
-  const arn = need(call, 'RoleArn')
-  const name = need(call, 'RoleSessionName')
-  if (!/^[\w+=,.@-]{2,64}$/.test(name))
-    throw new ServiceError('ValidationError', 'RoleSessionName has 2 to 64 letters, digits and + = , . @ _ -')
-  const missing = [...call.params.keys()].find((one) =>
-    /^(PolicyArns|Tags|TransitiveTagKeys|ProvidedContexts)\.|^(SerialNumber|TokenCode)$/.test(one),
-  )
-  if (missing) throw new ServiceError('ValidationError', `${missing.split('.')[0]} is not supported for sessions.`)
-  const found = await call.store.roles.brief(arn.split('/').at(-1) ?? '')
-  // Whether there is such a role is nobody's business who may not act in it.
-  if (!found || roleArn(found.name, found.path) !== arn.replace(/^arn:aws[a-z-]*:iam::[^:]*:/, 'arn:aws:iam:::'))
-    throw denied(call.requester, 'sts:AssumeRole', arn)
-  const seconds = checkSessionLength(Number(call.params.get('DurationSeconds') ?? Math.min(3600, found.maxSessionS)))
-  if (seconds > found.maxSessionS)
+/**
+ * The role that a call names, if its trust policy allows the caller and the caller's own policies do not forbid it. A missing role gets the
+ * same answer as a refusal. @param claims of a web identity, as condition keys. @throws ServiceError AccessDenied.
+ */
+async function trustingRole(call: ServiceCall, action: string, claims?: ReadonlyMap<string, readonly string[]>): Promise<Role> {
+  const arn = call.input.required('RoleArn')
+  const refused = (reason: string): ServiceError => accessDenied(call, action, arn, reason)
+  const name = arn.slice(arn.lastIndexOf('/') + 1)
+  const role = /^[\w+=,.@-]{1,64}$/.test(name) ? await call.store.roles.brief(name) : undefined
+  if (!role || roleArn(role.name, role.path) !== arn.replace(/^arn:aws[a-z-]*:iam::[^:]*:/, 'arn:aws:iam:::'))
+    throw refused('there is no such role')
+  const asked = questionOf(call, [action, identityTarget(ROLE, role.name, role)])
+  const own: Question = { ...asked, keys: (key) => asked.keys(key) ?? claims?.get(key) }
+  const prohibited = prohibition(call, own)
+  if (prohibited !== undefined) throw refused(prohibited)
+  const question = { ...own, hasOwnAllow: findStatement(call.requester.policies, 'Allow', own) !== undefined }
+  const trust = [call.store.roles.trustOf(role)]
+  const denial = findStatement(trust, 'Deny', question)
+  if (denial) throw refused(explain(denial))
+  if (!findStatement(trust, 'Allow', question)) throw refused("the role's trust policy does not allow it")
+  return role
+}
+
+/** @throws ServiceError, SepiolaError. */
+async function openRoleSession(
+  call: ServiceCall,
+  role: Role,
+  origin: Pick<Session, 'uid' | 'userId' | 'provider' | 'claims'>,
+): Promise<XmlNode> {
+  const { input, requester } = call
+  const name = input.required('RoleSessionName')
+  const seconds = input.integer('DurationSeconds') ?? Math.min(ROLE_S, role.maxSessionS)
+  if (seconds > role.maxSessionS)
     throw new ServiceError('ValidationError', 'The requested DurationSeconds exceeds the MaxSessionDuration set for this role.')
-  const policy = call.params.get('Policy')
-  if ((policy?.length ?? 0) > POLICY_MAX)
-    throw new ServiceError('PackedPolicyTooLarge', `A session's policy has at most ${POLICY_MAX} characters.`)
-  const expiresMs = call.store.context.env.clock.now() + seconds * 1000
+  if (requester.role && seconds > CHAINED_MAX_S)
+    throw new ServiceError(
+      'ValidationError',
+      'The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.',
+    )
+  const policy = input.text('Policy')
+  if (policy !== undefined && policy.length > PACKED_MAX)
+    throw new ServiceError('PackedPolicyTooLarge', `A session's policy has at most ${PACKED_MAX} characters.`)
+  const policies = policy === undefined ? undefined : [checkPolicy(policy, 'identity')]
   return {
-    role: found,
-    name,
-    session: { uid, role: found.name, name, expiresMs, ...(policy ? { policies: [checkPolicy(policy, 'identity')] } : {}) },
-  }
-}
-
-export async function roleCredentials({ store }: ServiceCall, role: Role, session: Session): Promise<XmlNode> {
-  const name = session.name ?? ''
-  return {
-    Credentials: credentialsNode(await store.sessions.issue(session), session),
+    Credentials: await credentialsNode(call, { ...origin, role: role.name, roleId: role.id, name, policies }, seconds),
     AssumedRoleUser: { AssumedRoleId: `${role.id}:${name}`, Arn: sessionArn(role.name, name) },
-    PackedPolicySize: session.policies ? Math.ceil(((session.policies[0]?.length ?? 0) * 100) / POLICY_MAX) : undefined,
+    PackedPolicySize: policy === undefined ? undefined : Math.ceil((policy.length * 100) / PACKED_MAX),
   }
 }
 
-export const stsActions: Readonly<Record<string, ServiceAction>> = {
-  async AssumeRoleWithWebIdentity(call) {
-    const { provider, subject, audience, claims } = await webIdentityOf(call)
-    // Two providers may know somebody by one name.
-    const uid = `${WEB_IDENTITY}${providerName(provider.url)}/${subject}`
-    const { role, session } = await roleSession(call, uid)
-    const who: Requester = { uid, admin: false, policies: [], provider: providerArn(provider) }
-    const resource = roleArn(role.name, role.path)
-    checkTrust(role, { who, action: 'sts:AssumeRoleWithWebIdentity', resource, keys: (name) => claims.get(name) })
-    const result = await roleCredentials(call, role, session)
-    return { ...result, SubjectFromWebIdentityToken: subject, Audience: audience, Provider: provider.url }
+/** For calls that need no permission, or that `trustingRole` decides. */
+const nothing = async (): Promise<[]> => []
+
+export const stsOperations: ServiceOperations = {
+  AssumeRole: {
+    takes: ['RoleArn', 'RoleSessionName', 'DurationSeconds', 'Policy', 'ExternalId'],
+    needs: nothing,
+    async run(call) {
+      const role = await trustingRole(call, 'sts:AssumeRole')
+      return openRoleSession(call, role, { uid: call.user.uid, userId: uniqueIdOf(call.user) })
+    },
   },
-  async GetCallerIdentity({ requester, user }) {
-    return { Arn: arnOf(requester) ?? '', UserId: principalKey(requester, 'aws:userid') ?? '', Account: user.uid }
+  AssumeRoleWithWebIdentity: {
+    takes: ['RoleArn', 'RoleSessionName', 'DurationSeconds', 'Policy', 'WebIdentityToken'],
+    needs: nothing,
+    async run(unsigned) {
+      const { provider, subject, audience, claims } = await webIdentityOf(unsigned)
+      const name = providerName(provider.url)
+      // Two providers may know somebody by one name.
+      const uid = `${WEB_IDENTITY}${name}/${subject}`
+      const requester: Requester = { uid, admin: false, policies: [], provider: providerArn(provider) }
+      const call = { ...unsigned, requester }
+      const role = await trustingRole(call, 'sts:AssumeRoleWithWebIdentity', claimKeys(name, claims))
+      const kept = Object.fromEntries(Object.entries(claims).filter(([claim]) => sessionClaims.includes(claim)))
+      if (JSON.stringify(kept).length > PACKED_MAX)
+        throw new ServiceError(
+          'PackedPolicyTooLarge',
+          `The claims ${sessionClaims.join(', ')} have at most ${PACKED_MAX} characters in total.`,
+        )
+      const result = await openRoleSession(call, role, { uid, provider: name, claims: kept })
+      return { ...result, SubjectFromWebIdentityToken: subject, Audience: audience, Provider: provider.url }
+    },
   },
-  async GetSessionToken(call) {
-    const { requester, user, store, params } = call
-    if (requester.role) throw denied(requester, 'sts:GetSessionToken', '*')
-    const seconds = Number(params.get('DurationSeconds') ?? SELF_S)
-    if (!Number.isInteger(seconds) || seconds < 900 || seconds > SELF_MAX_S)
-      throw new ServiceError('ValidationError', `DurationSeconds is 900 to ${SELF_MAX_S}.`)
-    const session = { uid: user.uid, expiresMs: store.context.env.clock.now() + seconds * 1000 }
-    return { Credentials: credentialsNode(await store.sessions.issue(session), session) }
+  GetCallerIdentity: {
+    takes: [],
+    needs: nothing,
+    run: async ({ requester, user }) => ({ Arn: arnOf(requester) ?? '', UserId: userIdOf(requester) ?? '', Account: user.uid }),
   },
-  async AssumeRole(call) {
-    const { requester, user, params } = call
-    const { role, session } = await roleSession(call, user.uid)
-    const keys = (name: string): readonly string[] | undefined => {
-      const value =
-        name === 'sts:externalid' ? params.get('ExternalId') : name === 'sts:rolesessionname' ? session.name : principalKey(requester, name)
-      return value === undefined ? undefined : [value]
-    }
-    checkTrust(role, { who: requester, action: 'sts:AssumeRole', resource: roleArn(role.name, role.path), keys })
-    return roleCredentials(call, role, session)
+  GetSessionToken: {
+    takes: ['DurationSeconds'],
+    needs: async (_call, action) => [[action, { arn: '*' }]],
+    async run(call) {
+      const { user, requester, input } = call
+      const identity = { uid: user.uid, userId: uniqueIdOf(user), subuser: requester.subuser }
+      return { Credentials: await credentialsNode(call, identity, input.integer('DurationSeconds') ?? SELF_S) }
+    },
   },
 }

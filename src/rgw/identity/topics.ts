@@ -1,23 +1,41 @@
 // Topics of bucket notifications, by the calls of SNS that radosgw knows.
 import { SepiolaError } from '../../base/mod.ts'
+import { isCode } from '../errors.ts'
 import { checkAttributes } from '../events/mod.ts'
-import { type Topic, topicArn, topicOfArn } from '../events/topics.ts'
+import { isOwnedBy, type Topic, topicArn, topicOfArn } from '../events/topics.ts'
+import { uniqueIdOf } from '../users.ts'
 import type { XmlNode } from '../xml.ts'
-import { need, type ServiceAction, type ServiceCall, ServiceError } from './call.ts'
+import type { Permission, ServiceCall, ServiceOperation, ServiceOperations } from './call.ts'
+import { ServiceError } from './service-error.ts'
 
-export const SNS = 'https://sns.amazonaws.com/doc/2010-03-31/'
-
-const notFound = (): ServiceError => new ServiceError('NotFound', 'Topic does not exist', 404)
-
-/** One that the call may see and change. @throws ServiceError. */
-async function topicOf(call: ServiceCall): Promise<Topic> {
-  const name = topicOfArn(need(call, 'TopicArn'))
+/** @throws ServiceError. */
+function nameIn({ input }: ServiceCall): string {
+  const name = topicOfArn(input.required('TopicArn'))
   if (name === undefined) throw new ServiceError('InvalidParameter', 'Invalid parameter: TopicArn')
-  const topic = await call.store.events.topics.find(name)
-  if (!topic) throw notFound()
-  if (topic.owner !== call.user.uid && !call.requester.admin)
-    throw new ServiceError('AuthorizationError', `User: ${call.user.uid} is not authorized to use ${topicArn(name)}`, 403)
+  return name
+}
+
+const notAuthorized = ({ user }: ServiceCall, name: string): ServiceError =>
+  new ServiceError('AuthorizationError', `User: ${user.uid} is not authorized to use ${topicArn(name)}, a topic of another user`, 403)
+
+/** The topic that the call names, if it is the caller's or the caller is an admin. @throws ServiceError. */
+async function findTopic(call: ServiceCall): Promise<Topic | undefined> {
+  const topic = await call.store.events.topics.read(nameIn(call))
+  if (topic && !isOwnedBy(topic, call.user) && !call.requester.admin) throw notAuthorized(call, topic.name)
   return topic
+}
+async function topicOf(call: ServiceCall): Promise<Topic> {
+  const topic = await findTopic(call)
+  if (!topic) throw new ServiceError('NotFound', 'Topic does not exist', 404)
+  return topic
+}
+
+async function put(call: ServiceCall, topic: Pick<Topic, 'name' | 'owner' | 'ownerId'>, attributes: Topic['attributes']): Promise<void> {
+  try {
+    await call.store.events.topics.put(topic.name, topic.owner, checked(attributes), topic.ownerId)
+  } catch (error) {
+    throw isCode(error, 'EPERM') ? notAuthorized(call, topic.name) : error
+  }
 }
 
 function checked(attributes: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
@@ -27,16 +45,6 @@ function checked(attributes: ReadonlyMap<string, string>): ReadonlyMap<string, s
     throw error instanceof SepiolaError ? new ServiceError('InvalidParameter', error.message) : error
   }
   return attributes
-}
-
-/** Attributes.entry.N.key and Attributes.entry.N.value, in whatever order. */
-function attributesOf({ params }: ServiceCall): Map<string, string> {
-  const found = new Map<string, string>()
-  for (const [name, key] of params) {
-    const entry = /^Attributes\.entry\.(\d+)\.key$/.exec(name)
-    if (entry) found.set(key, params.get(`Attributes.entry.${entry[1]}.value`) ?? '')
-  }
-  return found
 }
 
 const endpointOf = ({ name, attributes }: Topic): Record<string, string | boolean> => ({
@@ -54,39 +62,76 @@ const shownTopic = (topic: Topic): XmlNode => ({
   OpaqueData: topic.attributes.get('OpaqueData') ?? '',
 })
 
-export const snsActions: Readonly<Record<string, ServiceAction>> = {
-  async CreateTopic(call) {
-    const name = need(call, 'Name')
-    if (!/^[\w-]{1,256}$/.test(name)) throw new ServiceError('InvalidParameter', 'Invalid parameter: Topic Name')
-    const { topics } = call.store.events
-    const before = await topics.find(name)
-    if (before && before.owner !== call.user.uid) throw new ServiceError('AuthorizationError', `The topic ${name} is another user's.`, 403)
-    await topics.put(name, call.user.uid, checked(attributesOf(call)))
-    return { TopicArn: topicArn(name) }
+const needs: ServiceOperation['needs'] = async (call, action) => {
+  const name = nameIn(call)
+  return [[action, { arn: topicArn(name), owner: (await call.store.events.topics.read(name))?.owner }]]
+}
+
+export const snsOperations: ServiceOperations = {
+  CreateTopic: {
+    takes: ['Name', 'Attributes'],
+    /** As with Ceph's gateway, it replaces the attributes of an existing topic. That needs the permission to set them. */
+    async needs({ input, store, user }, action) {
+      const name = input.required('Name')
+      if (!/^[\w-]{1,256}$/.test(name)) throw new ServiceError('InvalidParameter', 'Invalid parameter: Topic Name')
+      const [topic, attributes] = [await store.events.topics.read(name), input.map('Attributes')]
+      const isChange =
+        topic &&
+        isOwnedBy(topic, user) &&
+        (topic.attributes.size !== attributes.size || [...attributes].some(([key, value]) => topic.attributes.get(key) !== value))
+      return (isChange ? [action, 'sns:SetTopicAttributes'] : [action]).map((one): Permission => [one, { arn: topicArn(name) }])
+    },
+    async run(call) {
+      const { input, user } = call
+      const name = input.required('Name')
+      await put(call, { name, owner: user.uid, ownerId: uniqueIdOf(user) }, input.map('Attributes'))
+      return { TopicArn: topicArn(name) }
+    },
   },
-  async ListTopics({ store, user, requester }) {
-    const own = (await store.events.topics.all()).filter(({ owner }) => owner === user.uid || requester.admin)
-    return { Topics: { member: own.map(shownTopic) } }
+  ListTopics: {
+    takes: ['NextToken'],
+    needs: async (_call, action) => [[action, { arn: '*', alias: topicArn('*') }]],
+    async run({ input, store, user, requester }) {
+      if (input.text('NextToken')) throw new ServiceError('InvalidParameter', 'Invalid parameter: NextToken: the first page has all topics')
+      const own = (await store.events.topics.all()).filter((topic) => isOwnedBy(topic, user) || requester.admin)
+      return { Topics: { member: own.map(shownTopic) } }
+    },
   },
-  async GetTopic(call) {
-    return { Topic: shownTopic(await topicOf(call)) }
+  GetTopic: {
+    takes: ['TopicArn'],
+    /** Ceph's older form of GetTopicAttributes, which shows the same. */
+    needs: async (call, action) => [...(await needs(call, action)), ...(await needs(call, 'sns:GetTopicAttributes'))],
+    run: async (call) => ({ Topic: shownTopic(await topicOf(call)) }),
   },
-  async GetTopicAttributes(call) {
-    const topic = await topicOf(call)
-    const { User, Name, TopicArn, OpaqueData } = shownTopic(topic) as Record<string, string>
-    const attributes = { User, Name, EndPoint: JSON.stringify(endpointOf(topic)), TopicArn, OpaqueData }
-    return { Attributes: { entry: Object.entries(attributes).map(([key, value]) => ({ key, value })) } }
+  GetTopicAttributes: {
+    takes: ['TopicArn'],
+    needs,
+    async run(call) {
+      const topic = await topicOf(call)
+      const { User, Name, TopicArn, OpaqueData } = shownTopic(topic) as Record<string, string>
+      const DisplayName = topic.attributes.get('DisplayName') ?? ''
+      const attributes = { User, Name, EndPoint: JSON.stringify(endpointOf(topic)), TopicArn, OpaqueData, DisplayName }
+      return { Attributes: { entry: Object.entries(attributes).map(([key, value]) => ({ key, value })) } }
+    },
   },
-  async SetTopicAttributes(call) {
-    const topic = await topicOf(call)
-    const attributes = new Map([...topic.attributes, [need(call, 'AttributeName'), call.params.get('AttributeValue') ?? '']])
-    await call.store.events.topics.put(topic.name, topic.owner, checked(attributes))
-    return undefined
+  SetTopicAttributes: {
+    takes: ['TopicArn', 'AttributeName', 'AttributeValue'],
+    needs,
+    async run(call) {
+      const { input } = call
+      const topic = await topicOf(call)
+      await put(call, topic, new Map([...topic.attributes, [input.required('AttributeName'), input.text('AttributeValue') ?? '']]))
+      return undefined
+    },
   },
-  async DeleteTopic(call) {
-    const name = topicOfArn(need(call, 'TopicArn'))
-    // Gone already is as good.
-    if (name !== undefined && (await call.store.events.topics.find(name))) await call.store.events.topics.remove((await topicOf(call)).name)
-    return undefined
+  DeleteTopic: {
+    takes: ['TopicArn'],
+    needs,
+    async run(call) {
+      const topic = await findTopic(call)
+      // Gone already is as good.
+      if (topic) await call.store.events.topics.remove(topic.name)
+      return undefined
+    },
   },
 }

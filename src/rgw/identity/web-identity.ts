@@ -1,18 +1,25 @@
 // Web identities: a token that a provider has signed (OpenID Connect core, "ID token"), checked with the keys that the provider publishes.
 import { createPublicKey, type JsonWebKey, verify } from 'node:crypto'
-import { need, type ServiceCall, ServiceError } from './call.ts'
-import { type Provider, providerName } from './providers.ts'
+import { sessionClaims } from '../access/condition-keys.ts'
+import type { ServiceCall } from './call.ts'
+import type { SigningKey } from './provider-keys.ts'
+import type { Provider } from './providers.ts'
+import { ServiceError } from './service-error.ts'
 
 export interface WebIdentity {
   readonly provider: Provider
   readonly subject: string
   readonly audience: string
-  /** What policies' conditions may ask of it, by NAME:CLAIM in lower case. */
-  readonly claims: ReadonlyMap<string, readonly string[]>
+  /** What policies' conditions may ask of it, by name in lower case. */
+  readonly claims: Readonly<Record<string, readonly string[]>>
 }
 
 type Json = Readonly<Record<string, unknown>>
 const SKEW_S = 60
+/** OpenID Connect Core, section 2. */
+const SUBJECT_MAX = 255
+/** Claims with which a provider asks AWS for session tags, a source identity or limits on the session. */
+const AWS_CLAIMS = 'https://aws.amazon.com/'
 
 const invalid = (why: string): ServiceError => new ServiceError('InvalidIdentityToken', `The web identity token is not valid: ${why}.`)
 
@@ -22,18 +29,6 @@ function parse(part: string | undefined): Json {
     if (typeof value === 'object' && value !== null) return value as Json
   } catch {}
   throw invalid('it is no JSON Web Token')
-}
-
-async function keysOf({ fetchJson }: ServiceCall, { url }: Provider): Promise<readonly (JsonWebKey & { kid?: string })[]> {
-  try {
-    const { jwks_uri: address } = (await fetchJson(`${url}/.well-known/openid-configuration`)) as { jwks_uri?: unknown }
-    if (typeof address !== 'string' || !/^https?:\/\//.test(address)) throw new Error('it names no keys')
-    const { keys } = (await fetchJson(address)) as { keys?: unknown }
-    if (!Array.isArray(keys)) throw new Error('it has no keys')
-    return keys
-  } catch (error) {
-    throw new ServiceError('IDPCommunicationError', `${url} does not tell its keys: ${(error as Error).message}`)
-  }
 }
 
 /** RSA and elliptic curves; never a secret, or nothing, which anybody could sign with. */
@@ -53,34 +48,47 @@ function isSigned(algorithm: string, key: JsonWebKey, signed: string, signature:
 const texts = (value: unknown): string[] =>
   (Array.isArray(value) ? value : [value]).filter((one) => ['string', 'number', 'boolean'].includes(typeof one)).map(String)
 
-/** @throws ServiceError InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError. */
-export async function webIdentityOf(call: ServiceCall): Promise<WebIdentity> {
-  const token = need(call, 'WebIdentityToken')
-  const [head, body, signature, ...rest] = token.split('.')
-  if (signature === undefined || rest.length > 0) throw invalid('it is no JSON Web Token')
-  const [{ alg, kid }, said] = [parse(head), parse(body)]
-  if (typeof alg !== 'string' || !algorithms.test(alg)) throw invalid('its algorithm is not taken')
-  const provider = typeof said['iss'] === 'string' ? await call.store.providers.find(said['iss']) : undefined
-  if (!provider) throw invalid('nobody has named its issuer as a provider')
-  const keys = (await keysOf(call, provider)).filter((key) => kid === undefined || key.kid === kid)
-  if (!keys.some((key) => isSigned(alg, key, `${head}.${body}`, Buffer.from(signature, 'base64url'))))
-    throw invalid('its signature does not match')
-  const now = call.store.context.env.clock.now() / 1000
-  if (typeof said['exp'] !== 'number' || said['exp'] + SKEW_S < now)
-    throw new ServiceError('ExpiredTokenException', 'The web identity token has expired.')
-  if (typeof said['nbf'] === 'number' && said['nbf'] - SKEW_S > now) throw invalid('its time has not come')
-  const audiences = [...texts(said['aud']), ...texts(said['azp']), ...texts(said['client_id'])]
-  if (provider.clientIds.length > 0 && !audiences.some((one) => provider.clientIds.includes(one)))
-    throw invalid('it is for another audience')
-  const subject = texts(said['sub'])[0]
-  if (!subject) throw invalid('it names nobody')
-  const name = providerName(provider.url).toLowerCase()
-  return {
-    provider,
-    subject,
-    audience: audiences[0] ?? '',
-    claims: new Map(
-      [...Object.entries(said), ['app_id', audiences[0]]].map(([claim, value]) => [`${name}:${String(claim).toLowerCase()}`, texts(value)]),
-    ),
+const registeredClaims = new Set([...sessionClaims, 'iss', 'exp', 'nbf', 'iat', 'jti', 'client_id', 'email_verified'])
+
+/** Claim names are case-sensitive and condition keys are not. A claim never stands in for a registered one, or for one in lower case. */
+function claimsOf(said: Json): Record<string, string[]> {
+  const claims = new Map<string, string[]>()
+  for (const [claim, value] of Object.entries(said)) {
+    const name = claim.toLowerCase()
+    if (claim !== name && (registeredClaims.has(name) || Object.hasOwn(said, name))) continue
+    if (claims.has(name)) throw invalid('two of its claims differ only in case')
+    claims.set(name, texts(value))
   }
+  return Object.fromEntries(claims)
+}
+
+/** @throws ServiceError InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError. */
+export async function webIdentityOf({ input, store, fetchJson }: ServiceCall): Promise<WebIdentity> {
+  const [head, body, signature, ...rest] = input.required('WebIdentityToken').split('.')
+  if (signature === undefined || rest.length > 0) throw invalid('it is no JSON Web Token')
+  const [{ alg, kid, crit }, said] = [parse(head), parse(body)]
+  if (typeof alg !== 'string' || !algorithms.test(alg)) throw invalid('its algorithm is not supported')
+  // RFC 7515, 4.1.11: the gateway understands no extension.
+  if (crit !== undefined) throw invalid('its header has critical extensions (crit)')
+  if (kid !== undefined && typeof kid !== 'string') throw invalid('its key id (kid) is not a string')
+  const provider = typeof said['iss'] === 'string' ? await store.providers.find(said['iss']) : undefined
+  if (!provider) throw invalid('its issuer is not a registered identity provider')
+
+  const bytes = Buffer.from(signature, 'base64url')
+  const verifies = (key: SigningKey): boolean => (key.use ?? 'sig') === 'sig' && isSigned(alg, key, `${head}.${body}`, bytes)
+  const keys = await store.providers.keys.find(provider, fetchJson, kid === undefined ? verifies : (key) => key.kid === kid)
+  if (kid === undefined ? keys.length === 0 : !keys.some(verifies)) throw invalid('its signature does not match')
+
+  const now = store.context.env.clock.now() / 1000
+  const { exp, nbf = now, sub: subject } = said
+  if (typeof exp !== 'number' || exp + SKEW_S < now) throw new ServiceError('ExpiredTokenException', 'The web identity token has expired.')
+  if (typeof nbf !== 'number' || nbf - SKEW_S > now) throw invalid('it is not valid yet (nbf)')
+  const audiences = [...texts(said['aud']), ...texts(said['azp']), ...texts(said['client_id'])]
+  const audience = audiences.find((one) => provider.clientIds.length === 0 || provider.clientIds.includes(one))
+  if (audience === undefined && provider.clientIds.length > 0) throw invalid('it is for another audience')
+  if (typeof subject !== 'string' || subject === '' || subject.length > SUBJECT_MAX || /\p{Cc}/u.test(subject))
+    throw invalid(`its subject (sub) must be a string of 1 to ${SUBJECT_MAX} printable characters`)
+  const unsupported = Object.keys(said).find((claim) => claim.startsWith(AWS_CLAIMS))
+  if (unsupported) throw invalid(`the claim ${unsupported} is not supported`)
+  return { provider, subject, audience: audience ?? '', claims: { ...claimsOf(said), app_id: texts(audience) } }
 }

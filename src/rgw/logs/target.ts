@@ -1,5 +1,8 @@
 // The target of a bucket's access log: where its objects go, what they are called, and whether they may be written there.
 import { decide } from '../access/decide.ts'
+import { globalKey } from '../access/global-keys.ts'
+import type { Keys } from '../access/pattern.ts'
+import { LOG_SERVICE } from '../access/principals.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { keepsLocks } from '../bucket/locks.ts'
 import { parsedSetting } from '../bucket/settings.ts'
@@ -8,7 +11,6 @@ import { S3Error } from '../errors.ts'
 import { parseTrustedXml, type XmlElement } from '../xml.ts'
 
 export const LOGGING = { name: 'logging', root: 'BucketLoggingStatus' } as const
-export const LOG_SERVICE = 'logging.s3.amazonaws.com'
 /** Leaves room in a key for what follows. */
 const PREFIX_MAX_BYTES = 512
 const ROLL_SECONDS_MAX = 86_400
@@ -55,19 +57,18 @@ export function logKey(
 }
 
 /** A bucket takes the logs of its owner's buckets unless its policy denies that, and those of others where its policy allows it. @throws S3Error. */
-export function checkTarget(source: Bucket, target: Bucket | undefined, key: string): asserts target is Bucket {
+export function checkTarget(source: Bucket, target: Bucket | undefined, key: string, nowMs: number): asserts target is Bucket {
   if (!target) throw new S3Error('InvalidTargetBucketForLogging')
   const known = new Map([
     ['aws:sourcearn', [`arn:aws:s3:::${source.name}`]],
     ['aws:sourceaccount', [source.owner]],
     ['aws:securetransport', ['true']],
-    ['aws:principalisawsservice', ['true']],
+    ['s3:resourceaccount', [target.owner]],
+    ['s3:objectcreationoperation', ['true']],
   ])
   const who = { uid: undefined, admin: false, service: LOG_SERVICE, policies: [] }
-  const { allowed, by } = decide(
-    { who, action: 's3:PutObject', resource: `arn:aws:s3:::${target.name}/${key}`, keys: (name) => known.get(name) },
-    accessOf(target),
-  )
+  const keys: Keys = (name) => known.get(name) ?? globalKey({ who, nowMs, resourceOwner: target.owner }, name)
+  const { allowed, by } = decide({ who, action: 's3:PutObject', resource: `arn:aws:s3:::${target.name}/${key}`, keys }, accessOf(target))
   if (!allowed && (by || source.owner !== target.owner))
     throw new S3Error('AccessDenied', `The policy of the target bucket does not let ${LOG_SERVICE} write there.`)
   if (keepsLocks(target)) throw new S3Error('InvalidTargetBucketForLogging', 'A bucket with Object Lock takes no logs.')

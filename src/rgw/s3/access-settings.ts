@@ -1,7 +1,7 @@
 // Settings of buckets that decide on access: ?policy, ?policyStatus, ?ownershipControls and ?publicAccessBlock.
 import { isPublicAcl } from '../access/acl.ts'
 import type { Ownership } from '../access/decide.ts'
-import { parsePolicy } from '../access/policy.ts'
+import { parsePolicy } from '../access/parse-policy.ts'
 import { PolicyError } from '../access/policy-error.ts'
 import { isPublicPolicy } from '../access/public.ts'
 import { readDocument } from '../body.ts'

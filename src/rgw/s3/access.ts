@@ -46,11 +46,12 @@ function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: Asked, head
   const { access } = call
   const { requestTags, locationConstraint } = asked
   const versionId = asked.key === undefined ? call.query.get('versionId') : asked.versionId
+  const action = asked.action ?? access.action
   const question = {
     who: access.requester,
-    action: asked.action ?? access.action,
+    action,
     resource: arnOfResource(bucket?.name ?? call.bucket, asked.key ?? call.key) + (pending?.isObject ? '/' : ''),
-    keys: requestKeys(call, { bucketOwner: bucket?.owner, head, requestTags, versionId, locationConstraint }),
+    keys: requestKeys(call, { action, bucketOwner: bucket?.owner, head, requestTags, versionId, locationConstraint }),
     pending,
   }
   return decide(question, bucket && accessOf(bucket), head && objectOf(head), asked.relation)

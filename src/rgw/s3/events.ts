@@ -3,8 +3,10 @@ import { readDocument } from '../body.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { withSetting } from '../bucket/settings.ts'
 import { NOTIFICATION, notificationDocument, notificationsOf, parseNotifications, unreachable } from '../events/configuration.ts'
+import { withRecipients } from '../events/recipients.ts'
 import type { KeyChange } from '../events/record.ts'
-import { type Topic, topicOfArn } from '../events/topics.ts'
+import { isOwnedBy, recipientOf, type Topic, topicOfArn } from '../events/topics.ts'
+import { uniqueIdOf } from '../users.ts'
 import { ownBucket } from './access.ts'
 import type { Operation, S3Call } from './operation.ts'
 
@@ -45,20 +47,23 @@ export const putBucketNotification: Operation = async (call) => {
   const { random } = store.context.env
   const notifications = parseNotifications(body, () => Buffer.from(random.bytes(12)).toString('hex'))
   const topics = new Map<string, Topic>()
+  const recipients = new Map<string, string>()
   for (const { topicArn } of notifications) {
-    const topic = await store.events.topics.find(topicOfArn(topicArn) ?? '')
-    const isOwn = topic && (topic.owner === call.user.uid || call.user.admin)
+    const name = topicOfArn(topicArn) ?? ''
+    const topic = await store.events.topics.read(name)
+    const isOwn = topic && (isOwnedBy(topic, call.user) || call.access.requester.admin)
     if (isOwn) topics.set(topic.name, topic)
     else if (topic || headers.get('x-amz-skip-destination-validation')?.toLowerCase() !== 'true') throw unreachable(topicArn)
+    recipients.set(name, topic ? recipientOf(topic) : uniqueIdOf(call.user))
   }
   const document = notifications.length > 0 ? Buffer.from(notificationDocument(notifications)) : undefined
-  await store.buckets.update(call.bucket, (current) => withSetting(current, NOTIFICATION, document))
+  await store.buckets.update(call.bucket, (current) => withRecipients(withSetting(current, NOTIFICATION, document), recipients))
   await store.events.announceTest(call, bucket, [...topics.values()])
   return { status: 200, body: new Uint8Array(0) }
 }
 
 export const deleteBucketNotification: Operation = async (call) => {
   await ownBucket(call)
-  await call.store.buckets.update(call.bucket, (current) => withSetting(current, NOTIFICATION, undefined))
+  await call.store.buckets.update(call.bucket, (current) => withRecipients(withSetting(current, NOTIFICATION, undefined), new Map()))
   return { status: 204 }
 }

@@ -1,12 +1,13 @@
 // Access logs of buckets: GET and PUT of `?logging`, Ceph's POST that writes a log out at once, and the delivery of a log as an object.
 
 import { assert } from '../../base/mod.ts'
+import { LOG_SERVICE } from '../access/principals.ts'
 import { readDocument, uploadOfBytes } from '../body.ts'
 import { newTag } from '../bucket/context.ts'
 import { withSetting } from '../bucket/settings.ts'
 import { serviceCause } from '../events/record.ts'
 import type { Batch } from '../logs/gatherer.ts'
-import { checkTarget, LOG_SERVICE, LOGGING, logKey, parseTarget, targetOf } from '../logs/target.ts'
+import { checkTarget, LOGGING, logKey, parseTarget, targetOf } from '../logs/target.ts'
 import { isBucketName } from '../request.ts'
 import { parseXml, xmlDocument } from '../xml.ts'
 import { newCrypt } from './encryption.ts'
@@ -22,7 +23,13 @@ export const putBucketLogging: Operation = async (call) => {
   const source = await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const target = parseTarget(parseXml(body, LOGGING.root))
-  if (target) checkTarget(source, isBucketName(target.bucket) ? await store.buckets.find(target.bucket) : undefined, target.prefix)
+  if (target)
+    checkTarget(
+      source,
+      isBucketName(target.bucket) ? await store.buckets.find(target.bucket) : undefined,
+      target.prefix,
+      store.context.env.clock.now(),
+    )
   // This request's own record goes where the log goes from now on.
   call.access.bucket = await store.buckets.update(call.bucket, (bucket) => withSetting(bucket, LOGGING.name, target && body))
   await call.logs.roll(source.id)
@@ -44,7 +51,7 @@ export async function deliverLog(
   const id = newTag(store.context).slice(0, 16).toUpperCase()
   const key = logKey(source, target, regionOf(source, region), { eventMs: firstMs, nowMs: store.context.env.clock.now() }) + id
   const bucket = await store.buckets.find(target.bucket)
-  checkTarget(source, bucket, key)
+  checkTarget(source, bucket, key, store.context.env.clock.now())
   const crypt = await newCrypt({ headers: new Map(), keys }, bucket)
   const head = await store.objects.put(bucket, key, uploadOfBytes(Buffer.from(lines.join(''))), {
     metadata: { contentType: 'text/plain' },

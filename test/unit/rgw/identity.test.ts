@@ -164,9 +164,13 @@ test('commands make subusers that may do less, capabilities, and roles', async (
   expect([await put(dave), await put(reader), await list(reader)]).toEqual(['accepted', 'AccessDenied', 'accepted'])
   // Neither by credentials that it fetches, nor by topics, does it get beyond reading.
   await iam('CreateRole', { RoleName: 'daves', AssumeRolePolicyDocument: trust('dave') })
-  const asked = { RoleArn: 'arn:aws:iam:::role/daves', RoleSessionName: 'job', Name: 'news' }
-  for (const action of ['GetSessionToken', 'AssumeRole', 'CreateTopic'])
-    expect((await sts(action, asked, { accessKey: 'READ', secret: 'readread' })).code, action).toBe('AccessDenied')
+  const limited = { accessKey: 'READ', secret: 'readread' }
+  const replies = [
+    await sts('GetSessionToken', {}, limited),
+    await sts('AssumeRole', { RoleArn: 'arn:aws:iam:::role/daves', RoleSessionName: 'job' }, limited),
+    await sts('CreateTopic', { Name: 'news', Version: '2010-03-31' }, limited),
+  ]
+  expect(replies.map(({ code }) => code)).toEqual(['AccessDenied', 'AccessDenied', 'AccessDenied'])
   await iam('DeleteRole', { RoleName: 'daves' })
   expect(await run('subuser rm --subuser dave:reader')).toMatchObject({ subusers: [], keys: [{ access_key: 'DAVE' }] })
 
@@ -199,9 +203,9 @@ test('commands make subusers that may do less, capabilities, and roles', async (
 
 test('a call is decided by the name that it acts on, and a session refuses what it cannot carry', async () => {
   await fixture.rgw.users.create({ uid: 'erin', displayName: 'Erin', accessKey: 'ERIN', secretKey: 'erinerin' })
-  expect((await iam('ListAccessKeys', { UserName: 'tester', RoleName: 'erin' }, { accessKey: 'ERIN', secret: 'erinerin' })).code).toBe(
-    'AccessDenied',
-  )
+  const erin = { accessKey: 'ERIN', secret: 'erinerin' }
+  expect((await iam('ListAccessKeys', { UserName: 'tester' }, erin)).code).toBe('AccessDenied')
+  expect((await iam('ListAccessKeys', { UserName: 'tester', RoleName: 'erin' }, erin)).code).toBe('ValidationError')
   const bound = await sts('AssumeRole', { RoleArn: 'arn:aws:iam:::role/any', RoleSessionName: 'job', 'PolicyArns.member.1.arn': 'x' })
-  expect(text(bound, 'Message')).toBe('PolicyArns is not supported for sessions.')
+  expect(text(bound, 'Message')).toBe('The parameter PolicyArns of AssumeRole is not supported. Leave it out.')
 })

@@ -2,8 +2,9 @@
 import { describe, expect, test } from 'vitest'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { type BucketAccess, decide } from '../../../src/rgw/access/decide.ts'
+import { parsePolicy } from '../../../src/rgw/access/parse-policy.ts'
 import { Pattern } from '../../../src/rgw/access/pattern.ts'
-import { mismatch, type Policy, parsePolicy, type Question } from '../../../src/rgw/access/policy.ts'
+import { mismatch, type Policy, type Question } from '../../../src/rgw/access/policy.ts'
 import type { Requester } from '../../../src/rgw/access/principals.ts'
 import { isPublicPolicy } from '../../../src/rgw/access/public.ts'
 
@@ -48,31 +49,37 @@ describe('conditions', () => {
     ['ArnLike', 'arn:aws:iam:::user/a*', 'arn:aws:iam:::user/alice', 'arn:aws:sts:::user/alice'],
     ['ArnEquals', 'arn:aws:s3:::photos', 'arn:aws:s3:::photos', 'arn:aws:s3:::other'],
   ])('%s %s: %s, and not %s', (operator, value, yes, no) => {
-    const one = (given: string, name = operator): boolean => holds(name, { 'aws:key': value }, { 'aws:key': given })
+    const one = (given: string, name = operator): boolean => holds(name, { 's3:x-amz-key': value }, { 's3:x-amz-key': given })
     expect([one(yes), one(no)]).toEqual([true, false])
     const opposite = operator === 'IpAddress' ? 'NotIpAddress' : operator.replace(/(Equals|Like)/, 'Not$1')
     if (opposite !== operator && !/Than/.test(operator)) expect([one(yes, opposite), one(no, opposite)]).toEqual([false, true])
-    expect(holds(operator, { 'aws:key': value }, {})).toBe(false)
-    expect(holds(`${operator}IfExists`, { 'aws:key': value }, {})).toBe(true)
+    expect(holds(operator, { 's3:x-amz-key': value }, {})).toBe(false)
+    expect(holds(`${operator}IfExists`, { 's3:x-amz-key': value }, {})).toBe(true)
   })
   test('missing keys, several values, and quantifiers', () => {
-    expect(holds('StringNotEquals', { 'a:k': 'x' }, {})).toBe(true)
-    expect([holds('Null', { 'a:k': 'true' }, {}), holds('Null', { 'a:k': 'true' }, { 'a:k': 'x' })]).toEqual([true, false])
-    expect([holds('Null', { 'a:k': false }, {}), holds('Null', { 'a:k': false }, { 'a:k': 'x' })]).toEqual([false, true])
+    expect(holds('StringNotEquals', { 's3:x-amz-k': 'x' }, {})).toBe(true)
+    expect([holds('Null', { 's3:x-amz-k': 'true' }, {}), holds('Null', { 's3:x-amz-k': 'true' }, { 's3:x-amz-k': 'x' })]).toEqual([
+      true,
+      false,
+    ])
+    expect([holds('Null', { 's3:x-amz-k': false }, {}), holds('Null', { 's3:x-amz-k': false }, { 's3:x-amz-k': 'x' })]).toEqual([
+      false,
+      true,
+    ])
     expect([
-      holds('StringEquals', { 'a:k': ['x', 'y'] }, { 'a:k': 'y' }),
-      holds('StringNotEquals', { 'a:k': ['x', 'y'] }, { 'a:k': 'y' }),
+      holds('StringEquals', { 's3:x-amz-k': ['x', 'y'] }, { 's3:x-amz-k': 'y' }),
+      holds('StringNotEquals', { 's3:x-amz-k': ['x', 'y'] }, { 's3:x-amz-k': 'y' }),
     ]).toEqual([true, false])
-    const tags = (operator: string, ...given: string[]): boolean => holds(operator, { 'a:k': ['x', 'y'] }, { 'a:k': given })
+    const tags = (operator: string, ...given: string[]): boolean => holds(operator, { 's3:x-amz-k': ['x', 'y'] }, { 's3:x-amz-k': given })
     expect([tags('ForAllValues:StringEquals', 'x', 'y'), tags('ForAllValues:StringEquals', 'x', 'z')]).toEqual([true, false])
     expect([tags('ForAnyValue:StringEquals', 'z', 'y'), tags('ForAnyValue:StringEquals', 'z')]).toEqual([true, false])
     expect([tags('ForAllValues:StringEquals'), tags('ForAnyValue:StringEquals')]).toEqual([true, false])
     expect([tags('ForAllValues:StringNotEquals', 'x', 'z'), tags('ForAnyValue:StringNotEquals', 'x', 'z')]).toEqual([false, true])
     // Keys and operators in whatever case; all conditions of a statement must hold.
-    expect(holds('stringequals', { 'A:K': 'x' }, { 'a:k': 'x' })).toBe(true)
-    const both = { Condition: { StringEquals: { 'a:k': 'x', 'a:l': 'y' }, Bool: { 'a:m': 'true' } } }
-    expect(applies(both, ask({ 'a:k': 'x', 'a:l': 'y', 'a:m': 'true' }))).toBe(true)
-    expect(applies(both, ask({ 'a:k': 'x', 'a:l': 'y' }))).toBe(false)
+    expect(holds('stringequals', { 'S3:X-AMZ-K': 'x' }, { 's3:x-amz-k': 'x' })).toBe(true)
+    const both = { Condition: { StringEquals: { 's3:x-amz-k': 'x', 's3:x-amz-l': 'y' }, Bool: { 's3:x-amz-m': 'true' } } }
+    expect(applies(both, ask({ 's3:x-amz-k': 'x', 's3:x-amz-l': 'y', 's3:x-amz-m': 'true' }))).toBe(true)
+    expect(applies(both, ask({ 's3:x-amz-k': 'x', 's3:x-amz-l': 'y' }))).toBe(false)
   })
   test('variables stand for what the request says, and their letters for themselves', () => {
     const home = { Resource: `arn:aws:s3:::photos/${v('aws:username')}/*` }
@@ -95,7 +102,7 @@ describe('conditions', () => {
 })
 
 describe('principals', () => {
-  const speaksOf = (Principal: unknown, who: Requester): boolean => applies({ Principal }, ask({}, { who }))
+  const speaksOf = (Principal: unknown, who: Requester): boolean => applies({ Principal }, ask({}, { who, hasOwnAllow: true }))
   const [alice, nobody] = [named('alice'), named(undefined)]
   const session = named('alice', { role: { name: 'reader', id: 'AROA1', session: 's1' } })
   test.each([
@@ -165,13 +172,13 @@ describe('whatever policies say', () => {
           'arn:aws:s3:::photos/a?',
         ]),
         ...(random.chance(0.3)
-          ? { Condition: { [random.pick(['StringEquals', 'StringNotEquals'])]: { 'a:k': random.pick(['x', 'y']) } } }
+          ? { Condition: { [random.pick(['StringEquals', 'StringNotEquals'])]: { 's3:x-amz-k': random.pick(['x', 'y']) } } }
           : {}),
       })
       const rules = Array.from({ length: 1 + random.below(4) }, () => rule())
       const who = named(random.pick(['alice', 'bob', 'carol', undefined]), { admin: random.chance(0.1) })
       const action = random.pick(actions)
-      const question = ask(random.chance(0.5) ? { 'a:k': 'x' } : {}, {
+      const question = ask(random.chance(0.5) ? { 's3:x-amz-k': 'x' } : {}, {
         who,
         action,
         resource: /Object/.test(action) ? `arn:aws:s3:::photos/${random.pick(['a', 'ab', 'b'])}` : 'arn:aws:s3:::photos',

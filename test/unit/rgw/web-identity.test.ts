@@ -88,5 +88,5 @@ test('tokens of others, for others, or of another time are refused', async () =>
   const secret = rsa.publicKey.export({ format: 'pem', type: 'spki' })
   expect(await code(token({}, { alg: 'HS256' }, (said) => createHmac('sha256', secret).update(said).digest()))).toBe('InvalidIdentityToken')
   expect(await code(token({}, { alg: 'ES256' }))).toBe('InvalidIdentityToken')
-  for (const nonsense of ['x', 'a.b.c', `${token()}.x`]) expect(await code(nonsense), nonsense).toBe('InvalidIdentityToken')
+  for (const nonsense of ['xxxx', 'a.b.c', `${token()}.x`]) expect(await code(nonsense), nonsense).toBe('InvalidIdentityToken')
 })

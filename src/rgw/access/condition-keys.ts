@@ -1,0 +1,102 @@
+// The condition keys that the gateway evaluates, and the actions that carry each of them (service authorization reference; IAM user guide,
+// "Global condition context keys"). A policy with any other key is refused: a Deny on a key that no request carries would have no effect.
+// A request carries a key only for these actions, so a client cannot satisfy a condition with a header that the operation ignores.
+import { iamActions, knownActions } from './known-actions.ts'
+
+/** `any`: every action of every service. */
+export type KeyActions = readonly string[] | 'any'
+
+const s3 = (names: string): string[] => names.split(' ').map((name) => `s3:${name}`)
+const each = (keys: string, actions: KeyActions): [string, KeyActions][] => keys.split(' ').map((key) => [key, actions])
+
+const assumingRole = ['sts:AssumeRole', 'sts:AssumeRoleWithWebIdentity']
+const uploading = s3('PutObject BypassGovernanceRetention')
+const settingAcl = [...uploading, ...s3('PutObjectAcl PutObjectVersionAcl')]
+const taggingObject = [...uploading, ...s3('PutObjectTagging PutObjectVersionTagging')]
+const encrypting = [...uploading, ...s3('ReplicateObject UpdateObjectEncryption')]
+const tagging = [
+  ...taggingObject,
+  ...s3('CreateBucket TagResource'),
+  ...['User', 'Role', 'OpenIDConnectProvider'].flatMap((type) => [`iam:Create${type}`, `iam:Tag${type}`]),
+]
+const onObject = 'GetObject GetObjectAcl GetObjectAttributes GetObjectTagging PutObjectAcl PutObjectTagging DeleteObjectTagging'
+const onVersion = onObject.replaceAll('Object', 'ObjectVersion')
+/** AWS lists neither the version nor the tags for these. The gateway has both at hand. */
+const onLock = 'GetObjectRetention PutObjectRetention GetObjectLegalHold PutObjectLegalHold RestoreObject'
+const onTaggedEntity = [...iamActions.filter((action) => !/^iam:List(?:User|Role|OpenIDConnectProvider)s$/.test(action)), ...assumingRole]
+
+/** Keys that only a request of the gateway itself carries, when it delivers an access log. Only a bucket policy sees such a request. */
+export const serviceKeys: readonly string[] = [
+  'aws:sourcearn',
+  'aws:sourceaccount',
+  'aws:principalservicename',
+  'aws:principalservicenameslist',
+]
+
+/** In lower case. A name that ends with a slash is followed by the key of a tag. */
+export const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
+  ...each('aws:currenttime aws:epochtime aws:sourceip aws:securetransport aws:referer aws:useragent aws:requestedregion', 'any'),
+  ...each('aws:username aws:userid aws:principalarn aws:principalaccount aws:principaltype aws:principaltag/', 'any'),
+  ...each('aws:principalisawsservice aws:viaawsservice aws:resourceaccount', 'any'),
+  // sts:authentication is Ceph's: whether the credentials are temporary.
+  ...each('aws:tokenissuetime aws:multifactorauthpresent aws:federatedprovider sts:authentication', 'any'),
+  ...each(serviceKeys.join(' '), s3('PutObject')),
+  ['aws:requesttag/', tagging],
+  ['aws:tagkeys', [...tagging, 's3:UntagResource', 'iam:UntagUser', 'iam:UntagRole']],
+  ...each('aws:resourcetag/ iam:resourcetag/', onTaggedEntity),
+
+  ['iam:policyarn', ['iam:AttachUserPolicy', 'iam:DetachUserPolicy', 'iam:AttachRolePolicy', 'iam:DetachRolePolicy']],
+  ['sts:externalid', ['sts:AssumeRole']],
+  ['sts:rolesessionname', assumingRole],
+
+  ...each('s3:authtype s3:signatureversion s3:signatureage s3:tlsversion s3:resourceaccount s3:x-amz-content-sha256', knownActions),
+  ...each('s3:prefix s3:delimiter', s3('ListBucket ListBucketVersions ListBucketMultipartUploads')),
+  ['s3:max-keys', s3('ListBucket ListBucketVersions')],
+  ['s3:versionid', s3(`${onVersion} ${onLock} DeleteObjectVersion GetObjectVersionTorrent`)],
+  ['s3:existingobjecttag/', s3(`${onObject} ${onVersion} ${onLock} UpdateObjectEncryption`)],
+  ...each('s3:requestobjecttag/ s3:requestobjecttagkeys', taggingObject),
+  ...each('s3:locationconstraint s3:x-amz-object-ownership s3:x-amz-bucket-namespace', s3('CreateBucket')),
+  ...each('s3:objectcreationoperation s3:if-none-match s3:x-amz-object-annotation-directive', s3('PutObject')),
+  ['s3:if-match', s3('PutObject DeleteObject DeleteObjectVersion')],
+  ...each(
+    's3:object-lock-mode s3:object-lock-retain-until-date s3:object-lock-remaining-retention-days',
+    s3('PutObject PutObjectRetention'),
+  ),
+  ['s3:object-lock-legal-hold', s3('PutObject PutObjectLegalHold')],
+  ...each(
+    's3:x-amz-acl s3:x-amz-grant-full-control s3:x-amz-grant-read s3:x-amz-grant-read-acp s3:x-amz-grant-write s3:x-amz-grant-write-acp',
+    [...settingAcl, ...s3('CreateBucket PutBucketAcl')],
+  ),
+  ...each('s3:x-amz-copy-source s3:x-amz-metadata-directive s3:x-amz-website-redirect-location', uploading),
+  ['s3:x-amz-storage-class', settingAcl],
+  ...each('s3:x-amz-server-side-encryption s3:x-amz-server-side-encryption-aws-kms-key-id', encrypting),
+  ['s3:x-amz-server-side-encryption-customer-algorithm', [...encrypting, ...s3('GetObject GetObjectVersion')]],
+])
+
+/** Keys with a list of values. They cannot be policy variables. */
+export const multivaluedKeys: readonly string[] = ['aws:tagkeys', 's3:requestobjecttagkeys', 'aws:principalservicenameslist']
+
+/** The claims of a web identity that stay with its session. Other claims are known only to the role's trust policy. */
+export const sessionClaims: readonly string[] = ['sub', 'aud', 'app_id', 'azp', 'amr', 'email']
+
+/** Whether a key has the form PROVIDER:CLAIM, where PROVIDER is the URL of an identity provider without its scheme. */
+export const isClaimKey = (key: string): boolean => key.includes(':') && !/^(?:aws|s3|iam|sts|sns|saml|https?):/.test(key)
+
+/** A web identity's claims (by name in lower case) as condition keys. */
+export const claimKeys = (provider: string, claims: Readonly<Record<string, readonly string[]>>): Map<string, readonly string[]> =>
+  new Map(Object.entries(claims).map(([claim, values]) => [`${provider.toLowerCase()}:${claim}`, values]))
+
+/** The actions whose requests carry a key (in lower case); undefined if the gateway does not evaluate it. */
+export function actionsOfKey(key: string): KeyActions | undefined {
+  if (isClaimKey(key)) return sessionClaims.includes(key.slice(key.lastIndexOf(':') + 1)) ? 'any' : ['sts:AssumeRoleWithWebIdentity']
+  const slash = key.indexOf('/')
+  if (slash >= 0) return slash < key.length - 1 ? conditionKeys.get(key.slice(0, slash + 1)) : undefined
+  // Beyond AWS, every x-amz- header of an S3 request is a key.
+  return conditionKeys.get(key) ?? (/^s3:x-amz-[\w.-]+$/.test(key) ? knownActions : undefined)
+}
+
+/** Whether requests for an action carry a key (in lower case). */
+export function carriesKey(action: string, key: string): boolean {
+  const actions = actionsOfKey(key)
+  return actions === 'any' || (actions === knownActions ? action.startsWith('s3:') : actions?.includes(action) === true)
+}

@@ -1,0 +1,36 @@
+// Finds members that a JSON object has twice. JSON.parse keeps only the last, which would drop a condition or a statement without a word.
+
+/** Member names and array indexes from the root. */
+export type JsonPath = readonly (string | number)[]
+
+/** How many leading steps of a path are reported. It bounds the work for deeply nested documents. */
+const PATH_MAX = 3
+
+/** @param text valid JSON. @returns each repeated name, with the path of its object. */
+export function duplicateKeys(text: string): { readonly name: string; readonly path: JsonPath }[] {
+  const found: { name: string; path: JsonPath }[] = []
+  const open: { names: Set<string> | undefined; at: string | number }[] = []
+  let expectsName = false
+  for (let i = 0; i < text.length; i++) {
+    const character = text[i]
+    const inner = open.at(-1)
+    if (character === '{' || character === '[') {
+      expectsName = character === '{'
+      open.push({ names: expectsName ? new Set() : undefined, at: 0 })
+    } else if (character === '}' || character === ']') open.pop()
+    else if (character === ',' && inner) {
+      expectsName = inner.names !== undefined
+      if (!expectsName) inner.at = Number(inner.at) + 1
+    } else if (character === '"') {
+      const start = i++
+      while (text[i] !== '"') i += text[i] === '\\' ? 2 : 1
+      if (!expectsName || !inner?.names) continue
+      const name = JSON.parse(text.slice(start, i + 1)) as string
+      if (inner.names.has(name)) found.push({ name, path: open.slice(0, Math.min(open.length - 1, PATH_MAX)).map(({ at }) => at) })
+      inner.names.add(name)
+      inner.at = name
+      expectsName = false
+    }
+  }
+  return found
+}

@@ -1,0 +1,239 @@
+// Parses policies (IAM user guide, "Grammar of the IAM JSON policy language"). A new policy is refused unless the gateway can evaluate all of it.
+// A stored policy, which an earlier release may have accepted, always loads and fails closed:
+//
+//   an Allow with an unsupported part   grants nothing
+//   a Deny with an unsupported part     applies as if that part matched every request
+//   a document that cannot be parsed    denies everything
+import { actionsOfKey, isClaimKey, multivaluedKeys, serviceKeys } from './condition-keys.ts'
+import { type Condition, parseCondition, parseOperator } from './conditions.ts'
+import { duplicateKeys } from './duplicate-keys.ts'
+import { evaluatedActions, isKnownAction } from './known-actions.ts'
+import { arnParts, Pattern } from './pattern.ts'
+import type { Policy, Statement } from './policy.ts'
+import { PolicyError, quote } from './policy-error.ts'
+import { LOG_SERVICE, type Principals, parsePrincipals } from './principals.ts'
+
+/** `bucket`: names principals, and resources of one bucket, if that is named. `identity`: a user's or a role's own. `trust`: who may act in a role. */
+export type PolicyKind = { readonly kind: 'bucket'; readonly bucket?: string } | { readonly kind: 'identity' | 'trust' }
+
+interface Parsing {
+  readonly of: PolicyKind
+  /** Whether ${...} is a variable. */
+  readonly variables: boolean
+  readonly isStored: boolean
+}
+
+type Json = Readonly<Record<string, unknown>>
+const isObject = (value: unknown): value is Json => typeof value === 'object' && value !== null && !Array.isArray(value)
+
+function onlyKnown(value: Json, known: readonly string[], where: string): void {
+  for (const name of Object.keys(value)) if (!known.includes(name)) throw new PolicyError(`Unknown field ${quote(name)} in ${where}`)
+}
+
+/** One text or several. */
+function texts(value: unknown, what: string): string[] {
+  const list: unknown[] = Array.isArray(value) ? value : [value]
+  if (!list.every((one) => typeof one === 'string')) throw new PolicyError(`Policy has invalid ${what}`)
+  if (list.length === 0) throw new PolicyError(`Policy statement must contain ${what}s`)
+  return list as string[]
+}
+
+/** Of two elements of which a statement has one. */
+function either(statement: Json, name: string): { value: unknown; not: boolean } | undefined {
+  const [has, hasNot] = [Object.hasOwn(statement, name), Object.hasOwn(statement, `Not${name}`)]
+  if (has && hasNot) throw new PolicyError(`A statement has ${name} or Not${name}, not both`)
+  return has || hasNot ? { value: statement[has ? name : `Not${name}`], not: hasNot } : undefined
+}
+
+/** Answers are remembered: there are few actions, and every request asks. */
+function parseActions(value: unknown, not: boolean, { kind }: PolicyKind): Statement['covers'] {
+  const patterns = [...new Set(texts(value, 'action'))].map((one) => {
+    const pattern = new Pattern(one.toLowerCase())
+    const known = kind === 'bucket' ? isKnownAction(pattern) : one === '*' || /^[a-z0-9-]+:[\w*?]+$/i.test(one)
+    if (!known) throw new PolicyError('Policy has invalid action')
+    return pattern
+  })
+  const answers = new Map<string, boolean>()
+  return (action) => {
+    let answer = answers.get(action)
+    if (answer === undefined) {
+      const name = action.toLowerCase()
+      answer = patterns.some((one) => one.matches(name)) !== not
+      answers.set(action, answer)
+    }
+    return answer
+  }
+}
+
+/**
+ * @param restricts whether a match takes rights away. Calls accept an ARN with any region and account, so such a pattern also matches
+ * without its own.
+ */
+function parseResources(value: unknown, restricts: boolean, { of, variables }: Parsing): Pattern[] {
+  return texts(value, 'resource').flatMap((one) => {
+    if (one === '*') return [new Pattern(one)]
+    const [arn, partition = '', service, region, account, name] = arnParts(one, variables)
+    if (arn !== 'arn' || !name) throw new PolicyError('Policy has invalid resource')
+    // Another partition's ARNs mean the same here.
+    const head = `arn:${partition.startsWith('aws-') ? 'aws' : partition}:${service}`
+    const pattern = new Pattern(`${head}:${region}:${account}:${name}`, variables)
+    if (of.kind === 'bucket' && of.bucket !== undefined) {
+      const { bucket } = of
+      if (service !== 's3' || !new Pattern(name.split('/')[0] as string, variables).matches(bucket, () => [bucket]))
+        throw new PolicyError('Policy has invalid resource')
+    }
+    const plain = `arn:aws:${service}:${service === 'sns' ? 'default' : ''}::${name}`
+    return restricts && plain !== pattern.source ? [pattern, new Pattern(plain, variables)] : [pattern]
+  })
+}
+
+/** Each entry of a Condition element. */
+function conditionEntries(value: unknown): { operator: string; key: string; values: string[] }[] {
+  if (value === undefined) return []
+  if (!isObject(value)) throw new PolicyError('Policy has invalid condition')
+  return Object.entries(value).flatMap(([operator, block]) => {
+    if (!isObject(block)) throw new PolicyError('Policy has invalid condition')
+    parseOperator(operator)
+    return Object.entries(block).map(([key, given]) => {
+      const values: unknown[] = Array.isArray(given) ? given : [given]
+      if (!values.every((one) => ['string', 'number', 'boolean'].includes(typeof one)))
+        throw new PolicyError('Policy has invalid condition')
+      return { operator, key, values: values.map(String) }
+    })
+  })
+}
+
+/** Why no request that a statement covers carries a key; undefined if one does. */
+function keyProblem(key: string, covered: readonly string[], principals: Principals | undefined, { kind }: PolicyKind): string | undefined {
+  const actions = actionsOfKey(key)
+  if (actions === undefined) return 'is not supported: no request carries it'
+  if (kind !== 'bucket' && serviceKeys.includes(key)) return 'applies only in a bucket policy'
+  if (actions !== 'any' && !covered.some((action) => actions.includes(action))) return 'does not apply to any action of its statement'
+  if (!isClaimKey(key) || !principals || principals.not || principals.anybody) return undefined
+  const isOfOther = principals.named.every((one) => one.type === 'provider' && !key.startsWith(`${one.name.toLowerCase()}:`))
+  return isOfOther ? 'is not a claim of the identity provider that its statement names' : undefined
+}
+
+/** Returns a check of the keys that a statement uses. A statement about other services is never evaluated, and may use any key. */
+function keyCheck(covers: Statement['covers'], principals: Principals | undefined, of: PolicyKind) {
+  let covered: readonly string[] | undefined
+  return (keys: readonly string[], variables: readonly string[]): void => {
+    if (keys.length + variables.length === 0) return
+    const isOfOtherServices =
+      principals &&
+      !principals.not &&
+      !principals.anybody &&
+      principals.named.every((one) => one.type === 'service' && one.name !== LOG_SERVICE)
+    covered ??= isOfOtherServices ? [] : evaluatedActions[of.kind].filter(covers)
+    if (covered.length === 0) return
+    for (const key of new Set([...keys, ...variables])) {
+      const problem = keyProblem(key, covered, principals, of)
+      if (problem) throw new PolicyError(`The condition key ${quote(key)} ${problem}`)
+    }
+    const list = variables.find((key) => multivaluedKeys.includes(key))
+    if (list) throw new PolicyError(`The condition key ${quote(list)} has several values and cannot be a policy variable`)
+  }
+}
+
+const fields = ['Sid', 'Effect', 'Principal', 'NotPrincipal', 'Action', 'NotAction', 'Resource', 'NotResource', 'Condition']
+const duplicate = (name: string): PolicyError => new PolicyError(`An object of the policy has the key ${quote(name)} twice; merge the two`)
+
+/** @param repeated a key that its Condition element has twice. */
+function parseStatement(value: unknown, index: number, parsing: Parsing, repeated: string | undefined): Statement {
+  const { of, variables, isStored } = parsing
+  if (!isObject(value)) throw new PolicyError('Policy has an invalid statement')
+  onlyKnown(value, fields, 'a statement')
+  const { Sid: sid, Effect: effect } = value
+  if (sid !== undefined && typeof sid !== 'string') throw new PolicyError('Policy has an invalid Sid')
+  if (effect !== 'Allow' && effect !== 'Deny')
+    throw new PolicyError(`Invalid effect: ${typeof effect === 'string' ? quote(effect) : 'it must be Allow or Deny'}`)
+  const [principal, action, resource] = ['Principal', 'Action', 'Resource'].map((name) => either(value, name))
+  if (!principal === (of.kind !== 'identity'))
+    throw new PolicyError(principal ? 'Policy document should not specify a principal.' : 'Missing required field Principal')
+  if (principal?.not && effect === 'Allow') throw new PolicyError('NotPrincipal goes with the effect Deny alone')
+  if (!action) throw new PolicyError('Missing required field Action')
+  if (!resource === (of.kind !== 'trust'))
+    throw new PolicyError(resource ? 'Has prohibited field Resource' : 'Missing required field Resource')
+
+  let unsupported: string | undefined
+  /** Undefined for an unsupported part of a stored policy. A statement without a part matches every request in that respect. */
+  const part = <T>(parse: () => T): T | undefined => {
+    try {
+      return parse()
+    } catch (error) {
+      if (!isStored || !(error instanceof PolicyError)) throw error
+      unsupported ??= error.message
+      return undefined
+    }
+  }
+  const covers = parseActions(action.value, action.not, of)
+  const principals = principal && part(() => parsePrincipals(principal.value, principal.not, of.kind === 'trust'))
+  const checkKeys = keyCheck(covers, principals, of)
+  const resources =
+    resource &&
+    part(() => {
+      const patterns = parseResources(resource.value, (effect === 'Deny') !== resource.not, parsing)
+      checkKeys(
+        [],
+        patterns.flatMap((one) => one.variables),
+      )
+      return patterns
+    })
+  const entries = part(() => {
+    if (repeated !== undefined) throw duplicate(repeated)
+    return conditionEntries(value['Condition'])
+  })
+  const conditions = (entries ?? []).flatMap(
+    ({ operator, key, values }): Condition[] =>
+      part(() => {
+        const condition = parseCondition(operator, key, values, variables)
+        checkKeys([condition.key], condition.variables)
+        return [condition]
+      }) ?? [],
+  )
+  const notResources = resource?.not ?? false
+  return { number: index + 1, sid, effect, principals, covers, resources, notResources, conditions, unsupported, source: value }
+}
+
+function parse(text: string, of: PolicyKind, name: string, isStored: boolean): Policy {
+  let value: unknown
+  try {
+    value = JSON.parse(text)
+  } catch {
+    throw new PolicyError("Policies must be valid JSON and the first byte must be '{'")
+  }
+  if (!isObject(value)) throw new PolicyError("Policies must be valid JSON and the first byte must be '{'")
+  onlyKnown(value, ['Version', 'Id', 'Statement'], 'the policy')
+  const version = value['Version'] ?? '2008-10-17'
+  if (version !== '2012-10-17' && version !== '2008-10-17') throw new PolicyError(`The policy must contain a valid version string`)
+  if (value['Id'] !== undefined && typeof value['Id'] !== 'string') throw new PolicyError('Policy has an invalid Id')
+  const given = value['Statement']
+  const list: unknown[] = Array.isArray(given) ? given : given === undefined ? [] : [given]
+  if (list.length === 0) throw new PolicyError('Missing required field Statement')
+  const repeated = new Map<unknown, string>()
+  for (const { name: key, path } of duplicateKeys(text)) {
+    const [index, element] = Array.isArray(given) ? path.slice(1) : [0, path[1]]
+    if (element !== 'Condition') throw duplicate(key)
+    repeated.set(index, key)
+  }
+  const parsing = { of, variables: version === '2012-10-17', isStored }
+  const statements = list.map((one, n) => parseStatement(one, n, parsing, repeated.get(n)))
+  const sids = statements.flatMap(({ sid }) => (sid ? [sid] : []))
+  if (new Set(sids).size < sids.length) throw new PolicyError('Statement IDs (SID) in a single policy must be unique.')
+  return { name, statements }
+}
+
+/** Parses a policy that is about to be stored or used. @throws PolicyError. */
+export const parsePolicy = (text: string, of: PolicyKind, name: string): Policy => parse(text, of, name, false)
+
+/** Parses a policy that was accepted earlier. */
+export function parseStoredPolicy(text: string, kind: PolicyKind['kind'], name: string): Policy {
+  try {
+    return parse(text, { kind }, name, true)
+  } catch (error) {
+    if (!(error instanceof PolicyError)) throw error
+    const everything = { principals: undefined, covers: () => true, resources: undefined, notResources: false, conditions: [] }
+    const statement = { number: 1, sid: undefined, effect: 'Deny', ...everything, unsupported: error.message, source: {} } as const
+    return { name: `${name}, which cannot be read,`, statements: [statement] }
+  }
+}
