@@ -1,10 +1,12 @@
 // The control port of a cluster that serves tests in other processes: a POST to SEPIOLA_CONTROL/NAME, with a JSON list of arguments or none, calls
 // that method. It listens on loopback, and its address holds a secret.
+
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { SepiolaError } from '../src/base/mod.ts'
+import { admitClient } from '../src/env/node/descriptors.ts'
 import type { Cluster } from './cluster.ts'
 
 export const CONTROL_VARIABLE = 'SEPIOLA_CONTROL'
@@ -58,9 +60,10 @@ export async function serveControl(cluster: Cluster): Promise<Control> {
       answer(code === 'EINVAL' || code === 'ENOENT' ? 400 : 500, { code, message: (error as Error).message })
     }
   })
-  server.on('connection', (socket) => socket.unref())
+  server.on('connection', (socket) => admitClient(socket) && socket.unref())
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  server.unref()
+  // A failed accept loses that connection only.
+  server.on('error', () => {}).unref()
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${secret}`,
     close(): void {

@@ -149,6 +149,7 @@ interface Held {
 class FaultyConnection implements Connection {
   readonly remote: Connection['remote']
   readonly mustEncrypt: Connection['mustEncrypt']
+  readonly isForDaemonsOnly: Connection['isForDaemonsOnly']
   onData: Connection['onData']
   place: Connection['place']
   onDrain: Connection['onDrain']
@@ -170,6 +171,7 @@ class FaultyConnection implements Connection {
     this.#faults = faults
     this.remote = inner.remote
     this.mustEncrypt = inner.mustEncrypt
+    this.isForDaemonsOnly = inner.isForDaemonsOnly
     inner.onData = (chunk) => this.#received(chunk)
     // While anything is held, what comes next is not what the receiver waits for next.
     inner.place = () => (this.#isClear && this.#in.length === 0 && !this.#isPaused ? this.place?.() : undefined)

@@ -56,6 +56,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     const connection: Connection = {
       remote: inner.remote,
       mustEncrypt: inner.mustEncrypt,
+      isForDaemonsOnly: inner.isForDaemonsOnly,
       get bufferedBytes() {
         return inner.bufferedBytes
       },

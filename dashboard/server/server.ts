@@ -1,8 +1,10 @@
 // The dashboard's HTTP server: the page, and for a cluster its API and metrics.
+
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { admitClient } from '../../src/env/node/descriptors.ts'
 import type { SessionState } from '../contract/session.ts'
 import { Api, isApiPath } from './api.ts'
 import { ClusterHost, type ServedCluster } from './host.ts'
@@ -81,7 +83,10 @@ export async function startDashboard(options: ServerOptions): Promise<DashboardS
   }
 
   const server = createServer({ requestTimeout: 0, headersTimeout: 60_000, maxHeaderSize: HEADER_BYTES_MAX }, serve).setTimeout(SILENT_MS)
+  server.on('connection', (socket) => admitClient(socket))
   await listen(server, options)
+  // A failed accept loses that connection only.
+  server.on('error', () => {})
   return {
     port: (server.address() as AddressInfo).port,
     get idleMs() {

@@ -156,6 +156,8 @@ export interface Connection {
   readonly remote: Endpoint
   /** It has come without TLS to a port that speaks TLS: its protocol has to encrypt by itself. */
   readonly mustEncrypt?: boolean | undefined
+  /** It was accepted while file descriptors were short. Another daemon may keep it; a client must be refused. */
+  readonly isForDaemonsOnly?: boolean | undefined
   /**
    * Queues the chunks, in order, without copying: the caller must not change them before `bufferedBytes` has been 0. `sent` may be called once they
    * are not needed here any more.

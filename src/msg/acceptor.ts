@@ -19,6 +19,8 @@ import type { AuthServer, OtherProtocol } from './types.ts'
 
 /** Of a process' name: longer ones are nobody's. */
 const PROCESS_CHARS_MAX = 200
+/** How long a handshake may occupy one of the descriptors that are kept for daemons. */
+const SCARCE_TIMEOUT_MS = 2000
 
 /** A peer that has proved who it is, and what it asked for. */
 export interface Accepted {
@@ -60,7 +62,9 @@ export interface AcceptorOptions {
 export function acceptHandshake(connection: Connection, options: AcceptorOptions): Link {
   const link = new Link(connection, HANDSHAKE_FRAME_BYTES_MAX)
   let answered = false
-  const timer = options.timers.after(options.timeoutMs, () => link.fail(new SepiolaError('ETIMEDOUT', 'no handshake in time')))
+  const { isForDaemonsOnly } = connection
+  const timeoutMs = isForDaemonsOnly ? Math.min(options.timeoutMs, SCARCE_TIMEOUT_MS) : options.timeoutMs
+  const timer = options.timers.after(timeoutMs, () => link.fail(new SepiolaError('ETIMEDOUT', 'no handshake in time')))
   const done = (): void => {
     timer.cancel()
     options.onDone(link)
@@ -71,12 +75,17 @@ export function acceptHandshake(connection: Connection, options: AcceptorOptions
     done()
     link.finish(options.timers)
   }
-  if (options.other) divert(connection, options.other, done)
+  // Only clients speak the other protocol.
+  if (options.other && !isForDaemonsOnly) divert(connection, options.other, done)
   link.onEnd = done
   link.onFrame = (frame) => {
     const hello = readHello(frame, options.self)
     if (typeof hello === 'string') {
       refuse('EINVAL', hello)
+      return
+    }
+    if (isForDaemonsOnly && hello.name.startsWith('client.')) {
+      refuse('EAGAIN', `${options.self} has too many open files to accept another client; raise its limit (ulimit -n)`)
       return
     }
     const known = identify(hello, options)

@@ -162,6 +162,11 @@ const importExceptions: readonly { readonly file: string; readonly room: string;
 /** Files of another room that are imported by name, not through mod.ts, and why. */
 const directImports: readonly { readonly from: RegExp; readonly to: RegExp; readonly reason: string }[] = [
   { from: /./, to: /^src\/\w+\/types\.ts$/, reason: "a room's contract: types, and next to nothing that runs" },
+  {
+    from: /^(src\/(rgw\/http|mon\/grpc|rbd\/nbd|cephfs\/sftp)|cluster|dashboard\/server)\//,
+    to: /^src\/env\/node\/descriptors\.ts$/,
+    reason: 'a server with its own sockets needs this part of the real environment, without LevelDB and processes',
+  },
   { from: /./, to: /^src\/base\/shell-word\.ts$/, reason: 'the page needs it, and nothing else of its room' },
   {
     from: /^dashboard\/lab\/machine\//,

@@ -1,9 +1,11 @@
 // The SFTP server: SSH connections that may open sftp sessions and nothing else. Nobody gets in without a key or a password; a connection
 // that has not logged in within the grace period ends; their number is bounded.
+
 import { createServer, type Server, type Socket } from 'node:net'
 import ssh2, { type AuthContext, type Connection, type ServerChannel, type Session } from 'ssh2'
 import { type Logger, SepiolaError } from '../../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../../env/mod.ts'
+import { admitClient } from '../../env/node/descriptors.ts'
 import type { Files } from './files.ts'
 import { type AuthorizedKey, fingerprintOf, parseAuthorizedKeys, sameSecret } from './keys.ts'
 import { SftpSession } from './session.ts'
@@ -123,6 +125,7 @@ class Listener {
 
   private accept(socket: Socket): void {
     const { log, connectionsMax = CONNECTIONS_MAX } = this.options
+    if (!admitClient(socket, log)) return
     if (this.connections.size >= connectionsMax) {
       log.warn({ from: socket.remoteAddress, connections: connectionsMax }, 'refused an SFTP connection: too many')
       socket.destroy()

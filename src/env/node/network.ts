@@ -1,11 +1,10 @@
 // The Network port on TCP. What is written in one call leaves in one system call, then and there; small messages do not wait (TCP_NODELAY).
-import { writeSync, writevSync } from 'node:fs'
 import { createServer, connect as netConnect, type OnReadOpts, type Server, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 import { type Chunks, chunksLength, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
+import { admissionFor, descriptorOf, writeToDescriptor } from './descriptors.ts'
 import { systemError } from './errors.ts'
-import { thisRuntime } from './runtime.ts'
 
 export const CONNECT_TIMEOUT_MS = 10_000
 
@@ -56,14 +55,9 @@ function withReader(accepted: Socket, { onread }: Reader): Socket | undefined {
   return new Socket({ handle, onread, readable: true, writable: true } as never)
 }
 
-/** The file descriptor of a plain TCP socket; undefined where there is none to write to, as on Windows. */
-function descriptorOf(socket: Socket): number | undefined {
-  const fd = (socket as unknown as { _handle?: { fd?: unknown } })._handle?.fd
-  return thisRuntime.name === 'Node' && typeof fd === 'number' && fd >= 0 ? fd : undefined
-}
-
 export class SocketConnection implements Connection {
   readonly remote: Endpoint
+  isForDaemonsOnly = false
   onData: Connection['onData']
   place: Connection['place']
   onDrain: Connection['onDrain']
@@ -102,19 +96,9 @@ export class SocketConnection implements Connection {
       return
     }
     const length = chunksLength(chunks)
-    const taken = this.#writeNow(this.#fd, chunks)
+    const taken = writeToDescriptor(this.#socket, this.#fd, chunks)
     if (taken === length) sent?.()
     else if (this.#socket.writable) this.#queue(sliceChunks(chunks, taken, length - taken), sent)
-  }
-  /** Past Node's stream, which makes a request and a callback for each write. The socket does not block. @returns how many bytes it took. */
-  #writeNow(fd: number, chunks: Chunks): number {
-    try {
-      return chunks.length === 1 ? writeSync(fd, chunks[0] as Uint8Array) : writevSync(fd, chunks)
-    } catch (cause) {
-      const { code } = cause as NodeJS.ErrnoException
-      if (code !== 'EAGAIN' && code !== 'ENOBUFS') this.#socket.destroy(cause as Error)
-      return 0
-    }
   }
   #queue(chunks: Chunks, sent: (() => void) | undefined): void {
     if (chunks.length === 1) {
@@ -144,6 +128,13 @@ export class SocketConnection implements Connection {
   }
 }
 
+/** The connection of a socket that a messenger's port has accepted. */
+export function acceptedConnection(socket: Socket, reader?: Reader): SocketConnection {
+  const connection = new SocketConnection(socket, reader)
+  connection.isForDaemonsOnly = admissionFor(socket) !== 'anyone'
+  return connection
+}
+
 const servers = new WeakMap<Listener, Server>()
 
 /** One of this folder's networks, with sockets that keep no program alive. */
@@ -157,10 +148,11 @@ export const inBackground = (network: Network): Network => ({
 })
 
 /** Closing it cuts what it accepted; `accept` gives the socket that is to be cut. @throws SepiolaError EBUSY when the port is taken. */
-export function listenOn(server: Server, at: Endpoint, accept = (socket: Socket): Socket => socket): Promise<Listener> {
+export function listenOn(server: Server, at: Endpoint, accept: (socket: Socket) => Socket): Promise<Listener> {
   return new Promise((resolve, reject) => {
     const open = new Set<Socket>()
     server.on('connection', (accepted: Socket) => {
+      if (admissionFor(accepted) === 'nobody') return void accepted.destroy()
       const socket = accept(accepted)
       open.add(socket)
       socket.once('close', () => open.delete(socket))
@@ -192,7 +184,7 @@ export const nodeNetwork: Network = {
     listenOn(createServer({ pauseOnConnect: true }), at, (accepted) => {
       const reader = new Reader()
       const socket = withReader(accepted, reader)
-      onConnection(socket ? new SocketConnection(socket, reader) : new SocketConnection(accepted))
+      onConnection(socket ? acceptedConnection(socket, reader) : acceptedConnection(accepted))
       if (!socket) accepted.resume()
       return socket ?? accepted
     }),

@@ -5,7 +5,7 @@ import { clearTimeout, setTimeout } from 'node:timers'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import { systemError } from './errors.ts'
-import { CONNECT_TIMEOUT_MS, listenOn, SocketConnection } from './network.ts'
+import { acceptedConnection, CONNECT_TIMEOUT_MS, listenOn, SocketConnection } from './network.ts'
 
 export interface TlsSettings {
   /** The authority that signed what others show, PEM. */
@@ -67,9 +67,9 @@ export function tlsNetwork(settings: TlsSettings): Network {
       // With `ca` it shows the authority's certificate behind its own: whoever knows that by its hash alone finds it there.
       const server = createServer({ ...own, ca, minVersion: 'TLSv1.2', handshakeTimeout: HANDSHAKE_TIMEOUT_MS }, (socket) => {
         shaking.delete(peerOf(socket))
-        onConnection(new SocketConnection(socket))
+        onConnection(acceptedConnection(socket))
       })
-      const accept = (socket: Socket): void => {
+      const accept = (socket: Socket): Socket => {
         const peer = peerOf(socket)
         const [oldest] = shaking.values()
         if (shaking.size >= HANDSHAKES_MAX) oldest?.destroy()
@@ -88,10 +88,11 @@ export function tlsNetwork(settings: TlsSettings): Network {
           socket.unshift(first)
           if (first[0] === TLS_HANDSHAKE) return void server.emit('connection', socket)
           shaking.delete(peer)
-          onConnection(Object.assign(new SocketConnection(socket), { mustEncrypt: true }))
+          onConnection(Object.assign(acceptedConnection(socket), { mustEncrypt: true }))
         })
+        return socket
       }
-      return listenOn(createTcpServer(accept), at)
+      return listenOn(createTcpServer(), at, accept)
     },
 
     connect: (to: Endpoint, { timeoutMs = CONNECT_TIMEOUT_MS } = {}): Promise<Connection> =>

@@ -1,8 +1,10 @@
 // The port of a monitor's gRPC API. The gRPC library is loaded with the first client: most monitors never see one, and it would take each as much time
 // and memory at its start as the messenger does.
+
 import { createServer, type Socket } from 'node:net'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Endpoint } from '../../env/mod.ts'
+import { admitClient } from '../../env/node/descriptors.ts'
 import type { GrpcServerOptions, MonApiServer } from './server.ts'
 
 export interface GrpcServer {
@@ -16,6 +18,7 @@ export async function createGrpcServer(options: GrpcServerOptions & { readonly a
   const waiting = new Set<Socket>()
   let api: Promise<MonApiServer> | undefined
   const serve = async (socket: Socket): Promise<void> => {
+    if (!admitClient(socket, log)) return
     if (env.isBackground) socket.unref()
     waiting.add(socket)
     socket.on('error', () => {}) // the API hears of its end

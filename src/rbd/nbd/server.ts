@@ -1,8 +1,10 @@
 // Serves block devices over NBD on TCP and Unix sockets: many exports, each device opened once for all its connections.
+
 import { lstatSync, unlinkSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { isError, type Logger, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import { admitClient } from '../../env/node/descriptors.ts'
 import type { ExportProvider } from '../types.ts'
 import { Budget } from './budget.ts'
 import { NbdConnection } from './connection.ts'
@@ -90,6 +92,7 @@ export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
 
   const accept = (socket: Socket): void => {
     socket.on('error', () => {})
+    if (!admitClient(socket, log)) return
     if (connections.size >= limits.connectionsMax) {
       log.warn({ connections: connections.size }, 'an nbd connection too many was refused')
       socket.destroy()

@@ -1,0 +1,100 @@
+// File descriptors: keeps a reserve of them from clients, and writes to a socket's descriptor directly.
+//
+// LevelDB opens files at any time and stops for good when it cannot, so clients must never take the last descriptors. The system always assigns the
+// lowest free number. A socket's number therefore says how many descriptors are in use, in the whole process and without counting:
+//
+//   0 ... any connection ... | other daemons only | stores, and connections that this process opens | the limit (ulimit -n)
+import { readFileSync, writeSync, writevSync } from 'node:fs'
+import type { Socket } from 'node:net'
+import type { Chunks, Logger } from '../../base/mod.ts'
+import { thisRuntime } from './runtime.ts'
+
+const RESERVE_SHARE = 1 / 4
+const RESERVE_MAX = 1024
+const DAEMONS_SHARE = 1 / 16
+const DAEMONS_MAX = 256
+/** An operator may change the limit of a running process. */
+const LIMIT_KEPT_MS = 1000
+const WARN_EVERY_MS = 10_000
+
+/** The file descriptor of a TCP socket; undefined where there is none, as on Windows. */
+export function descriptorOf(socket: Socket): number | undefined {
+  const fd = (socket as unknown as { _handle?: { fd?: unknown } })._handle?.fd
+  return thisRuntime.name === 'Node' && typeof fd === 'number' && fd >= 0 ? fd : undefined
+}
+
+let known = { limit: Number.POSITIVE_INFINITY, untilMs: 0 }
+
+function reportedLimit(): unknown {
+  const report = process.report as NodeJS.ProcessReport & { excludeNetwork: boolean }
+  const { excludeNetwork } = report
+  // Otherwise the report looks up the name of every peer.
+  report.excludeNetwork = true
+  try {
+    return (report.getReport() as { userLimits?: { open_files?: { soft?: unknown } } }).userLimits?.open_files?.soft
+  } catch {
+    return undefined
+  } finally {
+    report.excludeNetwork = excludeNetwork
+  }
+}
+
+function descriptorLimit(): number {
+  const now = performance.now()
+  if (now < known.untilMs) return known.limit
+  try {
+    const [, soft] = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1')) ?? []
+    known = { limit: Number(soft) || Number.POSITIVE_INFINITY, untilMs: now + LIMIT_KEPT_MS }
+  } catch (error) {
+    // Without /proc, Node's report has the limit. It is slow to make, so it is read once.
+    if ((error as NodeJS.ErrnoException).code === 'EMFILE' && known.untilMs > 0) return known.limit
+    known = { limit: Number(reportedLimit()) || Number.POSITIVE_INFINITY, untilMs: Number.POSITIVE_INFINITY }
+  }
+  return known.limit
+}
+
+export type Admission = 'anyone' | 'daemons' | 'nobody'
+
+/** Who may keep the descriptor with this number. */
+function admissionOf(fd: number, limit: number): Admission {
+  const reserveFrom = limit - Math.min(RESERVE_MAX, limit * RESERVE_SHARE)
+  if (fd >= reserveFrom) return 'nobody'
+  return fd >= reserveFrom - Math.min(DAEMONS_MAX, limit * DAEMONS_SHARE) ? 'daemons' : 'anyone'
+}
+
+/** Who may keep a socket that has just been accepted. */
+export function admissionFor(socket: Socket): Admission {
+  const fd = descriptorOf(socket)
+  return fd === undefined ? 'anyone' : admissionOf(fd, descriptorLimit())
+}
+
+let warnedMs = Number.NEGATIVE_INFINITY
+
+/** Every listener calls this with each accepted socket. @returns false if descriptors are short; the socket is closed then. */
+export function admitClient(socket: Socket, log?: Logger): boolean {
+  if (admissionFor(socket) === 'anyone') return true
+  socket.destroy()
+  if (log && performance.now() - warnedMs >= WARN_EVERY_MS) {
+    warnedMs = performance.now()
+    log.warn({ limit: known.limit }, 'refusing new clients: too many open files. Raise the limit (ulimit -n)')
+  }
+  return false
+}
+
+/** Writes past Node's stream, which makes a request and a callback for each write. The socket does not block. @returns how many bytes it took. */
+export function writeToDescriptor(socket: Socket, fd: number, chunks: Chunks): number {
+  try {
+    return chunks.length === 1 ? writeSync(fd, chunks[0] as Uint8Array) : writevSync(fd, chunks)
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException
+    if (code !== 'EAGAIN' && code !== 'ENOBUFS') socket.destroy(cause as Error)
+    return 0
+  }
+}
+
+/** As `writeToDescriptor`, behind what the socket has queued. @returns undefined for a socket that cannot be written directly. */
+export function writeDirectly(socket: Socket, chunks: Chunks): number | undefined {
+  const fd = 'encrypted' in socket ? undefined : descriptorOf(socket)
+  if (fd === undefined) return undefined
+  return socket.writable && socket.writableLength === 0 ? writeToDescriptor(socket, fd, chunks) : 0
+}
