@@ -1,6 +1,7 @@
 // A request's body on its way in: unwrapped from aws-chunked, counted, and checked against every hash that the client has sent.
+
 import { createHash } from 'node:crypto'
-import { isPromise, joinChunks } from '../base/mod.ts'
+import { isPromise } from '../base/mod.ts'
 import type { Digested, Digests } from '../env/mod.ts'
 import type { StoredChecksum, Upload } from './bucket/objects.ts'
 import { BodyDigests } from './checksum/body-digests.ts'
@@ -13,7 +14,9 @@ import {
   type RunningChecksum,
   startChecksum,
 } from './checksum/mod.ts'
+import { ChunkList } from './chunk-list.ts'
 import { S3Error } from './errors.ts'
+import { gather } from './gather.ts'
 import type { RawBody } from './request.ts'
 import type { Verified } from './sigv4/authenticate.ts'
 import { ChunkedDecoder } from './sigv4/chunked.ts'
@@ -124,7 +127,7 @@ class CheckedBody implements Upload, Disposable {
   readonly mayBeShorter: boolean
   readonly #raw: RawBody
   readonly #expect: Expectations
-  readonly #queue: Uint8Array[] = []
+  readonly #queue = new ChunkList()
   readonly #digests: BodyDigests
   readonly #checksum: RunningChecksum | undefined
   readonly #algorithm: ChecksumAlgorithm | undefined
@@ -262,8 +265,6 @@ export async function readDocument(
       : expectationsOf(new Map([...headers, ['content-length', '0']]), verified)
   if (expect.size > maxBytes) throw new S3Error('MaxMessageLengthExceeded', undefined, { MaxMessageLengthBytes: String(maxBytes) })
   const body = new CheckedBody(raw, expect, {})
-  const chunks: Uint8Array[] = []
-  for (let chunk = await body.next(); chunk; chunk = await body.next()) chunks.push(chunk)
   const verifiedBy = expect.md5 !== undefined ? 'md5' : expect.checksum ? 'checksum' : expect.sha256 !== undefined ? 'sha256' : undefined
-  return { body: joinChunks(chunks), verifiedBy }
+  return { body: await gather(body, expect.size, raw), verifiedBy }
 }

@@ -58,6 +58,10 @@ export interface Handler {
   handle(wire: WireRequest): Promise<Answer>
 }
 
+/** The memory that is reserved while a page of a listing is made: 1,000 of the longest keys, as records and as text. */
+const LISTING_BYTES = 4 << 20
+const isListing = (operation: string): boolean => operation.startsWith('List')
+
 export class Gateway implements Handler {
   readonly #options: GatewayOptions
   readonly #senders: Senders
@@ -98,7 +102,7 @@ export class Gateway implements Handler {
     if (keyBytes > KEY_MAX_BYTES) {
       throw new S3Error('KeyTooLongError', undefined, { Size: String(keyBytes), MaxSizeAllowed: String(KEY_MAX_BYTES) })
     }
-    const { id, method, signal } = wire
+    const { id, method, signal, memory } = wire
     const { rawPath } = request
     const access: CallAccess = {
       requester: asked.requester,
@@ -121,6 +125,7 @@ export class Gateway implements Handler {
       verified,
       access,
       signal,
+      memory,
       store,
       keys,
       logs,
@@ -142,7 +147,9 @@ export class Gateway implements Handler {
         return answer
       })
     try {
+      if (isListing(wire.notes.operation)) await call.memory.reserve(LISTING_BYTES)
       const answer = await (faults.isIdle ? work() : faults.answer({ ...call, operation: operationName(call) }, work))
+      if (isListing(wire.notes.operation)) call.memory.release(LISTING_BYTES)
       if (access.bucket && isCharged(call, access.bucket)) wire.addHeaders({ 'x-amz-request-charged': 'requester' })
       logCall(call, door, startedMs, answer)
       return answer

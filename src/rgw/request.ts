@@ -1,7 +1,9 @@
 // An HTTP request as S3 sees it: headers in UTF-8, the query decoded, bucket and key out of path or host name. No sockets here.
+
 import type { Random } from '../env/mod.ts'
 import { S3Error } from './errors.ts'
 import { toHex } from './hex.ts'
+import type { MemoryAccount } from './memory.ts'
 import { isPlainPath, percentDecode, type SignedHead } from './sigv4/canonical.ts'
 
 export const KEY_MAX_BYTES = 1024
@@ -20,6 +22,8 @@ export interface WireRequest {
   readonly body: RawBody
   /** The client has gone. */
   readonly signal: AbortSignal
+  /** Pays for what the request holds. It is closed when the response has been sent. */
+  readonly memory: MemoryAccount
   /** Headers for the answer, whichever it will be. */
   addHeaders(headers: Readonly<Record<string, string>>): void
   readonly peer: Peer
@@ -49,6 +53,10 @@ export interface RawBody {
   next(): Promise<Uint8Array | undefined>
   /** It is part of a message: Content-Length says how long it can be at most. */
   readonly isPart?: boolean
+  /** Pays for a document that is read from this body. */
+  readonly memory?: MemoryAccount
+  /** Makes the pending and all later reads fail. */
+  fail?(error: S3Error): void
 }
 
 export interface ParsedRequest extends SignedHead {

@@ -16,6 +16,7 @@ import { HttpShell } from './http/shell.ts'
 import { Vault } from './http/vault.ts'
 import { LogGatherer } from './logs/gatherer.ts'
 import { MasterKeys } from './master-keys.ts'
+import { MemoryBudget } from './memory.ts'
 import { ensurePools, type RgwRados } from './rados.ts'
 import { deliverLog } from './s3/logging.ts'
 import { Store } from './store.ts'
@@ -96,15 +97,21 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   const options = given.options ?? new Options()
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
   const counters = new RgwCounters()
+  const memory = new MemoryBudget(env, limits.memoryBytesMax)
   const door = new Door(given.beforeRequest)
   const wanted = given.port === 'none' ? 0 : given.port
-  const shell = new HttpShell({ env, gateway: door, host, port: wanted, tls, log, limits, counters, tracer })
+  const shell = new HttpShell({ env, gateway: door, host, port: wanted, tls, log, limits, counters, tracer, memory })
   const port = given.port === 'none' ? 0 : await shell.listen()
   const freePort = (): void => void shell.stop(0)
   given.givenUp?.addEventListener('abort', freePort)
   try {
     given.givenUp?.throwIfAborted()
-    const parts = { context: { env, pools: await ensurePools(rados), options, log, limits }, faults: new FaultPoint(env.timers), region }
+    const parts = {
+      context: { env, pools: await ensurePools(rados), options, log, limits },
+      faults: new FaultPoint(env.timers),
+      region,
+      memory,
+    }
     let life = new Life(given, parts, true)
     door.open(life.ready)
     await Promise.race([life.ready, sleep(env.timers, STARTUP_WAIT_MS)])
@@ -119,7 +126,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
         return life.store
       },
       counters,
-      answer: (request) => answerWhole(door, env.random, request),
+      answer: (request) => answerWhole(door, env.random, memory, request),
       setFaults: (next, onUse) => parts.faults.set(next, onUse),
       get isReady() {
         return life.isReady
@@ -164,11 +171,11 @@ class Life {
   /** @param isFirst the zone, the first users and their buckets may be missing. */
   constructor(
     given: RgwOptions,
-    { context, faults, region }: { context: StoreContext; faults: FaultPoint; region: string },
+    { context, faults, region, memory }: { context: StoreContext; faults: FaultPoint; region: string; memory: MemoryBudget },
     isFirst: boolean,
   ) {
     const { env, options, log } = context
-    const store = new Store(context, { region })
+    const store = new Store(context, { region, memory })
     const keys = new MasterKeys(env.random, given.rados, new Vault(options))
     const logs = new LogGatherer(context, (batch) => deliverLog({ store, keys, region }, batch))
     const prepare = async (): Promise<Gateway> => {

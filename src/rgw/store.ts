@@ -21,12 +21,14 @@ import { Providers } from './identity/providers.ts'
 import { Roles } from './identity/roles.ts'
 import { Sessions } from './identity/sessions.ts'
 import { Lifecycle } from './lifecycle/days.ts'
+import { MemoryBudget } from './memory.ts'
 import { UserStore } from './users.ts'
 
 const ZONE_OBJECT = 'zone_info.default'
 
 export class Store {
   readonly context: StoreContext
+  readonly memory: MemoryBudget
   readonly index: BucketIndex
   readonly gc: GarbageCollector
   readonly buckets: Buckets
@@ -43,10 +45,12 @@ export class Store {
   readonly providers: Providers
 
   /** @param given.region what events of lifecycle rules name. @param given.send takes events to their receivers. */
-  constructor(context: StoreContext, { region = 'us-east-1', send = push }: { readonly region?: string; readonly send?: Push } = {}) {
+  constructor(context: StoreContext, given: { readonly region?: string; readonly send?: Push; readonly memory?: MemoryBudget } = {}) {
+    const { region = 'us-east-1', send = push, memory = new MemoryBudget(context.env, context.limits.memoryBytesMax) } = given
     const budget = new ByteBudget(context.limits.uploadBytesMax)
-    const slow = new SlowUploads(context.env.timers, context.limits.heldBytesMax)
+    const slow = new SlowUploads(context.env.timers, context.limits.heldBytesMax, memory)
     this.context = context
+    this.memory = memory
     this.index = new BucketIndex(context, (bucket, key, tag) => this.versions.deferLost(bucket, key, tag))
     this.gc = new GarbageCollector(context)
     this.buckets = new Buckets(context, this.index)

@@ -2,7 +2,9 @@
 import { isBytes } from '../base/mod.ts'
 import type { Random } from '../env/mod.ts'
 import { errorResponse, type Handler } from './gateway.ts'
+import type { MemoryBudget } from './memory.ts'
 import { newRequestId, type WireRequest } from './request.ts'
+import { headerValue, isHeaderName } from './response-headers.ts'
 import type { S3Response } from './s3/operation.ts'
 
 /** A body is handed in by such pieces, as from a socket. */
@@ -21,11 +23,13 @@ export interface WholeAnswer {
   readonly cut?: 'whole' | 'half' | undefined
 }
 
-export async function answerWhole(gateway: Handler, random: Random, request: WholeRequest): Promise<WholeAnswer> {
+export async function answerWhole(gateway: Handler, random: Random, budget: MemoryBudget, request: WholeRequest): Promise<WholeAnswer> {
+  using memory = budget.open()
   const id = newRequestId(random)
   const headers: Record<string, string> = { 'x-amz-request-id': id, 'x-amz-id-2': id, server: 'Sepiola' }
   const addHeaders = (more: S3Response['headers'] = {}): void => {
-    for (const [name, value] of Object.entries(more)) if (value !== undefined) headers[name.toLowerCase()] = String(value)
+    for (const [name, value] of Object.entries(more))
+      if (value !== undefined && isHeaderName(name)) headers[name.toLowerCase()] = headerValue(value)
   }
   let at = 0
   const next = async (): Promise<Uint8Array | undefined> => {
@@ -37,7 +41,8 @@ export async function answerWhole(gateway: Handler, random: Random, request: Who
     ...request,
     id,
     rawHeaders: Object.entries(request.headers).flat(),
-    body: { next },
+    body: { next, memory },
+    memory,
     addHeaders,
     peer: { address: '127.0.0.1', secure: false },
     notes: { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0 },

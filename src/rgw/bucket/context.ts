@@ -28,9 +28,11 @@ export interface StoreLimits {
   readonly intentLeaseMs: number
   /** Stripe writes in flight per upload, stripe reads ahead per download. */
   readonly window: number
-  /** Bytes of uploads in flight to RADOS in the whole gateway. */
+  /** The memory budget: bytes that all requests together may hold (memory.ts). */
+  readonly memoryBytesMax: number
+  /** Within the budget: bytes of uploads in flight to RADOS. */
   readonly uploadBytesMax: number
-  /** Bytes of uploads that wait for more: above this, each upload writes out what it holds. */
+  /** Within the budget: bytes of uploads that wait for more. Above this, each upload writes out what it holds. */
   readonly heldBytesMax: number
 }
 export const defaultLimits: StoreLimits = {
@@ -41,8 +43,9 @@ export const defaultLimits: StoreLimits = {
   eventLeaseMs: 15_000,
   intentLeaseMs: 60 * 60_000,
   window: 4,
-  uploadBytesMax: 256 << 20,
-  heldBytesMax: 512 << 20,
+  memoryBytesMax: 192 << 20,
+  uploadBytesMax: 128 << 20,
+  heldBytesMax: 160 << 20,
 }
 
 /** 96 random bits as text without '_' or NUL: a tag of a PUT, a part, an upload. */

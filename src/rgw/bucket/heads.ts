@@ -5,7 +5,7 @@ import { isCode, S3Error } from '../errors.ts'
 import type { StoreContext } from './context.ts'
 import { decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
 import type { Lock } from './locks.ts'
-import { extentsOf, readExtents } from './stripes.ts'
+import { extentsOf, type Pacing, readExtents, takePiece } from './stripes.ts'
 
 export interface OpenedObject {
   readonly key: string
@@ -80,8 +80,9 @@ export async function* readObject(
   from: number,
   to: number,
   signal?: AbortSignal,
+  pacing?: Pacing,
 ): AsyncGenerator<Uint8Array> {
-  const { oid, head, data, dataOffset, pieces } = opened
+  const { head, data, dataOffset, pieces } = opened
   let at = from
   const inHead = Math.min(to, head.headSize)
   if (at < inHead) {
@@ -90,12 +91,35 @@ export async function* readObject(
       at += have.byteLength
       yield have // whoever takes it may give its memory back
     }
-    if (at < inHead) {
-      const [rest] = await context.pools.data.operateRead(oid, (op) => op.assertVersion(opened.version).read(at, inHead - at), { signal })
-      if (rest.byteLength !== inHead - at) throw new SepiolaError('EIO', `${oid} is shorter than it says`)
-      yield rest
-      at = inHead
+    while (at < inHead) {
+      const length = takePiece(pacing, inHead - at)
+      try {
+        yield await rereadHead(context, opened, at, length, signal)
+      } finally {
+        pacing?.memory.release(length)
+      }
+      at += length
     }
   }
-  if (at < to) yield* readExtents(context, extentsOf(bucketId, pieces, head.headSize, at, to), signal)
+  if (at < to) yield* readExtents(context, extentsOf(bucketId, pieces, head.headSize, at, to), signal, pacing)
+}
+
+/** Bytes of a head's own data, if the head still holds the same object. Its metadata may have changed. @throws S3Error SlowDown. */
+async function rereadHead(
+  { pools }: StoreContext,
+  { oid, head }: OpenedObject,
+  offset: number,
+  length: number,
+  signal: AbortSignal | undefined,
+): Promise<Uint8Array> {
+  const replaced = (): S3Error => new S3Error('SlowDown', 'The object was replaced or deleted while it was being read. Try again.')
+  const [record, bytes] = await pools.data
+    .operateRead(oid, (op) => op.getXattr(HEAD_XATTR).read(offset, length), { signal })
+    .catch((error: unknown) => {
+      throw isCode(error, 'ENOENT', 'ENODATA') ? replaced() : error
+    })
+  const now = decodeRecord(pb.RgwHead, record, 'an object head')
+  if (now.tag !== head.tag || now.headSize !== head.headSize) throw replaced()
+  if (bytes.byteLength !== length) throw new SepiolaError('EIO', `${oid} is shorter than it says`)
+  return bytes
 }

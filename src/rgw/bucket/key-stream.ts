@@ -1,7 +1,9 @@
 // Data encrypted on its way to RADOS and back: AES-256 in counter mode, as long as what it hides, so that sizes, ranges and stripes stay what they are.
 // A key serves one run of bytes alone, named by the tag that no other PUT or part has: no two ever meet the same key stream.
+
 import { createCipheriv, createHmac } from 'node:crypto'
 import type { pb } from '../../../proto/mod.ts'
+import { markSole } from '../../base/mod.ts'
 import type { OpenedObject } from './heads.ts'
 import type { Piece } from './layout.ts'
 
@@ -32,17 +34,19 @@ const runsOf = ({ head, parts }: OpenedObject): readonly Run[] =>
   head.parts === 0 ? [{ size: head.size, tag: head.tag }] : runsOfPieces(parts)
 export const runsOfPieces = (pieces: readonly Piece[]): Run[] => pieces.map(({ size, tag }) => ({ size: size ?? 0, tag: tag ?? '' }))
 
-/** Plain bytes out of an object's that begin at `from`. */
+/** Plain bytes out of an object's that begin at `from`. @param used called with each encrypted chunk once it is no longer needed. */
 export async function* decrypted(
   chunks: AsyncIterable<Uint8Array>,
   object: OpenedObject | readonly Run[],
   from: number,
   objectKey: Uint8Array,
+  used?: (chunk: Uint8Array) => void,
 ): AsyncGenerator<Uint8Array> {
   const runs = 'head' in object ? runsOf(object) : object
   let [run, before, at] = [0, 0, from]
   let decrypt: ((chunk: Uint8Array) => Uint8Array) | undefined
   for await (const chunk of chunks) {
+    const plain: Uint8Array[] = []
     for (let done = 0; done < chunk.byteLength; ) {
       while (at >= before + (runs[run]?.size ?? Number.POSITIVE_INFINITY)) {
         before += runs[run++]?.size ?? 0
@@ -51,9 +55,11 @@ export async function* decrypted(
       const { size, tag } = runs[run] ?? { size: Number.POSITIVE_INFINITY, tag: '' }
       decrypt ??= keyStream(objectKey, tag, at - before)
       const part = chunk.subarray(done, done + before + size - at)
-      yield decrypt(part)
+      plain.push(markSole(decrypt(part)))
       done += part.byteLength
       at += part.byteLength
     }
+    used?.(chunk)
+    while (plain.length > 0) yield plain.shift() as Uint8Array
   }
 }

@@ -169,7 +169,7 @@ export class Multipart {
     const piece: Piece = { number, size: upload.size, tag: newTag(this.#context), stripeSize, pool }
     const owner = { bucketId: bucket.id, key, uploadId }
     let intent: Intent | undefined
-    const writer = new StripeWriter(this.#context, {
+    using writer = new StripeWriter(this.#context, {
       bucketId: bucket.id,
       tag: piece.tag as string,
       stripeSize,
@@ -273,9 +273,10 @@ export class Multipart {
     if (size > MAX_OBJECT_SIZE) throw new S3Error('EntityTooLarge')
     const checksum = await checksumOf(upload, parts, wanted, options.checksum, async (algorithm) => {
       const pieces = parts.map(pieceOf)
-      const chunks = readExtents(this.#context, extentsOf(bucket.id, pieces, 0, 0, size), undefined)
+      using memory = this.#slow.memory.open()
+      const chunks = readExtents(this.#context, extentsOf(bucket.id, pieces, 0, 0, size), undefined, { memory })
       const key = await options.cryptKey?.(upload)
-      return sumOf(algorithm, key ? decrypted(chunks, runsOfPieces(pieces), 0, key) : chunks)
+      return await sumOf(algorithm, key ? decrypted(chunks, runsOfPieces(pieces), 0, key) : chunks)
     })
     const etags = createHash('md5')
     for (const part of parts) etags.update(Buffer.from(part.etag, 'hex'))

@@ -16,7 +16,7 @@ import type { Lock } from './locks.ts'
 import { VersionsBegun } from './pendings.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 import type { Placement } from './storage-classes.ts'
-import { type ByteBudget, StripeWriter } from './stripes.ts'
+import { type ByteBudget, type Pacing, StripeWriter } from './stripes.ts'
 import type { Removed, RemoveOptions, StoredHead, Versions } from './versions.ts'
 
 export type { OpenedObject }
@@ -121,7 +121,7 @@ export class S3Objects {
       early = undefined
     }
     let intent: Intent | undefined
-    const writer = new StripeWriter(this.#context, {
+    using writer = new StripeWriter(this.#context, {
       bucketId: bucket.id,
       tag,
       stripeSize,
@@ -303,8 +303,16 @@ export class S3Objects {
   }
 
   /** Bytes [from, to) of an opened object, in order, in chunks of up to a stripe. @param key of an encrypted one. */
-  read(bucket: Bucket, opened: OpenedObject, from: number, to: number, signal?: AbortSignal, key?: Uint8Array): AsyncGenerator<Uint8Array> {
-    const chunks = readObject(this.#context, bucket.id, opened, from, to, signal)
+  read(
+    bucket: Bucket,
+    opened: OpenedObject,
+    from: number,
+    to: number,
+    signal?: AbortSignal,
+    key?: Uint8Array,
+    pacing?: Pacing,
+  ): AsyncGenerator<Uint8Array> {
+    const chunks = readObject(this.#context, bucket.id, opened, from, to, signal, pacing)
     return key ? decrypted(chunks, opened, from, key) : chunks
   }
 

@@ -1,11 +1,12 @@
-// Bounds what all uploads under way hold in memory, until it fills a stripe or goes with the head. Every few seconds each writes out what it has held since
-// the last time, when all together hold too much each does so at once, and few keep the first bytes of a large object for its head: so thousands
-// of clients that send a little now and then cost little memory.
+// Tracks the data that uploads hold until it fills a stripe or is written with the head. Every few seconds each upload writes out what it has held
+// since the previous tick, and only a few uploads keep the first bytes of a large object for its head. Thousands of slow clients thus cost little memory.
 import { PassingSet } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
+import type { MemoryBudget } from '../memory.ts'
 
 const PERIOD_MS = 5000
-const HEADS_MAX = 64
+/** Kept heads cannot be reclaimed, so they get only this part of the memory budget. */
+const HEADS_SHARE = 1 / 4
 
 export interface Holding {
   /** What was held the last time already is to be written out. */
@@ -13,14 +14,16 @@ export interface Holding {
 }
 
 export class SlowUploads {
+  readonly memory: MemoryBudget
   readonly #timers: Timers
   readonly #maxBytes: number
   readonly #uploads = new PassingSet<Holding>()
   #timer: { cancel(): void } | undefined
   #bytes = 0
-  #heads = 0
+  #headBytes = 0
 
-  constructor(timers: Timers, maxBytes: number) {
+  constructor(timers: Timers, maxBytes: number, memory: MemoryBudget) {
+    this.memory = memory
     this.#timers = timers
     this.#maxBytes = maxBytes
   }
@@ -47,12 +50,12 @@ export class SlowUploads {
   }
 
   /** Whether one more may keep a full head in memory until its upload is complete; `dropHead` must follow. */
-  keepHead(): boolean {
-    if (this.#heads >= HEADS_MAX) return false
-    this.#heads++
+  keepHead(bytes: number): boolean {
+    if (this.#headBytes + bytes > HEADS_SHARE * this.memory.maxBytes) return false
+    this.#headBytes += bytes
     return true
   }
-  dropHead(): void {
-    this.#heads--
+  dropHead(bytes: number): void {
+    this.#headBytes -= bytes
   }
 }

@@ -44,7 +44,7 @@ export class Transitions {
     const owner = { bucketId: bucket.id, key, headTag: head.tag }
     const intent = await gc.intend(owner, tail)
     const renew = (): Promise<void> => gc.renew(intent)
-    const writer = new StripeWriter(this.#context, {
+    using writer = new StripeWriter(this.#context, {
       ...tail,
       bucketId: bucket.id,
       headSize: 0,

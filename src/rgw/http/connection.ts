@@ -4,12 +4,14 @@
 //                    +- the body was not wanted -> draining ---+
 //
 // Bytes that come before their turn are held, and the socket is not read while too many wait.
+
 import type { OnReadOpts, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 import type { TLSSocket } from 'node:tls'
 import { allocateBytes } from '../../base/mod.ts'
 import type { Env, TimerHandle, Timers } from '../../env/mod.ts'
 import { S3Error } from '../errors.ts'
+import type { MemoryAccount, MemoryBudget } from '../memory.ts'
 import { newRequestId, type Peer } from '../request.ts'
 import { xmlDocument } from '../xml.ts'
 import { type BodySource, IncomingBody } from './incoming-body.ts'
@@ -24,13 +26,17 @@ export interface Exchange {
   readonly body: IncomingBody
   readonly reply: Reply
   readonly connection: HttpConnection
+  readonly memory: MemoryAccount
 }
 
 export interface ConnectionHost {
   readonly env: Pick<Env, 'timers' | 'random'>
   readonly limits: HttpLimits
-  /** Resolves when it has answered, or cut the connection; never rejects. */
+  readonly memory: MemoryBudget
+  /** Resolves when it has answered, or cut the connection. */
   serve(exchange: Exchange): Promise<void>
+  /** Reports a defect that has cost one connection. */
+  connectionFailed(error: unknown): void
   /** How many bytes of a body may be read ahead. */
   share(): number
   /** One more, or one fewer, body is wanted and has yet to come to its end. */
@@ -114,21 +120,22 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#socket.destroy()
   }
 
-  /** Resolves when the socket takes more, or is closed. Its own time-out sees each part of a chunk that leaves: a slow client is not taken for one that is gone. */
-  drained(): Promise<void> {
+  /** Resolves when `written` does, or the socket is closed. Its own time-out sees each part that leaves: a slow client is not taken for one that is gone. */
+  async waitFor(written: Promise<void>): Promise<void> {
     const socket = this.#socket
-    if (socket.destroyed || !socket.writableNeedDrain) return Promise.resolve()
+    if (socket.destroyed || socket.writableLength === 0) return
     socket.setTimeout(this.idleMs)
-    return new Promise((resolve) => {
-      const done = (): void => {
-        socket.setTimeout(KEEP_ALIVE_MS)
-        socket.off('drain', done)
-        socket.off('close', done)
-        resolve()
-      }
-      socket.on('drain', done)
-      socket.on('close', done)
-    })
+    const { promise, resolve } = Promise.withResolvers<unknown>()
+    socket.on('close', resolve)
+    void written.then(resolve)
+    await promise
+    socket.off('close', resolve)
+    this.restartTimeout()
+  }
+
+  /** The socket does not notice bytes that are written directly. */
+  restartTimeout(): void {
+    this.#socket.setTimeout(KEEP_ALIVE_MS)
   }
 
   // --- bytes in ---
@@ -156,8 +163,8 @@ export class HttpConnection implements RequestSink, BodySource {
     try {
       while (at < length && (this.#state === 'idle' || (reader.isInBody && this.#state !== 'closing'))) at = reader.read(bytes, at, length)
     } catch (error) {
-      if (!(error instanceof BadMessage)) throw error
-      this.#refuse(error)
+      if (error instanceof BadMessage) this.#refuse(error)
+      else this.#failed(error)
     }
     if (reader.isInHead && this.#state === 'idle') this.#awaitHead()
     return at
@@ -177,10 +184,32 @@ export class HttpConnection implements RequestSink, BodySource {
   head(head: RequestHead): void {
     this.#endDeadline()
     const reply = new Reply(this.#socket, head, newRequestId(this.#host.env.random))
-    this.#exchange = { head, body: new IncomingBody(this), reply, connection: this }
+    const memory = this.#host.memory.open()
+    const exchange = { head, body: new IncomingBody(this, memory), reply, connection: this, memory }
+    this.#exchange = exchange
     this.#state = 'serving'
     this.#bodyBytes = 0
-    void this.#host.serve(this.#exchange).then(this.#served)
+    void this.#serve(exchange)
+  }
+
+  /** The boundary of a request: whatever fails inside ends this connection at most, and the request's memory is released. */
+  async #serve(exchange: Exchange): Promise<void> {
+    try {
+      try {
+        await this.#host.serve(exchange)
+      } finally {
+        exchange.memory.close()
+        exchange.body.abandon()
+      }
+      this.#served()
+    } catch (error) {
+      this.#failed(error)
+    }
+  }
+
+  #failed(error: unknown): void {
+    this.#host.connectionFailed(error)
+    this.cut()
   }
 
   data(bytes: Buffer, from: number, to: number): void {
@@ -224,7 +253,7 @@ export class HttpConnection implements RequestSink, BodySource {
 
   // --- between requests ---
 
-  readonly #served = (): void => {
+  #served(): void {
     const exchange = this.#exchange
     this.#stopReceiving()
     if (!exchange || this.#state !== 'serving') return
@@ -303,6 +332,7 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#stopReceiving()
     if (!exchange) return
     const error = new S3Error('IncompleteBody', 'The client closed the connection.')
+    exchange.memory.isAbandoned = true
     exchange.body.fail(error)
     this.#gone.abort(error)
   }

@@ -1,6 +1,9 @@
 // The body of one request, between the connection that brings it and the operation that pulls it.
+
 import type { Timers } from '../../env/mod.ts'
+import { ChunkList } from '../chunk-list.ts'
 import { S3Error } from '../errors.ts'
+import type { MemoryAccount } from '../memory.ts'
 import type { RawBody } from '../request.ts'
 
 export interface BodySource {
@@ -14,17 +17,22 @@ export interface BodySource {
 
 export class IncomingBody implements RawBody {
   readonly #source: BodySource
-  readonly #chunks: Uint8Array[] = []
-  /** Bytes that have come and were not pulled yet. */
-  waitingBytes = 0
+  readonly memory: MemoryAccount
+  readonly #waiting = new ChunkList()
   isWanted = false
   #bytes = 0
   #ended = false
   #error: S3Error | undefined
   #wake: (() => void) | undefined
 
-  constructor(source: BodySource) {
+  constructor(source: BodySource, memory: MemoryAccount) {
     this.#source = source
+    this.memory = memory
+  }
+
+  /** Bytes that have come and were not pulled yet. */
+  get waitingBytes(): number {
+    return this.#waiting.bytes
   }
 
   /** Nothing counts of a body that nobody has asked for. */
@@ -33,8 +41,8 @@ export class IncomingBody implements RawBody {
   }
 
   push(chunk: Uint8Array): void {
-    this.#chunks.push(chunk)
-    this.waitingBytes += chunk.byteLength
+    this.#waiting.push(chunk)
+    this.memory.charge(chunk.byteLength)
     this.#bytes += chunk.byteLength
     this.#wake?.()
   }
@@ -48,15 +56,20 @@ export class IncomingBody implements RawBody {
     this.#wake?.()
   }
 
+  /** The response has been sent. A read that is still pending, by a parser that reads ahead, fails. */
+  abandon(): void {
+    if (this.#wake) this.fail(new S3Error('IncompleteBody'))
+  }
+
   async next(): Promise<Uint8Array | undefined> {
     if (!this.isWanted) {
       this.isWanted = true
       this.#source.bodyWanted()
     }
     for (;;) {
-      const chunk = this.#chunks.shift()
+      const chunk = this.#waiting.shift()
       if (chunk) {
-        this.waitingBytes -= chunk.byteLength
+        this.memory.release(chunk.byteLength)
         this.#source.bodyTaken()
         return chunk
       }

@@ -23,7 +23,7 @@ export const defaultHttpLimits: HttpLimits = {
   maxHeaderBytes: 32 << 10,
   maxRequests: 1024,
   maxBodies: 4096,
-  maxSlowDownloads: 1024,
+  maxSlowDownloads: 4096,
   maxConnections: 8192,
   headMs: 30_000,
   idleMs: 60_000,

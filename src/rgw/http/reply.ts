@@ -1,8 +1,10 @@
 // The answer to one request, as the bytes of HTTP/1.1.
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
+import { writeDirectly } from '../../env/node/descriptors.ts'
+import { headerValue, isHeaderName } from '../response-headers.ts'
 import { httpTime, type S3Response } from '../s3/operation.ts'
-import { FIELD_NAME, FIELD_VALUE, type RequestHead } from './request-head.ts'
+import type { RequestHead } from './request-head.ts'
 
 type Headers = NonNullable<S3Response['headers']>
 
@@ -22,15 +24,11 @@ function dateLine(): string {
   return date.line
 }
 
-/** @throws TypeError for what would end its line, or is no byte. */
 function linesOf(headers: Headers): string {
   let lines = ''
   for (const name in headers) {
     const value = headers[name]
-    if (value === undefined) continue
-    if (!FIELD_NAME.test(name) || (typeof value === 'string' && !FIELD_VALUE.test(value)))
-      throw new TypeError(`the header ${JSON.stringify(name)} cannot be sent`)
-    lines += `${name}: ${value}\r\n`
+    if (value !== undefined && isHeaderName(name)) lines += `${name}: ${headerValue(value)}\r\n`
   }
   return lines
 }
@@ -46,6 +44,8 @@ export class Reply {
   readonly #request: RequestHead
   #added: Headers | undefined
   #isChunked = false
+  /** The head of a streamed response, until it leaves with the first bytes of the body. */
+  #unsent = ''
 
   constructor(socket: Socket, request: RequestHead, id: string) {
     this.id = id
@@ -92,22 +92,41 @@ export class Reply {
     this.#isChunked = length === undefined && !this.#request.isOld
     if (length === undefined && this.#request.isOld) this.closes = true
     const framing = this.#isChunked ? 'Transfer-Encoding: chunked\r\n' : length === undefined ? '' : `content-length: ${length}\r\n`
-    this.#socket.write(this.#head(status, headers, framing), 'latin1')
+    this.#unsent = this.#head(status, headers, framing)
   }
 
-  /** @returns false when the socket has enough for now. @param sent called once it has done with the bytes. */
-  write(bytes: Uint8Array, sent?: () => void): boolean {
+  /**
+   * Writes as much as the kernel accepts now, and keeps no reference to the bytes.
+   * @returns how many it accepted; undefined if this response cannot be written in this way.
+   */
+  writeNow(bytes: Uint8Array): number | undefined {
+    if (this.#isChunked) return undefined
+    const head = this.#unsent
+    const taken = writeDirectly(this.#socket, head === '' ? [bytes] : [Buffer.from(head, 'latin1'), bytes])
+    if (taken === undefined) return undefined
+    this.#unsent = head.slice(taken)
+    return Math.max(0, taken - head.length)
+  }
+
+  #sendHead(): void {
+    if (this.#unsent !== '') this.#socket.write(this.#unsent, 'latin1')
+    this.#unsent = ''
+  }
+
+  /** @param sent called once the socket has done with the bytes. */
+  write(bytes: Uint8Array, sent?: () => void): void {
     const socket = this.#socket
-    if (!this.#isChunked || bytes.byteLength === 0) return socket.write(bytes, sent)
+    const isChunk = this.#isChunked && bytes.byteLength > 0
     socket.cork()
-    socket.write(`${bytes.byteLength.toString(16)}\r\n`)
+    this.#sendHead()
+    if (isChunk) socket.write(`${bytes.byteLength.toString(16)}\r\n`)
     socket.write(bytes, sent)
-    socket.write('\r\n')
+    if (isChunk) socket.write('\r\n')
     socket.uncork()
-    return !socket.writableNeedDrain
   }
 
   end(): void {
+    this.#sendHead()
     if (this.#isChunked) this.#socket.write('0\r\n\r\n')
     this.isEnded = true
   }

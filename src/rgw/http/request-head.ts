@@ -28,8 +28,6 @@ const TOKEN = "[!#$%&'*+.^_`|~\\w-]+"
 const TEXT = '[\\t\\x20-\\x7e\\x80-\\xff]*'
 const HEAD = new RegExp(`^[A-Z][A-Z_-]* [\\x21-\\x7e\\x80-\\xff]+ HTTP/1\\.[01]\\r\\n(?:${TOKEN}:${TEXT}\\r\\n)*\\r\\n$`)
 export const FIELD_LINE = new RegExp(`^${TOKEN}:${TEXT}\\r\\n$`)
-export const FIELD_NAME = new RegExp(`^${TOKEN}$`)
-export const FIELD_VALUE = new RegExp(`^${TEXT}$`)
 const FIELDS_MAX = 1000
 
 const isBlank = (code: number): boolean => code === 0x20 || code === 0x09

@@ -2,22 +2,25 @@
 // means is decided in gateway.ts.
 //
 // It reads sockets by itself. Node's server makes two streams for each request, a third of what a small one costs, and a buffer for each 64 KiB of a body.
+
 import { createServer, type OnReadOpts, type Server, Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import { EMPTY_BYTES, giveBack, isBytes, isError, type Logger, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import { admitClient } from '../../env/node/descriptors.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
 import { errorResponse, type Handler } from '../gateway.ts'
+import { type MemoryBudget, MINIMUM_BYTES } from '../memory.ts'
 import type { RequestNotes, WireRequest } from '../request.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { type ConnectionHost, type Exchange, HttpConnection } from './connection.ts'
+import { Download } from './download.ts'
 import type { HttpLimits } from './limits.ts'
 import { Observation, type Observers } from './observe.ts'
 
-/** Bytes of bodies that are read ahead of the gateway: each may have its share, within these bounds. */
-const AHEAD_MAX = 256 << 20
-const AHEAD_MIN_EACH = 64 << 10
-const AHEAD_MAX_EACH = 1 << 20
+/** Bodies are read ahead of the gateway: together by this part of the memory budget, and each by at most so many bytes. */
+const AHEAD_SHARE = 1 / 4
+const AHEAD_MAX_BYTES = 1 << 20
 const XML = { 'content-type': 'application/xml' }
 
 export interface HttpServerOptions extends Observers {
@@ -29,11 +32,13 @@ export interface HttpServerOptions extends Observers {
   readonly tls?: { readonly cert: string; readonly key: string } | undefined
   readonly log: Logger
   readonly limits: HttpLimits
+  readonly memory: MemoryBudget
 }
 
 export class HttpShell implements ConnectionHost {
   readonly env: HttpServerOptions['env']
   readonly limits: HttpLimits
+  readonly memory: MemoryBudget
   readonly #options: HttpServerOptions
   readonly #server: Server
   /** All that are open, also those that have yet to agree on TLS. */
@@ -50,6 +55,7 @@ export class HttpShell implements ConnectionHost {
     this.#options = options
     this.env = options.env
     this.limits = options.limits
+    this.memory = options.memory
     const { tls } = options
     if (tls) {
       this.#server = createTlsServer({ ...tls, noDelay: true, ALPNProtocols: ['http/1.1'] }, (socket) => this.#connect(() => socket))
@@ -65,7 +71,7 @@ export class HttpShell implements ConnectionHost {
 
   #admits(socket: Socket): boolean {
     if (this.#sockets.size >= this.limits.maxConnections) socket.destroy()
-    return !socket.destroyed
+    return !socket.destroyed && admitClient(socket, this.#options.log)
   }
   #keep(socket: Socket): Socket {
     this.#sockets.add(socket)
@@ -124,7 +130,11 @@ export class HttpShell implements ConnectionHost {
   }
 
   share(): number {
-    return Math.max(AHEAD_MIN_EACH, Math.min(AHEAD_MAX_EACH, Math.floor(AHEAD_MAX / this.#requests)))
+    const { maxBytes, freeBytes } = this.memory
+    return Math.ceil(Math.min(AHEAD_MAX_BYTES, (AHEAD_SHARE * maxBytes) / this.#bodies, 1 + freeBytes / 16))
+  }
+  connectionFailed(error: unknown): void {
+    this.#options.log.error({ err: error instanceof Error ? error.stack : String(error) }, 'connection failed')
   }
   countBody(change: number): void {
     this.#bodies += change
@@ -136,7 +146,7 @@ export class HttpShell implements ConnectionHost {
   }
 
   async #serve(exchange: Exchange, observation: Observation): Promise<void> {
-    const { head, body, reply, connection } = exchange
+    const { head, body, reply, connection, memory } = exchange
     const { limits } = this
     const { notes } = observation
     const wire: WireRequest = {
@@ -146,6 +156,7 @@ export class HttpShell implements ConnectionHost {
       rawHeaders: head.rawHeaders,
       body,
       notes,
+      memory,
       signal: connection.gone,
       addHeaders: (headers) => reply.addHeaders(headers),
       peer: connection.peer,
@@ -160,14 +171,14 @@ export class HttpShell implements ConnectionHost {
       const sending = slow ? this.#answerSlowly(response, exchange, wire) : this.#send(await response, exchange, notes)
       if (sending) await sending
     } catch (error) {
-      this.#fail(error, exchange, wire)
+      await this.#fail(error, exchange, wire)
+    } finally {
+      if (--this.#requests === 0) this.#onIdle?.()
+      observation.end()
     }
-    this.#requests--
-    observation.end()
-    if (this.#requests === 0) this.#onIdle?.()
   }
 
-  #fail(error: unknown, exchange: Exchange, wire: WireRequest): void {
+  async #fail(error: unknown, exchange: Exchange, wire: WireRequest): Promise<void> {
     const { reply, connection } = exchange
     if (connection.gone.aborted) return
     const known = s3ErrorOf(error)
@@ -177,12 +188,8 @@ export class HttpShell implements ConnectionHost {
       const err = isError(cause) ? (cause.stack ?? String(cause)) : String(cause ?? error)
       this.#options.log.error({ id: wire.id, method: wire.method, url: wire.url, code: known.code, err }, 'request failed')
     }
-    try {
-      if (reply.status === 0) void this.#send(errorResponse(error, wire), exchange, wire.notes)
-      else connection.cut()
-    } catch {
-      connection.cut()
-    }
+    if (reply.status === 0) await this.#send(errorResponse(error, wire), exchange, wire.notes)
+    else connection.cut()
   }
 
   /** @returns a promise where it takes time. */
@@ -200,9 +207,10 @@ export class HttpShell implements ConnectionHost {
     if (typeof body === 'object' && !isBytes(body)) return this.#stream(answer, body, exchange, notes)
     const bytes = typeof body === 'string' ? Buffer.from(body, 'utf8') : (body ?? EMPTY_BYTES)
     const length = answer.length ?? bytes.byteLength
-    if (answer.cut) {
-      reply.begin(status, headers, length)
-      return cutBehind(bytes.subarray(0, bytes.byteLength / 2), exchange)
+    if (answer.cut || bytes.byteLength > MINIMUM_BYTES) {
+      // A document is in memory twice: as text and as bytes.
+      exchange.memory.charge(2 * bytes.byteLength)
+      return this.#stream({ ...answer, headers, length }, once(bytes), exchange, notes)
     }
     if (status < 400) notes.sentBytes = bytes.byteLength
     reply.send(status, headers, length, bytes, () => giveBack(bytes))
@@ -211,21 +219,27 @@ export class HttpShell implements ConnectionHost {
 
   async #stream(answer: S3Response, body: AsyncIterable<Uint8Array>, exchange: Exchange, notes: RequestNotes): Promise<void> {
     const { reply, connection } = exchange
-    if (this.#slowDownloads >= this.limits.maxSlowDownloads) throw new S3Error('SlowDown')
-    reply.begin(answer.status, answer.headers, answer.length)
-    let sent = 0
+    const download = new Download(body, answer.resume, exchange.memory)
     const half = answer.cut ? Math.floor((answer.length ?? 0) / 2) : Number.POSITIVE_INFINITY
-    for await (const chunk of body) {
-      if (connection.gone.aborted) return
-      if (sent + chunk.byteLength >= half) return cutBehind(chunk.subarray(0, half - sent), exchange)
-      sent += chunk.byteLength
-      notes.sentBytes = sent
-      if (reply.write(chunk, () => giveBack(chunk))) continue
-      this.#slowDownloads++
-      await connection.drained()
-      this.#slowDownloads--
+    try {
+      if (this.#slowDownloads >= this.limits.maxSlowDownloads) throw new S3Error('SlowDown')
+      // A failure of the first read still gets its own status.
+      let hasMore = await download.fill()
+      reply.begin(answer.status, answer.headers, answer.length)
+      while (hasMore && download.sentBytes < half) {
+        this.#slowDownloads++
+        await download.send(reply, connection, half - download.sentBytes).finally(() => this.#slowDownloads--)
+        if (answer.status < 400) notes.sentBytes = download.sentBytes
+        if (connection.gone.aborted) return
+        hasMore = await download.fill()
+      }
+    } finally {
+      download.close()
     }
-    if (sent !== (answer.length ?? sent)) throw new SepiolaError('EIO', `an object ended after ${sent} of ${answer.length} bytes`)
+    if (answer.cut) return cutBehind(exchange)
+    if (download.sentBytes !== (answer.length ?? download.sentBytes))
+      throw new SepiolaError('EIO', `an object ended after ${download.sentBytes} of ${answer.length} bytes`)
+    connection.restartTimeout()
     reply.end()
   }
 
@@ -233,10 +247,9 @@ export class HttpShell implements ConnectionHost {
   async #answerSlowly(pending: Promise<S3Response>, exchange: Exchange, wire: WireRequest): Promise<void> {
     const { env, limits } = this
     const { reply } = exchange
-    const early = await Promise.race([
-      pending,
-      new Promise<undefined>((resolve) => env.timers.after(limits.patienceMs, () => resolve(undefined))),
-    ])
+    const late = Promise.withResolvers<undefined>()
+    const timer = env.timers.after(limits.patienceMs, () => late.resolve(undefined))
+    const early = await Promise.race([pending, late.promise]).finally(() => timer.cancel())
     if (early) return this.#send(early, exchange, wire.notes)
     reply.begin(200, XML, undefined)
     reply.write(utf8('<?xml version="1.0" encoding="UTF-8"?>\n'))
@@ -267,8 +280,12 @@ function readingInto(accepted: Socket, onread: OnReadOpts): Socket {
   return new Socket({ handle, onread, readable: true, writable: true } as never)
 }
 
-/** A fault on purpose: the connection ends when these bytes have left. */
-async function cutBehind(bytes: Uint8Array, { reply, connection }: Exchange): Promise<void> {
-  await new Promise<void>((sent) => reply.write(bytes, sent))
+async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  yield bytes
+}
+
+/** A fault on purpose: the connection ends when what has been written has left. */
+async function cutBehind({ reply, connection }: Exchange): Promise<void> {
+  await connection.waitFor(new Promise<void>((sent) => reply.write(EMPTY_BYTES, sent)))
   connection.cut()
 }

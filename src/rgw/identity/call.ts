@@ -1,8 +1,9 @@
 // One call of AWS's query protocol, as IAM and STS speak it: parameters of a form in, a document or an error of theirs out.
 
-import { joinChunks, SepiolaError } from '../../base/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
 import type { Requester } from '../access/principals.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
+import { gather } from '../gather.ts'
 import type { ParsedRequest, Peer, RawBody } from '../request.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { sha256Hex } from '../sigv4/canonical.ts'
@@ -59,14 +60,14 @@ export const isServiceCall = ({ method, bucket, headers }: ParsedRequest): boole
 const BODY_MAX_BYTES = 256 << 10
 /** The form of a call, and what its bytes hash to. @throws S3Error MaxMessageLengthExceeded. */
 export async function readParams(body: RawBody): Promise<{ readonly text: string; readonly hash: string }> {
-  const chunks: Uint8Array[] = []
   let size = 0
-  for (let chunk = await body.next(); chunk; chunk = await body.next()) {
-    size += chunk.byteLength
+  const next = async (): Promise<Uint8Array | undefined> => {
+    const chunk = await body.next()
+    size += chunk?.byteLength ?? 0
     if (size > BODY_MAX_BYTES) throw new S3Error('MaxMessageLengthExceeded')
-    chunks.push(chunk)
+    return chunk
   }
-  const bytes = joinChunks(chunks)
+  const bytes = await gather({ next }, BODY_MAX_BYTES, body)
   return { text: new TextDecoder().decode(bytes), hash: sha256Hex(bytes) }
 }
 

@@ -1,13 +1,16 @@
 // A browser's form (multipart/form-data) as S3 takes it: small fields first, then the file, which is read as it comes. Whatever follows
 // the file, a submit button for one, is let go.
-import { Readable } from 'node:stream'
+
 import { Busboy } from '@fastify/busboy'
+import { ChunkList } from '../chunk-list.ts'
 import { S3Error } from '../errors.ts'
 import type { RawBody } from '../request.ts'
 
 /** Of all fields together; the file is not one. */
 const FIELDS_MAX_BYTES = 20 << 10
 const FIELDS_MAX = 200
+/** Of all that precedes the file. It is read before the sender is known. */
+const BEFORE_FILE_MAX_BYTES = 256 << 10
 
 export interface Form {
   /** Names in lower case. */
@@ -20,62 +23,110 @@ export interface Form {
 const malformed = (cause: unknown): S3Error => new S3Error('MalformedPOSTRequest', undefined, {}, { cause })
 const asS3Error = (error: unknown): S3Error => (error instanceof S3Error ? error : malformed(error))
 
-async function* chunksOf(body: RawBody): AsyncGenerator<Uint8Array> {
-  for (let chunk = await body.next(); chunk; chunk = await body.next()) yield chunk
-}
-
 /** Resolves when the file begins. @throws S3Error MalformedPOSTRequest, MaxPostPreDataLengthExceeded, InvalidArgument for a form without a file. */
-export async function readForm(body: RawBody, contentType: string): Promise<Form> {
-  const fields = new Map<string, string>()
-  let parser: InstanceType<typeof Busboy>
-  try {
-    parser = new Busboy({
-      headers: { 'content-type': contentType },
-      // Some clients give every field a file name: what a part is called decides.
-      isPartAFile: (name) => name?.toLowerCase() === 'file',
-      limits: { fieldSize: FIELDS_MAX_BYTES, fields: FIELDS_MAX, files: 1 },
-    })
-  } catch (error) {
-    throw malformed(error)
-  }
-  const source = Readable.from(chunksOf(body), { objectMode: false })
-  return new Promise((resolve, reject) => {
-    const fail = (error: S3Error): void => {
-      reject(error)
-      source.destroy()
-    }
-    let size = 0
-    parser.on('field', (name, value, _nameCut, valueCut) => {
-      size += name.length + value.length
-      if (valueCut || size > FIELDS_MAX_BYTES) fail(new S3Error('MaxPostPreDataLengthExceeded'))
-      else if (!fields.has(name.toLowerCase())) fields.set(name.toLowerCase(), value)
-    })
-    parser.on('fieldsLimit', () => fail(new S3Error('MaxPostPreDataLengthExceeded')))
-    parser.on('file', (_name, stream, fileName) => {
-      source.on('error', (error) => stream.destroy(asS3Error(error)))
-      resolve({ fields, fileName: fileName ?? '', file: pulled(stream) })
-    })
-    parser.on('finish', () => {
-      const fields = { ArgumentName: 'file', ArgumentValue: '0' }
-      reject(new S3Error('InvalidArgument', 'POST requires exactly one file upload per request.', fields))
-    })
-    parser.on('error', (error) => fail(asS3Error(error)))
-    source.on('error', (error) => fail(asS3Error(error)))
-    source.pipe(parser)
-  })
-}
+export const readForm = async (body: RawBody, contentType: string): Promise<Form> => new FormReader(body, contentType).begin()
 
-function pulled(stream: Readable): RawBody {
-  const chunks = stream.iterator() as AsyncIterator<Uint8Array>
-  return {
-    isPart: true,
-    async next(): Promise<Uint8Array | undefined> {
-      try {
-        const { value, done } = await chunks.next()
-        return done ? undefined : value
-      } catch (error) {
-        throw asS3Error(error)
-      }
-    },
+/**
+ * Feeds the parser only while a caller waits, and records its events. No stream is piped or destroyed: the request may be refused at any time,
+ * and an 'error' event that nothing listens to would end the process.
+ */
+class FormReader implements RawBody {
+  readonly isPart = true
+  readonly #body: RawBody
+  readonly #parser: InstanceType<typeof Busboy>
+  readonly #fields = new Map<string, string>()
+  #fieldBytes = 0
+  #fileName: string | undefined
+  readonly #file = new ChunkList()
+  #isFileComplete = false
+  #fedBytes = 0
+  /** A chunk is being read or parsed, or the body has ended. */
+  #isFeeding = false
+  #error: S3Error | undefined
+  #wake: (() => void) | undefined
+
+  constructor(body: RawBody, contentType: string) {
+    this.#body = body
+    try {
+      this.#parser = new Busboy({
+        headers: { 'content-type': contentType },
+        // Some clients give every field a file name: what a part is called decides.
+        isPartAFile: (name) => name?.toLowerCase() === 'file',
+        limits: { fieldSize: FIELDS_MAX_BYTES, fields: FIELDS_MAX, files: 1 },
+      })
+    } catch (error) {
+      throw malformed(error)
+    }
+    this.#parser.on('error', this.#fail)
+    this.#parser.on('field', (name, value, _nameCut, valueCut) => this.#onField(name, value, valueCut))
+    this.#parser.on('fieldsLimit', () => this.#failBeforeFile(new S3Error('MaxPostPreDataLengthExceeded')))
+    this.#parser.on('finish', () => {
+      const fields = { ArgumentName: 'file', ArgumentValue: '0' }
+      this.#failBeforeFile(new S3Error('InvalidArgument', 'POST requires exactly one file upload per request.', fields))
+    })
+    this.#parser.on('file', (_name, stream, fileName) => {
+      this.#fileName = (fileName ?? '').toWellFormed()
+      stream.on('error', this.#fail)
+      stream.on('data', (chunk: Uint8Array) => {
+        this.#file.push(chunk)
+        this.#wake?.()
+      })
+      stream.on('end', () => {
+        this.#isFileComplete = this.#error === undefined
+        this.#wake?.()
+      })
+      this.#wake?.()
+    })
+  }
+
+  async begin(): Promise<Form> {
+    while (this.#fileName === undefined && !this.#error) await this.#advance()
+    if (this.#error) throw this.#error
+    return { fields: this.#fields, fileName: this.#fileName ?? '', file: this }
+  }
+
+  async next(): Promise<Uint8Array | undefined> {
+    while (this.#file.chunks.length === 0 && !this.#isFileComplete) {
+      if (this.#error) throw this.#error
+      await this.#advance()
+    }
+    return this.#file.shift()
+  }
+
+  /** A part may lack a name. */
+  #onField(name: string | undefined, value: string, isCut: boolean): void {
+    if (this.#fileName !== undefined) return
+    this.#fieldBytes += (name?.length ?? 0) + value.length
+    if (isCut || this.#fieldBytes > FIELDS_MAX_BYTES) this.#fail(new S3Error('MaxPostPreDataLengthExceeded'))
+    else if (name === undefined || !value.isWellFormed()) this.#fail(new S3Error('MalformedPOSTRequest'))
+    else if (!this.#fields.has(name.toLowerCase())) this.#fields.set(name.toLowerCase(), value)
+  }
+
+  readonly #fail = (error: unknown): void => {
+    this.#error ??= asS3Error(error)
+    this.#wake?.()
+  }
+  #failBeforeFile(error: S3Error): void {
+    if (this.#fileName === undefined) this.#fail(error)
+  }
+
+  /** Resolves at the parser's next event, or when it can take another chunk. */
+  #advance(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve
+      if (!this.#isFeeding) this.#feed().catch(this.#fail)
+    })
+  }
+
+  async #feed(): Promise<void> {
+    this.#isFeeding = true
+    if (this.#fileName === undefined && this.#fedBytes > BEFORE_FILE_MAX_BYTES) throw new S3Error('MaxPostPreDataLengthExceeded')
+    const chunk = await this.#body.next()
+    if (!chunk) return void this.#parser.end()
+    this.#fedBytes += chunk.byteLength
+    this.#parser.write(chunk, () => {
+      this.#isFeeding = false
+      this.#wake?.()
+    })
   }
 }

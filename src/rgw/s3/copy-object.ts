@@ -80,7 +80,7 @@ export const copyObject: Operation = async (call) => {
       return { ...current, owner: own.owner, acl: own.acl, metadata, mtimeMs: store.context.env.clock.now() }
     })
   } else {
-    const upload = uploadOf(call, source, 0, from.size, algorithm)
+    const upload = uploadOf(source, 0, from.size, algorithm)
     const options = { metadata, ...own, crypt, condition: inPlace ? check : condition, signal }
     head = await store.objects.put(target, call.key, upload, options)
   }

@@ -7,9 +7,10 @@ import { type ChecksumAlgorithm, startChecksum } from '../checksum/mod.ts'
 import { S3Error } from '../errors.ts'
 import { strictText } from '../request.ts'
 import { percentDecode } from '../sigv4/canonical.ts'
-import { openObject, readAction } from './access.ts'
+import { readAction } from './access.ts'
 import { checkCopySource } from './conditions.ts'
 import { COPY_SOURCE, objectKey } from './encryption.ts'
+import { type ObjectData, openData } from './object-data.ts'
 import { type S3Call, sourceBucket } from './operation.ts'
 import { checkReadable } from './restore-object.ts'
 import { checkedVersion } from './version-ids.ts'
@@ -19,6 +20,7 @@ const VERSION_MARK = '?versionId='
 export interface CopySource {
   readonly bucket: Bucket
   readonly opened: OpenedObject
+  readonly data: ObjectData
   /** Of its data, where that is encrypted. */
   readonly cryptKey: Uint8Array | undefined
   /** The version that the client named, if any. */
@@ -42,25 +44,20 @@ export async function openSource(call: S3Call): Promise<CopySource> {
   }
   const bucket = await sourceBucket(call, decoded.slice(0, slash))
   const asked = { key: decoded.slice(slash + 1), action: readAction(version), versionId }
-  const opened = await openObject(call, bucket, { offset: 0, length: undefined }, asked).catch((error: unknown) => {
+  const data = await openData(call, bucket, { offset: 0 }, asked).catch((error: unknown) => {
     if (!(error instanceof S3Error && error.code === 'MethodNotAllowed')) throw error
     throw new S3Error('InvalidRequest', 'The source of a copy request may not specifically refer to a delete marker by version id.')
   })
+  const { opened } = data
   checkCopySource(call.headers, opened.head)
   checkReadable(call, opened.head)
   const cryptKey = await objectKey(call, opened.head.crypt, COPY_SOURCE)
-  return { bucket, opened, cryptKey, versionId }
+  return { bucket, opened, data, cryptKey, versionId }
 }
 
 /** Bytes [from, to) of the source, as an upload. */
-export function uploadOf(
-  call: S3Call,
-  { bucket, opened, cryptKey }: CopySource,
-  from: number,
-  to: number,
-  algorithm: ChecksumAlgorithm | undefined,
-): Upload {
-  const chunks = call.store.objects.read(bucket, opened, from, to, call.signal, cryptKey)
+export function uploadOf({ data, cryptKey }: CopySource, from: number, to: number, algorithm: ChecksumAlgorithm | undefined): Upload {
+  const chunks = data.read(from, to, cryptKey)
   const md5 = createHash('md5')
   const sum = algorithm && startChecksum(algorithm)
   let result: { md5: string; checksum: StoredChecksum | undefined } | undefined

@@ -11,6 +11,7 @@ import { checkRead, notModifiedHeaders, rangeHolds } from './conditions.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { applyOverrides, objectHeaders } from './metadata.ts'
+import { HEAD_MAX_BYTES, openData, type Wanted } from './object-data.ts'
 import { lockHeaders } from './object-lock.ts'
 import { type Operation, ownBucket, type S3Call, type S3Response } from './operation.ts'
 import { checkReadable, classHeaders } from './restore-object.ts'
@@ -107,15 +108,17 @@ function spanFor({ headers }: S3Call, opened: OpenedObject, partNumber: number |
   return spanOf(rangeHolds(headers, opened.head) ? headers.get('range') : undefined, opened.head.size)
 }
 
-/** How much of the head to read along with the metadata. */
-export function guess(call: Pick<S3Call, 'headers'>, stripeSize: number): { offset: number; length: number } {
-  const range = call.headers.has('if-range') ? undefined : parseRange(call.headers.get('range'))
-  if (range?.first === undefined || range.first >= stripeSize) return { offset: 0, length: range ? 0 : stripeSize }
-  return { offset: range.first, length: Math.min(stripeSize, (range.last ?? stripeSize) + 1) - range.first }
+/** The bytes to read along with the metadata, before the object's size is known. */
+export function wantedBy({ headers }: Pick<S3Call, 'headers'>): Wanted {
+  const range = headers.has('if-range') ? undefined : parseRange(headers.get('range'))
+  if (!range) return { offset: 0 }
+  // A suffix, or a range beyond every head.
+  if (range.first === undefined || range.first >= HEAD_MAX_BYTES) return { offset: 0, length: 0 }
+  return { offset: range.first, length: range.last === undefined ? undefined : range.last + 1 - range.first }
 }
 
 export const getObject: Operation = async (call) => {
-  const { store, signal, headers } = call
+  const { headers } = call
   const partNumber = partNumberOf(call)
   const bucket = await ownBucket(call)
   const conditional = headers.has('if-none-match') || headers.has('if-modified-since')
@@ -124,7 +127,8 @@ export const getObject: Operation = async (call) => {
     const { head } = await openObject(call, bucket, undefined)
     if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
   }
-  const opened = await openObject(call, bucket, guess(call, call.options.get('rgw_obj_stripe_size_bytes')))
+  const data = await openData(call, bucket, wantedBy(call))
+  const { opened } = data
   const { head } = opened
   if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
   checkReadable(call, head)
@@ -133,11 +137,10 @@ export const getObject: Operation = async (call) => {
   const length = span.to - span.from
   const answer = responseHeaders(call, bucket, opened, span, partNumber)
   const status = span.partial ? 206 : 200
-  const inHead = opened.data.subarray(span.from - opened.dataOffset, span.to - opened.dataOffset)
-  if (span.from >= opened.dataOffset && inHead.byteLength === length) {
-    return { status, headers: answer, body: key ? keyStream(key, head.tag, span.from)(inHead) : inHead }
-  }
-  return { status, headers: answer, length, body: store.objects.read(bucket, opened, span.from, span.to, signal, key) }
+  const small = data.small(span.from, span.to)
+  if (small) return { status, headers: answer, body: key ? keyStream(key, head.tag, span.from)(small) : small }
+  const resume = (offset: number): AsyncIterable<Uint8Array> => data.read(span.from + offset, span.to, key)
+  return { status, headers: answer, length, body: resume(0), resume }
 }
 
 export const headObject: Operation = async (call): Promise<S3Response> => {

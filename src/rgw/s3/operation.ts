@@ -5,6 +5,7 @@ import type { Bucket, Metadata } from '../bucket/layout.ts'
 import { S3Error } from '../errors.ts'
 import type { LogGatherer } from '../logs/gatherer.ts'
 import type { MasterKeys } from '../master-keys.ts'
+import type { MemoryAccount } from '../memory.ts'
 import type { Peer, Query, RawBody } from '../request.ts'
 import type { Verified } from '../sigv4/authenticate.ts'
 import type { Store } from '../store.ts'
@@ -30,6 +31,7 @@ export interface S3Call {
   readonly verified: Verified
   readonly body: RawBody
   readonly signal: AbortSignal
+  readonly memory: MemoryAccount
   readonly store: Store
   readonly keys: MasterKeys
   readonly logs: LogGatherer
@@ -46,6 +48,8 @@ export interface S3Response {
   readonly body?: string | Uint8Array | AsyncIterable<Uint8Array>
   /** Content-Length of a stream, or of what a HEAD stands for. */
   readonly length?: number
+  /** The stream again, from an offset. With it, the data of a stalled download can be dropped. */
+  readonly resume?: (offset: number) => AsyncIterable<Uint8Array>
   /** On purpose (faults.ts) the connection ends before the answer, or in the middle of its body. */
   readonly cut?: 'whole' | 'half'
 }

@@ -66,7 +66,7 @@ export const uploadPartCopy: Operation = async (call) => {
     if (to > size) throw new S3Error('InvalidArgument', `Range specified is not valid for source object of size: ${size}`)
   }
   if (to - from > call.options.get('rgw_max_put_size_bytes')) throw new S3Error('EntityTooLarge')
-  const upload = uploadOf(call, source, from, to, (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined)
+  const upload = uploadOf(source, from, to, (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined)
   const { etag, checksum, mtimeMs } = await store.multipart.putPart(bucket, key, uploadId, number, upload, signal, cryptKey, pool)
   return {
     status: 200,

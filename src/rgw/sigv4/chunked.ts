@@ -57,7 +57,7 @@ export class ChunkedDecoder {
   }
 
   /** Takes the next bytes; what they carry is appended to `out` as views. @throws S3Error for a bad signature or form. */
-  push(input: Uint8Array, out: Uint8Array[]): void {
+  push(input: Uint8Array, out: { push(data: Uint8Array): unknown }): void {
     let at = 0
     while (at < input.byteLength) {
       switch (this.#state) {

@@ -20,7 +20,10 @@ export interface Caller {
 export interface SwiftCall
   extends Caller,
     Place,
-    Pick<S3Call, 'id' | 'method' | 'rawPath' | 'query' | 'headers' | 'body' | 'signal' | 'store' | 'keys' | 'logs' | 'region' | 'options'> {
+    Pick<
+      S3Call,
+      'id' | 'method' | 'rawPath' | 'query' | 'headers' | 'body' | 'signal' | 'memory' | 'store' | 'keys' | 'logs' | 'region' | 'options'
+    > {
   readonly peer: Peer
 }
 export type SwiftOperation = (call: SwiftCall) => Promise<S3Response>

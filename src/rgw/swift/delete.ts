@@ -92,7 +92,7 @@ export const deleteWithSegments: SwiftOperation = async (call) => {
   const stored = await open(call)
   if (!isStatic(stored)) throw new SwiftError(400, 'multipart-manifest=delete: this is no static large object.')
   const deletions = new Deletions(call)
-  await deletions.remove(new Set((await staticSegments(stored)).map(({ name }) => encodePath(name))))
+  await deletions.remove(new Set((await staticSegments(call, stored)).map(({ name }) => encodePath(name))))
   // The manifest stays as long as any segment does, so that the client can try again.
   if (deletions.errors.length === 0) await deletions.remove([encodePath(`/${call.container}/${call.object}`)], stored.etag)
   return deletions.report(format)

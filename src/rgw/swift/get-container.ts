@@ -10,7 +10,7 @@ import { STORAGE_POLICY } from './demands.ts'
 import { notImplemented } from './errors.ts'
 import { listedTime, timestamp } from './formats.ts'
 import { itemHeaders } from './items.ts'
-import { type ListingQuery, listingQuery, listingResponse, pageOf, type Row } from './listing.ts'
+import { LISTED_BYTES, type ListingQuery, listingQuery, listingResponse, pageOf, type Row } from './listing.ts'
 import { contentTypeOf } from './metadata.ts'
 import { usageOf } from './usage.ts'
 
@@ -91,7 +91,10 @@ export const getContainer: SwiftOperation = async (call) => {
   const bucket = await enter(call, 's3:ListBucket', { query: asked })
   // `swift delete --all` always asks for versions. Where none were ever kept, the objects are all of them.
   if (call.query.has('versions') && bucket.versioning !== '') throw notImplemented('The parameter versions in a bucket that keeps them')
+  await call.memory.reserve(query.limit * LISTED_BYTES)
   const page = await pageOf((path === undefined ? walk : walkPath)(call, bucket, query), query)
   const rows = query.format === 'text/plain' ? page : await detailed(call, bucket, page)
-  return listingResponse(call, query.format, rows, await headersOf(call, bucket))
+  const headers = await headersOf(call, bucket)
+  call.memory.release(query.limit * LISTED_BYTES)
+  return listingResponse(call, query.format, rows, headers)
 }

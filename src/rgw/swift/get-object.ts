@@ -1,9 +1,9 @@
 // GET and HEAD of an object: conditions, one range or several, and manifests as such.
 import { checkRead, rangeHolds } from '../s3/conditions.ts'
-import { guess, parseRange, spanOf } from '../s3/get-object.ts'
+import { parseRange, spanOf, wantedBy } from '../s3/get-object.ts'
 import { quoted, type S3Response } from '../s3/operation.ts'
 import type { SwiftCall, SwiftOperation } from './call.ts'
-import { type Content, jsonContent, open, type Stored } from './content.ts'
+import { bytesContent, type Content, jsonContent, open, type Stored } from './content.ts'
 import { SwiftError } from './errors.ts'
 import { isStatic, largeContent, staticSegments } from './large.ts'
 import { metadataHeaders } from './metadata.ts'
@@ -14,6 +14,10 @@ const RANGES_MAX = 50
 interface Span {
   readonly from: number
   readonly to: number
+}
+
+interface Piece extends Span {
+  readonly content: Content
 }
 
 /** None for a header that is not valid: HTTP answers that with the whole. @throws SwiftError 416. */
@@ -32,11 +36,9 @@ function spansOf(header: string | undefined, size: number): Span[] {
 
 /** Reads the first bytes before the status is sent: a bad first segment gets an error, not a cut connection. */
 async function begun(chunks: AsyncGenerator<Uint8Array, void>): Promise<AsyncIterable<Uint8Array>> {
-  const first = await chunks.next()
-  return (async function* () {
-    if (!first.done) yield first.value
-    yield* chunks
-  })()
+  const first = [await chunks.next()]
+  const iterator: AsyncIterator<Uint8Array, void> = { next: async () => first.pop() ?? chunks.next(), return: () => chunks.return() }
+  return { [Symbol.asyncIterator]: () => iterator }
 }
 
 const contentRange = ({ from, to }: Span, size: number): string => `bytes ${from}-${to - 1}/${size}`
@@ -47,16 +49,18 @@ function severalRanges(boundary: string, content: Content, spans: readonly Span[
       `\r\n--${boundary}\r\nContent-Type: ${headers['content-type']}\r\nContent-Range: ${contentRange(span, content.size)}\r\n\r\n`,
       'latin1',
     )
-  const closing = Buffer.from(`\r\n--${boundary}--`)
-  async function* parts(): AsyncGenerator<Uint8Array> {
-    for (const span of spans) {
-      yield opening(span)
-      yield* content.read(span.from, span.to)
+  const text = (bytes: Uint8Array): Piece => ({ content: bytesContent(bytes), from: 0, to: bytes.byteLength })
+  const pieces = [...spans.flatMap((span) => [text(opening(span)), { content, ...span }]), text(Buffer.from(`\r\n--${boundary}--`))]
+  async function* resume(offset: number): AsyncGenerator<Uint8Array> {
+    let skip = offset
+    for (const { content, from, to } of pieces) {
+      if (skip < to - from) yield* content.read(from + skip, to)
+      skip = Math.max(0, skip - (to - from))
     }
-    yield closing
   }
-  const length = spans.reduce((sum, span) => sum + opening(span).byteLength + span.to - span.from, closing.byteLength)
-  return { status: 206, headers: { ...headers, 'content-type': `multipart/byteranges; boundary=${boundary}` }, length, body: parts() }
+  const length = pieces.reduce((sum, { from, to }) => sum + to - from, 0)
+  const multipart = { ...headers, 'content-type': `multipart/byteranges; boundary=${boundary}` }
+  return { status: 206, headers: multipart, length, body: resume(0), resume }
 }
 
 /** The bytes that the client means, and the headers that come with them. */
@@ -65,16 +69,16 @@ async function viewOf(call: SwiftCall, stored: Stored): Promise<[Content, Record
   // Quotes tell Swift's clients that an ETag is not the MD5 of the bytes.
   if (joined) return [joined, { etag: quoted(joined.etag) }]
   if (!isStatic(stored)) return [stored, { etag: stored.head.parts > 0 ? quoted(stored.etag) : stored.etag }]
-  const segments = await staticSegments(stored)
+  const segments = await staticSegments(call, stored)
   const asPut = segments.map(({ name, hash, bytes, range }) => ({ path: name, etag: hash, size_bytes: bytes, range }))
   const manifest = jsonContent(call.query.get('format') === 'raw' ? asPut : segments)
+  call.memory.charge(manifest.size)
   return [manifest, { etag: manifest.etag, 'content-type': 'application/json; charset=utf-8' }]
 }
 
 export const getObject: SwiftOperation = async (call) => {
   const range = call.headers.get('range')
-  const want = guess(call, call.options.get('rgw_obj_stripe_size_bytes'))
-  const stored = await open(call, call.method === 'HEAD' ? undefined : want, range?.includes(','))
+  const stored = await open(call, call.method === 'HEAD' ? undefined : wantedBy(call), range?.includes(','))
   const [content, own] = await viewOf(call, stored)
   const all = { ...metadataHeaders(call, stored.head), ...own, 'accept-ranges': 'bytes' }
   const headers = call.tempUrlCovers ? tempUrlHeaders(call, all) : all
@@ -86,6 +90,7 @@ export const getObject: SwiftOperation = async (call) => {
   if (spans.length > 1) return severalRanges(call.id, content, spans, headers)
   const [span] = spans
   const { from, to } = span ?? { from: 0, to: size }
-  const body = await begun(content.read(from, to))
-  return { status: span ? 206 : 200, headers: { ...headers, 'content-range': span && contentRange(span, size) }, length: to - from, body }
+  const resume = (offset: number): AsyncGenerator<Uint8Array, void> => content.read(from + offset, to)
+  const ranged = { ...headers, 'content-range': span && contentRange(span, size) }
+  return { status: span ? 206 : 200, headers: ranged, length: to - from, body: await begun(resume(0)), resume }
 }

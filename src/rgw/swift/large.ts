@@ -1,14 +1,19 @@
 // Reads large objects: a static one lists its segments, a dynamic one names their prefix. Each segment is opened with the rights of
 // whoever reads, and must still be the one that was listed.
+
 import { hash } from 'node:crypto'
 import { listObjects } from '../bucket/list.ts'
 import { spanOf } from '../s3/get-object.ts'
+import { HEAD_MAX_BYTES } from '../s3/object-data.ts'
 import { bodyOf, readText } from './bodies.ts'
 import { at, decodePath, enter, type SwiftCall } from './call.ts'
 import { type Content, open, type Stored } from './content.ts'
 import { refusalOf, SwiftError } from './errors.ts'
+import { LISTED_BYTES } from './listing.ts'
 
 export const DYNAMIC_SEGMENTS_MAX = 10_000
+/** What a segment holds in memory beside its name. */
+const SEGMENT_BYTES = 200
 
 /** As a stored manifest has it. */
 export interface Segment {
@@ -32,33 +37,44 @@ export const totalOf = (segments: readonly Segment[]): Omit<Content, 'read'> => 
 
 export const isStatic = ({ head }: Stored): boolean => Boolean(head.metadata?.large?.etag)
 
-export const staticSegments = async (manifest: Stored): Promise<Segment[]> =>
-  JSON.parse(await readText(bodyOf(manifest.read(0, manifest.size)), manifest.size)) as Segment[]
+export async function staticSegments({ memory }: SwiftCall, manifest: Stored): Promise<Segment[]> {
+  // The list stays in memory until the request ends.
+  await memory.reserve(2 * manifest.size)
+  return JSON.parse(await readText(bodyOf(manifest.read(0, manifest.size)), manifest.size)) as Segment[]
+}
 
 async function dynamicSegments(call: SwiftCall, path: string): Promise<Segment[]> {
   const { container, object: prefix } = at(call, decodePath(path))
   const bucket = await enter(at(call, container), 's3:ListBucket', { query: { prefix } })
   const query = { prefix, delimiter: '', after: '', max: DYNAMIC_SEGMENTS_MAX }
+  const reserved = DYNAMIC_SEGMENTS_MAX * LISTED_BYTES
+  await call.memory.reserve(reserved)
   const { entries, truncated } = await listObjects(call.store.context, call.store.index, bucket, query)
   if (truncated) throw new SwiftError(409, `A dynamic large object has at most ${DYNAMIC_SEGMENTS_MAX} segments.`)
+  call.memory.release(reserved - entries.reduce((sum, { key }) => sum + SEGMENT_BYTES + key.length, 0))
   return entries.map(({ key, entry }) => ({ name: `/${container}/${key}`, hash: entry.etag, bytes: entry.size }))
 }
 
 async function* readSegment(call: SwiftCall, segment: Segment, from: number, to: number): AsyncGenerator<Uint8Array, void> {
-  const inHead = Math.min(to, call.options.get('rgw_obj_stripe_size_bytes')) - from
-  const stored = await open(at(call, segment.name), inHead > 0 ? { offset: from, length: inHead } : undefined).catch((error: unknown) => {
-    throw refusalOf(error).status === 404 ? new SwiftError(409, `The segment ${segment.name} is gone.`) : error
-  })
+  const stored = await open(at(call, segment.name), from < HEAD_MAX_BYTES ? { offset: from, length: to - from } : undefined).catch(
+    (error: unknown) => {
+      throw refusalOf(error).status === 404 ? new SwiftError(409, `The segment ${segment.name} is gone.`) : error
+    },
+  )
   if (stored.etag !== segment.hash || stored.size !== segment.bytes) throw new SwiftError(409, `The segment ${segment.name} has changed.`)
   if (isStatic(stored)) throw new SwiftError(409, `The segment ${segment.name} is a large object itself.`)
-  yield* stored.read(from, to)
+  try {
+    yield* stored.read(from, to)
+  } finally {
+    stored.close()
+  }
 }
 
 /** The segments in a row; undefined for a plain object, or when the client asks for the manifest itself. @throws SwiftError, S3Error. */
 export async function largeContent(call: SwiftCall, stored: Stored): Promise<Content | undefined> {
   const large = stored.head.metadata?.large
   if (!large || call.query.get('multipart-manifest') === 'get') return undefined
-  const segments = await (large.prefix ? dynamicSegments(call, large.prefix) : staticSegments(stored))
+  const segments = await (large.prefix ? dynamicSegments(call, large.prefix) : staticSegments(call, stored))
   return {
     ...totalOf(segments),
     async *read(from, to) {

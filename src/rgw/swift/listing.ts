@@ -7,6 +7,8 @@ import { SwiftError } from './errors.ts'
 import { type Format, formatOf, textResponse } from './formats.ts'
 
 export const LISTING_MAX = 10_000
+/** The memory that is reserved for each name while a listing is made. */
+export const LISTED_BYTES = 1500
 
 export interface ListingQuery {
   readonly prefix: string

@@ -17,6 +17,8 @@ import { callerOfToken, signIn } from './tokens.ts'
 
 type Services = Pick<SwiftCall, 'store' | 'keys' | 'logs' | 'region' | 'options'>
 
+const TOKEN_HEADERS = ['x-auth-token', 'x-storage-token']
+
 const nobody: Caller = { user: anonymous, requester: requesterOf(anonymous) }
 const notAllowed = (allow: string): SwiftError => new SwiftError(405, `The methods here are ${allow}.`, { allow })
 
@@ -58,9 +60,19 @@ async function perform(call: SwiftCall): Promise<S3Response> {
   }
 }
 
+/**
+ * Whether a request has a token or a TempURL signature, or is a preflight that announces a token. As for S3, a container without CORS rules answers
+ * only these to pages of any origin. Otherwise every web site could read public containers on its visitor's network.
+ */
+function bringsCredentials({ method, headers, query }: ParsedRequest): boolean {
+  const announced = method === 'OPTIONS' ? (headers.get('access-control-request-headers') ?? '').toLowerCase().split(',') : []
+  const names = announced.map((name) => name.trim())
+  return TOKEN_HEADERS.some((name) => headers.has(name) || names.includes(name)) || query.some(([name]) => name === 'temp_url_sig')
+}
+
 async function answer({ store, keys, logs, region, options }: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
   const { method, headers, rawPath } = request
-  const { id, body, signal, peer } = wire
+  const { id, body, signal, memory, peer } = wire
   const target = targetOf(request)
   if (typeof target !== 'object') {
     if (method !== 'GET' && method !== 'HEAD') throw notAllowed('GET, HEAD')
@@ -69,12 +81,29 @@ async function answer({ store, keys, logs, region, options }: Services, request:
   if (target.container !== '') checkNames(target)
   if (headers.has('origin')) {
     const bucket = target.container === '' ? undefined : await store.buckets.find(target.container)
-    const ofPage = { method, headers, bucket, openToAll: options.get('rgw_cors_any_origin') }
+    const ofPage = { method, headers, bucket, openToAll: options.get('rgw_cors_any_origin') && bringsCredentials(request) }
     if (method === 'OPTIONS') return preflight(ofPage)
     wire.addHeaders(corsHeaders(ofPage))
   }
   const query = new Query(request.query)
-  return perform({ ...nobody, ...target, id, method, rawPath, query, headers, body, signal, peer, store, keys, logs, region, options })
+  return perform({
+    ...nobody,
+    ...target,
+    id,
+    method,
+    rawPath,
+    query,
+    headers,
+    body,
+    signal,
+    memory,
+    peer,
+    store,
+    keys,
+    logs,
+    region,
+    options,
+  })
 }
 
 export async function serveSwift(services: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {

@@ -45,7 +45,8 @@ async function segmentOf(call: SwiftCall, given: unknown): Promise<Segment> {
   const place = typeof path === 'string' ? at(call, path) : undefined
   if (!place?.object) throw bad('Its path must be CONTAINER/OBJECT.')
   if (place.container === call.container && place.object === call.object) throw bad('It is the manifest itself.')
-  const { head } = await open(place)
+  const { head, close } = await open(place)
+  close()
   if (head.metadata?.large) throw bad('A large object as a segment is not implemented.')
   if (head.size === 0) throw bad('It is empty.')
   if (etag !== null && (typeof etag !== 'string' || unquoted(etag) !== head.etag)) throw bad('Its etag is another.')

@@ -116,11 +116,11 @@ test('what a slow upload holds is written out, in its first stripe as in the oth
   const bucket = await store.buckets.create('b', 'o', 0)
   const data = randomBytes(3 * STRIPE + 1000)
   for (const heldBytesMax of [0, Number.MAX_SAFE_INTEGER]) {
-    const slow = new SlowUploads(createNodeEnv().timers, heldBytesMax)
+    const slow = new SlowUploads(createNodeEnv().timers, heldBytesMax, store.memory)
     for (const headSize of [0, STRIPE]) {
       const tag = `tag${heldBytesMax}${headSize}`
       let begun = 0
-      const writer = new StripeWriter(store.context, {
+      using writer = new StripeWriter(store.context, {
         bucketId: bucket.id,
         tag,
         stripeSize: STRIPE,
