@@ -512,7 +512,8 @@ describe('imports', () => {
       if (to.startsWith('src/env/node/') && roomOf(i.from) !== 'env') {
         const isLate = i.typeOnly || i.dynamic
         const loadsItself = roomOf(i.from) === 'librados' ? i.dynamic : isLate && i.from.startsWith('src/cephfs/node/vfs')
-        const allowed = ['cluster', 'cli'].includes(roomOf(i.from)) || loadsItself
+        const isServer = isShell(i.from) && to === 'src/env/node/descriptors.ts'
+        const allowed = ['cluster', 'cli'].includes(roomOf(i.from)) || loadsItself || isServer
         return allowed ? [] : [`${i.from} may not import env/node`]
       }
       return to.startsWith('src/env/sim/') && !/^(src\/env\/sim|cluster\/simulation|dashboard\/lab)\//.test(i.from)

@@ -1,10 +1,13 @@
 // X-Container-Read and X-Container-Write as grants in the bucket's ACL, where the public access block and Object Ownership find them.
-import { type Grant, ofOwner, type Permission } from '../access/acl.ts'
+
+import { type Grant, isPublicAcl, ofOwner, type Permission } from '../access/acl.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { aclRecord, grantsOf } from '../bucket-access.ts'
+import { aclRecord, grantsOf, isBlocked } from '../bucket-access.ts'
+import { S3Error } from '../errors.ts'
 import { permit } from '../s3/access.ts'
 import { checkAcl } from '../s3/grantees.ts'
 import { headerText } from '../s3/metadata.ts'
+import { checkPayer } from '../s3/request-payment.ts'
 import { isUid } from '../users.ts'
 import { asS3, type Fields, type SwiftCall } from './call.ts'
 import { notImplemented, SwiftError } from './errors.ts'
@@ -29,8 +32,29 @@ async function grantsOfElement({ store }: SwiftCall, side: Side, element: string
   return to({ id })
 }
 
+const elementsOf = (text: string): string[] => [...new Set(text.split(',').map((one) => one.trim()))].filter((one) => one !== '')
+
+const GROUPS = 'http://acs.amazonaws.com/groups/global'
+
+/** The headers by which an S3 request would make these grants, so that policy conditions on s3:x-amz-acl and s3:x-amz-grant-* apply. */
+function asS3Headers(side: Side, text: string): Fields {
+  const elements = elementsOf(text)
+  const isEverybody = (element: string): boolean => element === '*' || element.startsWith('.')
+  const granteeOf = (element: string): string =>
+    isEverybody(element)
+      ? `uri=${GROUPS}/AllUsers`
+      : element === '*:*'
+        ? `uri=${GROUPS}/AuthenticatedUsers`
+        : `id=${element.replace(/:\*$/, '')}`
+  const open = side === 'read' ? 'public-read' : 'public-read-write'
+  return {
+    'x-amz-acl': elements.some(isEverybody) ? open : elements.includes('*:*') ? 'authenticated-read' : undefined,
+    [`x-amz-grant-${side}`]: [...new Set(elements.map(granteeOf))].join(',') || undefined,
+  }
+}
+
 async function grantsOfHeader(call: SwiftCall, side: Side, text: string): Promise<Grant[]> {
-  const elements = [...new Set(text.split(',').map((one) => one.trim()))].filter((one) => one !== '')
+  const elements = elementsOf(text)
   if (elements.length > ELEMENTS_MAX) throw new SwiftError(400, `x-container-${side} has at most ${ELEMENTS_MAX} elements.`)
   const grants = (await Promise.all(elements.map((element) => grantsOfElement(call, side, element)))).flat()
   const isPublic = grants.some(({ group, permission }) => group === 'AllUsers' && permission === 'READ_OBJECTS')
@@ -44,11 +68,14 @@ export async function changedAcl(call: SwiftCall, bucket: Bucket): Promise<Bucke
   for (const side of ['read', 'write'] as const) {
     const text = call.headers.get(`x-container-${side}`) ?? (call.headers.has(`x-remove-container-${side}`) ? '' : undefined)
     if (text === undefined) continue
-    permit(asS3(call, 's3:PutBucketAcl'), bucket)
+    const change = asS3(call, 's3:PutBucketAcl', { headers: asS3Headers(side, text) })
+    checkPayer(change, bucket)
+    permit(change, bucket)
     // In S3 only a policy opens all objects at once: the right to set the bucket's ACL is not enough.
     if (side === 'read' && text !== '') permit(asS3(call, 's3:PutBucketPolicy'), bucket)
     const given = await grantsOfHeader(call, side, text)
     if (given.length > 0) checkAcl(bucket, given)
+    if (side === 'read' && isPublicAcl(given) && isBlocked(bucket, 'BlockPublicPolicy')) throw new S3Error('AccessDenied')
     const kept = (grantsOf(acl) ?? [ofOwner(bucket.owner)]).filter(({ permission }) => !granted[side].includes(permission))
     acl = aclRecord([...kept, ...given])
   }

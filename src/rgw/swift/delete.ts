@@ -1,4 +1,5 @@
 // Deletions, as S3's DeleteObject and DeleteBucket: one, many at once (?bulk-delete), or a static large object with its segments.
+
 import { forEachLimit } from '../../base/mod.ts'
 import { S3Error } from '../errors.ts'
 import { deleteBucket } from '../s3/delete-bucket.ts'
@@ -11,6 +12,7 @@ import { open } from './content.ts'
 import { refusalOf, SwiftError } from './errors.ts'
 import { type Format, formatOf, textResponse } from './formats.ts'
 import { isStatic, staticSegments } from './large.ts'
+import { mayWrite } from './tokens.ts'
 
 export const BULK_MAX = 1000
 /** Room for the longest paths with every byte encoded. */
@@ -73,7 +75,8 @@ export const deleteOne: SwiftOperation = async (call) => {
 }
 
 export const deleteMany: SwiftOperation = async (call) => {
-  if (call.requester.uid === undefined) throw new S3Error('AccessDenied')
+  // Each path is authorized by itself. A caller who can delete nothing is refused before the body is read.
+  if (!mayWrite(call)) throw new S3Error('AccessDenied')
   const format = formatOf(call)
   const paths: string[] = []
   for (const [line] of (await readText(call.body, BULK_MAX_BYTES)).matchAll(/\S[^\n]*/g)) {

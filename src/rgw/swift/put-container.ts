@@ -5,7 +5,7 @@ import { S3Error } from '../errors.ts'
 import { permit } from '../s3/access.ts'
 import { permitInAccount } from './account.ts'
 import { changedAcl } from './acl.ts'
-import { asS3, enter, type SwiftCall, type SwiftOperation } from './call.ts'
+import { asS3, containerOf, enter, type SwiftCall, type SwiftOperation } from './call.ts'
 import { hasCode } from './errors.ts'
 import { changedItems, itemChanges } from './items.ts'
 import { ownsAccount } from './tokens.ts'
@@ -45,7 +45,8 @@ export const putContainer: SwiftOperation = async (call) => {
 }
 
 export const postContainer: SwiftOperation = async (call) => {
-  await enter(call, speaksOf(call, /^x-(remove-)?container-(read|write)$/) ? 's3:PutBucketAcl' : SET_METADATA)
+  // A change of the ACL is decided in `changedAcl`, where the grants are known.
+  await (speaksOf(call, /^x-(remove-)?container-(read|write)$/) ? containerOf(call) : enter(call, SET_METADATA))
   await update(call)
   return { status: 204 }
 }

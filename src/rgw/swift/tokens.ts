@@ -19,6 +19,10 @@ export const nameOf = ({ user, requester }: Caller): string => `${user.uid}:${re
 export const ownsAccount = ({ user, requester }: Caller, uid: string): boolean =>
   requester.uid === uid && user.subusers.some(({ name, value }) => name === requester.subuser && value === 'full')
 
+/** Whether the caller is a subuser whose access includes writing. */
+export const mayWrite = ({ user, requester }: Caller): boolean =>
+  user.subusers.some(({ name, value }) => name === requester.subuser && (value === 'full' || value?.includes('write')))
+
 /** @param name UID:SUBUSER. @returns undefined unless the subuser has a Swift key. */
 export async function findSubuser({ users }: Store, name: string): Promise<{ caller: Caller; secret: string } | undefined> {
   const [, uid = '', subuser = ''] = /^(.*):(.*)$/s.exec(name) ?? []

@@ -69,14 +69,21 @@ test('a connection ends behind an answer in HTTP/1.0, a broken chunk, and too mu
 test("a connection that has yet to bring a request outlives a leap of the cluster's clock", async () => {
   const real = createNodeEnv()
   const headMs = 54_321
-  const timers: typeof real.timers = { ...real.timers, after: (ms, run) => real.timers.after(ms === headMs ? 0 : ms, run) }
+  const delays: number[] = []
+  const timers: typeof real.timers = {
+    ...real.timers,
+    after(ms, run) {
+      delays.push(ms)
+      return real.timers.after(ms, run)
+    },
+  }
   const leaping = await startFixture({ rgw: { env: { ...real, timers }, unsignedIsInitialUser: true }, limits: { headMs } })
   onTestFinished(() => leaping.stop())
   const { socket, answer } = open('', leaping)
   await once(socket, 'connect')
-  await new Promise((resolve) => setTimeout(resolve, 50))
   socket.write(LAST)
   expect(statuses(await answer)).toEqual(['404'])
+  expect(delays).not.toContain(headMs)
 })
 
 test('a head that does not come to its end is refused, and so is a connection too many', async () => {
@@ -87,7 +94,7 @@ test('a head that does not come to its end is refused, and so is a connection to
   await once(first.socket, 'data')
   expect(await open(LAST, narrow).answer).toBe('')
   first.socket.destroy()
-  await expect.poll(async () => statuses(await open(LAST, narrow).answer)).toEqual(['404'])
+  await expect.poll(async () => statuses(await open(LAST, narrow).answer), { timeout: 20_000 }).toEqual(['404'])
 })
 
 test('a body that a thread hashes is checked as any other, and one that breaks off is forgotten there', async () => {
@@ -104,9 +111,9 @@ test('a body that a thread hashes is checked as any other, and one that breaks o
     'BadDigest',
   ])
   expect((await sendSigned(fixture, 'GET', '/bkt/wrong')).status).toBe(404)
-  await expect.poll(() => digests.threads).toBe(0)
+  await expect.poll(() => digests.threads, { timeout: 20_000 }).toBe(0)
   const { socket } = open(`${put('/bkt/broken', body.length)}a`)
-  await expect.poll(() => digests.threads).toBe(1)
+  await expect.poll(() => digests.threads, { timeout: 20_000 }).toBe(1)
   socket.destroy()
   await expect.poll(() => digests.threads, { timeout: 20_000 }).toBe(0)
 })

@@ -4,7 +4,7 @@ import { request as httpRequest } from 'node:http'
 import { CreateBucketCommand, GetObjectCommand, HeadObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { Client as MinioClient } from 'minio'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { sha256Hex } from '../../../src/rgw/sigv4/canonical.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 import { credentials, type Fixture, region, startFixture } from './harness.ts'
@@ -13,7 +13,7 @@ import { type Reply, type Signed, sendRaw, sendSigned } from './wire.ts'
 let fixture: Fixture
 const Bucket = 'http-bucket'
 beforeAll(async () => {
-  fixture = await startFixture({ limits: { idleMs: 400, patienceMs: 30 } })
+  fixture = await startFixture()
   await fixture.s3.send(new CreateBucketCommand({ Bucket }))
   await fixture.s3.send(new PutObjectCommand({ Bucket, Key: 'k', Body: 'hello' }))
 })
@@ -24,7 +24,7 @@ const answer = async (...args: Signed): Promise<[number, string | undefined]> =>
   const { status, code } = await send(...args)
   return [status, code]
 }
-const raw = (bytes: Uint8Array | string, silenceMs?: number): Promise<string> => sendRaw(fixture, bytes, silenceMs)
+const raw = (bytes: Uint8Array | string, responses?: number): Promise<string> => sendRaw(fixture, bytes, responses)
 
 /** As the SDK for Python signs by default for endpoints like this one. */
 function urlV2(method: string, key: string, expires: number, metadata: Record<string, string> = {}): string {
@@ -169,7 +169,7 @@ describe('misbehaviour', () => {
           const noise = randomBytes(1 + ((n * 37) % 600))
           return raw(
             n % 2 === 0 ? noise : Buffer.concat([Buffer.from(`PUT /${Bucket}/k HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n`), noise]),
-            60,
+            0,
           )
         }),
       )
@@ -179,8 +179,13 @@ describe('misbehaviour', () => {
   test('a body that nobody wants does not cost the answer, nor one that never comes the gateway', async () => {
     expect(await answer('PUT', '/no-such-bucket/k', { body: randomBytes(3 << 20) })).toEqual([404, 'NoSuchBucket'])
     expect(await answer('PUT', `/${Bucket}/k`, { body: randomBytes(3 << 20), secret: 'wrong' })).toEqual([403, 'SignatureDoesNotMatch'])
-    const url = new URL(await getSignedUrl(fixture.s3, new PutObjectCommand({ Bucket, Key: 'slow' }), { expiresIn: 60 }))
-    const reply = await raw(`PUT ${url.pathname}${url.search} HTTP/1.1\r\nHost: ${url.host}\r\nContent-Length: 10\r\n\r\nabc`, 1000)
+    const impatient = await startFixture({ rados: fixture.rados.another(), limits: { idleMs: 10 } })
+    onTestFinished(() => impatient.stop())
+    const url = new URL(await getSignedUrl(impatient.s3, new PutObjectCommand({ Bucket, Key: 'slow' }), { expiresIn: 60 }))
+    const reply = await sendRaw(
+      impatient,
+      `PUT ${url.pathname}${url.search} HTTP/1.1\r\nHost: ${url.host}\r\nContent-Length: 10\r\n\r\nabc`,
+    )
     expect(reply).toContain('RequestTimeout')
     expect(await answer('GET', `/${Bucket}/slow`)).toEqual([404, 'NoSuchKey'])
   })
@@ -197,22 +202,21 @@ describe('misbehaviour', () => {
     const get = new URL(await getSignedUrl(fixture.s3, new GetObjectCommand({ Bucket, Key: 'pipelined' }), { expiresIn: 60 }))
     const line = (method: string, url: URL) => `${method} ${url.pathname}${url.search} HTTP/1.1\r\nHost: ${url.host}\r\n`
     const wrote = ['1', '2', '3'].map((text) => `${line('PUT', put)}Content-Length: 1\r\n\r\n${text}${line('GET', get)}\r\n`)
-    const answers = await raw(wrote.join(''), 1000)
+    const answers = await raw(wrote.join(''), 6)
     expect(answers.match(/\r\n\r\n[123](?=HTTP|$)/g)?.map((end) => end.at(-1))).toEqual(['1', '2', '3'])
   })
   test('a slow copy shows signs of life', async () => {
-    fixture.rados.delay = () => new Promise((resolve) => setTimeout(resolve, 40))
-    try {
-      const reply = await send('PUT', `/${Bucket}/copied`, { headers: { 'x-amz-copy-source': `/${Bucket}/k` } })
-      expect(reply.status).toBe(200)
-      expect(reply.body).toMatch(/^<\?xml[^>]*\?>\n *<CopyObjectResult/)
-      const failed = await send('PUT', `/${Bucket}/copied`, {
-        headers: { 'x-amz-copy-source': `/${Bucket}/k`, 'x-amz-copy-source-if-match': '"x"' },
-      })
-      expect(failed.code).toBe('PreconditionFailed')
-    } finally {
-      fixture.rados.delay = undefined
-    }
+    const rados = fixture.rados.another()
+    const slow = await startFixture({ rados, limits: { patienceMs: 2 } })
+    onTestFinished(() => slow.stop())
+    // Timers fire in the order of their deadlines, so the first sign of life precedes the first operation.
+    rados.delay = () => new Promise((resolve) => setTimeout(resolve, 10))
+    const copy = (headers = {}) =>
+      sendSigned(slow, 'PUT', `/${Bucket}/copied`, { headers: { 'x-amz-copy-source': `/${Bucket}/k`, ...headers } })
+    const reply = await copy()
+    expect([reply.status, reply.headers['transfer-encoding']]).toEqual([200, 'chunked'])
+    expect(reply.body).toMatch(/^<\?xml[^>]*\?>\n *<CopyObjectResult/)
+    expect((await copy({ 'x-amz-copy-source-if-match': '"x"' })).code).toBe('PreconditionFailed')
   })
 })
 
@@ -266,9 +270,6 @@ test('an object of 160 MiB up and down in constant memory', async () => {
     const url = new URL(await getSignedUrl(streaming.s3, new PutObjectCommand({ Bucket, Key: 'big' }), { expiresIn: 600 }))
     const total = 160 << 20
     const piece = Buffer.alloc(1 << 20)
-    let peak = 0
-    const watch = setInterval(() => (peak = Math.max(peak, process.memoryUsage().arrayBuffers)), 20)
-    const before = process.memoryUsage().arrayBuffers
     const status = await new Promise<number>((resolve, reject) => {
       const request = httpRequest(url, { method: 'PUT', headers: { 'content-length': total } }, (response) => {
         response.resume()
@@ -292,9 +293,9 @@ test('an object of 160 MiB up and down in constant memory', async () => {
     const got = await fetch(await getSignedUrl(streaming.s3, new GetObjectCommand({ Bucket, Key: 'big' }), { expiresIn: 600 }))
     let received = 0
     for await (const chunk of got.body ?? []) received += (chunk as Uint8Array).byteLength
-    clearInterval(watch)
     expect(received).toBe(total)
-    expect(peak - before).toBeLessThan(110 << 20)
+    // The head, a stripe that is being filled, a window of stripes, and what is read ahead of the gateway.
+    expect(streaming.rgw.store.memory.peakBytes).toBeLessThanOrEqual(32 << 20)
   } finally {
     await streaming.stop()
   }

@@ -13,15 +13,32 @@ import { ByteBudget, StripeWriter } from '../../../src/rgw/bucket/stripes.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 import { type Fixture, openTestStore, refusal, startFixture } from './harness.ts'
 
+const IDLE_MS = 654_321
+/** The timeouts of bodies run on a clock that the test moves. */
+const idle = { nowMs: 0, timeouts: new Set<{ atMs: number; run: () => void }>() }
+const real = createNodeEnv()
+const timers: typeof real.timers = {
+  ...real.timers,
+  after(ms, run) {
+    if (ms !== IDLE_MS) return real.timers.after(ms, run)
+    const timeout = { atMs: idle.nowMs + ms, run }
+    idle.timeouts.add(timeout)
+    return { cancel: () => void idle.timeouts.delete(timeout) }
+  },
+}
+function pass(ms: number): void {
+  idle.nowMs += ms
+  for (const { atMs, run } of idle.timeouts) if (atMs <= idle.nowMs) run()
+}
+
 let fixture: Fixture
 const Bucket = 'slow'
 beforeAll(async () => {
-  fixture = await startFixture({ limits: { maxRequests: 4, maxBodies: 12, idleMs: 2000 } })
+  fixture = await startFixture({ rgw: { env: { ...real, timers } }, limits: { maxRequests: 4, maxBodies: 12, idleMs: IDLE_MS } })
   await fixture.s3.send(new CreateBucketCommand({ Bucket }))
 })
 afterAll(() => fixture.stop())
 
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 interface Conversation {
   readonly socket: Socket
   readonly answer: Promise<string>
@@ -52,8 +69,9 @@ test('slow uploads keep nobody out, and those above their limit are told to slow
   expect(await refusal(fixture.s3.send(new GetObjectCommand({ Bucket, Key: 'absent' })))).toEqual({ name: 'NoSuchKey', status: 404 })
   // Longer in all than a client may be silent.
   for (const letter of ['o', 'w']) {
-    await pause(1200)
+    pass(0.6 * IDLE_MS)
     for (const { socket } of slow) socket.write(letter)
+    await expect.poll(() => [...idle.timeouts].filter(({ atMs }) => atMs === idle.nowMs + IDLE_MS).length, { timeout: 20_000 }).toBe(12)
   }
   for (const { socket } of slow) socket.write('!')
   for (const { answer } of slow) expect(await answer).toContain('HTTP/1.1 200 ')
@@ -116,7 +134,7 @@ test('what a slow upload holds is written out, in its first stripe as in the oth
   const bucket = await store.buckets.create('b', 'o', 0)
   const data = randomBytes(3 * STRIPE + 1000)
   for (const heldBytesMax of [0, Number.MAX_SAFE_INTEGER]) {
-    const slow = new SlowUploads(createNodeEnv().timers, heldBytesMax, store.memory)
+    const slow = new SlowUploads(real.timers, heldBytesMax, store.memory)
     for (const headSize of [0, STRIPE]) {
       const tag = `tag${heldBytesMax}${headSize}`
       let begun = 0

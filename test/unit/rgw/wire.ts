@@ -28,8 +28,8 @@ export type Signed = [
     host?: string
   },
 ]
-/** A signed request, made by hand so that any part of it can be wrong. */
-export function sendSigned(fixture: Fixture, ...[method, path, given = {}]: Signed): Promise<Reply> {
+/** The headers of a request that is signed by hand, so that any part of it can be wrong. */
+export function headersOf(fixture: Fixture, ...[method, path, given = {}]: Signed): Record<string, string> {
   const url = new URL(fixture.rgw.endpoint)
   const body = Buffer.from(given.body ?? '')
   const date = formatAmzDate(given.nowMs ?? Date.now())
@@ -55,6 +55,12 @@ export function sendSigned(fixture: Fixture, ...[method, path, given = {}]: Sign
     headers['authorization'] =
       `AWS4-HMAC-SHA256 Credential=${given.accessKey ?? credentials.accessKeyId}/${scope.date}/${region}/${scope.service}/aws4_request, SignedHeaders=${signed.join(';')}, Signature=${signature}`
   }
+  return headers
+}
+
+export function sendSigned(fixture: Fixture, ...[method, path, given = {}]: Signed): Promise<Reply> {
+  const url = new URL(fixture.rgw.endpoint)
+  const headers = headersOf(fixture, method, path, given)
   return new Promise((resolve, reject) => {
     const request = httpRequest({ host: url.hostname, port: url.port, method, path, headers, agent: false }, (response) => {
       const chunks: Buffer[] = []
@@ -66,28 +72,34 @@ export function sendSigned(fixture: Fixture, ...[method, path, given = {}]: Sign
       response.on('error', reject)
     })
     request.on('error', reject)
-    request.end(body)
+    request.end(Buffer.from(given.body ?? ''))
   })
 }
 
-/** Writes raw bytes; resolves with what came back by the time the other side closed or fell silent. */
-export function sendRaw(fixture: Fixture, bytes: Uint8Array | string, silenceMs = 150): Promise<string> {
+/** How many final responses are complete in what has arrived. */
+function completeResponses(text: string): number {
+  let count = 0
+  for (let at = 0, end = text.indexOf('\r\n\r\n'); end >= 0; end = text.indexOf('\r\n\r\n', at)) {
+    const head = text.slice(at, end)
+    at = end + 4 + Number(/^content-length: (\d+)/im.exec(head)?.[1] ?? 0)
+    if (at <= text.length && !head.startsWith('HTTP/1.1 100')) count++
+  }
+  return count
+}
+
+/** Writes raw bytes, and resolves with what came back once that is so many responses, or the gateway closes. With 0 the client closes at once. */
+export function sendRaw(fixture: Fixture, bytes: Uint8Array | string, responses = 1): Promise<string> {
   const url = new URL(fixture.rgw.endpoint)
   return new Promise((resolve) => {
     const socket = connect(Number(url.port), url.hostname)
     let text = ''
-    let timer: NodeJS.Timeout
-    const done = (): void => {
-      clearTimeout(timer)
-      socket.destroy()
-      resolve(text)
-    }
     socket.on('data', (chunk) => {
       text += chunk.toString('latin1')
+      if (completeResponses(text) >= responses) socket.destroy()
     })
-    socket.on('error', done)
-    socket.on('close', done)
-    timer = setTimeout(done, silenceMs)
-    socket.write(bytes)
+    socket.on('error', () => {})
+    socket.on('close', () => resolve(text))
+    if (responses === 0) socket.end(bytes)
+    else socket.write(bytes)
   })
 }
