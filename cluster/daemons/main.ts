@@ -96,8 +96,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
   process.on('uncaughtException', (error) => void fail('ended by an unexpected error', error))
   process.on('unhandledRejection', (error) => {
     // A gateway keeps no state that abandoned work could damage, so a defect in one request must not cost the others.
-    if (name.startsWith('rgw.'))
-      log.error({ daemon: name, err: error instanceof Error ? error.stack : String(error) }, 'unexpected rejection')
+    if (name.startsWith('rgw.')) log.error({ daemon: name, err: isError(error) ? error.stack : String(error) }, 'unexpected rejection')
     else void fail('ended by an unexpected rejection', error)
   })
   try {

@@ -134,7 +134,7 @@ export class HttpShell implements ConnectionHost {
     return Math.ceil(Math.min(AHEAD_MAX_BYTES, (AHEAD_SHARE * maxBytes) / this.#bodies, 1 + freeBytes / 16))
   }
   connectionFailed(error: unknown): void {
-    this.#options.log.error({ err: error instanceof Error ? error.stack : String(error) }, 'connection failed')
+    this.#options.log.error({ err: isError(error) ? error.stack : String(error) }, 'connection failed')
   }
   countBody(change: number): void {
     this.#bodies += change
