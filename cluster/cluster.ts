@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { checkOptions, SepiolaError, silentLogger } from '../src/base/mod.ts'
-import { anchor, createNodeEnv, keepCompiledCode, removeTreeAtEnd, removeTreeSync } from '../src/env/node/mod.ts'
+import { anchor, createNodeEnv, keepCompiledCode } from '../src/env/node/mod.ts'
 import { Awaited, type Rados } from '../src/librados/mod.ts'
 import { bringUp, type Risen } from './bring-up/bring-up.ts'
 import { describeMissing, namesOf } from './bring-up/missing-daemons.ts'
@@ -19,17 +19,9 @@ import { checkDashboard, chooseSettings, type DashboardAccess } from './dashboar
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from './directory/ceph-files.ts'
 import { type Claim, claimDirectory } from './directory/claim.ts'
+import { abandonCreation, removeTemporaryCluster } from './directory/creation.ts'
 import type { AdminCommand } from './directory/keys.ts'
-import {
-  abandonCreation,
-  type ClusterLayout,
-  daemonsOf,
-  followLayout,
-  hasCluster,
-  parseDaemonId,
-  readLayout,
-  writeLayout,
-} from './directory/layout.ts'
+import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId, readLayout, writeLayout } from './directory/layout.ts'
 import { disown, own } from './directory/owner.ts'
 import { type DaemonState, isAlive } from './directory/states.ts'
 import { daemonTls } from './directory/tls.ts'
@@ -63,7 +55,7 @@ function removeAtExit(dir: string): void {
   if (willRemove) return
   willRemove = true
   process.once('exit', () => {
-    for (const left of leftAtExit) removeTreeAtEnd(left)
+    for (const left of leftAtExit) removeTemporaryCluster(left)
   })
 }
 
@@ -192,7 +184,7 @@ export class Cluster implements AsyncDisposable {
     } catch (error) {
       await dashboard?.catch(() => {})
       await cluster?.stop().catch(() => {})
-      if (options.dir === undefined) removeTreeSync(dir)
+      if (options.dir === undefined) removeTemporaryCluster(dir)
       else if (origin) abandonCreation(dir)
       else if (prepared && !ran) takeBack(dir, prepared)
       const faults = cluster ? faultAdvice(dir, cluster.#runner) : []
@@ -431,7 +423,7 @@ export class Cluster implements AsyncDisposable {
     await stopAll(this.layout, this.#runner)
     Awaited.letGoOf(this.layout.fsid)
     if (this.mode === 'processes') disown(this.dir)
-    if (this.#temporary) removeTreeSync(this.dir)
+    if (this.#temporary) removeTemporaryCluster(this.dir)
     leftAtExit.delete(this.dir)
   }
 

@@ -10,11 +10,14 @@ export { daemonMain } from './daemons/main.ts'
 export { endAbandoned, processRunner } from './daemons/process-runner.ts'
 export { rotateAdminKey, rotateKey } from './daemons/rotate-key.ts'
 export { type Runner, stopAll } from './daemons/runner.ts'
+export { removeAfterKill } from './daemons/sweeper.ts'
 export { findDashboard } from './dashboard/find.ts'
 export { checkDashboard, type DashboardAccess } from './dashboard/settings.ts'
 export { type CephAccess, cephTakesPath, speaksCeph } from './directory/ceph-files.ts'
+export { removeTemporaryCluster } from './directory/creation.ts'
 export { replaceFile } from './directory/files.ts'
 export { hasAdminKey, readKey } from './directory/identity.ts'
+export { assertNotInUseElsewhere, assertStatesKnown } from './directory/in-use.ts'
 export {
   type ClusterLayout,
   type DaemonKind,
@@ -27,7 +30,8 @@ export {
   paths,
   readLayout,
 } from './directory/layout.ts'
-export { assertRunning, type DaemonState, daemonState, isAlive } from './directory/states.ts'
+export { assertRunning } from './directory/running.ts'
+export { type DaemonState, daemonState, isAlive } from './directory/states.ts'
 export { clientTls } from './directory/tls.ts'
 export { applyVariables, type Variables, variablesOf } from './environment.ts'
 export { faultAdvice } from './faults/advice.ts'

@@ -1,7 +1,7 @@
 // Tells the monitors of a cluster that starts what the options have changed of it.
-import { rmSync } from 'node:fs'
 import { type AdminCommand, askMonitors, entityOf } from '../directory/keys.ts'
-import { type ClusterLayout, paths } from '../directory/layout.ts'
+import type { ClusterLayout } from '../directory/layout.ts'
+import { removeDaemonFolder } from '../directory/ownership.ts'
 import { invalid } from '../setup/options.ts'
 import { forgetPurged } from '../setup/osds.ts'
 import type { Prepared } from '../setup/prepare.ts'
@@ -41,6 +41,6 @@ async function forget({ dir, layout }: Directory, gone: readonly string[], comma
   }
   for (const name of gone) {
     await command({ prefix: 'auth rm', entity: entityOf(name) })
-    rmSync(paths.data(dir, name), { recursive: true, force: true })
+    removeDaemonFolder(dir, name)
   }
 }

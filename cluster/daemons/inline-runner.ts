@@ -7,6 +7,7 @@ import { type FaultControl, type Faults, faultTexts, injectable } from '../fault
 import { killable } from '../faults/killable.ts'
 import { type Partition, type PartitionControl, partitionable } from '../faults/partitions.ts'
 import { leftOf, stored, usesWith } from '../faults/s3-faults.ts'
+import { InlineLock, type LockShare } from './inline-lock.ts'
 import type { Runner } from './runner.ts'
 import { type InlineParts, type Inside, type RunningDaemon, startDaemon } from './start.ts'
 
@@ -15,6 +16,7 @@ interface InlineDaemon {
   readonly life: ReturnType<typeof killable>
   readonly control: PartitionControl
   readonly injected: FaultControl
+  readonly share: LockShare
   paused: boolean
 }
 
@@ -46,6 +48,7 @@ export function inlineRunner(
   const faults = new Map<string, Faults>()
   const stores = new Map<string, Kv>()
   let firstData = new Map<string, { readonly image: DiskImage }>()
+  const lock = new InlineLock(dir)
   const held = (name: string): InlineDaemon => {
     const daemon = daemons.get(name)
     if (!daemon) throw new SepiolaError('ESHUTDOWN', `${name} is not running`)
@@ -75,26 +78,28 @@ export function inlineRunner(
       injected.set(faults.get(name) ?? {})
       const control = partitionable(injected.env, name, (to) => daemonsByAddress(layout()).get(hostPort(to)))
       control.set(partition)
+      const share = lock.share()
       const onFatal = (error: Error): void => {
         failed.set(name, `ended: ${error.message}`)
         daemons.delete(name)
         removePidFile(dir, name)
-        void life.kill()
+        void life.kill().then(share.release)
         listeners.onFatal(name, error)
       }
       const daemonEnv = { ...injected.env, network: control.network }
       const { onEvent, beforeRequest } = listeners
       const parts = { onEvent, beforeRequest, givenUp: signal, image: firstData.get(name)?.image }
       firstData.delete(name)
-      const starting = startDaemon(daemonEnv, dir, layout(), id, onFatal, parts)
+      const starting = share.held.then(() => startDaemon(daemonEnv, dir, layout(), id, onFatal, parts))
       const running = await unlessGivenUp(name, starting, signal).catch(async (error: Error) => {
         failed.set(name, `could not start: ${error.message}`)
         await life.kill()
+        await share.release()
         throw error
       })
       setS3Faults(name, running)
-      daemons.set(name, { running, life, control, injected, paused: false })
-      writePidFile(dir, name, true)
+      daemons.set(name, { running, life, control, injected, share, paused: false })
+      writePidFile(dir, name, { ready: true, lock: 'inline' })
     },
     async stop(name): Promise<void> {
       const daemon = daemons.get(name)
@@ -105,6 +110,7 @@ export function inlineRunner(
       await daemon.running.stop()
       await daemon.life.kill()
       removePidFile(dir, name)
+      await daemon.share.release()
     },
     async kill(name, signal = 'SIGKILL'): Promise<void> {
       if (signal !== 'SIGKILL' && signal !== 'SIGTERM')
@@ -114,6 +120,7 @@ export function inlineRunner(
       daemons.delete(name)
       await Promise.all([daemon.running.abandon?.(), daemon.life.kill()])
       removePidFile(dir, name)
+      await daemon.share.release()
     },
     async pause(name): Promise<void> {
       const daemon = held(name)

@@ -3,19 +3,19 @@
 import { existsSync } from 'node:fs'
 import { clearInterval, setInterval, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hostPort, isError, SepiolaError } from '../../src/base/mod.ts'
-import type { Env } from '../../src/env/mod.ts'
+import { hostPort, isError } from '../../src/base/mod.ts'
 import {
   countBuffers,
   createNodeEnv,
   createPinoLogger,
+  createPrivateFiles,
   keepCodeInPauses,
   receiveSignals,
-  removeTreeAtEnd,
   shrinkAtRest,
   tuneYoungGeneration,
 } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
+import { removeTemporaryCluster } from '../directory/creation.ts'
 import { replaceFile } from '../directory/files.ts'
 import {
   type ClusterLayout,
@@ -34,7 +34,7 @@ import { daemonTls } from '../directory/tls.ts'
 import { type Faults, injectable, readFaults } from '../faults/injected.ts'
 import { partitionable, readPartition } from '../faults/partitions.ts'
 import { leftOf, readUses, usesWith } from '../faults/s3-faults.ts'
-import { tellParent, wakePaused } from './processes.ts'
+import { becomeDaemon, tellParent, wakePaused } from './processes.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
 
 /** What daemons have in memory is mostly buffers. With 200 an OSD under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
@@ -51,18 +51,6 @@ function followS3Faults(dir: string, name: string, { s3 = [] }: Faults, set: Non
   const count = (used?: S3Fault): void => replaceFile(path, JSON.stringify(usesWith(readUses(path), s3, used)))
   set(leftOf(s3, readUses(path)), count)
   if (s3.length > 0 || existsSync(path)) count()
-}
-
-/** Makes this process the daemon, unless another is. @throws SepiolaError EBUSY. */
-async function takePidFile(env: Env, dir: string, name: string, logFrom: number): Promise<void> {
-  const lock = await env.disk.lock(`${paths.pid(dir, name)}.lock`)
-  try {
-    const running = daemonState(dir, name)
-    if (isAlive(running)) throw new SepiolaError('EBUSY', `already running as process ${running.pid}`)
-    writePidFile(dir, name, false, logFrom)
-  } finally {
-    await lock.release()
-  }
 }
 
 /** How long a daemon that nobody looks after any more may take to end in order. */
@@ -85,6 +73,7 @@ async function othersFirst(dir: string, layout: ClusterLayout, { kind }: DaemonI
 /** Runs until told to stop; the returned promise is for the start only. Exit codes: 0 stopped in order, 1 failed. */
 export async function daemonMain(dir: string, name: string): Promise<void> {
   const log = createPinoLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' })
+  createPrivateFiles()
   let isRunning = false
   const fail = async (what: string, cause: unknown): Promise<never> => {
     const error = isRunning && isMoved(dir) ? new Error(movedText(dir), { cause }) : cause
@@ -118,7 +107,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     followFaults()
     const signals = receiveSignals(paths.pid(dir, name))
     signals.on('SIGUSR2', followFaults)
-    await takePidFile(base, dir, name, logFrom)
+    const lock = await becomeDaemon(dir, name, logFrom)
     isRunning = true
     const keepAlive = setInterval(() => {}, 1 << 30)
     let stopping: Promise<void> | undefined
@@ -131,6 +120,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       }
       clearInterval(keepAlive)
       removePidFile(dir, name)
+      await lock.release()
     }
     const stop = (reason: string): Promise<void> => (stopping ??= end(reason))
     const stopAndExit = (reason: string): void => void stop(reason).then(() => process.exit(0))
@@ -144,7 +134,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       wakePaused(dir, now)
       await othersFirst(dir, now, daemon)
       await stop(owner.why)
-      if (owner.isTemporary && alive(dir, now).length === 0) removeTreeAtEnd(dir)
+      if (owner.isTemporary && alive(dir, now).length === 0) removeTemporaryCluster(dir)
       process.exit(0)
     })
     started = await startDaemon(
@@ -163,7 +153,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
         log.error({ daemon: name, err: (error as Error).message }, 'the keyring cannot be read: the key stays')
       }
     })
-    writePidFile(dir, name, true, logFrom)
+    writePidFile(dir, name, { ready: true, logFrom })
     await tellParent({ ready: true })
     if (process.connected) process.disconnect()
     setTimeout(() => {

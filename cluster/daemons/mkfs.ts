@@ -1,10 +1,12 @@
 // The stores of new monitors and OSDs. Each daemon makes its own when it first starts, so that all are made at once and nobody else loads
 // what that takes. `mkfs.json` in its folder asks for it: a store that is missing without it has been lost, and is not made anew.
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Env } from '../../src/env/mod.ts'
+import { removeContents, removeFile } from '../../src/env/node/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { parseKeyring } from '../../src/msg/mod.ts'
+import { daemonContents, MARK } from '../directory/contents.ts'
 import { writeFileDurably } from '../directory/files.ts'
 import { type ClusterLayout, type DaemonId, paths } from '../directory/layout.ts'
 
@@ -28,10 +30,7 @@ export async function mkfsIfNew(env: Env, dir: string, layout: ClusterLayout, { 
   if (!existsSync(request)) return
   const dataDir = paths.data(dir, name)
   // What an attempt that did not end has left.
-  const kept = [paths.daemonKeyring(dir, name), request]
-  for (const file of readdirSync(dataDir)) {
-    if (!kept.includes(join(dataDir, file))) rmSync(join(dataDir, file), { recursive: true })
-  }
+  removeContents(dataDir, daemonContents[kind], [paths.daemonKeyring(dir, name), request, join(dataDir, MARK)])
   if (kind === 'mon') {
     const { monmap, keyring, hasForgotten } = JSON.parse(readFileSync(request, 'utf8')) as MonitorSeed
     const { mkfsMonitor } = await import('../../src/mon/mod.ts')
@@ -45,7 +44,7 @@ export async function mkfsIfNew(env: Env, dir: string, layout: ClusterLayout, { 
     const sizeBytes = Number(layout.options['bluestore_block_size_bytes'] ?? 0)
     await mkfsOsd({ env, dataDir, id: osd.id, fsid: layout.fsid, uuid: osd.uuid, store: layout.store, sizeBytes })
   }
-  rmSync(request)
+  removeFile(request)
   // The request must not come back with a power failure, once the store holds what has been acknowledged.
   await env.disk.syncDirectory(dataDir)
 }

@@ -4,9 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { signalTaken, statusOf } from '../../src/env/node/mod.ts'
 import { replaceFile, writeFileDurably } from '../directory/files.ts'
+import { assertNotInUseElsewhere } from '../directory/in-use.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
 import { disown, lostOwner } from '../directory/owner.ts'
-import { daemonState, isAlive } from '../directory/states.ts'
+import { daemonState, isAlive, runsElsewhere } from '../directory/states.ts'
 import { type Faults, faultTexts, machineFaults, readFaults } from '../faults/injected.ts'
 import { readPartition } from '../faults/partitions.ts'
 import { isStoredFault, leftOf, readUses, stored } from '../faults/s3-faults.ts'
@@ -38,6 +39,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
     isInline: false,
     async start(name, signal): Promise<void> {
       const state = daemonState(dir, name)
+      if (state.isElsewhere) throw runsElsewhere(name)
       if (isAlive(state)) throw new SepiolaError('EEXIST', `${name} is already running (pid ${state.pid})`)
       await spawnDaemon(dir, name, signal)
     },
@@ -92,8 +94,9 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
   }
 }
 
-/** Daemons whose program is gone are about to end: helps them along, so that others can take their place. */
+/** Daemons whose program is gone are about to end: helps them along, so that others can take their place. @throws SepiolaError EBUSY (they run elsewhere). */
 export async function endAbandoned(dir: string, layout: ClusterLayout): Promise<void> {
+  await assertNotInUseElsewhere(dir, layout)
   if (!lostOwner(dir)) return
   await stopAll(
     layout,

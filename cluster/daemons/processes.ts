@@ -1,18 +1,29 @@
 // Daemons as processes of their own: starting, signalling and ending them.
 
-import { closeSync, openSync, rmSync, writeSync } from 'node:fs'
+import { closeSync, openSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { setTimeout } from 'node:timers'
 import { fileURLToPath } from 'node:url'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { isRunning, type ProcessName, type Receiver, roomToStart, sendSignal, signalIn, startInBackground } from '../../src/env/node/mod.ts'
+import {
+  type HeldLock,
+  isRunning,
+  type ProcessName,
+  type Receiver,
+  removeFile,
+  roomToStart,
+  sendSignal,
+  signalIn,
+  startInBackground,
+  takeLock,
+} from '../../src/env/node/mod.ts'
 import { bySignal, lastError } from '../directory/exit-cause.ts'
-import { unwritable } from '../directory/files.ts'
+import { replaceFile, unwritable } from '../directory/files.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
-import { daemonState, logBytes, processOf, removePidFile } from '../directory/states.ts'
+import { daemonState, isAlive, logBytes, processOf, removePidFile, writePidFile } from '../directory/states.ts'
 
 /** What to run for a daemon: this program as it was shipped (this file is then bundled into a chunk of dist/), or its sources. */
-function entryPoint(): string {
+export function entryPoint(): string {
   const here = import.meta.url
   return fileURLToPath(new URL(here.endsWith('.ts') ? '../../src/cli/main.ts' : '../sepiola.js', here))
 }
@@ -48,6 +59,17 @@ export function tellParent(message: DaemonMessage): Promise<void> {
   })
 }
 
+/** Makes this process the daemon, for as long as it holds the returned lock. @throws SepiolaError EBUSY if another process is. */
+export async function becomeDaemon(dir: string, daemon: string, logFrom?: number): Promise<HeldLock> {
+  // Daemons of older releases, and those inside a program, do not hold this lock.
+  const running = processOf(dir, daemon)
+  if (running) throw new SepiolaError('EBUSY', `already running as process ${running.pid}`)
+  const lock = await takeLock(paths.processLock(dir, daemon))
+  removeFile(paths.paused(dir, daemon))
+  writePidFile(dir, daemon, { ready: false, logFrom })
+  return lock
+}
+
 /** Starts a daemon and resolves once it says that it is ready. @throws SepiolaError with the daemon's own words when it ends before, or is given up. */
 export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted) throw new SepiolaError('ECANCELED', `${daemon} was given up`)
@@ -55,7 +77,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   const { ended } = daemonState(dir, daemon)
   const log = openLog(dir, daemon)
   if (ended !== undefined) writeSync(log, `${JSON.stringify({ level: 40, time: new Date(), daemon, msg: `its last run ${ended}` })}\n`)
-  rmSync(paths.ended(dir, daemon), { force: true })
+  removeFile(paths.ended(dir, daemon))
   const isOsd = daemon.startsWith('osd.')
   const { child, giveUp } = startInBackground({
     args: [entryPoint(), 'daemon', daemon, '--dir', dir],
@@ -88,16 +110,22 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   child.unref()
 }
 
-/** @returns its process. @throws SepiolaError ESHUTDOWN when it is not running. */
+/** @returns its process. @throws SepiolaError ESHUTDOWN when it is not running, EBUSY when it runs in another container. */
 export function signalDaemon(dir: string, daemon: string, signal: NodeJS.Signals): Receiver {
   const to = processOf(dir, daemon)
   if (!to) throw new SepiolaError('ESHUTDOWN', `${daemon} is not running (${daemonState(dir, daemon).state})`)
   try {
     sendSignal(to, signal)
-    return to
   } catch (cause) {
     throw new SepiolaError('ESHUTDOWN', `${daemon} (pid ${to.pid}) could not be signalled: ${(cause as Error).message}`, { cause })
   }
+  try {
+    if (signal === 'SIGSTOP') replaceFile(paths.paused(dir, daemon), '')
+    if (signal === 'SIGCONT') removeFile(paths.paused(dir, daemon))
+  } catch {
+    // The disk is full. Only other containers read the note.
+  }
+  return to
 }
 
 /** For when their owner has ended: paused daemons cannot see that, and would stay for ever. */
@@ -123,9 +151,9 @@ export async function waitForEnd(name: ProcessName, timeoutMs: number): Promise<
 
 /** SIGTERM, and after `patienceMs` SIGKILL. */
 export async function stopDaemon(dir: string, daemon: string, patienceMs = 10_000): Promise<void> {
-  const { pid, state } = daemonState(dir, daemon)
-  if (pid !== undefined) {
-    if (state === 'paused') signalDaemon(dir, daemon, 'SIGCONT')
+  const found = daemonState(dir, daemon)
+  if (isAlive(found)) {
+    if (found.state === 'paused') signalDaemon(dir, daemon, 'SIGCONT')
     const to = signalDaemon(dir, daemon, 'SIGTERM')
     if (!(await waitForEnd(to, patienceMs))) {
       sendSignal(to, 'SIGKILL')

@@ -7,6 +7,7 @@ import { writeCephFiles } from '../directory/ceph-files.ts'
 import { writeFileDurably } from '../directory/files.ts'
 import { type AdminCommand, entityOf } from '../directory/keys.ts'
 import { parseDaemonId, paths, readLayout } from '../directory/layout.ts'
+import { writeDaemonKeyring } from '../directory/ownership.ts'
 import { daemonState } from '../directory/states.ts'
 import { noteAuthority } from '../directory/tls.ts'
 import { signalDaemon } from './processes.ts'
@@ -31,7 +32,7 @@ export async function rotateKey(dir: string, daemon: string, command: AdminComma
     throw new SepiolaError('EINVAL', 'monitors share one key, which cannot be replaced while they run')
   const entity = entityOf(daemon)
   const answer = async (args: Readonly<Record<string, unknown>>): Promise<string> => new TextDecoder().decode(await command(args))
-  writeFileDurably(paths.daemonKeyring(dir, daemon), await answer({ prefix: 'auth get-or-create-pending', entity }))
+  writeDaemonKeyring(dir, daemon, await answer({ prefix: 'auth get-or-create-pending', entity }))
   const { state } = daemonState(dir, daemon)
   if (state !== 'running') return false
   signalDaemon(dir, daemon, 'SIGHUP')

@@ -3,7 +3,7 @@ import { setInterval } from 'node:timers'
 import { startDashboard } from '../../dashboard/mod.ts'
 import { createPinoLogger, receiveSignals } from '../../src/env/node/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
-import { tellParent, wakePaused } from '../daemons/processes.ts'
+import { becomeDaemon, tellParent, wakePaused } from '../daemons/processes.ts'
 import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../directory/layout.ts'
 import { whenAbandoned } from '../directory/owner.ts'
 import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../directory/states.ts'
@@ -20,6 +20,7 @@ export async function dashboardMain(dir: string): Promise<void> {
     const layout = followLayout(dir, readLayout(dir))
     const runner = processRunner(dir, layout)
     const settings = readSettings(dir)
+    const lock = await becomeDaemon(dir, DASHBOARD)
     const server = await startDashboard({
       ...settings,
       cluster: { dir, runner, log, layout, password: settings.password },
@@ -28,8 +29,9 @@ export async function dashboardMain(dir: string): Promise<void> {
     const end = (): void => {
       if (isEnding) return
       isEnding = true
-      void server.stop().finally(() => {
+      void server.stop().finally(async () => {
         removePidFile(dir, DASHBOARD)
+        await lock.release()
         process.exit(0)
       })
     }
@@ -45,7 +47,7 @@ export async function dashboardMain(dir: string): Promise<void> {
         server.idleMs < OUTLIVES_MS || isStarting(dir) || daemonsOf(layout()).some(({ name }) => isAlive(daemonState(dir, name)))
       if (!isNeeded) end()
     }, LOOK_EVERY_MS)
-    writePidFile(dir, DASHBOARD, true)
+    writePidFile(dir, DASHBOARD, { ready: true })
     await tellParent({ ready: true })
     if (process.connected) process.disconnect()
   } catch (error) {

@@ -1,6 +1,7 @@
 // Starts a cluster's dashboard where its daemons are: inside this process, or in one of its own.
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import type { ServedCluster } from '../../dashboard/mod.ts'
+import { removeFile } from '../../src/env/node/mod.ts'
 import { spawnDaemon, stopDaemon } from '../daemons/processes.ts'
 import { writeFileDurably } from '../directory/files.ts'
 import { DASHBOARD, paths } from '../directory/layout.ts'
@@ -24,7 +25,7 @@ async function startWith(
   try {
     return { access: accessBy(settings), stop: await start() }
   } catch (error) {
-    if (before === undefined) rmSync(path)
+    if (before === undefined) removeFile(path)
     else writeFileDurably(path, before)
     throw error
   }

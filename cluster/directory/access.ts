@@ -5,7 +5,8 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { clientCredentials, readKey } from './identity.ts'
 import { followLayout, hasCluster, paths, readLayout } from './layout.ts'
-import { assertRunning, downMonitors, isStarting } from './states.ts'
+import { assertRunning, downMonitors } from './running.ts'
+import { isStarting } from './states.ts'
 import { clientTls } from './tls.ts'
 
 /** Whom to connect to, with what. */

@@ -1,6 +1,6 @@
 // ceph.conf and ceph.client.admin.keyring, with which Ceph's own programs find the cluster. They follow from the layout and from
 // client.admin's key, and are made anew at every start.
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { hostPort, Options, parseAddress, parseMonHosts, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring } from '../../src/msg/mod.ts'
 import { replaceFile, writeFileDurably } from './files.ts'
@@ -67,14 +67,23 @@ function confText(dir: string, layout: ClusterLayout, key: Uint8Array): string {
   ].join('\n')
 }
 
+/** Whether ceph.conf has lines that Sepiola did not write. */
+export function hasUserSettings(dir: string): boolean {
+  const path = paths.cephConf(dir)
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true && /[^\s\0]/.test(userPart(textOf(readFileSync(path))))
+}
+function userPart(conf: string): string {
+  const [from, to] = [conf.indexOf(BEGIN), conf.indexOf(END)]
+  return from >= 0 && to > from ? conf.slice(0, from) + conf.slice(to + END.length + 1) : conf
+}
+
 export function writeCephFiles(dir: string, layout: ClusterLayout): void {
   if (!speaksCeph(layout) || !hasAdminKey(dir, layout)) return
   const key = adminKey(dir)
   replaceFile(paths.cephKeyring(dir), formatKeyring(new Map([['client.admin', { key, caps: {} }]])))
   const path = paths.cephConf(dir)
   const before = existsSync(path) ? textOf(readFileSync(path)) : ''
-  const [from, to] = [before.indexOf(BEGIN), before.indexOf(END)]
-  const kept = from >= 0 && to > from ? before.slice(0, from) + before.slice(to + END.length + 1) : before
+  const kept = userPart(before)
   const text = confText(dir, layout, key) + kept
   if (text === before) return
   if (kept === '') replaceFile(path, text)

@@ -1,31 +1,53 @@
 // Takes a cluster's directory: one program at a time starts or changes the cluster in it.
 
-import { existsSync, readdirSync, rmdirSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Disk } from '../../src/env/mod.ts'
+import { removeEmptyFolder } from '../../src/env/node/mod.ts'
+import { assertMayCreateIn } from './creation.ts'
 import { makeFolderDurably, unwritable } from './files.ts'
-import { hasCluster, isLock, paths } from './layout.ts'
+import { assertNotInUseElsewhere } from './in-use.ts'
+import { hasCluster, paths, readLayout } from './layout.ts'
+import { makeContentsPrivate, markExistingFolders } from './ownership.ts'
+import { finishRestore } from './restoring.ts'
+import { isStarting } from './states.ts'
 
 export interface Claim {
   /** Lets others have the directory; one that has been made for nothing goes. */
   release(): Promise<void>
 }
 
-/** Absent, empty, with a cluster, or left behind by a creation that did not end. */
-function assertOurs(dir: string): void {
-  if (hasCluster(dir) || existsSync(paths.provisioning(dir)) || readdirSync(dir).every(isLock)) return
-  throw new SepiolaError('EEXIST', `${dir} is not empty and holds no Sepiola cluster: name an empty or new directory with --dir`)
+/** Before the lock file is created: a foreign directory is not written to at all. */
+function assertMayLock(dir: string): void {
+  try {
+    if (!hasCluster(dir)) assertMayCreateIn(dir)
+  } catch (error) {
+    // Another program may be creating a cluster at this moment.
+    if (!isStarting(dir) && !hasCluster(dir)) throw error
+  }
 }
 
-/** @param patienceMs how long to wait for somebody else. @throws SepiolaError EBUSY (somebody else has it), EEXIST (it holds something else), EACCES, EROFS and the like (it cannot be written to). */
+/** Under the lock: finishes what a crash has interrupted, and brings a directory of an older release up to date. */
+async function takeOver(dir: string): Promise<void> {
+  if (!hasCluster(dir)) return assertMayCreateIn(dir)
+  await assertNotInUseElsewhere(dir, readLayout(dir))
+  finishRestore(dir)
+  try {
+    markExistingFolders(dir, readLayout(dir))
+  } catch {
+    // A disk is full or fails. The cluster can start without the marks, and the next claim writes them.
+  }
+  makeContentsPrivate(dir)
+}
+
+/** @param patienceMs how long to wait for somebody else. @throws SepiolaError EBUSY (another program has it, or the cluster runs in another container), EEXIST (it holds something else), EACCES, EROFS and the like (it cannot be written to). */
 export async function claimDirectory(disk: Disk, dir: string, patienceMs = 0): Promise<Claim> {
   let made: string[]
   let lock: { release(): Promise<void> }
   try {
-    made = makeFolderDurably(dir)
-    assertOurs(dir)
+    made = makeFolderDurably(dir, 0o700)
+    assertMayLock(dir)
   } catch (cause) {
     throw unwritable(dir, cause)
   }
@@ -44,14 +66,15 @@ export async function claimDirectory(disk: Disk, dir: string, patienceMs = 0): P
       await sleep(100)
     }
   }
-  return {
-    async release(): Promise<void> {
-      await lock.release()
-      try {
-        for (const folder of made) rmdirSync(folder)
-      } catch {
-        // It is in use.
-      }
-    },
+  const release = async (): Promise<void> => {
+    await lock.release()
+    for (const folder of made) removeEmptyFolder(folder)
   }
+  try {
+    await takeOver(dir)
+  } catch (error) {
+    await release()
+    throw error
+  }
+  return { release }
 }

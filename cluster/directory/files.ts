@@ -1,10 +1,19 @@
 // Writes files of a cluster's directory so that they are whole and under their names after a power failure: a file's content is durable with its fsync,
 // its name with that of its folder alone (POSIX).
 import { randomUUID } from 'node:crypto'
-import { closeSync, existsSync, mkdirSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, mkdirSync, openSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
-import { renameOverSync, syncFile, syncFolderSync, syncFolder as syncNames, syncOpenFile } from '../../src/env/node/mod.ts'
+import {
+  makePrivate,
+  removeFile,
+  renameOverSync,
+  replaceablePath,
+  syncFile,
+  syncFolderSync,
+  syncFolder as syncNames,
+  syncOpenFile,
+} from '../../src/env/node/mod.ts'
 
 const reasons: Partial<Record<ErrorCode, string>> = {
   EACCES: 'permission denied',
@@ -22,8 +31,9 @@ export function unwritable(dir: string, cause: unknown): unknown {
   return new SepiolaError(code, `cannot write to ${dir}: ${why}; name another folder with --dir, or make this one writable`, { cause })
 }
 
-/** Replaces a file whole or not at all, readable by its owner alone. Without `durably` it may be empty after a power failure. */
-export function replaceFile(path: string, text: string, durably = false): void {
+/** Replaces a file, or the target of a link, whole or not at all. Only its owner can read it. Without `durably` it may be empty after a power failure. */
+export function replaceFile(name: string, text: string, durably = false): void {
+  const path = replaceablePath(name)
   const temporary = `${path}.${randomUUID()}`
   try {
     const fd = openSync(temporary, 'wx', 0o600)
@@ -35,13 +45,13 @@ export function replaceFile(path: string, text: string, durably = false): void {
     }
     renameOverSync(temporary, path)
   } catch (error) {
-    rmSync(temporary, { force: true })
+    removeFile(temporary)
     throw error
   }
 }
 export function writeFileDurably(path: string, text: string): void {
   replaceFile(path, text, true)
-  syncFolder(dirname(path))
+  syncFolder(dirname(replaceablePath(path)))
 }
 /** One above the cluster's may be somebody else's, who does not let it be read: that cannot be synced. */
 export function syncFolder(path: string): void {
@@ -56,13 +66,19 @@ export async function syncAll(paths: Iterable<string>): Promise<void> {
   await Promise.all([...paths].map((path) => (statSync(path).isDirectory() ? syncNames(path) : syncFile(path))))
 }
 
-/** Makes a folder and those above it that are missing, and their names durable. @returns those that it has made, the innermost first. */
+/** Creates a folder that only its owner can enter, or restricts an existing folder to that. The name is not synced. */
+export function makePrivateFolder(path: string): void {
+  if (existsSync(path)) makePrivate(path)
+  else mkdirSync(path, { recursive: true, mode: 0o700 })
+}
+
+/** Makes a folder and those above it that are missing, and their names durable. @param mode of the innermost. @returns those that it has made, the innermost first. */
 export function makeFolderDurably(path: string, mode = 0o777): string[] {
   const missing: string[] = []
   for (let at = resolve(path); !existsSync(at); at = dirname(at)) missing.push(at)
   return missing
     .reverse()
-    .filter((folder) => makeOne(folder, mode))
+    .filter((folder) => makeOne(folder, folder === resolve(path) ? mode : 0o777))
     .reverse()
 }
 function makeOne(folder: string, mode: number): boolean {

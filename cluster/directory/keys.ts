@@ -2,9 +2,10 @@
 import type { Env } from '../../src/env/mod.ts'
 import { DAEMON_CAPS } from '../../src/mon/types.ts'
 import { cephKeyOf, generateKey, type KeyringEntry } from '../../src/msg/mod.ts'
-import { makeFolderDurably, writeFileDurably } from './files.ts'
+import { writeFileDurably } from './files.ts'
 import { readKey } from './identity.ts'
 import { type ClusterLayout, daemonsOf, parseDaemonId, paths } from './layout.ts'
+import { ensureDaemonFolder } from './ownership.ts'
 
 export type AdminCommand = (args: Readonly<Record<string, unknown>>, data?: Uint8Array) => Promise<Uint8Array>
 /** What the monitors answer in JSON. */
@@ -40,7 +41,7 @@ export async function ensureKey(dir: string, daemon: string, command: AdminComma
   try {
     readKey(path, entityOf(daemon))
   } catch {
-    makeFolderDurably(paths.data(dir, daemon))
+    ensureDaemonFolder(dir, daemon)
     writeFileDurably(path, await requestKey(daemon, command))
   }
 }

@@ -1,5 +1,6 @@
 // The layout of a cluster's directory D:
 //   cluster.json        identity, ports and S3 keys (0600); written last, so a directory with it is whole
+//   directory.id        the id that marks the folders of this directory as its own (ownership.ts)
 //   keyring             client.admin's key (0600)
 //   machine.keyring     of a machine that has joined: its own key, with joining.json in its place until then (machines/enrol.ts)
 //   others.json         while there are other machines: the monitors' addresses (others.ts)
@@ -12,10 +13,11 @@
 //   log/                a log file per daemon
 //   restoring/          a state on its way in (restoring.ts)
 //   starting            whoever starts or changes the cluster at this moment (claim.ts)
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+// A new name must also be listed in contents.ts, or it is never removed.
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
-import { commandWord } from '../../src/env/node/mod.ts'
+import { commandWord, removeFile } from '../../src/env/node/mod.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
 import { hasOthers, heardMonHosts } from './others.ts'
 
@@ -140,6 +142,9 @@ export const paths = {
   cephKeyring: (dir: string, entity = 'client.admin') => join(dir, `ceph.${entity}.keyring`),
   data: (dir: string, daemon: string) => join(dir, daemon),
   daemonKeyring: (dir: string, daemon: string) => join(dir, daemon, 'keyring'),
+  /** The LevelDB folder of a monitor or an OSD; other daemons have none. */
+  orderedStore: (dir: string, daemon: string) =>
+    /^(mon|osd)\./.test(daemon) ? join(dir, daemon, daemon.startsWith('mon.') ? 'store.db' : 'db') : undefined,
   mkfs: (dir: string, daemon: string) => join(dir, daemon, 'mkfs.json'),
   /** Between two lives of an OSD in memory, for a state: its data, and the request to leave it there. */
   memory: (dir: string, osd: string) => join(dir, osd, 'memory.state'),
@@ -147,6 +152,12 @@ export const paths = {
   restoring: (dir: string) => join(dir, 'restoring'),
   run: (dir: string) => join(dir, 'run'),
   pid: (dir: string, daemon: string) => join(dir, 'run', `${daemon}.json`),
+  /** Held by a daemon's process for as long as it runs. */
+  processLock: (dir: string, daemon: string) => join(dir, 'run', `${daemon}.json.lock`),
+  /** Held by a program while it has daemons inside its own process. */
+  inlineLock: (dir: string) => join(dir, 'run', 'inline.lock'),
+  /** Tells other containers, which cannot see the process, that it has been paused. */
+  paused: (dir: string, daemon: string) => join(dir, 'run', `${daemon}.paused`),
   /** The status of a process that a signal ended. */
   ended: (dir: string, daemon: string) => join(dir, 'run', `${daemon}.ended`),
   owner: (dir: string) => join(dir, 'run', 'owner.json'),
@@ -162,7 +173,7 @@ export const paths = {
   lock: (dir: string) => join(dir, 'starting'),
 }
 /** The lock of a directory, or one that is about to be tried. */
-export const isLock = (name: string): boolean => name === 'starting' || name.startsWith('starting.')
+export const isLock = (name: string): boolean => /^starting(\.[0-9a-f-]{36})?$/.test(name)
 
 export const hasCluster = (dir: string): boolean => existsSync(paths.layout(dir))
 
@@ -224,21 +235,6 @@ export const writeLayout = (dir: string, layout: ClusterLayout): void => writeFi
 export function finishCreation(dir: string, layout: ClusterLayout, durably: boolean): void {
   replaceFile(paths.layout(dir), layoutText(layout), durably)
   if (durably) syncFolder(dir)
-  rmSync(paths.provisioning(dir), { force: true })
+  removeFile(paths.provisioning(dir))
   if (durably) syncFolder(dir)
-}
-
-/** Forgets a cluster that has never run: the next one is made in its place. Its logs stay until then. */
-export function abandonCreation(dir: string): void {
-  writeFileDurably(paths.provisioning(dir), '')
-  rmSync(paths.layout(dir), { force: true })
-  syncFolder(dir)
-}
-
-/** Takes away what an abandoned or interrupted creation has left; the note that there was one goes last. */
-export function clearCreation(dir: string, spared?: string): void {
-  const kept = [paths.provisioning(dir), spared]
-  for (const name of readdirSync(dir)) {
-    if (!isLock(name) && !kept.includes(join(dir, name))) rmSync(join(dir, name), { recursive: true, force: true })
-  }
 }

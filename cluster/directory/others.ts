@@ -1,7 +1,8 @@
 // others.json: there while other machines are part of the cluster, with the addresses of all monitors. Daemons keep it as they hear of changes, so that a
 // machine knows at its next start, before any monitor answers, that it is not alone and whom to ask.
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { removeFile } from '../../src/env/node/mod.ts'
 import { writeFileDurably } from './files.ts'
 
 const pathIn = (dir: string): string => join(dir, 'others.json')
@@ -20,7 +21,7 @@ export function heardMonHosts(dir: string): string[] {
 
 /** @param monHosts undefined: this machine is the only one. */
 export function noteOthers(dir: string, monHosts: readonly string[] | undefined): void {
-  if (!monHosts) rmSync(pathIn(dir), { force: true })
+  if (!monHosts) removeFile(pathIn(dir))
   else if (heardMonHosts(dir).join() !== monHosts.join())
     writeFileDurably(pathIn(dir), `${JSON.stringify({ formatVersion: 1, monHosts })}\n`)
 }

@@ -1,26 +1,30 @@
 // The owner of a directory's daemons: those that a program started (`sepiola up` in the foreground, Cluster.start) end with it, however it ends.
 // run/owner.json names it by pid and start time; without that file daemons go on by themselves.
-
-import { readFileSync, rmSync, statSync } from 'node:fs'
+import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { clearInterval, setInterval } from 'node:timers'
-import { isRunning, type ProcessName, thisProcess } from '../../src/env/node/mod.ts'
+import { isRunning, type ProcessName, pidNamespace, removeFile, thisProcess } from '../../src/env/node/mod.ts'
 import { replaceFile } from './files.ts'
 import { paths } from './layout.ts'
 
 interface Owner extends ProcessName {
   /** The directory is of no use to anybody without it. */
   readonly temporary: boolean
+  /** The file says nothing in another pid namespace, or in a copy of the directory. Older releases wrote neither field. */
+  readonly namespace?: string
+  readonly dir?: string
 }
 
 export function own(dir: string, temporary: boolean): void {
-  const owner: Owner = { ...thisProcess(), temporary }
+  const owner: Owner = { ...thisProcess(), temporary, namespace: pidNamespace, dir: realpathSync(dir) }
   replaceFile(paths.owner(dir), JSON.stringify(owner))
 }
-export const disown = (dir: string): void => rmSync(paths.owner(dir), { force: true })
+export const disown = (dir: string): void => removeFile(paths.owner(dir))
 
 function readOwner(dir: string): Owner | undefined {
   try {
-    return JSON.parse(readFileSync(paths.owner(dir), 'utf8')) as Owner
+    const owner = JSON.parse(readFileSync(paths.owner(dir), 'utf8')) as Owner
+    const isForThisPlace = (owner.namespace ?? pidNamespace) === pidNamespace && (owner.dir ?? realpathSync(dir)) === realpathSync(dir)
+    return isForThisPlace ? owner : undefined
   } catch {
     return undefined
   }

@@ -1,16 +1,27 @@
-// States of a directory's daemons: running, starting, paused, stopped or dead. A daemon writes run/NAME.json about itself; the process start time in it
-// keeps a recycled pid from being taken for the daemon.
-import { readFileSync, rmSync, statSync } from 'node:fs'
-import { connect } from 'node:net'
-import { parseMonHosts, SepiolaError } from '../../src/base/mod.ts'
-import { commandWord, isRunning, type ProcessName, type Receiver, stateOf, thisProcess } from '../../src/env/node/mod.ts'
+// States of a directory's daemons: running, starting, paused, stopped or dead. A daemon writes run/NAME.json about itself, and runs for as long as it
+// holds the lock that this file names.
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { SepiolaError } from '../../src/base/mod.ts'
+import {
+  isRunning,
+  lockHolder,
+  type ProcessName,
+  pidNamespace,
+  type Receiver,
+  removeFile,
+  stateOf,
+  thisProcess,
+} from '../../src/env/node/mod.ts'
 import { howItEnded } from './exit-cause.ts'
 import { replaceFile } from './files.ts'
-import { type ClusterLayout, daemonsOf, paths } from './layout.ts'
+import { paths } from './layout.ts'
 
 export interface DaemonState {
   readonly name: string
+  /** undefined if it does not run, or runs elsewhere. */
   readonly pid: number | undefined
+  /** It runs in another container or on another machine that shares the directory, and cannot be signalled from here. */
+  readonly isElsewhere?: true
   /** stopped: ended in order or never started; dead: its process vanished. */
   readonly state: 'running' | 'starting' | 'paused' | 'stopped' | 'dead'
   /** Of one that is dead: how it ended, and why. */
@@ -20,15 +31,22 @@ interface PidFile extends ProcessName {
   readonly ready: boolean
   /** How long its log was when it started. */
   readonly logFrom?: number
+  /** Older releases held no lock, and wrote neither this nor `namespace`. */
+  readonly lock?: 'own' | 'inline'
+  readonly namespace?: string
 }
 
-export function writePidFile(dir: string, daemon: string, ready: boolean, logFrom?: number): void {
-  const file: PidFile = { ...thisProcess(), ready, logFrom }
+/** For the holder of the daemon's `processLock`, or with `lock: 'inline'` of the `inlineLock`. */
+export function writePidFile(
+  dir: string,
+  daemon: string,
+  { ready, logFrom, lock = 'own' }: Pick<PidFile, 'ready' | 'logFrom' | 'lock'>,
+): void {
+  const file: PidFile = { ...thisProcess(), ready, logFrom, lock, namespace: pidNamespace }
   replaceFile(paths.pid(dir, daemon), JSON.stringify(file))
 }
 export function removePidFile(dir: string, daemon: string): void {
-  rmSync(paths.pid(dir, daemon), { force: true })
-  rmSync(paths.ended(dir, daemon), { force: true })
+  for (const path of [paths.pid, paths.ended, paths.paused]) removeFile(path(dir, daemon))
 }
 export const logBytes = (dir: string, daemon: string): number => statSync(paths.log(dir, daemon), { throwIfNoEntry: false })?.size ?? 0
 
@@ -40,67 +58,52 @@ function readPidFile(dir: string, daemon: string): (PidFile & Receiver) | undefi
     return undefined
   }
 }
-/** undefined: it does not run. */
+function whereItRuns(dir: string, daemon: string, file: PidFile): 'here' | 'elsewhere' | undefined {
+  if (file.lock === undefined) return isRunning(file) ? 'here' : undefined
+  const lock = file.lock === 'inline' ? paths.inlineLock(dir) : paths.processLock(dir, daemon)
+  const holder = lockHolder(lock)
+  if (holder?.pid === file.pid && holder.startTime === file.startTime) return holder.isElsewhere ? 'elsewhere' : 'here'
+  // A full disk leaves the lock without a name, and a user may have deleted the lock file.
+  const isUnnamed = holder ? !(holder.pid > 0) : !existsSync(lock)
+  if (!isUnnamed) return undefined
+  if (file.namespace === pidNamespace) return isRunning(file) ? 'here' : undefined
+  return holder && 'elsewhere'
+}
+
+export const runsElsewhere = (what: string, daemons: readonly string[] = []): SepiolaError =>
+  new SepiolaError(
+    'EBUSY',
+    `${what} is running in another container or on another machine${daemons.length > 0 ? ` (${daemons.join(', ')})` : ''}, and cannot be controlled from here: run this command there`,
+  )
+
+/** The process to signal. undefined: the daemon does not run. @throws SepiolaError EBUSY if it runs elsewhere. */
 export function processOf(dir: string, daemon: string): Receiver | undefined {
   const file = readPidFile(dir, daemon)
-  return file && isRunning(file) ? file : undefined
+  const place = file && whereItRuns(dir, daemon, file)
+  if (place === 'elsewhere') throw runsElsewhere(daemon)
+  return place && file
 }
 
-export function daemonState(dir: string, daemon: string): DaemonState {
+export function daemonState(dir: string, name: string): DaemonState {
+  const file = readPidFile(dir, name)
+  if (!file) return { name, pid: undefined, state: 'stopped' }
+  const place = whereItRuns(dir, name, file)
+  const unlessPaused = (isPaused: boolean) => (isPaused ? 'paused' : file.ready ? 'running' : 'starting')
+  if (place === 'elsewhere') return { name, pid: undefined, state: unlessPaused(existsSync(paths.paused(dir, name))), isElsewhere: true }
+  const state = place && stateOf(file)
+  if (state) return { name, pid: file.pid, state: unlessPaused(state === 'paused') }
+  // It may have stopped in order, or started again, since the file was read.
+  if (JSON.stringify(readPidFile(dir, name)) !== JSON.stringify(file)) return daemonState(dir, name)
+  return { name, pid: undefined, state: 'dead', ended: howItEnded(dir, name, file.ready, file.logFrom) }
+}
+
+export const isAlive = (state: DaemonState): boolean => state.pid !== undefined || state.isElsewhere === true
+
+/** Whether a daemon looks dead, but may run in another container without holding a lock of its own. */
+export function mayRunUnseen(dir: string, daemon: string): boolean {
   const file = readPidFile(dir, daemon)
-  if (!file) return { name: daemon, pid: undefined, state: 'stopped' }
-  const state = stateOf(file)
-  if (!state) return { name: daemon, pid: undefined, state: 'dead', ended: howItEnded(dir, daemon, file.ready, file.logFrom) }
-  return { name: daemon, pid: file.pid, state: state === 'paused' || file.ready ? state : 'starting' }
+  return file !== undefined && file.namespace !== pidNamespace && whereItRuns(dir, daemon, file) === undefined
 }
 
-export const isAlive = (state: DaemonState): boolean => state.pid !== undefined
-
-/** Whether anything may answer there: only a refusal says for sure that nothing does. */
-function mayAnswer(host: string, port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: 1000 })
-    const done = (answer: boolean) => (): void => {
-      socket.destroy()
-      resolve(answer)
-    }
-    socket.once('connect', done(true)).once('timeout', done(true))
-    socket.once('error', (error: NodeJS.ErrnoException) => done(error.code !== 'ECONNREFUSED')())
-  })
-}
-/** Of the monitors that do not run here, how they ended. */
-export const downMonitors = (dir: string, { mons }: ClusterLayout): string[] =>
-  mons
-    .map(({ id }) => daemonState(dir, `mon.${id}`))
-    .filter((state) => !isAlive(state))
-    .map(({ name, ended }) => `${name} ${ended ?? 'is stopped'}`)
-
-/** Somebody has the directory's lock, which names its owner by pid and start time. */
-export function isStarting(dir: string): boolean {
-  try {
-    const [pid, startTime = ''] = readFileSync(paths.lock(dir), 'utf8').trim().split(' ')
-    return isRunning({ pid: Number(pid), startTime })
-  } catch {
-    return false
-  }
-}
-
-/** At once, where clients would go on trying: monitors may come back. @throws SepiolaError ESHUTDOWN when none runs, here or elsewhere. */
-export async function assertRunning(dir: string, layout: ClusterLayout): Promise<void> {
-  const down = downMonitors(dir, layout)
-  if (down.length < layout.mons.length || isStarting(dir)) return
-  if ((await Promise.all(parseMonHosts(layout.monHosts).map(({ host, port }) => mayAnswer(host, port)))).some(Boolean)) return
-  const ended = down.find((text) => !text.endsWith(' is stopped'))
-  if (layout.monHosts.length > layout.mons.length && daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
-    throw new SepiolaError('ESHUTDOWN', `no monitor is running, at ${layout.monHosts.join(', ')}: start the machines that have them`)
-  // `up` refuses a cluster of which any daemon runs.
-  if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
-    throw new SepiolaError(
-      'ESHUTDOWN',
-      `no monitor is running (${down.join('; ')}): 'sepiola cluster start ID --dir ${commandWord(dir)}' starts one`,
-    )
-  throw new SepiolaError(
-    'ESHUTDOWN',
-    `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: 'sepiola up --dir ${commandWord(dir)}' starts it`,
-  )
-}
+/** Some program holds the directory's lock. */
+export const isStarting = (dir: string): boolean => lockHolder(paths.lock(dir)) !== undefined

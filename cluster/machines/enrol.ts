@@ -4,14 +4,15 @@
 //
 // A join that was killed has left joining.json, and the next one is the same machine to the monitors. They forget one that never gets to `update`.
 import { randomBytes, randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { removeFile } from '../../src/env/node/mod.ts'
 import { type Admission, machineEntity } from '../../src/mon/types.ts'
 import { formatKey, formatKeyring, parseKey } from '../../src/msg/mod.ts'
 import { newPrivateKey } from '../directory/certificates.ts'
+import { beginCreation, clearDirectory } from '../directory/creation.ts'
 import { writeFileDurably } from '../directory/files.ts'
-import { clearCreation, finishCreation, type JoinedLayout, paths } from '../directory/layout.ts'
+import { finishCreation, type JoinedLayout, paths } from '../directory/layout.ts'
 import { noteAuthority, writeTlsFiles } from '../directory/tls.ts'
 import { checkHost, isLoopback } from '../setup/addresses.ts'
 import { usualMachineName } from '../setup/machine.ts'
@@ -46,12 +47,6 @@ async function check(dir: string, host: string, { from, caller }: Entry, { tls }
   if (typeof tls === 'object') assertCertificateFor(dir, host, undefined, tls)
 }
 
-/** Leaves the directory as if nothing had been tried. */
-export function clearDirectory(dir: string): void {
-  clearCreation(dir)
-  rmSync(paths.provisioning(dir), { force: true })
-}
-
 /** In a directory that has been claimed, and has no cluster. @returns what the monitors have answered first. */
 export async function enrol(dir: string, entry: Entry, asked: ClusterOptions): Promise<Admission> {
   const { host = entry.from, machine, tls } = asked
@@ -76,10 +71,8 @@ export async function enrol(dir: string, entry: Entry, asked: ClusterOptions): P
   let own: Caller | undefined
   let name = ''
   try {
-    writeFileDurably(paths.provisioning(dir), '')
-    clearCreation(dir, paths.joining(dir))
+    beginCreation(dir, writeFileDurably, [paths.joining(dir)])
     writeFileDurably(paths.joining(dir), JSON.stringify({ formatVersion: 1, uuid, key }))
-    for (const folder of [paths.run(dir), join(dir, 'log')]) mkdirSync(folder)
     if (files) writeTlsFiles(dir, files)
     const application = { ...applicationFor(dir, plan, parseKey(key), asked.mons), insists: typeof machine === 'string' }
     const admission = await entry.session.send<Admission>({ prefix: 'machine join' }, application)
@@ -93,7 +86,7 @@ export async function enrol(dir: string, entry: Entry, asked: ClusterOptions): P
     await session.send({ prefix: 'machine update', name }, application)
     // Its certificate for S3, where it makes its own, comes with the start.
     finishCreation(dir, layout.s3.tls === 'own' ? { ...layout, s3: { ...layout.s3, tls: undefined } } : layout, true)
-    rmSync(paths.joining(dir))
+    removeFile(paths.joining(dir))
     return admission
   } catch (error) {
     const isKnown = own ? !(await withdraw(entry.monHosts, own, name)) : wasBegun

@@ -1,13 +1,13 @@
 // A machine leaves its cluster for good: data moves away while its daemons run, then they stop, the monitors forget it, and its files go.
-import { readdirSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { stopAll } from '../daemons/runner.ts'
+import { abandonCreation, clearDirectory } from '../directory/creation.ts'
 import { crushLocation } from '../directory/identity.ts'
 import { askMonitors } from '../directory/keys.ts'
-import { type ClusterLayout, hasJoined, isAmongOthers, isLock, paths, readLayout } from '../directory/layout.ts'
+import { type ClusterLayout, daemonsOf, hasJoined, isAmongOthers, paths, readLayout } from '../directory/layout.ts'
+import { assertReplaceable } from '../directory/ownership.ts'
 import { whileClaimed } from '../setup/osds.ts'
 import { reach } from './reach.ts'
 import { openSession, ownCaller, type Session } from './session.ts'
@@ -49,14 +49,18 @@ async function untilForgotten({ command }: Session, name: string, signal: AbortS
 }
 
 /**
- * Interrupted, it goes on when it is called again. The keyring of client.admin stays: it may be the only one.
- * @returns the machine's name. @throws SepiolaError EBUSY (the cluster cannot do without it), ETIMEDOUT, EINVAL.
+ * Interrupted, it goes on when it is called again. The keyring of client.admin stays: it may be the only one. So does every file that Sepiola did not create.
+ * @returns the machine's name. @throws SepiolaError EBUSY (the cluster cannot do without it), EEXIST (a daemon's folder holds foreign files), ETIMEDOUT, EINVAL.
  */
 export function leave(dir: string, leaving: Leaving = {}): Promise<string> {
   const layout = readLayout(dir)
   if (!isAmongOthers(dir, layout))
     throw new SepiolaError('EINVAL', `no other machine is part of the cluster in ${dir}: 'sepiola down' stops it`)
   return whileClaimed(dir, async () => {
+    assertReplaceable(
+      dir,
+      daemonsOf(layout).map((daemon) => daemon.name),
+    )
     const name = layout.machine?.name ?? (crushLocation()['host'] as string)
     const { monHosts, failures } = await reach(layout.monHosts, leaving.signal)
     if (monHosts.length === 0) throw new SepiolaError('ETIMEDOUT', `no monitor can be reached (${failures.join('; ')})`)
@@ -70,9 +74,8 @@ export function leave(dir: string, leaving: Leaving = {}): Promise<string> {
     await stopAll({ ...layout, mons: [] }, runner)
     await untilForgotten(session, name, leaving.signal)
     await stopAll(layout, runner)
-    const isKept = (file: string): boolean => isLock(file) || (join(dir, file) === paths.keyring(dir) && !hasJoined(layout))
-    rmSync(paths.layout(dir))
-    for (const file of readdirSync(dir)) if (!isKept(file)) rmSync(join(dir, file), { recursive: true, force: true })
+    abandonCreation(dir)
+    clearDirectory(dir, hasJoined(layout) ? [] : [paths.keyring(dir)])
     return name
   })
 }

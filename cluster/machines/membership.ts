@@ -1,15 +1,23 @@
 // The daemons of a machine that has joined: it asks the monitors for those that it is to have, and keeps what they answer.
 import { createHash, createPublicKey } from 'node:crypto'
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Admission, Application } from '../../src/mon/types.ts'
 import { formatKey, formatKeyring, parseKeyring } from '../../src/msg/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
-import { makeFolderDurably, writeFileDurably } from '../directory/files.ts'
+import { writeFileDurably } from '../directory/files.ts'
 import { ownCredentials } from '../directory/identity.ts'
 import { entityOf } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, type JoinedLayout, paths, type S3Settings, writeLayout } from '../directory/layout.ts'
 import { noteOthers } from '../directory/others.ts'
+import {
+  assertReplaceable,
+  assertSpareFoldersReplaceable,
+  emptyDaemonFolder,
+  isOwned,
+  removeDaemonFolder,
+  writeDaemonKeyring,
+} from '../directory/ownership.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import { daemonTls, writeTlsFiles } from '../directory/tls.ts'
 import type { ClusterOptions } from '../setup/options.ts'
@@ -129,16 +137,24 @@ function keepKey(dir: string, daemon: string, keyring: string, isNewOsd: boolean
   if (isNewOsd) {
     if (isAlive(daemonState(dir, daemon)))
       throw new SepiolaError('EBUSY', `${daemon} has been purged and still runs: end it with 'sepiola cluster kill ${daemon}'`)
-    rmSync(data, { recursive: true, force: true })
-  } else if (daemon.startsWith('osd.') && !existsSync(data)) return // its store has been lost, and is not made anew
-  makeFolderDurably(data)
-  writeFileDurably(paths.daemonKeyring(dir, daemon), keyring)
+    assertReplaceable(dir, [daemon])
+    emptyDaemonFolder(dir, daemon)
+  } else if (daemon.startsWith('osd.') && !(existsSync(data) && isOwned(dir, daemon))) return // its disk is missing, or is the wrong disk
+  writeDaemonKeyring(dir, daemon, keyring)
   if (isNewOsd) requestMkfs(dir, daemon)
 }
 
 /** In a directory that has been claimed: brings it and the monitors to what is wanted. @throws SepiolaError EACCES, EBUSY, EINVAL. */
 export async function updateMembership(dir: string, before: JoinedLayout, wanted: Wanted, session: Session): Promise<ClusterLayout> {
   const plan = await planFor(before, wanted)
+  // The monitors choose the ids, and must not create a daemon whose folder is then refused.
+  for (const kind of ['osd', 'mds', 'rgw'] as const) {
+    if (plan[`${kind}s`].length > before[`${kind}s`].length) assertSpareFoldersReplaceable(dir, before, kind)
+    assertReplaceable(
+      dir,
+      before[`${kind}s`].slice(plan[`${kind}s`].length).map(({ id }) => `${kind}.${id}`),
+    )
+  }
   const application = applicationFor(dir, plan, ownCredentials(dir, before).key)
   const admission = await session.send<Admission>({ prefix: 'machine update', name: before.machine.name }, application)
   const layout = await keepAdmission(dir, plan, admission)
@@ -146,6 +162,6 @@ export async function updateMembership(dir: string, before: JoinedLayout, wanted
   if (layout.s3.tls === 'own') await useS3Tls(dir, { ...layout, s3: before.s3.tls ? layout.s3 : { ...layout.s3, tls: undefined } }, true)
   writeLayout(dir, layout)
   const gone = daemonsOf(before).filter(({ name, kind }) => kind !== 'osd' && !daemonsOf(layout).some((one) => one.name === name))
-  for (const { name } of gone) rmSync(paths.data(dir, name), { recursive: true, force: true })
+  for (const { name } of gone) removeDaemonFolder(dir, name)
   return layout
 }

@@ -1,9 +1,8 @@
 // Reads a state from the directory of a cluster whose daemons have ended, and writes one for a directory.
-import { existsSync, mkdirSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { removeTreeSync } from '../../src/env/node/mod.ts'
 import { formatKeyring, MON_KEY } from '../../src/msg/mod.ts'
 import { openBlockStore } from '../../src/store/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
@@ -11,6 +10,7 @@ import { replaceFile, syncAll } from '../directory/files.ts'
 import { readKey } from '../directory/identity.ts'
 import { entityOf, makeKeys } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, finishCreation, paths } from '../directory/layout.ts'
+import { beginRestore, discardRestore, type StagingArea } from '../directory/restoring.ts'
 import { monitorsKey } from '../setup/monitors.ts'
 import { firstMonMap } from '../setup/provision.ts'
 import { readRecords, writeRecords } from '../state/file.ts'
@@ -58,23 +58,23 @@ export interface Staging {
 async function stage(
   { dir, layout, durably }: Staging,
   keyrings: StateHead['keyrings'],
-  fillIn: (folder: string) => Promise<void>,
+  fillIn: (area: StagingArea) => Promise<void>,
 ): Promise<void> {
-  const folder = paths.restoring(dir)
-  removeTreeSync(folder)
   try {
-    mkdirSync(folder)
-    replaceFile(paths.keyring(folder), keyrings[ADMIN] ?? '')
-    for (const { name } of daemonsOf(layout)) {
-      mkdirSync(paths.data(folder, name))
+    const area = beginRestore(dir, layout, durably)
+    const names = daemonsOf(layout).map(({ name }) => name)
+    replaceFile(paths.keyring(area.folder), keyrings[ADMIN] ?? '')
+    for (const name of names) {
       const keyring = keyrings[name]
-      if (keyring !== undefined) replaceFile(paths.daemonKeyring(folder, name), keyring)
+      if (keyring !== undefined) replaceFile(paths.daemonKeyring(area.dirOf(name), name), keyring)
     }
-    await fillIn(folder)
-    if (durably) await syncAll(readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
-    finishCreation(folder, layout, durably)
+    await fillIn(area)
+    for (const folder of durably ? new Set([area.folder, ...names.map(area.dirOf)]) : []) {
+      await syncAll([folder, ...readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name))])
+    }
+    finishCreation(area.folder, layout, durably)
   } catch (error) {
-    removeTreeSync(folder)
+    discardRestore(dir)
     throw error
   }
 }
@@ -82,13 +82,14 @@ async function stage(
 /** @param records an OSD that has none comes back empty. */
 export function stageState(staging: Staging, head: StateHead, records: Records): Promise<void> {
   const { env, layout } = staging
-  return stage(staging, head.keyrings, async (folder) => {
+  return stage(staging, head.keyrings, async ({ dirOf }) => {
     const { mkfsOsd } = await import('../../src/osd/mod.ts')
     const sizeBytes = Number(layout.options['bluestore_block_size_bytes'] ?? 0)
     for (const { id, uuid } of layout.osds) {
-      await mkfsOsd({ env, dataDir: paths.data(folder, `osd.${id}`), id, fsid: layout.fsid, uuid, store: layout.store, sizeBytes })
+      const dataDir = paths.data(dirOf(`osd.${id}`), `osd.${id}`)
+      await mkfsOsd({ env, dataDir, id, fsid: layout.fsid, uuid, store: layout.store, sizeBytes })
     }
-    await fill(records, (daemon) => fillerOf(staging, folder, daemon))
+    await fill(records, (daemon) => fillerOf(staging, dirOf(daemon), daemon))
   })
 }
 
@@ -124,10 +125,10 @@ export function stageNew(staging: Staging): Promise<void> {
     keys.set(entity, entry)
     keyrings[name] = formatKeyring(new Map([[entity, entry]]))
   }
-  return stage(staging, keyrings, async (folder) => {
+  return stage(staging, keyrings, async ({ dirOf }) => {
     const seed = { monmap: firstMonMap(layout, env.clock.now()), keyring: formatKeyring(keys) }
     for (const { name, kind } of daemonsOf(layout)) {
-      if (kind === 'mon' || kind === 'osd') requestMkfs(folder, name, replaceFile, kind === 'mon' ? seed : undefined)
+      if (kind === 'mon' || kind === 'osd') requestMkfs(dirOf(name), name, replaceFile, kind === 'mon' ? seed : undefined)
     }
   })
 }

@@ -1,10 +1,10 @@
 // Makes the directory of a new cluster from a state.
-import { mkdirSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { replaceFile } from '../directory/files.ts'
-import { clearCreation, hasCluster, paths } from '../directory/layout.ts'
+import { removeFile } from '../../src/env/node/mod.ts'
+import { beginCreation } from '../directory/creation.ts'
+import { replaceFile, writeFileDurably } from '../directory/files.ts'
+import { hasCluster, paths } from '../directory/layout.ts'
 import { commitRestore } from '../directory/restoring.ts'
 import { type ClusterOptions, checkChoices } from '../setup/options.ts'
 import type { StateSource } from '../state/head.ts'
@@ -27,11 +27,9 @@ export async function makeFromState(env: Env, dir: string, state: ClusterState |
   const source = await sourceOf(state, isInline && store === 'memory')
   const layout = await restoredLayout(source.head.layout, emptyLayout(source.head.layout, store))
   const durably = asked.dir !== undefined
-  clearCreation(dir)
-  replaceFile(paths.provisioning(dir), '')
-  for (const folder of [paths.run(dir), join(dir, 'log')]) mkdirSync(folder)
+  beginCreation(dir, durably ? writeFileDurably : replaceFile)
   const kept = await stageSource({ env, dir, layout, durably }, source, isInline)
   commitRestore(dir, durably)
-  rmSync(paths.provisioning(dir))
+  removeFile(paths.provisioning(dir))
   return { source, osds: kept?.osds }
 }

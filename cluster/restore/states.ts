@@ -1,8 +1,8 @@
 // Takes states of a cluster and brings them back: in place where that can be done (in-place.ts), else with its daemons ended (at-rest.ts).
 
-import { rmSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
+import { removeFile } from '../../src/env/node/mod.ts'
 import { bringUp } from '../bring-up/bring-up.ts'
 import { shareImages } from '../bring-up/share-images.ts'
 import type { Connections } from '../connections.ts'
@@ -11,11 +11,12 @@ import { type Runner, stopDaemons } from '../daemons/runner.ts'
 import { writeCephFiles } from '../directory/ceph-files.ts'
 import { claimDirectory } from '../directory/claim.ts'
 import { replaceFile } from '../directory/files.ts'
+import { assertStoresClosed } from '../directory/in-use.ts'
 import { type ClusterLayout, daemonsOf, isAmongOthers, paths } from '../directory/layout.ts'
-import { commitRestore, finishRestore } from '../directory/restoring.ts'
+import { commitRestore, discardRestore } from '../directory/restoring.ts'
 import { isAlive } from '../directory/states.ts'
 import { noteAuthority } from '../directory/tls.ts'
-import { checkFile, writeRecords } from '../state/file.ts'
+import { assertMayHoldState, checkFile, writeRecords } from '../state/file.ts'
 import { allRecords, headOf, openFile, type StateSource } from '../state/head.ts'
 import { Captured, ClusterState, contentsOf } from '../state/state.ts'
 import type { MovableClock } from '../time/clock.ts'
@@ -99,7 +100,10 @@ export class States {
   }
   /** Not through memory: the state may be larger. */
   save(file: string): Promise<void> {
-    return this.#inTurn(() => this.#atRest((source) => writeRecords(file, allRecords(source), this.#host.signal)))
+    return this.#inTurn(async () => {
+      await assertMayHoldState(file)
+      await this.#atRest((source) => writeRecords(file, allRecords(source), this.#host.signal))
+    })
   }
 
   /** @param start false: the cluster is left stopped. */
@@ -119,10 +123,14 @@ export class States {
       const { env, dir, runner, connections, isTemporary, signal } = this.#host
       const own = this.#host.layout()
       const layout = source ? await restoredLayout(source.head.layout, own) : marked(own, ALL_MARKS)
+      await assertStoresClosed(
+        dir,
+        [own, layout].flatMap(daemonsOf).map(({ name }) => name),
+      )
       const staging = { env, dir, layout, durably: !isTemporary }
       const kept = source ? await stageSource(staging, source, runner.isInline) : await stageNew(staging)
       if (signal?.aborted) {
-        finishRestore(dir)
+        discardRestore(dir)
         throw new SepiolaError('ECANCELED', 'interrupted before anything was changed')
       }
       await connections.closeAdmin()
@@ -178,7 +186,6 @@ export class States {
     const { env, dir } = this.#host
     const claim = await claimDirectory(env.disk, dir, CLAIM_PATIENCE_MS)
     try {
-      finishRestore(dir)
       return await work()
     } finally {
       await claim.release()
@@ -195,7 +202,7 @@ export class States {
       await connections.closeAdmin()
       for (const { name } of keeping) replaceFile(paths.keepMemory(dir, name), '')
       await stopDaemons(layout, runner).finally(() => {
-        for (const { name } of keeping) rmSync(paths.keepMemory(dir, name), { force: true })
+        for (const { name } of keeping) removeFile(paths.keepMemory(dir, name))
       })
       try {
         return await read({ head: headOf(dir, layout, clock?.offsetMs), records: () => recordsAtRest(env, dir, layout) })

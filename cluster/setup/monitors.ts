@@ -7,9 +7,10 @@ import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, MON_KEY, parseKeyring } from '../../src/msg/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import { writeCephFiles } from '../directory/ceph-files.ts'
-import { makeFolderDurably, writeFileDurably } from '../directory/files.ts'
+import { writeFileDurably } from '../directory/files.ts'
 import { type AdminCommand, askMonitors } from '../directory/keys.ts'
 import { type ClusterLayout, parseDaemonId, paths, readLayout, writeLayout } from '../directory/layout.ts'
+import { assertReplaceable, writeDaemonKeyring } from '../directory/ownership.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import { isFree, portsAfter, portsOf } from './ports.ts'
 
@@ -60,7 +61,7 @@ export async function assertMonitorMayJoin(command: AdminCommand): Promise<void>
 }
 
 /**
- * Whatever its folder holds goes when the monitor starts. One that the monmap has already, at this address, may have voted: it takes part only
+ * Any earlier store in its folder is removed when the monitor starts. One that the monmap has already, at this address, may have voted: it takes part only
  * once the others have a quorum without it.
  * @throws SepiolaError EINVAL (the name), EEXIST (the monmap has the name at another address, or the address).
  */
@@ -75,12 +76,12 @@ export function prepareMonitor(dir: string, place: Place, monmap: MonMapSeed, ke
   requestMonitorStore(dir, place.id, monmap, key)
 }
 
-/** Has a monitor begin with an empty store at its next start. */
+/** Has a monitor begin with an empty store at its next start. @throws SepiolaError EEXIST if its folder holds foreign files. */
 export function requestMonitorStore(dir: string, id: string, monmap: MonMapSeed, key: Uint8Array): void {
   const name = `mon.${id}`
   const keyring = formatKeyring(new Map([[MON_KEY, { key, caps: { mon: 'allow *' } }]]))
-  makeFolderDurably(paths.data(dir, name))
-  writeFileDurably(paths.daemonKeyring(dir, name), keyring)
+  assertReplaceable(dir, [name])
+  writeDaemonKeyring(dir, name, keyring)
   requestMkfs(dir, name, writeFileDurably, { monmap, keyring, hasForgotten: monmap.mons.some((mon) => mon.name === id) })
 }
 

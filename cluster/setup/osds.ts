@@ -1,14 +1,14 @@
 // Adds and forgets OSDs while a cluster lives: a new one gets its id and key from the monitors; those that have been purged are forgotten.
 import { randomUUID } from 'node:crypto'
-import { rmSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import { claimDirectory } from '../directory/claim.ts'
-import { makeFolderDurably, writeFileDurably } from '../directory/files.ts'
 import { crushLocation } from '../directory/identity.ts'
-import { type AdminCommand, requestKey } from '../directory/keys.ts'
-import { type ClusterLayout, hostOf, paths, readLayout, writeLayout } from '../directory/layout.ts'
+import { assertStoresClosed } from '../directory/in-use.ts'
+import { type AdminCommand, askMonitors, requestKey } from '../directory/keys.ts'
+import { type ClusterLayout, hostOf, readLayout, writeLayout } from '../directory/layout.ts'
+import { assertReplaceable, emptyDaemonFolder, writeDaemonKeyring } from '../directory/ownership.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import { freePorts, portsOf } from './ports.ts'
 import { locationFrom } from './topology.ts'
@@ -39,6 +39,13 @@ function locationOf(layout: ClusterLayout, { host, ...above }: OsdPlace): Readon
   return known
 }
 
+/** The monitors give a new OSD the lowest id that is free. */
+export function nextOsdNames(taken: readonly number[], count: number): string[] {
+  const names: string[] = []
+  for (let id = 0; names.length < count; id++) if (!taken.includes(id)) names.push(`osd.${id}`)
+  return names
+}
+
 const OTHERS_MS = 20_000
 
 /** Changes a directory that others may be about to change. @throws SepiolaError EBUSY. */
@@ -56,16 +63,19 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   const before = await forgetPurged(dir, readLayout(dir), command)
   const location = locationOf(before, place)
   if (before.osds.length >= OSDS_MAX) throw new SepiolaError('ENOSPC', `this cluster has ${OSDS_MAX} OSDs`)
+  // Checked before the monitors create an OSD that would never start.
+  const expected = nextOsdNames(await askMonitors<number[]>(command, { prefix: 'osd ls' }), 1)
+  assertReplaceable(dir, expected)
+  await assertStoresClosed(dir, expected)
   const uuid = randomUUID()
   const id = Number(text(await command({ prefix: 'osd new', uuid })).trim())
   if (!Number.isInteger(id)) throw new SepiolaError('EIO', 'the monitors gave no id for the new OSD')
   const name = `osd.${id}`
   const keyring = await requestKey(name, command)
-  const data = paths.data(dir, name)
-  // Of one that has been purged, or of an attempt that did not end.
-  rmSync(data, { recursive: true, force: true })
-  makeFolderDurably(data)
-  writeFileDurably(paths.daemonKeyring(dir, name), keyring)
+  // The folder may hold the data of a purged OSD, or of an attempt that did not finish.
+  assertReplaceable(dir, [name])
+  emptyDaemonFolder(dir, name)
+  writeDaemonKeyring(dir, name, keyring)
   requestMkfs(dir, name)
   const host = hostOf(before)
   const [port] = (await freePorts(host, 1, portsOf(before))) as [number]

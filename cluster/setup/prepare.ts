@@ -21,6 +21,7 @@ import {
   readLayout,
   writeLayout,
 } from '../directory/layout.ts'
+import { assertReplaceable, assertSpareFoldersReplaceable } from '../directory/ownership.ts'
 import { finishRestore } from '../directory/restoring.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import { clientTls, noteAuthority, writeTlsFiles } from '../directory/tls.ts'
@@ -28,6 +29,7 @@ import { checkHostText } from './addresses.ts'
 import { type Changes, compare, moved } from './changes.ts'
 import { asMachine, checkAmongOthers, checkJoined, checkMachineName, withMachineDefaults } from './machine.ts'
 import { type ClusterOptions, checkChoices, daemonOptions, invalid } from './options.ts'
+import { nextOsdNames } from './osds.ts'
 import { assertPorts } from './ports.ts'
 import { provision } from './provision.ts'
 import { EMPTY_AGAIN } from './renew-file-systems.ts'
@@ -70,11 +72,23 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
   const changes = hasJoined(before) ? compareJoined(before, asked, options) : await compare(before, asked, options)
   const next = asMachine(changes.layout, asked, false)
   if (isAmongOthers(dir, before)) checkAmongOthers(before, next, asked)
+  assertFoldersUsable(dir, before, { ...changes, layout: next })
   await assertPorts(next)
   if (JSON.stringify(next) !== JSON.stringify(before)) writeLayout(dir, next)
   const isRestored = asked.from !== undefined || before.osds.some(({ id }) => existsSync(paths.memory(dir, `osd.${id}`)))
   const notes = [...changes.notes.filter((note) => !isRestored || note !== EMPTY_AGAIN), ...s3Notes(next), ...cephNotes(next)]
   return { ...changes, notes, layout: await withTls(next), before, isRestored }
+}
+
+/** Checks the folders of the daemons that a start adds or removes. @throws SepiolaError EEXIST. */
+function assertFoldersUsable(dir: string, before: ClusterLayout, { layout, gone, newOsds, leastMons = 0 }: Changes): void {
+  const names = (one: ClusterLayout): string[] => daemonsOf(one).map(({ name }) => name)
+  const added = names(layout).filter((name) => !names(before).includes(name))
+  const ids = before.osds.map(({ id }) => id)
+  // With other machines, only the monitors know which ids are free.
+  const osds = isAmongOthers(dir, before) ? [] : nextOsdNames(ids, newOsds.length)
+  assertReplaceable(dir, [...added, ...osds, ...gone])
+  if (leastMons > before.mons.length) assertSpareFoldersReplaceable(dir, before, 'mon')
 }
 
 /** @returns what gives a layout its certificates, once all else has been checked too. @throws SepiolaError ENOENT, EINVAL (files). */

@@ -1,16 +1,17 @@
 // Makes a new cluster's directory: identity, keys and ports. The daemons make their stores themselves (mkfs.ts).
 
 import { randomUUID } from 'node:crypto'
-import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { hostPort } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, type KeyringEntry } from '../../src/msg/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
+import { beginCreation } from '../directory/creation.ts'
 import { replaceFile, syncAll, syncFolder } from '../directory/files.ts'
 import { entityOf, makeKeys } from '../directory/keys.ts'
-import { type ClusterLayout, clearCreation, daemonsOf, finishCreation, paths } from '../directory/layout.ts'
+import { type ClusterLayout, daemonsOf, finishCreation, paths } from '../directory/layout.ts'
+import { ensureDaemonFolder } from '../directory/ownership.ts'
 import { checkRange, type DaemonOptions, invalid } from './options.ts'
 import { assertPorts, freePorts, portSeries } from './ports.ts'
 import type { Placement } from './topology.ts'
@@ -105,25 +106,19 @@ export async function provision(env: Env, dir: string, options: ProvisionOptions
   }
   const layout = options.finish?.(plain) ?? plain
   await assertPorts(layout)
-  clearCreation(dir)
-  const written: string[] = []
+  const written = [paths.run(dir), join(dir, 'log')]
   const write = (path: string, text: string): void => {
     replaceFile(path, text)
     written.push(path)
   }
-  const folder = (path: string): void => {
-    mkdirSync(path)
-    written.push(path)
-  }
-  write(paths.provisioning(dir), '')
-  folder(paths.run(dir))
-  folder(join(dir, 'log'))
+  beginCreation(dir, write)
   const keys = makeKeys(env, layout)
   const keyringOf = (name: string): string => formatKeyring(new Map([[name, keys.get(name) as KeyringEntry]]))
   write(paths.keyring(dir), keyringOf('client.admin'))
   const monmap = firstMonMap(layout, env.clock.now())
   for (const { name, kind } of daemonsOf(layout)) {
-    folder(paths.data(dir, name))
+    ensureDaemonFolder(dir, name, write)
+    written.push(paths.data(dir, name))
     write(paths.daemonKeyring(dir, name), keyringOf(entityOf(name)))
     if (kind === 'mon') requestMkfs(dir, name, write, { monmap, keyring: formatKeyring(keys) })
     if (kind === 'osd') requestMkfs(dir, name, write)

@@ -1,5 +1,6 @@
 // Makes the store of a monitor anew that nothing can repair. It knows nothing, takes what the others know, and takes part only then.
 import { SepiolaError } from '../../src/base/mod.ts'
+import { assertStoresClosed } from '../directory/in-use.ts'
 import type { AdminCommand } from '../directory/keys.ts'
 import { parseDaemonId, readLayout } from '../directory/layout.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
@@ -14,6 +15,7 @@ export async function rebuildMonitor(dir: string, daemon: string, command: Admin
   if (kind !== 'mon') throw new SepiolaError('EINVAL', `${name} is no monitor: 'osd purge' and 'cluster add-osd' replace an OSD`)
   if (readLayout(dir).monHosts.length === 1) throw new SepiolaError('EINVAL', `${name} is the only monitor: nobody else knows what it knew`)
   if (isAlive(daemonState(dir, name))) throw new SepiolaError('EBUSY', `${name} runs: end it first, with 'sepiola cluster kill ${name}'`)
+  await assertStoresClosed(dir, [name])
   const monmap = await fetchMonMap(command)
   if (!monmap.mons.some((one) => one.name === id)) throw new SepiolaError('ENOENT', `the monitors know no ${name}`)
   requestMonitorStore(dir, id, monmap, monitorsKey(dir))

@@ -1,8 +1,9 @@
 // The settings of a cluster's S3 endpoint: checked, put together with the earlier ones, and its certificate made or taken over.
 import { randomBytes, X509Certificate } from 'node:crypto'
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
+import { removeFile } from '../../src/env/node/mod.ts'
 import { makeFolderDurably, writeFileDurably } from '../directory/files.ts'
 import { type ClusterLayout, paths, type S3Settings, type S3UserRecord, writeLayout } from '../directory/layout.ts'
 import { ownAuthority, s3Tls } from '../directory/tls.ts'
@@ -142,7 +143,7 @@ export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3Tls
   for (const name of ['cert', 'key'] as const) writeFileDurably(paths.s3TlsFile(dir, name), made[name])
   // Clients know by themselves whom else to trust.
   if (!files || files.ca !== undefined || isSelfSigned(made.cert)) writeFileDurably(paths.s3TlsFile(dir, 'ca'), made.ca)
-  else rmSync(paths.s3TlsFile(dir, 'ca'), { force: true })
+  else removeFile(paths.s3TlsFile(dir, 'ca'))
   const next = { ...layout, s3: { ...s3, tls: files ? ('given' as const) : ('own' as const) } }
   writeLayout(dir, next)
   return next

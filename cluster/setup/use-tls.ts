@@ -1,7 +1,8 @@
 // Makes a cluster speak TLS: with certificates of its own, or with those that a user gives.
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { SepiolaError, textOf } from '../../src/base/mod.ts'
+import { removeFile } from '../../src/env/node/mod.ts'
 import { anchorOf, checkCertificates, isFor, isMadeFor, issue, makeAuthority, type TlsFiles } from '../directory/certificates.ts'
 import { type ClusterLayout, hostOf, paths, writeLayout } from '../directory/layout.ts'
 import { daemonTls, ownAuthority, writeTlsFiles } from '../directory/tls.ts'
@@ -47,7 +48,7 @@ export function useTls(dir: string, layout: ClusterLayout, choice: TlsChoice, fo
   const kept = ownAuthority(dir)
   if (choice !== true) {
     const files = readTlsFiles(choice)
-    rmSync(paths.tlsFile(dir, 'ca-key'), { force: true })
+    removeFile(paths.tlsFile(dir, 'ca-key'))
     writeTlsFiles(dir, files)
   } else {
     const there = daemonTls(dir, layout)

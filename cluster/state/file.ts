@@ -1,13 +1,13 @@
 // The file of a state (proto/FORMATS.md, "States"). It is written whole or not at all, and read as a stream: its size is not bounded by memory.
 import { randomUUID } from 'node:crypto'
-import { createReadStream, createWriteStream } from 'node:fs'
-import { open, rm } from 'node:fs/promises'
+import { createReadStream, createWriteStream, statSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip, createGzip } from 'node:zlib'
 import { pb } from '../../proto/mod.ts'
 import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
-import { renameOverSync } from '../../src/env/node/mod.ts'
+import { renameOverSync, replaceablePath, unlinkFile } from '../../src/env/node/mod.ts'
 import { makeFolderDurably, syncAll, syncFolder } from '../directory/files.ts'
 import { type Records, record } from './records.ts'
 
@@ -53,9 +53,26 @@ async function* framesOf(records: Records): AsyncGenerator<Buffer> {
   yield Buffer.concat(parts)
 }
 
+/** A state replaces only an earlier state, or an empty file. @throws SepiolaError EEXIST, EISDIR. */
+export async function assertMayHoldState(file: string): Promise<void> {
+  try {
+    const found = statSync(file, { throwIfNoEntry: false })
+    if (!found?.isDirectory()) replaceablePath(file)
+    if (!found || (found.isFile() && found.size === 0) || /^(sepiola state \d|version https:\/\/git-lfs)/.test(await firstBytes(file)))
+      return
+    throw new SepiolaError(
+      'EEXIST',
+      `${file} exists and is not a saved state, so it is not overwritten. Name another file, or delete it first.`,
+    )
+  } catch (cause) {
+    throw failure(`the state cannot be saved to ${file}`, cause)
+  }
+}
+
 /** For its owner alone: it has the cluster's keys. @throws SepiolaError; a file that was there stays. */
 export async function writeRecords(file: string, records: Records, signal?: AbortSignal): Promise<void> {
-  const path = resolve(file)
+  await assertMayHoldState(file)
+  const path = replaceablePath(resolve(file))
   const temporary = `${path}.${randomUUID()}`
   try {
     makeFolderDurably(dirname(path))
@@ -66,16 +83,20 @@ export async function writeRecords(file: string, records: Records, signal?: Abor
     renameOverSync(temporary, path)
     syncFolder(dirname(path))
   } catch (cause) {
-    await rm(temporary, { force: true }).catch(() => {})
+    await unlinkFile(temporary).catch(() => {})
     throw failure(`the state cannot be saved to ${file}`, cause)
   }
 }
 
-/** @returns where the records begin. */
-async function checkFirstLine(file: string): Promise<number> {
+async function firstBytes(file: string): Promise<string> {
   const handle = await open(file)
   const { buffer } = await handle.read(Buffer.alloc(48), 0, 48, 0).finally(() => handle.close())
-  const text = buffer.toString('latin1')
+  return buffer.toString('latin1')
+}
+
+/** @returns where the records begin. */
+async function checkFirstLine(file: string): Promise<number> {
+  const text = await firstBytes(file)
   const [line, version, carriageReturn] = FIRST_LINE.exec(text) ?? []
   if (text.startsWith('version https://git-lfs'))
     throw new SepiolaError('EINVAL', `${file} is a pointer of Git LFS: 'git lfs pull' fetches the state`)

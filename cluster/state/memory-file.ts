@@ -1,5 +1,6 @@
 // The file by which an OSD that keeps its data in memory hands it to a state, and gets it from one. It is there only between two lives of the OSD.
-import { rmSync } from 'node:fs'
+
+import { removeFile } from '../../src/env/node/mod.ts'
 import { type DiskImage, MemoryDisk, MemoryStore } from '../../src/store/mod.ts'
 import { paths } from '../directory/layout.ts'
 import { readRecords, writeRecords } from './file.ts'
@@ -13,7 +14,7 @@ export const imageRecords = (osd: string, image: DiskImage): Records => osdRecor
 export async function takeMemoryFile(dir: string, osd: string): Promise<MemoryDisk> {
   const disk = new MemoryDisk()
   await fill(readRecords(paths.memory(dir, osd)), async () => diskFiller(disk))
-  rmSync(paths.memory(dir, osd))
+  removeFile(paths.memory(dir, osd))
   return disk
 }
 

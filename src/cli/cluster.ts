@@ -5,6 +5,8 @@ import { resolve } from 'node:path'
 import {
   addOsd,
   addServer,
+  assertNotInUseElsewhere,
+  assertStatesKnown,
   awaitMonitor,
   checkS3Faults,
   daemonsOf,
@@ -13,6 +15,7 @@ import {
   faultAdvice,
   faultNames,
   faultTexts,
+  hasCluster,
   parseDaemonId,
   processRunner,
   type Runner,
@@ -34,6 +37,7 @@ import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { unknownCommand } from './common/tool.ts'
 
+const ELSEWHERE = 'in another container or on another machine'
 const signalPattern = /^(?:SIG)?(KILL|TERM|INT|HUP|QUIT|ABRT|SEGV|STOP|CONT)$/
 
 /** A command to the monitors; resolves with its output. */
@@ -76,18 +80,30 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
     io.err(`started ${name}`)
     return 0
   }
+  if (!io.runner && hasCluster(dir)) {
+    const onlyLists = verb === 'ls' || (verb === 'inject' && rest[0] === 'ls')
+    await (onlyLists ? assertStatesKnown : assertNotInUseElsewhere)(dir, readLayout(dir))
+  }
   switch (verb) {
     case 'ls': {
       parseFlags(rest, {}, { min: 0, max: 0, usage: 'sepiola cluster ls' })
       const states = runner().states()
       if (globals.format !== 'plain') {
-        const rows = states.map(({ name, pid, state, ended }) => ({ id: name, pid: pid ?? null, state, ...(ended ? { ended } : {}) }))
+        const rows = states.map(({ name, pid, state, ended, isElsewhere }) => ({
+          id: name,
+          pid: pid ?? null,
+          state,
+          ended,
+          elsewhere: isElsewhere,
+        }))
         io.out(`${JSON.stringify(rows, undefined, globals.format === 'json-pretty' ? 2 : 0)}\n`)
       } else {
         const width = Math.max(8, ...states.map(({ name }) => name.length))
         const row = (id: string, pid: string, state: string, ended = ''): string =>
           `${id.padEnd(width)} ${pid.padEnd(8)} ${state.padEnd(9)}${ended}`.trimEnd()
-        io.out(`${[row('ID', 'PID', 'STATE'), ...states.map((d) => row(d.name, String(d.pid ?? '-'), d.state, d.ended))].join('\n')}\n`)
+        io.out(
+          `${[row('ID', 'PID', 'STATE'), ...states.map((d) => row(d.name, String(d.pid ?? '-'), d.state, d.isElsewhere ? ELSEWHERE : d.ended))].join('\n')}\n`,
+        )
       }
       return 0
     }

@@ -48,6 +48,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   daemon:
     async () =>
     async ([name = ''], { dir }) => {
+      if (name === 'sweeper') return (await import('../../cluster/daemons/sweeper.ts')).sweeperMain(dir).then(() => 0)
       if (name === 'dashboard') await (await import('../../cluster/dashboard/main.ts')).dashboardMain(dir)
       else await (await import('../../cluster/daemons/main.ts')).daemonMain(dir, name)
       return new Promise<number>(() => {})

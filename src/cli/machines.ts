@@ -1,6 +1,9 @@
 // Tells, once a machine's daemons run, how another one joins, and which machines the cluster cannot do without.
+
+import { readFileSync, statSync } from 'node:fs'
 import { type Cluster, hasAdminKey, isAmongOthers, replaceFile } from '../../cluster/mod.ts'
-import { fromUtf8 } from '../base/mod.ts'
+import { fromUtf8, SepiolaError } from '../base/mod.ts'
+import { replaceablePath } from '../env/node/mod.ts'
 import { RadosError } from '../librados/mod.ts'
 import type { MachineRow } from '../mon/types.ts'
 
@@ -12,6 +15,8 @@ export interface Machines {
   readonly invitation?: JoinToken | undefined
   readonly notes: readonly string[]
 }
+
+const TOKEN_BYTES_MAX = 64 << 10
 
 function adviceOn(rows: readonly MachineRow[]): string[] {
   if (rows.length < 2 || rows.some(({ down }) => down.length > 0)) return []
@@ -26,6 +31,16 @@ function adviceOn(rows: readonly MachineRow[]): string[] {
       ? [`data is served only while ${forData} ${forData.includes(' ') ? 'run' : 'runs'}; with OSDs on three machines any one may fail`]
       : []),
   ]
+}
+
+/** A token replaces only an earlier token, or an empty file. @throws SepiolaError EEXIST. */
+export function assertMayHoldToken(file: string): void {
+  const size = statSync(replaceablePath(file), { throwIfNoEntry: false })?.size ?? 0
+  if (size === 0 || (size < TOKEN_BYTES_MAX && /^(sepiola\d+-\S+)?$/.test(readFileSync(file, 'utf8').trim()))) return
+  throw new SepiolaError(
+    'EEXIST',
+    `--token-file: ${file} exists and holds no token, so it is not overwritten. Name another file, or delete it first.`,
+  )
 }
 
 /** What cannot be had is a note: the daemons run all the same. @param tokenFile takes the token, which is then not shown. */

@@ -1,6 +1,6 @@
 // The `sepiola` program: hands the process's arguments, files and terminal to the command. Exit codes: common/exit-code.ts.
 import { writeSync } from 'node:fs'
-import { readFile, writeFile } from 'node:fs/promises'
+import { open, readFile, writeFile } from 'node:fs/promises'
 import { addAbortSignal } from 'node:stream'
 import { setTimeout } from 'node:timers'
 import { textOrBytes } from '../base/byte-names.ts'
@@ -27,6 +27,14 @@ async function readAll(): Promise<Uint8Array> {
 const writeOut = (data: string | Uint8Array): Promise<void> =>
   new Promise((resolve, reject) => stdout.write(data, (error) => (error ? reject(error) : resolve())))
 
+/** An existing file is restricted before the secret is written. The path may also be a device or a pipe. */
+async function writeSecret(path: string | Buffer, data: Uint8Array): Promise<void> {
+  await using file = await open(path, 'w', 0o600)
+  // Some file systems have no modes.
+  if ((await file.stat()).isFile()) await file.chmod(0o600).catch(() => {})
+  await file.writeFile(data)
+}
+
 const makeIo = (format: CliIo['format']): CliIo => ({
   format,
   printsOnTerminal: stdout.isTTY === true,
@@ -37,7 +45,8 @@ const makeIo = (format: CliIo['format']): CliIo => ({
   progress: (text) => void stderr.write(`\r\u001b[K${text.slice(0, (stderr.columns || 80) - 1)}`),
   readStream: input,
   readFile: (path) => (path === '-' ? readAll() : readFile(textOrBytes(path))),
-  writeFile: (path, data) => (path === '-' ? writeOut(data) : writeFile(textOrBytes(path), data)),
+  writeFile: (path, data, options) =>
+    path === '-' ? writeOut(data) : options?.isSecret ? writeSecret(textOrBytes(path), data) : writeFile(textOrBytes(path), data),
 })
 
 function cannotAnswer(error: NodeJS.ErrnoException): void {

@@ -1,8 +1,8 @@
 // `sepiola test`: runs a command of any language beside a cluster of its own, which ends with it.
 import { parseArgs } from 'node:util'
-import { applyVariables, Cluster, type ClusterOptions, CONTROL_VARIABLE, serveControl } from '../../cluster/mod.ts'
+import { applyVariables, Cluster, type ClusterOptions, CONTROL_VARIABLE, removeAfterKill, serveControl } from '../../cluster/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
-import { runCommand, sweepAfterEnd } from '../env/node/mod.ts'
+import { runCommand } from '../env/node/mod.ts'
 import { defaultDir, type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { dashboardLines } from './dashboard.ts'
@@ -82,7 +82,7 @@ export async function runTest(argv: readonly string[], globals: Globals, io: Cli
   await checkUsage(options)
   const cluster = await Cluster.start({ ...options, signal: io.signal, onWarning: io.err })
   // Daemons in processes of their own see to that themselves.
-  const callOff = values.processes ? undefined : sweepAfterEnd(cluster.dir)
+  const callOff = values.processes ? undefined : removeAfterKill(cluster.dir)
   try {
     if (cluster.hasDashboard) for (const line of dashboardLines(cluster.dashboard)) io.err(line)
     return await runBeside(cluster, command, io)

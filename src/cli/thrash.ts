@@ -1,10 +1,11 @@
 // `sepiola thrash`: faults on a cluster's real daemons under a checked load, and the verdict. Exit code 1 on any violation.
 import { randomInt } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { assertRunning, Cluster, hasCluster, readLayout, type ThrashVerdict, thrash } from '../../cluster/mod.ts'
+import { assertRunning, Cluster, hasCluster, readLayout, removeTemporaryCluster, type ThrashVerdict, thrash } from '../../cluster/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
+import { removeEmptyFolder } from '../env/node/mod.ts'
 import { type Globals, parseFlags } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 
@@ -50,7 +51,10 @@ export async function runThrash(argv: readonly string[], globals: Globals, io: C
       }
     } finally {
       if (keep) io.err(`logs and data are kept in ${dir}`)
-      else rmSync(parent, { recursive: true, force: true })
+      else {
+        removeTemporaryCluster(dir)
+        removeEmptyFolder(parent)
+      }
     }
   } else {
     const dir = resolve(globals.dir)

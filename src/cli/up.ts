@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path'
 import {
+  assertNotInUseElsewhere,
   Cluster,
   type ClusterOptions,
   cephTakesPath,
@@ -28,7 +29,7 @@ import { commandWord, setVariables } from '../env/node/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { dashboardFlags, dashboardFlagsHelp, dashboardLines, dashboardOptions } from './dashboard.ts'
-import { type JoinToken, lookAtMachines } from './machines.ts'
+import { assertMayHoldToken, type JoinToken, lookAtMachines } from './machines.ts'
 
 const upUsage =
   'sepiola up [--dir D] [--host ADDRESS [--machine NAME] [--token-file F]] [--mons 3] [--osds 3 | --topology FILE] [--mds 1] [--rgw 1] [--size 3] [--port-base 6789] [--s3-port 9000] [--access-key A --secret-key S] [S3-ENDPOINT] [DASHBOARD | --no-dashboard] [--store block|memory] [--tls | --no-tls | --tls-cert F --tls-key F --tls-ca F] [--no-ceph-protocol] [--option NAME=VALUE]... [--restart] [--detach]'
@@ -179,6 +180,7 @@ interface Serving extends Pick<MachineFlags, 'detach' | 'restart'> {
 /** Starts the daemons, says how they are reached, and stays with them unless it is to detach. */
 export async function serve(start: Start, values: Serving, globals: Globals, io: CliIo): Promise<number> {
   const dir = resolve(globals.dir)
+  if (values.tokenFile !== undefined) assertMayHoldToken(values.tokenFile)
   tellFaults(dir, io)
   const progress = progressLine(io)
   const warnings: string[] = []
@@ -405,6 +407,7 @@ export async function runDown(argv: readonly string[], globals: Globals, io: Cli
   parseFlags(argv, {}, { min: 0, max: 0, usage: 'sepiola down [--dir D]' })
   const dir = resolve(globals.dir)
   const layout = readLayout(dir)
+  await assertNotInUseElsewhere(dir, layout)
   const alive = daemonsOf(layout).filter(({ name }) => isAlive(daemonState(dir, name)))
   await stopAll(
     layout,

@@ -9,6 +9,8 @@ import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { findCommand, insteadOf } from '../common/tool.ts'
 import { cephTool } from './tool.ts'
 
+const PRINTS_SECRETS = /^(auth|config-key|fs authorize|machine token)\b/
+
 export async function runMonCommand(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const { words, input, output } = takeFiles(argv)
   const instead = insteadOf(cephTool, words)
@@ -27,7 +29,7 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   const rados = await connect()
   const { rc, outs, out } = await rados.monCommand({ ...parsed.args, format: globals.format }, data, { signal: io.signal })
   if (out.byteLength > 0) {
-    if (output !== undefined) await io.writeFile(output, out)
+    if (output !== undefined) await io.writeFile(output, out, { isSecret: PRINTS_SECRETS.test(found.name) })
     else {
       io.out(out)
       const isWhole = verbatimCommands.has(found.name) && globals.format === 'plain' && !io.printsOnTerminal

@@ -12,7 +12,8 @@ export interface CliIo {
   /** Standard input as it comes. */
   readStream(): AsyncIterable<Uint8Array>
   /** '-' is standard output. */
-  writeFile(path: string, data: Uint8Array): Promise<void>
+  /** With `isSecret`, only the file's owner can read it. */
+  writeFile(path: string, data: Uint8Array, options?: { readonly isSecret: boolean }): Promise<void>
   /** Standard output is a terminal: a value without a line end gets one. */
   readonly printsOnTerminal: boolean
   /** Standard error is a terminal: progress may be shown. */

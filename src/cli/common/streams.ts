@@ -1,7 +1,8 @@
 // Files and pipes as streams, for commands that hold only a piece in memory.
 import { createReadStream } from 'node:fs'
-import { type FileHandle, open, unlink } from 'node:fs/promises'
+import { type FileHandle, open } from 'node:fs/promises'
 import { textOrBytes } from '../../base/mod.ts'
+import { unlinkFile } from '../../env/node/mod.ts'
 import { RadosError } from '../../librados/mod.ts'
 import type { CliIo } from './io.ts'
 
@@ -35,7 +36,7 @@ export async function intoFile(
     await file.close()
   } catch (error) {
     await file.close().catch(() => {})
-    await unlink(textOrBytes(path)).catch(() => {})
+    await unlinkFile(textOrBytes(path)).catch(() => {})
     throw error
   }
 }

@@ -3,7 +3,7 @@ import * as local from 'node:fs/promises'
 import { basename as localBasename, join as localJoin, resolve as localResolve } from 'node:path'
 import { forEachLimit, nameOfBytes, SepiolaError, utimeOf } from '../../base/mod.ts'
 import type { OpenFile } from '../../cephfs/sftp/files.ts'
-import { localName } from '../../env/node/mod.ts'
+import { localName, unlinkFile } from '../../env/node/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { destinationOf, type Run } from './commands.ts'
 import { basename, type Entry, join, type ShellFiles } from './files.ts'
@@ -288,7 +288,7 @@ const localSide: Side = {
   mkdir: (path, options) => local.mkdir(path, options),
   readlink: (path) => local.readlink(path),
   symlink: (target, path) => local.symlink(target, path),
-  unlink: (path) => local.unlink(path),
+  unlink: (path) => unlinkFile(path),
   chmod: (path, mode) => local.chmod(path, mode),
   utimes: (path, atime, mtime) => local.utimes(path, atime, mtime),
   lutimes: (path, atime, mtime) => local.lutimes(path, atime, mtime),

@@ -1,10 +1,9 @@
-// Syncs, renames, removals and names of files, each as its system needs it.
-import { closeSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs'
-import { open, rename } from 'node:fs/promises'
+// Syncs and names of files, each as its system needs it.
+import { closeSync, fsyncSync, openSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../base/mod.ts'
-import { block, codeOf, type System, thisSystem } from './system.ts'
+import { codeOf, type System, thisSystem } from './system.ts'
 
 /** Windows flushes only what is open for writing. */
 const flagsToSync = (system: System): string => (system === 'windows' ? 'r+' : 'r')
@@ -19,6 +18,15 @@ export async function syncFile(path: string, system = thisSystem): Promise<void>
   await file.sync().finally(() => file.close())
 }
 
+export function syncFileSync(path: string, system = thisSystem): void {
+  const fd = openSync(path, flagsToSync(system))
+  try {
+    fsyncSync(fd)
+  } finally {
+    closeSync(fd)
+  }
+}
+
 /** Makes the names in a folder durable. */
 export async function syncFolder(path: string, system = thisSystem): Promise<void> {
   try {
@@ -28,54 +36,10 @@ export async function syncFolder(path: string, system = thisSystem): Promise<voi
   }
 }
 export function syncFolderSync(path: string, system = thisSystem): void {
-  let fd: number | undefined
   try {
-    fd = openSync(path, flagsToSync(system))
-    fsyncSync(fd)
+    syncFileSync(path, system)
   } catch (error) {
     if (!isFolderRefused(error, system)) throw error
-  } finally {
-    if (fd !== undefined) closeSync(fd)
-  }
-}
-
-const RETRIES = 100
-const RETRY_MS = 20
-/** Windows does not replace a file while anybody has it open: a reader, or a virus scanner. They let go soon. */
-const isHeld = (error: unknown, system: System): boolean => system === 'windows' && ['EPERM', 'EACCES', 'EBUSY'].includes(codeOf(error))
-
-export function renameOverSync(from: string, to: string, system = thisSystem, attempt = renameSync): void {
-  for (let left = RETRIES; ; left--) {
-    try {
-      attempt(from, to)
-      return
-    } catch (error) {
-      if (left === 0 || !isHeld(error, system)) throw error
-      block(RETRY_MS)
-    }
-  }
-}
-export async function renameOver(from: string, to: string, system = thisSystem, attempt = rename): Promise<void> {
-  for (let left = RETRIES; ; left--) {
-    try {
-      return await attempt(from, to)
-    } catch (error) {
-      if (left === 0 || !isHeld(error, system)) throw error
-      await sleep(RETRY_MS)
-    }
-  }
-}
-
-/** Options of `rm` for all that is at a path. On Windows the files of a process that has just ended are open for a moment longer. */
-export const WHOLE_TREE = { recursive: true, force: true, maxRetries: thisSystem === 'windows' ? 5 : 0, retryDelay: 50 } as const
-export const removeTreeSync = (path: string): void => rmSync(path, WHOLE_TREE)
-
-/** For a process that is ending and has files open there. Windows does not let those be removed: they stay, and are no reason to fail. */
-export function removeTreeAtEnd(path: string): void {
-  try {
-    rmSync(path, { recursive: true, force: true })
-  } catch (error) {
-    if (thisSystem !== 'windows') throw error
   }
 }
 

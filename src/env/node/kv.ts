@@ -1,14 +1,20 @@
 // The Kv port on LevelDB.
-import { open, readFile, rm } from 'node:fs/promises'
+
+import { readdirSync } from 'node:fs'
+import { open, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { ClassicLevel } from 'classic-level'
 import { SepiolaError } from '../../base/mod.ts'
+import { KV_FILE } from '../kv/files.ts'
 import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
 import type { Kv, KvOp, KvOpenOptions, KvProvider } from '../types.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { syncFile } from './files.ts'
 import { logNumbers, logPath, mendLogs } from './kv-logs.ts'
+import { reserveStore } from './lock/leveldb.ts'
+import { makePrivate } from './modes.ts'
+import { unlinkFile } from './removal.ts'
 import { codeOf, thisSystem } from './system.ts'
 
 type Db = ClassicLevel<Uint8Array, Uint8Array>
@@ -65,7 +71,7 @@ export const engineOf = (db: Db, path: string, system = thisSystem, sync = syncL
   syncNames: () => nodeDisk.syncDirectory(path),
 })
 
-function wrap(db: Db, path: string): Kv {
+function wrap(db: Db, path: string, release: () => void): Kv {
   const writes = new OrderedWrites(engineOf(db, path))
   return {
     get(key) {
@@ -95,7 +101,8 @@ function wrap(db: Db, path: string): Kv {
     approximateSize: ({ gte, lt }) => guard(`reading ${path}`, db.approximateSize(gte, lt)),
     async close() {
       await writes.close().catch(() => {}) // what has failed has been told
-      await guard(`closing ${path}`, db.close())
+      const wasOpen = db.status === 'open'
+      await guard(`closing ${path}`, db.close()).finally(() => wasOpen && release())
     },
   }
 }
@@ -108,7 +115,7 @@ async function knownDamage(path: string): Promise<string | undefined> {
   if (known !== undefined) return known
   const found = await mendLogs(path)
   if (found === undefined) return undefined
-  const file = await open(damageFile(path), 'w')
+  const file = await open(damageFile(path), 'w', 0o600)
   try {
     await file.writeFile(found)
     await file.sync()
@@ -119,21 +126,45 @@ async function knownDamage(path: string): Promise<string | undefined> {
   return found
 }
 
+/** A store can hold keys, and LevelDB creates its files with the umask. The mode of the folder protects those that come later. */
+function makeStorePrivate(path: string): void {
+  makePrivate(path)
+  for (const name of readdirSync(path)) if (KV_FILE.test(name)) makePrivate(`${path}/${name}`)
+}
+
+async function openDb(path: string, what: string, { onDamage, acceptDamage = false }: KvOpenOptions): Promise<Db> {
+  const damage = await guard(what, knownDamage(path))
+  if (damage !== undefined) {
+    if (!onDamage) throw new SepiolaError('EIO', `${what}: ${damage}`, { retriable: false })
+    onDamage(damage)
+  }
+  // Loaded late: clients open no store, and would pay for it at every start.
+  const { ClassicLevel } = await import('classic-level')
+  const db: Db = new ClassicLevel(path, { keyEncoding: 'view', valueEncoding: 'view', writeBufferSize: 4 << 20, cacheSize: 8 << 20 })
+  await guard(what, db.open())
+  try {
+    makeStorePrivate(path)
+    if (damage !== undefined && acceptDamage) await unlinkFile(damageFile(path))
+    await nodeDisk.syncDirectory(path)
+    await nodeDisk.syncDirectory(dirname(path))
+    return db
+  } catch (cause) {
+    await db.close().catch(() => {})
+    throw kvError(what, cause)
+  }
+}
+
 export const nodeKv: KvProvider = {
-  async open(path, { onDamage, acceptDamage = false }: KvOpenOptions = {}) {
+  async open(path, options = {}) {
     const what = `opening the store in ${path}`
-    const damage = await guard(what, knownDamage(path))
-    if (damage !== undefined) {
-      if (!onDamage) throw new SepiolaError('EIO', `${what}: ${damage}`, { retriable: false })
-      onDamage(damage)
+    await guard(what, nodeDisk.mkdir(path))
+    const release = await guard(what, reserveStore(path))
+    if (!release) throw new SepiolaError('EBUSY', `${what}: it is open elsewhere`, { retriable: false })
+    try {
+      return wrap(await openDb(path, what, options), path, release)
+    } catch (error) {
+      release()
+      throw error
     }
-    // Loaded late: clients open no store, and would pay for it at every start.
-    const { ClassicLevel } = await import('classic-level')
-    const db: Db = new ClassicLevel(path, { keyEncoding: 'view', valueEncoding: 'view', writeBufferSize: 4 << 20, cacheSize: 8 << 20 })
-    await guard(what, db.open())
-    if (damage !== undefined && acceptDamage) await guard(what, rm(damageFile(path)))
-    await guard(what, nodeDisk.syncDirectory(path))
-    await guard(what, nodeDisk.syncDirectory(dirname(path)))
-    return wrap(db, path)
   },
 }

@@ -1,23 +1,32 @@
 // The real environment: this machine's clock, timers, randomness, sockets, files and LevelDB. All that differs between systems and runtimes is in this folder.
 export { anchor, createNodeEnv } from './env.ts'
-export {
-  localName,
-  removeTreeAtEnd,
-  removeTreeSync,
-  renameOverSync,
-  socketPath,
-  syncFile,
-  syncFolder,
-  syncFolderSync,
-  syncOpenFile,
-} from './files.ts'
+export { localName, socketPath, syncFile, syncFileSync, syncFolder, syncFolderSync, syncOpenFile } from './files.ts'
 export { countBuffers, keepCodeInPauses, keepCompiledCode, roomToStart, shrinkAtRest, tuneYoungGeneration } from './heap.ts'
+export { isStoreOpen } from './lock/leveldb.ts'
+export { type HeldLock, lockHolder, takeLock } from './lock/lock-file.ts'
 export { createPinoLogger } from './logger.ts'
+export { createPrivateFiles, makePrivate } from './modes.ts'
 export { signalIn, startInBackground, statusOf } from './process/background.ts'
 export { type CommandOptions, runCommand } from './process/command.ts'
 export { isRunning, type ProcessIdentity, type ProcessName, processIdentity, thisProcess } from './process/identity.ts'
 export { type Receiver, receiveSignals, sendSignal, signalTaken, stateOf } from './process/signals.ts'
-export { sweepAfterEnd } from './process/sweeper.ts'
+export { runAfterExit, sweepAfterEnd } from './process/sweeper.ts'
+export { pidNamespace } from './processes.ts'
+export {
+  entriesOf,
+  type FolderContents,
+  type FolderSurvey,
+  moveFile,
+  removeContents,
+  removeEmptyFolder,
+  removeFile,
+  removeTreeAtEnd,
+  removeTreeSync,
+  renameOverSync,
+  replaceablePath,
+  surveyFolder,
+  unlinkFile,
+} from './removal.ts'
 export { assertRunsDaemons, ownRuntimeWords } from './runtime.ts'
 export { commandLine, commandWord, setVariables } from './shell.ts'
 export type { TlsSettings } from './tls.ts'

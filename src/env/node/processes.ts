@@ -3,6 +3,7 @@ import { readFileSync, readlinkSync } from 'node:fs'
 import type { Processes } from '../types.ts'
 import { exists } from './process/identity.ts'
 import { processStat } from './process/procfs.ts'
+import { thisSystem } from './system.ts'
 
 function bootId(): string | undefined {
   try {
@@ -24,6 +25,8 @@ function placeOfPids(): string | undefined {
   }
 }
 const place = placeOfPids()
+/** One word that two processes share if a pid means the same to both. Only Linux has pid namespaces. */
+export const pidNamespace = place ?? thisSystem
 
 function nameOfThis(): string {
   try {

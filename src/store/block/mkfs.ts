@@ -2,7 +2,7 @@
 
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
-import type { DiskFile, Env } from '../../env/mod.ts'
+import { type DiskFile, type Env, KV_FILE, type KvProvider } from '../../env/mod.ts'
 import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
 import { blockBytes, defaultLogBytes, files, firstLogBlock, maxLogBytes, maxStoreBytes, minLogBytes, minStoreBytes } from './layout.ts'
 import { seal } from './seal.ts'
@@ -23,7 +23,7 @@ const roundDown = (bytes: number, unit: number): number => Math.floor(bytes / un
 
 /**
  * Makes a block store in the directory `path`, which is created if need be.
- * @throws SepiolaError EEXIST when a store is there, EINVAL for impossible sizes, ENOSPC, EBUSY.
+ * @throws SepiolaError EEXIST when a store or a foreign `db` folder is there, EINVAL for impossible sizes, ENOSPC, EBUSY.
  */
 export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, path: string, options: MkfsOptions = {}): Promise<void> {
   const { disk } = env
@@ -44,13 +44,39 @@ export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, p
   const lock = await disk.lock(`${path}/${files.lock}`)
   try {
     if (await disk.stat(`${path}/${files.block}`)) throw new SepiolaError('EEXIST', `there is a store in ${path}`)
-    await disk.removeTree(`${path}/${files.kv}`) // of a mkfs that did not end
+    await clearUnfinishedKv(env, `${path}/${files.kv}`)
     const uuid = env.random.bytes(16)
     await makeKv(env, `${path}/${files.kv}`, uuid)
     await makeBlockFile(env, path, encodeSuperblock({ uuid, sizeBytes, logBytes, logStart: firstLogBlock }), logBytes)
     await disk.syncDirectory(path)
   } finally {
     await lock.release()
+  }
+}
+
+/** Removes the ordered store of a mkfs that did not finish, and nothing else. @throws SepiolaError EEXIST. */
+async function clearUnfinishedKv({ disk, kv }: Pick<Env, 'disk' | 'kv'>, path: string): Promise<void> {
+  if (!(await disk.stat(path))) return
+  const refused = (what: string): SepiolaError =>
+    new SepiolaError('EEXIST', `${path} contains ${what}. Move it away, or create the store in another directory.`)
+  const names = await disk.list(path)
+  const foreign = names.filter((name) => !KV_FILE.test(name) && name !== 'lost+found')
+  if (foreign.length > 0) throw refused(`files that Sepiola did not create (${foreign.slice(0, 5).join(', ')})`)
+  if (await holdsOtherRecords(kv, path)) throw refused('a database with data')
+  for (const name of await disk.list(path)) if (KV_FILE.test(name)) await disk.unlink(`${path}/${name}`)
+}
+
+/** Whether the store has records that `makeKv` does not write. A store that was cut off while it was being created may not open at all. */
+async function holdsOtherRecords(provider: KvProvider, path: string): Promise<boolean> {
+  const kv = await provider.open(path, { onDamage: () => {} }).catch((error: SepiolaError) => {
+    if (error.code !== 'EIO') throw error
+  })
+  const first = [uuidKey, statsKey, checkpointKey].map((key) => Buffer.from(keyBytes(key)))
+  try {
+    for await (const [key] of kv?.iterate({ limit: first.length + 1 }) ?? []) if (!first.some((known) => known.equals(key))) return true
+    return false
+  } finally {
+    await kv?.close()
   }
 }
 

@@ -120,11 +120,11 @@ describe('the code cache', () => {
     expect(() => cache.close()).not.toThrow()
   })
 
-  test('takes old files of its folder away when it is written', () => {
-    const [old, recent] = [chunk('old'), chunk('recent')]
-    utimesSync(old, 0, 0)
+  test('removes its own old files when it is written, and no others', () => {
+    const [old, recent, foreign] = [chunk('osd-1f'), chunk('osd-2e'), chunk('notes.txt')]
+    for (const path of [old, foreign]) utimesSync(path, 0, 0)
     run(answering('one.js', 1))
-    expect([old, recent].map(existsSync)).toEqual([false, true])
+    expect([old, recent, foreign].map(existsSync)).toEqual([false, true, true])
   })
 
   test('has no folder when it is switched off, or where others could write', () => {

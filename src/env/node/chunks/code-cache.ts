@@ -2,10 +2,11 @@
 // function has been compiled; this one when they have run. A cache that is missing, damaged, or of other sources or settings only costs time.
 //
 // The file:  CRC-32 of the rest, length of the index (4 bytes each) | index, JSON: [chunk, CRC-32 of its source, length of its code][] | the codes
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
+import { removeFile, renameOverSync } from '../removal.ts'
 import { removeOld } from './cache-folder.ts'
 import { asScript } from './script.ts'
 
@@ -43,9 +44,9 @@ function writeCodes(path: string, codes: readonly (readonly [string, Code])[]): 
   try {
     try {
       writeFileSync(own, file, { mode: 0o600, flag: 'wx' })
-      renameSync(own, path)
+      renameOverSync(own, path)
     } finally {
-      rmSync(own, { force: true })
+      removeFile(own)
     }
     removeOld(dirname(path))
   } catch {

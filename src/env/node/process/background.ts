@@ -20,7 +20,7 @@ export interface Background {
 }
 
 const SHELL = '/bin/sh'
-const NOTE_SIGNAL = 'note=$1; shift; "$@"; status=$?; [ $status -le 128 ] || echo $status > "$note"; exit $status'
+const NOTE_SIGNAL = 'umask 077; note=$1; shift; "$@"; status=$?; [ $status -le 128 ] || echo $status > "$note"; exit $status'
 
 /** It can send messages until it is disconnected. `giveUp` ends it, in order where that can be. */
 export function startInBackground({ args, nodeOptions, env, log, name, note }: Background): { child: ChildProcess; giveUp(): void } {

@@ -5,11 +5,10 @@
 //   INBOX.SIGSTOP                               it renames the file to INBOX.stopped, and stands still until that is gone
 //
 // SIGCONT removes those two. Every other signal ends the process.
-
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { setInterval } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { renameOverSync } from '../files.ts'
+import { removeFile, renameOverSync } from '../removal.ts'
 import { block, type System, thisSystem } from '../system.ts'
 import { isRunning, lookAt, type ProcessName, thisProcess } from './identity.ts'
 import { onVisit } from './pipes.ts'
@@ -38,7 +37,7 @@ function has({ inbox, startTime }: Receiver, what: string): boolean {
     return false
   }
 }
-const remove = ({ inbox }: Receiver, what: string): void => rmSync(`${inbox}.${what}`, { force: true, maxRetries: 5 })
+const remove = ({ inbox }: Receiver, what: string): void => removeFile(`${inbox}.${what}`)
 
 /** undefined: it has ended. */
 export function stateOf(receiver: Receiver, system = thisSystem): 'running' | 'paused' | undefined {
@@ -57,7 +56,7 @@ export function sendSignal(to: Receiver, signal: NodeJS.Signals, system = thisSy
     remove(to, 'stopped')
   } else if (signal === 'SIGSTOP' || isHandled(signal)) {
     if (signal === 'SIGSTOP' && has(to, 'stopped')) return
-    writeFileSync(`${to.inbox}.${signal}`, to.startTime)
+    writeFileSync(`${to.inbox}.${signal}`, to.startTime, { mode: 0o600 })
     isRunning(to, system) // the visit
   } else process.kill(to.pid, 'SIGKILL')
 }

@@ -1,13 +1,13 @@
-// Removes a folder after this process has ended, even by `kill -9`: a shell waits for the end of a pipe that this process holds.
+// Runs a clean-up after this process has exited, even by `kill -9`: a shell waits for the end of a pipe that this process holds.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { runtimeWords } from '../runtime.ts'
 import { thisSystem } from '../system.ts'
 
-/** Does nothing on Windows, or without a shell. @returns what calls it off. */
-export function sweepAfterEnd(folder: string): () => Promise<void> {
+function afterExit(command: readonly string[]): () => Promise<void> {
   if (thisSystem === 'windows') return async () => {}
   // In a group of its own: Ctrl-C is not for it.
-  const shell = spawn('/bin/sh', ['-c', 'read -r word || rm -rf -- "$1"', 'sepiola-sweeper', folder], {
+  const shell = spawn('/bin/sh', ['-c', 'read -r word || exec "$@"', 'sepiola-sweeper', ...command], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   })
@@ -18,3 +18,9 @@ export function sweepAfterEnd(folder: string): () => Promise<void> {
     await ended
   }
 }
+
+/** Runs a script, with its arguments, on this runtime. Does nothing on Windows, or without a shell. @returns a function that cancels it. */
+export const runAfterExit = (args: readonly string[]): (() => Promise<void>) => afterExit([process.execPath, ...runtimeWords([]), ...args])
+
+/** Removes a folder and everything in it. For programs that import `sepiola/env/node`; Sepiola itself does not call it. */
+export const sweepAfterEnd = (folder: string): (() => Promise<void>) => afterExit(['rm', '-rf', '--', folder])

@@ -40,14 +40,16 @@ test('an interrupted mkfs begins anew, and a finished one is not repeated', asyn
 
   // As if the request had outlived what it had made so far: mkfs refuses a store that there is.
   requestMkfs(dir, 'osd.0')
-  writeFileSync(join(paths.data(dir, 'osd.0'), 'half'), 'x')
-  await mkfsIfNew(env, dir, layout, osd)
-  expect(files()).toEqual(expect.arrayContaining(['keyring', 'osd.json', 'block']))
-  expect(files()).not.toContain('half')
-
+  writeFileSync(join(paths.data(dir, 'osd.0'), 'memory.state'), 'x')
   writeFileSync(join(paths.data(dir, 'osd.0'), 'mine'), 'x')
   await mkfsIfNew(env, dir, layout, osd)
+  expect(files()).toEqual(expect.arrayContaining(['keyring', 'osd.json', 'block']))
+  expect(files()).not.toContain('memory.state')
   expect(files()).toContain('mine')
+
+  writeFileSync(join(paths.data(dir, 'osd.0'), 'memory.state'), 'x')
+  await mkfsIfNew(env, dir, layout, osd)
+  expect(files()).toContain('memory.state')
 })
 
 test('a store that is missing is not made anew unless that was asked for', async () => {

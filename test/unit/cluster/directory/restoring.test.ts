@@ -1,56 +1,121 @@
 // A restore that is cut off at any step leaves the cluster that there was, or the restored one, and never a mixture.
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import fs, { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { commitRestore, finishRestore } from '../../../../cluster/directory/restoring.ts'
+import { type ClusterLayout, daemonsOf, readLayout } from '../../../../cluster/directory/layout.ts'
+import { markExistingFolders } from '../../../../cluster/directory/ownership.ts'
+import { beginRestore, commitRestore, finishRestore } from '../../../../cluster/directory/restoring.ts'
 
+let parent: string
 let dir: string
-function makeCluster(folder: string, fsid: string, osds: number[]): void {
-  const layout = {
-    formatVersion: 1,
-    fsid,
-    monHosts: [],
+const layoutOf = (fsid: string, osds: number[]): ClusterLayout =>
+  ({
+    ...{ formatVersion: 1, fsid, monHosts: [], mdss: [], rgws: [], s3: { accessKeyId: 'A' } },
     mons: [{ id: 'a' }],
     osds: osds.map((id) => ({ id })),
-    rgws: [],
-    s3: { accessKeyId: 'A' },
+  }) as unknown as ClusterLayout
+const [OLD, NEW] = [layoutOf('old', [0, 1]), layoutOf('new', [0, 2])]
+
+/** Every file holds the cluster's fsid. The tables of the two clusters have different names. */
+function fill(folder: string, layout: ClusterLayout, dirOf = (_daemon: string): string => folder): void {
+  for (const { name, kind } of daemonsOf(layout)) {
+    const store = join(dirOf(name), name, kind === 'mon' ? 'store.db' : 'db')
+    mkdirSync(store, { recursive: true })
+    for (const file of [layout === OLD ? '000001.ldb' : '000002.ldb', 'CURRENT', '../keyring'])
+      writeFileSync(join(store, file), layout.fsid)
   }
-  for (const name of ['mon.a', ...osds.map((id) => `osd.${id}`)]) {
-    mkdirSync(join(folder, name), { recursive: true })
-    writeFileSync(join(folder, name, fsid), '')
-  }
-  writeFileSync(join(folder, 'keyring'), fsid)
+  writeFileSync(join(folder, 'keyring'), layout.fsid)
   writeFileSync(join(folder, 'cluster.json'), JSON.stringify(layout))
 }
-const found = (): string[] =>
-  [
-    ...readdirSync(dir, { recursive: true, encoding: 'utf8' }).filter((name) => /(old|new)$|^restor/.test(name)),
-    readFileSync(join(dir, 'keyring'), 'utf8'),
-    (JSON.parse(readFileSync(join(dir, 'cluster.json'), 'utf8')) as { fsid: string }).fsid,
-  ].sort()
-const RESTORED = [join('mon.a', 'new'), 'new', 'new', join('osd.0', 'new'), join('osd.2', 'new')]
+function contentsOf(path: string): unknown {
+  if (!fs.statSync(path).isDirectory()) return readFileSync(path, 'utf8')
+  const names = readdirSync(path).filter((name) => !name.startsWith('directory.id'))
+  return Object.fromEntries(names.map((name) => [name, contentsOf(join(path, name))]))
+}
+function expected(layout: ClusterLayout): unknown {
+  const folder = mkdtempSync(join(parent, 'expected-'))
+  fill(folder, layout)
+  return contentsOf(folder)
+}
+
+/** The old cluster has osd.0 on another disk. */
+function stage(): void {
+  const base = mkdtempSync(join(parent, 'run-'))
+  dir = join(base, 'cluster')
+  for (const folder of [dir, join(base, 'disk')]) mkdirSync(folder)
+  symlinkSync(join(base, 'disk'), join(dir, 'osd.0'))
+  fill(dir, OLD)
+  markExistingFolders(dir, readLayout(dir))
+  const { folder, dirOf } = beginRestore(dir, NEW, false)
+  fill(folder, NEW, dirOf)
+}
+
+const real = { renameSync: fs.renameSync, unlinkSync: fs.unlinkSync, rmdirSync: fs.rmdirSync }
+/** Runs `work` on a file system that fails for good after so many renames and removals. @returns whether it failed. */
+function crashAfter(steps: number, work: () => void): boolean {
+  let left = steps
+  const counted = Object.entries(real).map(([name, call]) => [
+    name,
+    (...args: unknown[]) => {
+      if (left-- <= 0) throw new Error('crash')
+      Reflect.apply(call, fs, args)
+    },
+  ])
+  Object.assign(fs, Object.fromEntries(counted))
+  syncBuiltinESMExports()
+  try {
+    work()
+  } catch (error) {
+    if (left >= 0) throw error
+  } finally {
+    Object.assign(fs, real)
+    syncBuiltinESMExports()
+  }
+  return left < 0
+}
 
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'sepiola-restoring-'))
-  makeCluster(dir, 'old', [0, 1])
-  makeCluster(join(dir, 'restoring'), 'new', [0, 2])
+  parent = mkdtempSync(join(tmpdir(), 'sepiola-restoring-'))
 })
-afterEach(() => rmSync(dir, { recursive: true, force: true }))
+afterEach(() => rmSync(parent, { recursive: true, force: true }))
 
 test('before it is committed, the cluster stays as it was', () => {
+  stage()
   finishRestore(dir)
-  expect(found()).toEqual([join('mon.a', 'old'), 'old', 'old', join('osd.0', 'old'), join('osd.1', 'old')])
+  expect(contentsOf(dir)).toEqual(expected(OLD))
 })
 
-test('once committed, daemons that the state lacks are gone', () => {
-  commitRestore(dir, true)
-  expect(found()).toEqual(RESTORED)
+test('cut off after any step, the next start finishes it, and a linked disk stays linked', () => {
+  const restored = expected(NEW)
+  let steps = 1
+  for (let hasCrashed = true; hasCrashed; steps++) {
+    stage()
+    hasCrashed = crashAfter(steps, () => commitRestore(dir, false))
+    finishRestore(dir, false)
+    const { 'osd.1': removed = {}, ...found } = contentsOf(dir) as Record<string, unknown>
+    expect([found, removed], `after ${steps} steps`).toEqual([restored, {}])
+    expect(lstatSync(join(dir, 'osd.0')).isSymbolicLink()).toBe(true)
+  }
+  expect(steps).toBeGreaterThan(20)
+})
+
+test('a committed restore waits for a disk that is missing', () => {
+  stage()
+  crashAfter(1, () => commitRestore(dir, false))
+  renameSync(join(dir, '..', 'disk'), join(dir, '..', 'away'))
+  expect(() => finishRestore(dir)).toThrow(/the disk of .*osd\.0 is missing/)
+  renameSync(join(dir, '..', 'away'), join(dir, '..', 'disk'))
+  finishRestore(dir)
+  expect(contentsOf(dir)).toEqual(expected(NEW))
 })
 
 const ORDER = ['keyring', 'mon.a', 'osd.0', 'osd.2', 'cluster.json']
-test.each([0, 1, 2, 3, 4, 5])('cut off after %i moves, the next start finishes it', (moves) => {
-  renameSync(join(dir, 'restoring'), join(dir, 'restored'))
+test.each([0, 1, 2, 3, 4, 5])('a restore of an older release that was cut off after %i moves is finished', (moves) => {
+  dir = join(parent, 'cluster')
+  fill(dir, OLD)
+  fill(join(dir, 'restored'), NEW)
   if (moves > 0) rmSync(join(dir, 'osd.1'), { recursive: true })
   for (const [i, name] of ORDER.slice(0, moves + 1).entries()) {
     // cluster.json alone is replaced in one step.
@@ -58,5 +123,5 @@ test.each([0, 1, 2, 3, 4, 5])('cut off after %i moves, the next start finishes i
     if (i < moves) renameSync(join(dir, 'restored', name), join(dir, name))
   }
   finishRestore(dir)
-  expect([found(), existsSync(join(dir, 'restored'))]).toEqual([RESTORED, false])
+  expect(contentsOf(dir)).toEqual(expected(NEW))
 })

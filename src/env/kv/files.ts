@@ -1,0 +1,2 @@
+// The names of the files in the folder of an ordered store: LevelDB's own (db/filename.cc), and the note of damage that Sepiola adds.
+export const KV_FILE = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d+|\d{6,}\.(log|ldb|sst|dbtmp)|DAMAGED)$/

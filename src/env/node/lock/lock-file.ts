@@ -1,0 +1,140 @@
+// Lock files: one holder at a time, released when the holder exits (proto/FORMATS.md, "Lock files").
+//
+// The kernel's lock (kernel.ts) decides. The file also names its holder, for messages, for older releases, and so that a process in the holder's own
+// pid namespace can check it cheaply. Where the kernel offers no lock, that name is the lock.
+import { randomUUID } from 'node:crypto'
+import { type BigIntStats, closeSync, fstatSync, ftruncateSync, linkSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { SepiolaError } from '../../../base/mod.ts'
+import { systemError } from '../errors.ts'
+import { isRunning, type ProcessName, thisProcess } from '../process/identity.ts'
+import { pidNamespace } from '../processes.ts'
+import { removeFile } from '../removal.ts'
+import { codeOf } from '../system.ts'
+import { isLocked, openLocked } from './kernel.ts'
+
+export interface LockHolder extends ProcessName {
+  /** The holder is in another pid namespace or on another machine. Its pid means nothing here, and must never be signalled. */
+  readonly isElsewhere: boolean
+}
+export interface HeldLock {
+  release(): Promise<void>
+}
+
+/** A check of the lock holds it for a moment, and so does a process that is exiting. */
+const ATTEMPTS = 80
+const RETRY_MS = 25
+
+/** Distinguishes a file from its copies. */
+const identityOf = ({ dev, ino }: BigIntStats): string => `${dev}:${ino}`
+const identityOfOpen = (fd: number): string => identityOf(fstatSync(fd, { bigint: true }))
+function isAt(path: string, identity: string | undefined): boolean {
+  const found = statSync(path, { bigint: true, throwIfNoEntry: false })
+  return found !== undefined && identityOf(found) === identity
+}
+const recordFor = (fd: number): string =>
+  `${process.pid} ${thisProcess().startTime} ${pidNamespace} ${identityOfOpen(fd)} ${randomUUID()}\n`
+
+/** By path. A holder that has exited stays in the file, and asking the kernel about it again costs a process. */
+const lastReleased = new Map<string, string>()
+
+/** @param askKernel false when the caller has the kernel's lock itself. */
+function holderOf(path: string, askKernel: boolean): LockHolder | undefined {
+  try {
+    const record = readFileSync(path, 'utf8')
+    const [pid, startTime = '', namespace, identity] = record.trim().split(' ')
+    const name = { pid: Number(pid), startTime }
+    const isOfOlderRelease = namespace === undefined && name.pid > 0
+    const runsHere = (isOfOlderRelease || namespace === pidNamespace) && isRunning(name)
+    if (isOfOlderRelease || (namespace === pidNamespace && isAt(path, identity)))
+      return runsHere ? { ...name, isElsewhere: false } : undefined
+    if (!askKernel || lastReleased.get(path) === record) return undefined
+    if (isLocked(path)) return { ...name, isElsewhere: !runsHere }
+    if (record !== '') lastReleased.set(path, record)
+    return undefined
+  } catch {
+    return undefined // There is no such file, or it belongs to another user.
+  }
+}
+/** The process that holds a lock. undefined: the lock is free. */
+export const lockHolder = (path: string): LockHolder | undefined => holderOf(path, true)
+
+/** @returns a function that releases the lock, or undefined if the lock was not free. */
+function tryLock(path: string): (() => void) | undefined {
+  const fd = openLocked(path, 'exclusive')
+  if (fd === 'unsupported') return tryLink(path)
+  if (fd === 'busy') return undefined
+  const identity = identityOfOpen(fd)
+  // The previous holder may have removed the file meanwhile, or may hold it by name only.
+  if (!isAt(path, identity) || holderOf(path, false)) return void closeSync(fd)
+  try {
+    ftruncateSync(fd, writeSync(fd, recordFor(fd), 0))
+  } catch {
+    // The disk is full. The kernel's lock holds without the name.
+  }
+  return () => {
+    try {
+      if (isAt(path, identity)) removeFile(path)
+    } finally {
+      closeSync(fd)
+    }
+  }
+}
+
+/** The file appears complete: it is written aside and linked into place, which fails if the name exists. */
+function tryLink(path: string): (() => void) | undefined {
+  const aside = `${path}.${randomUUID()}`
+  const fd = openSync(aside, 'wx', 0o600)
+  try {
+    writeSync(fd, recordFor(fd))
+    if (lockHolder(path)) return undefined
+    if (statSync(path, { throwIfNoEntry: false }) && !lockHolder(path)) removeFile(path)
+    linkSync(aside, path)
+    return () => removeFile(path)
+  } catch (error) {
+    if (codeOf(error) !== 'EEXIST') throw error
+    return undefined
+  } finally {
+    closeSync(fd)
+    removeFile(aside)
+  }
+}
+
+export function describeHolder(holder: LockHolder | undefined): string {
+  if (!holder || !(holder.pid > 0)) return 'another process'
+  if (holder.isElsewhere) return 'a process in another container or on another machine'
+  return holder.pid === process.pid ? 'this process' : `process ${holder.pid}`
+}
+
+/** @throws SepiolaError EBUSY, and the errors of the file system. */
+export async function takeLock(path: string): Promise<HeldLock> {
+  for (let attempt = 1; ; attempt++) {
+    let release: (() => void) | undefined
+    try {
+      release = tryLock(path)
+    } catch (cause) {
+      throw systemError(`locking ${path}`, cause)
+    }
+    if (release) return heldLock(release)
+    const holder = lockHolder(path)
+    if (attempt === ATTEMPTS || (holder && holder.pid > 0))
+      throw new SepiolaError('EBUSY', `${dirname(path)} is in use by ${describeHolder(holder)}`, { retriable: false })
+    await sleep(RETRY_MS)
+  }
+}
+
+function heldLock(release: () => void): HeldLock {
+  let isHeld = true
+  return {
+    async release(): Promise<void> {
+      if (!isHeld) return
+      isHeld = false
+      try {
+        release()
+      } catch {
+        // A lock file that stays behind is taken over by the next holder.
+      }
+    },
+  }
+}
