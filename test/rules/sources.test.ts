@@ -204,13 +204,13 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
     reason: 'help and usage errors answer before the rest is loaded',
   },
   {
-    from: /^src\/env\/node\/(program|runtime)\.ts$/,
+    from: /^src\/env\/node\/(program|runtime|removal)\.ts$/,
     to: /^src\/base\/(byte-names|errors)\.ts$/,
     reason: 'help and usage errors answer before the rest is loaded',
   },
   {
     from: /^src\/cli\/command\.ts$/,
-    to: /^cluster\/(daemons|dashboard)\/main\.ts$/,
+    to: /^cluster\/((daemons|dashboard)\/main|daemons\/sweeper)\.ts$/,
     reason: 'a daemon loads what its kind needs, not what starts and breaks clusters',
   },
   {
