@@ -6,6 +6,8 @@ import type { RawBody } from './request.ts'
 
 /** A document is in memory as chunks or bytes, and in its parsed form. */
 const COPIES = 2
+/** A client that sends less than this counts as stalled. */
+const PROGRESS_BYTES = 256 << 10
 
 /**
  * Memory is reserved only after the client has sent the first part, so announcing a large document costs nothing.
@@ -15,22 +17,27 @@ export async function gather(source: Pick<RawBody, 'next'>, maxBytes: number, bo
   const { memory } = body
   const list = new ChunkList()
   let reserved = 0
-  let held: Reclaimable | undefined
+  let held: (Reclaimable & { sinceMs: number }) | undefined
+  let progressAt = 0
   try {
     for (let chunk = await source.next(); chunk; chunk = await source.next()) {
       list.push(chunk)
-      if (!memory || held) continue
-      memory.charge(chunk.byteLength)
-      reserved += chunk.byteLength
-      if (list.bytes <= MINIMUM_BYTES) continue
-      await memory.reserve(COPIES * maxBytes - reserved)
-      reserved = COPIES * maxBytes
-      held = { sinceMs: memory.budget.now(), evict: () => body.fail?.(memoryExhausted()) }
-      memory.watch(held)
+      if (!memory) continue
+      if (!held) {
+        memory.charge(chunk.byteLength)
+        reserved += chunk.byteLength
+        if (list.bytes <= MINIMUM_BYTES) continue
+        await memory.reserve(COPIES * maxBytes - reserved)
+        held = { sinceMs: 0, eviction: { account: memory, evict: () => body.fail?.(memoryExhausted()) } }
+        memory.watch(held)
+      }
+      if (list.bytes < progressAt) continue
+      held.sinceMs = memory.budget.now()
+      progressAt = list.bytes + PROGRESS_BYTES
     }
   } finally {
     if (held) memory?.unwatch(held)
   }
-  if (held) memory?.release(reserved - COPIES * list.bytes)
+  if (held) memory?.release(COPIES * (maxBytes - list.bytes))
   return joinChunks(list.chunks)
 }

@@ -15,6 +15,9 @@ export const MINIMUM_BYTES = 64 << 10
 const STALLED_MS = 1000
 /** A client is evicted only if it has stalled this long, and a request has waited this long. */
 const EVICT_MS = 500
+/** Eviction is worthwhile for a client that holds more than this, and if such clients hold this part of the budget together. */
+const EVICT_MIN_BYTES = 2 * MINIMUM_BYTES
+const EVICT_MIN_SHARE = 1 / 8
 const RECLAIM_EVERY_MS = 25
 const QUEUE_TIMEOUT_MS = 30_000
 
@@ -24,8 +27,8 @@ export interface Reclaimable {
   readonly sinceMs: number
   /** Frees what can be freed without failing the request. */
   shed?(): void
-  /** Fails the request. */
-  evict?(): void
+  /** Fails the request, which frees all that the account holds. */
+  readonly eviction?: { readonly account: MemoryAccount; evict(): void }
 }
 
 interface Waiter {
@@ -90,7 +93,8 @@ export class MemoryBudget {
 
   /** For `MemoryAccount`. @returns true, without a promise, if the bytes are free now. */
   enqueue(account: MemoryAccount, wanted: number, timeoutMs: number): true | Promise<boolean> {
-    const bytes = Math.min(wanted, this.maxBytes)
+    // A reservation that is larger than half of the budget must not wait for every other request to end.
+    const bytes = Math.min(wanted, this.maxBytes / 2)
     if (wanted <= MINIMUM_BYTES || (this.#queue.length === 0 && this.usedBytes + bytes <= this.maxBytes)) {
       account.charge(wanted)
       return true
@@ -146,10 +150,14 @@ export class MemoryBudget {
 
   /** Evicts at most one client for each request in the queue, those that have stalled longest first. */
   #evict(now: number): void {
-    const stalled = [...this.#watched].filter((held) => held.evict && now - held.sinceMs >= EVICT_MS)
+    const stalled = [...this.#watched].filter(
+      (held) => (held.eviction?.account.bytes ?? 0) > EVICT_MIN_BYTES && now - held.sinceMs >= EVICT_MS,
+    )
+    // Otherwise the queue is waiting for requests that are making progress.
+    if (stalled.reduce((sum, { eviction }) => sum + (eviction?.account.bytes ?? 0), 0) < EVICT_MIN_SHARE * this.maxBytes) return
     for (const held of stalled.sort((a, b) => a.sinceMs - b.sinceMs).slice(0, this.#queue.length)) {
       this.#watched.delete(held)
-      held.evict?.()
+      held.eviction?.evict()
     }
   }
 }

@@ -10,6 +10,8 @@ scope.addEventListener('unhandledrejection', (event) => {
 })
 
 export const process = {
+  /** Read when the gateway's HTTP server is loaded, although it never runs here. */
+  versions: {},
   on: (_event: 'unhandledRejection', listener: Listener): void => void listeners.add(listener),
   off: (_event: 'unhandledRejection', listener: Listener): void => void listeners.delete(listener),
 }

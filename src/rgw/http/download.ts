@@ -3,7 +3,7 @@
 // The socket never holds a chunk of the body: it gets what the kernel accepts at once, or a small copy. The chunk can therefore be dropped while
 // the client is stalled, and be read again when the client continues.
 import { EMPTY_BYTES, giveBack } from '../../base/mod.ts'
-import { type MemoryAccount, MINIMUM_BYTES } from '../memory.ts'
+import type { MemoryAccount } from '../memory.ts'
 import type { S3Response } from '../s3/operation.ts'
 import type { Reply } from './reply.ts'
 
@@ -11,8 +11,6 @@ import type { Reply } from './reply.ts'
 const WAITING_BYTES = 16 << 10
 /** The size of the copies for a socket that cannot be written directly, as under TLS, while memory is plentiful. */
 const COPY_BYTES = 256 << 10
-/** A request that holds less is not worth evicting. */
-const EVICT_MIN_BYTES = 2 * MINIMUM_BYTES
 
 export interface DownloadClient {
   readonly gone: AbortSignal
@@ -59,9 +57,7 @@ export class Download {
     const held = {
       sinceMs: memory.budget.now(),
       shed: this.#resume && ((): void => this.#shed()),
-      get evict() {
-        return memory.bytes - 2 * size > EVICT_MIN_BYTES ? () => client.cut() : undefined
-      },
+      eviction: { account: memory, evict: () => client.cut() },
     }
     // TLS keeps an encrypted copy too.
     memory.charge(2 * size)

@@ -12,6 +12,7 @@ import { refusalOf, SwiftError } from './errors.ts'
 import { LISTED_BYTES } from './listing.ts'
 
 export const DYNAMIC_SEGMENTS_MAX = 10_000
+const FEW_SEGMENTS = 250
 /** What a segment holds in memory beside its name. */
 const SEGMENT_BYTES = 200
 
@@ -46,13 +47,21 @@ export async function staticSegments({ memory }: SwiftCall, manifest: Stored): P
 async function dynamicSegments(call: SwiftCall, path: string): Promise<Segment[]> {
   const { container, object: prefix } = at(call, decodePath(path))
   const bucket = await enter(at(call, container), 's3:ListBucket', { query: { prefix } })
-  const query = { prefix, delimiter: '', after: '', max: DYNAMIC_SEGMENTS_MAX }
-  const reserved = DYNAMIC_SEGMENTS_MAX * LISTED_BYTES
-  await call.memory.reserve(reserved)
-  const { entries, truncated } = await listObjects(call.store.context, call.store.index, bucket, query)
-  if (truncated) throw new SwiftError(409, `A dynamic large object has at most ${DYNAMIC_SEGMENTS_MAX} segments.`)
-  call.memory.release(reserved - entries.reduce((sum, { key }) => sum + SEGMENT_BYTES + key.length, 0))
-  return entries.map(({ key, entry }) => ({ name: `/${container}/${key}`, hash: entry.etag, bytes: entry.size }))
+  // Most objects have few segments, and need not wait for the memory of the longest listing.
+  for (const max of [FEW_SEGMENTS, DYNAMIC_SEGMENTS_MAX]) {
+    await call.memory.reserve(max * LISTED_BYTES)
+    const { entries, truncated } = await listObjects(call.store.context, call.store.index, bucket, {
+      prefix,
+      delimiter: '',
+      after: '',
+      max,
+    })
+    call.memory.release(max * LISTED_BYTES)
+    if (truncated) continue
+    call.memory.charge(entries.reduce((sum, { key }) => sum + SEGMENT_BYTES + key.length, 0))
+    return entries.map(({ key, entry }) => ({ name: `/${container}/${key}`, hash: entry.etag, bytes: entry.size }))
+  }
+  throw new SwiftError(409, `A dynamic large object has at most ${DYNAMIC_SEGMENTS_MAX} segments.`)
 }
 
 async function* readSegment(call: SwiftCall, segment: Segment, from: number, to: number): AsyncGenerator<Uint8Array, void> {

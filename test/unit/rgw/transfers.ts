@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import { gzipSync } from 'node:zlib'
 import { expect } from 'vitest'
 import { setSubuser } from '../../../src/rgw/mod.ts'
@@ -112,7 +113,7 @@ export async function prepareTransfers(
   const decoded = { 'x-amz-decoded-content-length': String(data.length) }
   const copied = (key: string): Record<string, string> => ({ 'x-amz-copy-source': at(key) })
   // Large enough for a document to reserve memory.
-  const blanks = ' '.repeat(100_000)
+  const blanks = ' '.repeat(150_000)
   const deletion = `<Delete><Object><Key>absent</Key></Object>${blanks}</Delete>`
   const uploads = {
     PUT: s3(200, `PUT ${at('put')}`, { body: data, sha256 }),
@@ -166,9 +167,11 @@ export class RawClient {
   readonly socket: Socket
   readonly #closed: Promise<unknown>
 
-  constructor({ rgw }: Fixture) {
-    this.socket = connect(Number(new URL(rgw.endpoint).port), '127.0.0.1').on('error', () => {})
-    this.socket.pause()
+  /** @param ca for a gateway that speaks TLS. */
+  constructor({ rgw }: Fixture, ca?: string) {
+    const to = { host: '127.0.0.1', port: Number(new URL(rgw.endpoint).port) }
+    this.socket = ca === undefined ? connect(to) : connectTls({ ...to, ca })
+    this.socket.on('error', () => {}).pause()
     this.#closed = new Promise((resolve) => this.socket.on('close', resolve))
   }
 
