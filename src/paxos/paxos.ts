@@ -53,6 +53,8 @@ export class Paxos {
   /** The token of the write after which `pending` is chosen by this monitor alone. */
   #alone: number | undefined
   #wasReadable = false
+  /** The values that were committed last. The storage has them only after the effects of that step are carried out. */
+  #newest: { readonly from: number; readonly values: readonly Uint8Array[] } = { from: 0, values: [] }
 
   constructor(config: PaxosConfig, storage: PaxosStorage, host: PaxosHost, memory: LeaseMemory, state: PersistedState) {
     this.#config = config
@@ -215,7 +217,7 @@ export class Paxos {
     let next = last + 1
     while (next <= this.last) {
       const values = this.#valuesFrom(next)
-      if (values.length === 0) return // trimmed: it will ask for a full copy
+      if (values.length === 0) return // Trimmed. The next lease tells the peon that it needs a full copy.
       this.#host.send(rank, { op: 'share', epoch: this.#host.epoch, valuesFrom: next, values })
       next += values.length
     }
@@ -225,7 +227,7 @@ export class Paxos {
     const values: Uint8Array[] = []
     let bytes = 0
     for (let v = version; v <= this.last && bytes < SHARE_BYTES_MAX; v++) {
-      const value = this.#storage.value(v)
+      const value = this.#newest.values[v - this.#newest.from] ?? this.#storage.value(v)
       if (!value) break
       values.push(value)
       bytes += value.length
@@ -420,6 +422,11 @@ export class Paxos {
   handleLease(from: number, m: Of<'lease'>): void {
     const following = this.#following
     if (!following || !this.#isLeader(from)) return
+    // The leader sends its values before the lease that names them, so the missing values will never come.
+    if (m.version > this.last) {
+      this.#host.bootstrap('the leader no longer has the values that this monitor lacks')
+      return
+    }
     this.#expectLeader()
     // What this leader has had accepted here is in flight until its commit comes.
     following.updating = m.version !== this.last || this.#ownPending()?.pn === this.acceptedPn
@@ -449,6 +456,7 @@ export class Paxos {
   #store(from: number, values: readonly Uint8Array[]): void {
     assert(from === this.last + 1, 'versions are committed without a gap')
     this.last += values.length
+    this.#newest = { from, values }
     const first = Math.max(this.first, this.last - this.#config.maxVersions + 1, 1)
     const commits = values.map((value, i) => ({ version: from + i, value }))
     this.#host.persist(first === this.first ? { commits } : { commits, firstCommitted: first }, false, [])
