@@ -20,6 +20,11 @@ export interface CallOptions {
   signal?: AbortSignal | undefined
   /** Rejects with ETIMEDOUT after this long; 0 = never. Default: option rados_osd_op_timeout_ms (monitor commands: rados_mon_op_timeout_ms). */
   timeoutMs?: number | undefined
+  /**
+   * For a read: later writes to the object do not wait for its reply. If the read has to be sent again, for example because an OSD
+   * restarts, it may see those writes.
+   */
+  unordered?: boolean | undefined
   /** Hints about the whole operation. */
   flags?: readonly OperationFlag[] | undefined
 }

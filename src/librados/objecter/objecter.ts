@@ -2,7 +2,7 @@
 // request id, whatever a map change or a lost session left unanswered. The PG log makes the repetition harmless.
 //
 // Order: operations of one object leave in the order they were submitted, and are sent again in that order. While one of them waits to be
-// placed, those behind it wait too.
+// placed, those behind it wait too. A write also waits for the replies to earlier reads (read-order.ts).
 
 import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
 import { type Chunks, chunksLength, type EntityName, errno, type Logger, type Options, PassingMap, type PgId } from '../../base/mod.ts'
@@ -13,6 +13,7 @@ import { type CallOptions, type RadosCounters, RadosError, type SnapContext } fr
 import type { Awaited } from './keep-alive.ts'
 import type { WireOp } from './ops.ts'
 import { lifeOf, ObjectOp, type Pending, type Placement, Placements, Question } from './pending.ts'
+import { ReadOrder } from './read-order.ts'
 import { type OpTracing, traceOp } from './trace.ts'
 import { Watches } from './watches.ts'
 
@@ -33,7 +34,7 @@ export interface ObjectTarget {
   /** What is hashed in place of the name; absent or '': the name. */
   readonly key?: string
 }
-export interface OpRequest extends Omit<CallOptions, 'flags'> {
+export interface OpRequest extends Omit<CallOptions, 'flags' | 'unordered'> {
   readonly target: ObjectTarget
   readonly snapContext: SnapContext
   readonly ops: readonly WireOp[]
@@ -41,7 +42,9 @@ export interface OpRequest extends Omit<CallOptions, 'flags'> {
   readonly flags: number
   /** Of a write: the object's modification time; absent or 0: the OSD's time. */
   readonly mtimeMs?: number
-  /** Does not wait for room among the operations in flight: others wait for what it brings. */
+  /** Of a read: it must not see writes that are submitted after it. */
+  readonly isOrderedRead?: boolean
+  /** Waits neither for a free slot nor for earlier reads, because other operations depend on it. */
   readonly urgent?: boolean
   /** Somebody waits for it: the program does not end before it is settled. */
   readonly awaited?: boolean
@@ -96,6 +99,7 @@ export class Objecter {
   readonly #pending = new PassingMap<number, Pending>()
   /** Objects with an operation that could not be placed: what comes after it must not overtake it. */
   readonly #stalled = new Set<string>()
+  readonly #readOrder = new ReadOrder()
   /** By OSD life. One that has closed stays until its reset has been told, so that nothing new overtakes what it lost. */
   readonly #sessions = new Map<string, Session>()
   readonly #waiting: { readonly bytes: number; readonly op?: Pending; readonly admit: () => void }[] = []
@@ -292,6 +296,7 @@ export class Objecter {
     this.#bytesInFlight += op.bytes
     op.tid = ++this.#lastTid
     this.#pending.set(op.tid, op)
+    if (op instanceof ObjectOp && !op.isUrgent) this.#readOrder.begin(op)
     this.#place(op)
   }
   /** It fails when the signal aborts or its time is over, in flight or still waiting for its turn. */
@@ -324,8 +329,14 @@ export class Objecter {
     if (this.#stalled.size > 0 && op.session === undefined && op.object !== undefined && this.#stalled.has(op.object)) this.#retrySoon()
     this.#opsInFlight--
     this.#bytesInFlight -= op.bytes
+    if (op instanceof ObjectOp) this.#placeReleased(this.#readOrder.end(op))
     if (this.#waiting.length > 0) this.#admitNext()
     return true
+  }
+  #placeReleased(ops: readonly Pending[]): void {
+    // In these cases a loop over all pending operations is in progress, and reaches them in order.
+    if (ops.length === 0 || this.#placingAll || this.#closed || this.#fenced) return
+    for (const op of ops) this.#place(op)
   }
   #over(op: Pending): void {
     op.settled?.()
@@ -365,7 +376,7 @@ export class Objecter {
   /** Sends the operation if it is not where the newest map wants it. */
   #place(op: Pending, again = false): void {
     const placements = this.#placements
-    if (!placements) return
+    if (!placements || op.isHeld) return
     const { map } = placements
     if (op.pool !== undefined && !map.pools.has(op.pool)) {
       this.#fail(op, new RadosError('ENOENT', `pool ${op.pool} does not exist`))

@@ -63,6 +63,8 @@ export abstract class Pending {
   readonly flags: number
   readonly bytes: number
   awaited = false
+  /** It waits for an earlier read of its object, and has not been sent. */
+  isHeld = false
   reject: (reason: unknown) => void = () => {}
   /** Takes back what would have ended it early. */
   settled: (() => void) | undefined
@@ -83,26 +85,32 @@ export class ObjectOp extends Pending {
   readonly #request: OpRequest
   readonly #client: string
   readonly #incarnation: number
-  readonly #hash: number
+  readonly hash: number
+  /** Later writes to the object wait for this read (read-order.ts). */
+  readonly isOrderedRead: boolean
   traceparent = ''
   resolve: (reply: OpReply) => void = () => {}
 
   constructor(request: OpRequest, bytes: number, hash: number, client: string, incarnation: number) {
     super(request.target.pool, request.flags, bytes)
     this.#request = request
-    this.#hash = hash
+    this.hash = hash
+    this.isOrderedRead = request.isOrderedRead === true
     this.#client = client
     this.#incarnation = incarnation
   }
   get target(): OpRequest['target'] {
     return this.#request.target
   }
+  get isUrgent(): boolean {
+    return this.#request.urgent === true
+  }
   get object(): string {
     const { pool, namespace, name, key = '' } = this.#request.target
     return `${pool}/${namespace}\0${name}\0${key}`
   }
   place(placements: Placements): Placement | undefined {
-    return placements.ofHash(this.#request.target.pool, this.#hash)
+    return placements.ofHash(this.#request.target.pool, this.hash)
   }
   send(session: Session, { pg }: Placement, epoch: number, attempt: number): void {
     const { target, ops, data, flags, snapContext, mtimeMs = 0 } = this.#request
@@ -111,7 +119,7 @@ export class ObjectOp extends Pending {
       reqid: { client: this.#client, incarnation: this.#incarnation, tid: this.tid },
       epoch,
       pg,
-      oid: { name, namespace, hash: this.#hash, snap, key },
+      oid: { name, namespace, hash: this.hash, snap, key },
       ops,
       flags,
       attempt,

@@ -192,6 +192,7 @@ export class PoolIoCtx implements IoCtx {
       ops: steps.ops,
       data: steps.data,
       flags: tried,
+      isOrderedRead: !writes && options.unordered !== true,
       snapContext,
       signal: options.signal,
       timeoutMs: options.timeoutMs,

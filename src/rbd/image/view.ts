@@ -74,7 +74,7 @@ export class View {
     const only = objects.length === 1 && objects[0]?.pieces.length === 1 ? objects[0] : undefined
     if (only && !into && this.mayExist(only.objectNo)) {
       const piece = only.pieces[0] as Piece
-      const data = await absent(this.io.read(this.oid(only.objectNo), { offset: piece.offset, length, ...options }))
+      const data = await absent(this.io.read(this.oid(only.objectNo), { offset: piece.offset, length, ...options, unordered: true }))
       if (data?.byteLength === length) return data
       const whole = new Uint8Array(length)
       if (data) whole.set(data)
@@ -93,7 +93,7 @@ export class View {
   }
   async #readPieces(objectNo: number, pieces: readonly Piece[], into: Uint8Array, options: CallOptions): Promise<void> {
     await forEachLimit(pieces, 4, async ({ offset, length, at }) => {
-      const data = await this.io.read(this.oid(objectNo), { offset, length, ...options })
+      const data = await this.io.read(this.oid(objectNo), { offset, length, ...options, unordered: true })
       into.set(data, at)
       giveBack(data)
     })
@@ -135,7 +135,9 @@ export class View {
     await forEachLimit(mapExtent(this.layout, offset, length), OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
       for (const piece of pieces) {
         const read = this.mayExist(objectNo)
-          ? await absent(this.io.sparseRead(this.oid(objectNo), { offset: piece.offset, length: piece.length, ...options }))
+          ? await absent(
+              this.io.sparseRead(this.oid(objectNo), { offset: piece.offset, length: piece.length, ...options, unordered: true }),
+            )
           : undefined
         if (read) found.push(...place(read, piece, offset))
         else {

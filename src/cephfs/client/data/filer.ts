@@ -91,7 +91,7 @@ export class Filer {
     await forEachLimit(extentsOf(inode.ino, layout, offset, length), PARALLEL_MAX, async (extent) => {
       let data: Uint8Array
       try {
-        data = await io.read(extent.oid, { offset: extent.offset, length: extent.length, signal })
+        data = await io.read(extent.oid, { offset: extent.offset, length: extent.length, signal, unordered: true })
       } catch (error) {
         if (!isErrno(error, 'ENOENT') || !this.#pools.has(layout.pool)) throw error
         data = new Uint8Array(0)
