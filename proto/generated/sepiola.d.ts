@@ -608,6 +608,7 @@ export namespace sepiola {
     session: string
     tell: boolean
     cephRequest: string
+    oldestTid: number
     constructor(properties?: MonCommand.$Properties)
     static encode(message: MonCommand.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -620,6 +621,7 @@ export namespace sepiola {
       session?: string | null
       tell?: boolean | null
       cephRequest?: string | null
+      oldestTid?: number | null
     }
   }
   class MonCommandReply {
@@ -2958,6 +2960,7 @@ export namespace sepiola {
     pid: number
     wait: boolean
     clientId: number
+    waitId: number
     constructor(properties?: FileLock.$Properties)
     static encode(message: FileLock.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -2974,6 +2977,7 @@ export namespace sepiola {
       pid?: number | null
       wait?: boolean | null
       clientId?: number | null
+      waitId?: number | null
     }
   }
   class ClientCaps {
@@ -3750,6 +3754,10 @@ export namespace sepiola {
     request: string
     outs: string
     out: Uint8Array
+    rc: number
+    client: string
+    tid: number
+    oldestTid: number
     constructor(properties?: StoredAnswer.$Properties)
     static encode(message: StoredAnswer.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -3760,6 +3768,10 @@ export namespace sepiola {
       request?: string | null
       outs?: string | null
       out?: Uint8Array | null
+      rc?: number | null
+      client?: string | null
+      tid?: number | null
+      oldestTid?: number | null
     }
   }
   class StoredLogEntries {

@@ -1315,6 +1315,7 @@ class MonCommand {
     this.session = ''
     this.tell = false
     this.cephRequest = ''
+    this.oldestTid = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMonCommand, m) }
@@ -1332,6 +1333,8 @@ function writeMonCommand(m, b, p) {
   if (v != null && v !== false) { b[p++] = 32; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.cephRequest
   if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  v = m.oldestTid
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
   return p
 }
 function readMonCommand(b, p, to) {
@@ -1346,6 +1349,7 @@ function readMonCommand(b, p, to) {
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.session = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.tell = v; continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.cephRequest = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.oldestTid = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -6401,6 +6405,7 @@ class FileLock {
     this.pid = 0
     this.wait = false
     this.clientId = 0
+    this.waitId = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeFileLock, m) }
@@ -6426,6 +6431,8 @@ function writeFileLock(m, b, p) {
   if (v != null && v !== false) { b[p++] = 64; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.clientId
   if (v != null && v !== 0) { b[p++] = 72; p = w.writeU64(b, p, v) }
+  v = m.waitId
+  if (v != null && v !== 0) { b[p++] = 80; p = w.writeU64(b, p, v) }
   return p
 }
 function readFileLock(b, p, to) {
@@ -6444,6 +6451,7 @@ function readFileLock(b, p, to) {
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.pid = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.wait = v; continue
       case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.clientId = v; continue
+      case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.waitId = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -8147,6 +8155,10 @@ class StoredAnswer {
     this.request = ''
     this.outs = ''
     this.out = w.NO_BYTES
+    this.rc = 0
+    this.client = ''
+    this.tid = 0
+    this.oldestTid = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeStoredAnswer, m) }
@@ -8160,6 +8172,14 @@ function writeStoredAnswer(m, b, p) {
   if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
   v = m.out
   if (v != null && v.length > 0) { b[p++] = 26; p = w.writeBytes(b, p, v) }
+  v = m.rc
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeS32(b, p, v) }
+  v = m.client
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  v = m.tid
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  v = m.oldestTid
+  if (v != null && v !== 0) { b[p++] = 56; p = w.writeU64(b, p, v) }
   return p
 }
 function readStoredAnswer(b, p, to) {
@@ -8172,6 +8192,10 @@ function readStoredAnswer(b, p, to) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.request = v; continue
       case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.outs = v; continue
       case 26: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.out = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.rc = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.client = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.tid = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.oldestTid = v; continue
     }
     p = w.skip(b, p, to, t)
   }

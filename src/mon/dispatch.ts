@@ -1,6 +1,7 @@
 // Requests: commands, reports and questions of clients and daemons. Each runs where it may (reads on any monitor that holds a lease, changes
 // on the leader between two Paxos rounds), waits where it may not yet, or goes on to the leader, and is answered once what it changed is
-// committed. A request that a change of leader catches half-way is run again under the next one.
+// committed. A request that a change of leader catches half-way is dispatched again under the next one; a command whose
+// change was committed meanwhile returns its first result (core/cluster/answers.ts).
 
 import type { MessageName, pb } from '../../proto/mod.ts'
 import {
@@ -16,7 +17,8 @@ import {
 } from '../base/mod.ts'
 import type { Message } from '../msg/mod.ts'
 import { mayAll, mayRead, mayReport, mayRun, parseMonCaps, topicService } from './core/auth/caps.ts'
-import type { AnswerService } from './core/cluster/answers.ts'
+import type { AnswerService, CommandId } from './core/cluster/answers.ts'
+import { auditedCommand } from './core/cluster/audit.ts'
 import { checkArguments } from './core/common/command-line.ts'
 import type { Command, CommandRequest, CommandResult, DaemonMessage, DaemonReply, MonContext, MonService } from './core/common/service.ts'
 import type { Waiter } from './proposals.ts'
@@ -307,7 +309,8 @@ export class Dispatch {
     requester.done()
   }
 
-  #command(request: Request, { tid, cmd, tell, cephRequest }: pb.MonCommand): void {
+  #command(request: Request, body: pb.MonCommand): void {
+    const { tid, cmd, tell } = body
     const { requester, message } = request
     const refuse = (code: keyof typeof errno, outs: string): void => this.#reply(requester, tid, { rc: negativeErrno(code), outs, out: '' })
     const args = parseArguments(cmd)
@@ -345,17 +348,18 @@ export class Dispatch {
     if (needsLeader && !this.#host.isLeader) return void this.#forward(request)
     if (command.permission === 'rw' ? !this.#host.isWriteable : !this.#host.isReadable) return void this.#wait(request)
     const context = this.#host.context()
-    const speaksCeph = cephRequest !== ''
-    const run = (): CommandResult => runCommand(command, { args, data: message.data, who: requester.name, speaksCeph }, context)
-    const id = `${requester.name} ${cephRequest.slice(0, REQUEST_CHARS_MAX)} ${command.prefix}`
-    const result = speaksCeph && command.permission === 'rw' ? this.#host.answers.once(id, run) : run()
-    if (command.permission === 'rw' && result.rc === 0) {
-      context.clog('info', `from='${requester.name}' cmd=${JSON.stringify([args]).slice(0, 1000)}: dispatch`, 'audit')
-    }
-    const answer = (): void => {
+    const may = (prefix: string): boolean => mayRun(caps, { prefix, permission: 'rw' }, { args, host: requester.host, who: requester.name })
+    const run = (): CommandResult => {
+      const asked = { args, data: message.data, who: requester.name, speaksCeph: body.cephRequest !== '', may }
+      const result = runCommand(command, asked, context)
+      if (command.permission === 'rw' && result.rc === 0)
+        context.clog('info', `from='${requester.name}' cmd=${auditedCommand(args)}: dispatch`, 'audit')
       this.#send(requester, result.send ?? [])
-      this.#reply(requester, tid, result)
+      return result
     }
+    const id = command.permission === 'rw' ? commandId(requester.name, body, command.prefix) : undefined
+    const result = id ? this.#host.answers.once(id, run) : run()
+    const answer = (): void => this.#reply(requester, tid, result)
     if (command.permission === 'rw' && result.afterCommit && this.#host.hasPending()) {
       this.#host.changed({ committed: answer, failed: () => this.#again(request) })
     } else {
@@ -363,6 +367,18 @@ export class Dispatch {
       if (this.#host.isLeader) this.#host.changed()
     }
   }
+}
+
+/** What stays the same when a command is sent again. Undefined if the client names no session. */
+function commandId(who: EntityName, { session, cephRequest, tid, oldestTid }: pb.MonCommand, prefix: string): CommandId | undefined {
+  if (cephRequest !== '') {
+    // The global id, a slash, and the request's own id.
+    const id = cephRequest.slice(0, REQUEST_CHARS_MAX)
+    return { request: `${who} ${id} ${prefix}`, client: `${who} ${id.split('/', 1)[0]}`, tid: 0, oldestTid: 0 }
+  }
+  if (session === '') return undefined
+  const client = `${who} ${session.slice(-REQUEST_CHARS_MAX)}`
+  return { request: `${client} ${tid} ${prefix}`, client, tid, oldestTid: Math.min(oldestTid, tid) }
 }
 
 function runCommand(command: Command, request: CommandRequest, context: MonContext): CommandResult {

@@ -12,7 +12,7 @@ import type { Entity } from './core/auth/service.ts'
 import type { MonContext, MonPeer } from './core/common/service.ts'
 import type { Services } from './core/services.ts'
 import { Dispatch } from './dispatch.ts'
-import { commandRequest, type Reply, reportRequest } from './local-requests.ts'
+import { LocalCommands, type Reply, reportRequest } from './local-requests.ts'
 import { MdsProbe } from './mds-probe.ts'
 import { Members } from './members.ts'
 import type { OpenedStore } from './mkfs.ts'
@@ -50,6 +50,7 @@ export class MonitorDaemon {
   readonly #node: PaxosNode
   readonly #messenger: Messenger
   readonly #dispatch: Dispatch
+  readonly #localCommands: LocalCommands
   readonly #subscriptions: Subscriptions
   #willTellAll = false
   readonly #mdsProbe: MdsProbe
@@ -137,6 +138,7 @@ export class MonitorDaemon {
       ({ gid }) => this.#report('MdsFailure', { gid, reporter: `mon.${parts.name}` }),
     )
     this.#dispatch = new Dispatch(this.#dispatchHost(), services.all, log)
+    this.#localCommands = new LocalCommands(`${self}/${this.#messenger.nonce}/${Math.floor(env.clock.now())}`)
     this.#reign = new Reign({
       name: parts.name,
       clock: env.clock,
@@ -204,7 +206,7 @@ export class MonitorDaemon {
   handleCommand(who: EntityName, caps: Readonly<Record<string, string>>, args: object, data: Uint8Array, host?: string): Promise<Reply> {
     return new Promise((resolve, reject) => {
       if (this.#stopped) reject(new SepiolaError('ESHUTDOWN', `mon.${this.name} is stopped`))
-      else this.#dispatch.handle(commandRequest(who, caps, host, args, data, resolve))
+      else this.#dispatch.handle(this.#localCommands.request({ name: who, caps, host }, args, data, resolve))
     })
   }
 

@@ -84,7 +84,8 @@ export class MonClient implements MonClientApi {
     const nonce = options.nonce ?? randomNonce(options.env)
     this.#questions = new Questions(
       this.#env,
-      `${options.name}/${nonce}`,
+      // Monitors keep the results of thousands of sessions, so 32 random bits alone would collide.
+      `${nonce}/${Math.floor(options.env.clock.now())}`,
       () => this.#active,
       () => this.#options.get('rados_mon_op_timeout_ms'),
     )

@@ -48,7 +48,8 @@ export class Questions {
     options: { signal?: AbortSignal; timeoutMs?: number },
   ): Promise<CommandReply> {
     const tid = this.nextTid()
-    const body = { tid, cmd: JSON.stringify(args), session: this.#asker }
+    const [oldestTid = tid] = this.#pending.keys()
+    const body = { tid, cmd: JSON.stringify(args), session: this.#asker, oldestTid }
     return this.#ask<CommandReply>(tid, 'MonCommand', body, data, options, (message, resolve) => {
       if (message.type !== 'MonCommandReply') return 'again'
       const { rc, outs } = message.body

@@ -198,6 +198,13 @@ export class OsdCaps {
       return called.size === classes.length
     })
   }
+  /** Whether a grant allows writing in all pools without restriction, or in this pool by name, in any namespace and under any prefix. */
+  allowsWritingIn({ pool, applications, host }: Pick<OsdAccess, 'pool' | 'applications' | 'host'>): boolean {
+    return this.#grants.some(({ write, pool: named, namespace, objectPrefix, tag, network }) => {
+      if (!write || (network && !isInNetwork(host, network))) return false
+      return named ? named === pool && (!tag || hasTag(applications, tag)) : namespace === undefined && objectPrefix === undefined && !tag
+    })
+  }
   /** Everything, everywhere, commands to the daemon included. */
   allowsAll(host: string | undefined): boolean {
     return this.#grants.some(

@@ -1,6 +1,7 @@
 // Advisory locks of a handle: flock(2) on the whole file and byte ranges, kept by the MDS and claimed again after a take-over.
 import { LockRule, LockType, MdsOp, type pb } from '../../../proto/mod.ts'
-import { isAbort, operatingCode } from './errors.ts'
+import { type LockedRange, withoutRange, withRange } from '../../base/mod.ts'
+import { isAbort, operatingCode, throwIfAborted } from './errors.ts'
 import type { Inode } from './inode.ts'
 import type { Requests } from './requests.ts'
 import type { MdsSession } from './session/session.ts'
@@ -8,7 +9,7 @@ import type { MdsSession } from './session/session.ts'
 export interface LockOptions {
   /** EAGAIN rather than waiting. */
   nonBlocking?: boolean
-  /** Gives up waiting. */
+  /** Gives up waiting. An aborted wait acquires nothing; if the lock is granted first, the call succeeds. */
   signal?: AbortSignal
 }
 export interface LockRange {
@@ -25,12 +26,15 @@ export interface LocksHost {
   readonly locks: Set<pb.FileLock.$Properties>
 }
 
+const END = Number.MAX_SAFE_INTEGER
+
 export class HandleLocks {
   readonly #client: LocksHost
   readonly #inode: Inode
   readonly #owner: number
-  #flocked: pb.FileLock.$Properties | undefined
-  #ranges: pb.FileLock.$Properties[] = []
+  /** By lock rule: the ranges that are held, and their entries in the client's set. */
+  readonly #held = new Map<number, { readonly ranges: readonly LockedRange[]; readonly claims: readonly pb.FileLock.$Properties[] }>()
+  #lastWaitId = 0
 
   constructor(client: LocksHost, inode: Inode, owner: number) {
     this.#client = client
@@ -38,22 +42,21 @@ export class HandleLocks {
     this.#owner = owner
   }
 
+  /** As with flock(2), an upgrade that meets a conflict first releases the shared lock. Two handles that upgrade do not deadlock. */
   async flock(type: keyof typeof LockType, options: LockOptions): Promise<void> {
-    const lock = await this.#set(LockRule.flock, type, {}, options)
-    if (this.#flocked) this.#client.locks.delete(this.#flocked)
-    this.#flocked = lock
-    if (lock) this.#client.locks.add(lock)
+    if (type === 'exclusive' && this.#rangesOf(LockRule.flock)[0]?.type === LockType.shared && !options.signal?.aborted) {
+      try {
+        return await this.#set(LockRule.flock, type, {}, { nonBlocking: true })
+      } catch (error) {
+        if (operatingCode(error) !== 'EAGAIN') throw error
+      }
+      await this.#set(LockRule.flock, 'unlock', {}, {})
+    }
+    await this.#set(LockRule.flock, type, {}, options)
   }
 
-  async range(type: keyof typeof LockType, { start, length, ...options }: LockRange & LockOptions): Promise<void> {
-    const lock = await this.#set(LockRule.fcntl, type, { start, length }, options)
-    this.#keep(cutOut(this.#ranges, start ?? 0, length ?? 0), lock)
-  }
-  #keep(ranges: pb.FileLock.$Properties[], added: pb.FileLock.$Properties | undefined): void {
-    const { locks } = this.#client
-    for (const lock of this.#ranges) locks.delete(lock)
-    this.#ranges = added ? [...ranges, added] : ranges
-    for (const lock of this.#ranges) locks.add(lock)
+  range(type: keyof typeof LockType, { start, length, ...options }: LockRange & LockOptions): Promise<void> {
+    return this.#set(LockRule.fcntl, type, { start, length }, options)
   }
 
   async test(
@@ -66,24 +69,41 @@ export class HandleLocks {
     return { type: found.type === LockType.shared ? 'shared' : 'exclusive', start: found.start ?? 0, length: found.length ?? 0 }
   }
 
-  /** What is held now; undefined after an unlock. */
-  async #set(
-    rule: number,
-    type: keyof typeof LockType,
-    range: LockRange,
-    { nonBlocking = false, signal }: LockOptions,
-  ): Promise<pb.FileLock.$Properties | undefined> {
-    const lock = this.#lock(rule, type, range)
+  async #set(rule: number, type: keyof typeof LockType, range: LockRange, { nonBlocking = false, signal }: LockOptions): Promise<void> {
+    const { requests } = this.#client
+    const request = { op: MdsOp.setFileLock, ino: this.#inode.ino }
+    throwIfAborted(signal)
     const wait = type !== 'unlock' && !nonBlocking
-    try {
-      await this.#client.requests.ask({ op: MdsOp.setFileLock, ino: this.#inode.ino, lock: { ...lock, wait } }, { signal })
-    } catch (error) {
-      // It may have been granted meanwhile, or be about to: the unlock ends both.
-      if (isAbort(error) && wait)
-        await this.#client.requests.ask({ op: MdsOp.setFileLock, ino: this.#inode.ino, lock: { ...lock, type: LockType.unlock } })
-      throw error
+    const lock = { ...this.#lock(rule, type, range), wait, waitId: wait ? ++this.#lastWaitId : 0 }
+    let isDone = false
+    // In the turn of the reply, so that a take-over claims exactly what the MDS has granted.
+    const after = (): void => {
+      isDone = true
+      const { start = 0, length = 0 } = range
+      const changed = { type: LockType[type], start, end: length === 0 ? END : start + length }
+      this.#keep(rule, (type === 'unlock' ? withoutRange : withRange)(this.#rangesOf(rule), changed))
     }
-    return type === 'unlock' ? undefined : lock
+    try {
+      await requests.ask({ ...request, lock }, { signal, after })
+    } catch (error) {
+      if (!isAbort(error) || !wait) throw error
+      // When the MDS answers the cancellation, it has answered the request, one way or the other.
+      await requests.ask({ ...request, lock: { ...lock, type: LockType.unlock, wait: false } })
+      if (!isDone) throw error
+    }
+  }
+  #rangesOf(rule: number): readonly LockedRange[] {
+    return this.#held.get(rule)?.ranges ?? []
+  }
+  #keep(rule: number, ranges: readonly LockedRange[]): void {
+    const { locks } = this.#client
+    const claims = ranges.map(({ type, start, end }) => ({
+      ...this.#lock(rule, 'unlock', { start, length: end === END ? 0 : end - start }),
+      type,
+    }))
+    for (const claim of this.#held.get(rule)?.claims ?? []) locks.delete(claim)
+    for (const claim of claims) locks.add(claim)
+    this.#held.set(rule, { ranges, claims })
   }
   #lock(rule: number, type: keyof typeof LockType, { start = 0, length = 0 }: LockRange): pb.FileLock.$Properties {
     const { ino } = this.#inode
@@ -92,30 +112,13 @@ export class HandleLocks {
 
   /** At the handle's close. A session that is lost has lost its locks too. */
   async releaseAll(): Promise<void> {
-    const unlock = async (release: () => Promise<void>): Promise<void> => {
+    for (const [rule, { ranges }] of [...this.#held]) {
       try {
-        await release()
+        if (ranges.length > 0) await this.#set(rule, 'unlock', {}, {})
       } catch (error) {
         if (operatingCode(error) === undefined) throw error
       }
+      this.#keep(rule, [])
     }
-    if (this.#flocked) await unlock(() => this.flock('unlock', {}))
-    if (this.#ranges.length > 0) await unlock(() => this.range('unlock', {}))
-    if (this.#flocked) this.#client.locks.delete(this.#flocked)
-    this.#keep([], undefined)
   }
-}
-
-/** What is left of ranges when [start, start + length) is taken out. */
-function cutOut(ranges: readonly pb.FileLock.$Properties[], start: number, length: number): pb.FileLock.$Properties[] {
-  const end = length === 0 ? Number.MAX_SAFE_INTEGER : start + length
-  return ranges.flatMap((lock) => {
-    const from = lock.start ?? 0
-    const to = lock.length ? from + lock.length : Number.MAX_SAFE_INTEGER
-    if (to <= start || from >= end) return [lock]
-    const parts: pb.FileLock.$Properties[] = []
-    if (from < start) parts.push({ ...lock, start: from, length: start - from })
-    if (to > end) parts.push({ ...lock, start: end, length: to === Number.MAX_SAFE_INTEGER ? 0 : to - end })
-    return parts
-  })
 }

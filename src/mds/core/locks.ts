@@ -1,5 +1,7 @@
-// flock and byte-range locks (fcntl). Held in memory; their clients say them again after a take-over. Whoever waits is served in order of arrival.
+// flock and byte-range locks (fcntl). They are kept in memory, and clients claim them again after a take-over. As on Linux, only a lock
+// that is held blocks a request. Waiting requests are retried in order of arrival whenever the held locks change.
 import { LockRule, LockType, pb } from '../../../proto/mod.ts'
+import { withoutRange, withRange } from '../../base/mod.ts'
 import { MdsError } from './errors.ts'
 import type { Inode } from './inode.ts'
 import type { PartHost } from './part-host.ts'
@@ -7,7 +9,7 @@ import type { Purge } from './purge.ts'
 import type { Request } from './request.ts'
 import type { Session } from './session.ts'
 
-/** Locks held and waited for on one inode. */
+/** Locks held and waited for on one inode. A waiting request may exceed it by the one range that it splits off. */
 const LOCKS_MAX = 4096
 const WHOLE = Number.MAX_SAFE_INTEGER
 
@@ -36,7 +38,7 @@ export function lockOf(session: Session, lock: pb.FileLock.$Properties | null | 
   if ((rule !== LockRule.fcntl && rule !== LockRule.flock) || type < LockType.shared || type > LockType.unlock)
     throw new MdsError('EINVAL', 'not a lock')
   const end = rule === LockRule.flock || length === 0 ? WHOLE : start + length
-  if (!Number.isSafeInteger(end)) throw new MdsError('EINVAL', 'a range without end')
+  if (!Number.isSafeInteger(end) || (rule === LockRule.fcntl && start >= end)) throw new MdsError('EINVAL', 'the range is too large')
   return { client: session.id, owner, pid, rule, type, start: rule === LockRule.flock ? 0 : start, end }
 }
 const isSameOwner = (a: Lock, b: Lock): boolean => a.client === b.client && a.owner === b.owner && a.rule === b.rule
@@ -53,6 +55,14 @@ const told = (inode: Inode, lock: Lock): pb.FileLock.$Properties => ({
   pid: lock.pid,
   clientId: lock.client,
 })
+
+/** The locks that are held once a request is carried out. */
+function heldAfter(held: readonly Lock[], lock: Lock): Lock[] {
+  const own = held.filter((other) => isSameOwner(other, lock))
+  const changed = lock.type === LockType.unlock ? withoutRange(own, lock) : withRange(own, lock)
+  return [...held.filter((other) => !isSameOwner(other, lock)), ...changed]
+}
+const isBlocked = ({ held }: State, lock: Lock): boolean => lock.type !== LockType.unlock && held.some((other) => conflict(other, lock))
 
 export interface LocksHost extends PartHost {
   readonly purge: Pick<Purge, 'consider'>
@@ -94,61 +104,60 @@ export class Locks {
     return told(inode, blocking ?? { ...lock, type: LockType.unlock })
   }
 
-  /** Answers the request now, or when the lock has come to it. @throws MdsError EAGAIN, ENOMEM. */
+  /** Answers the request now, or when the lock is granted. @throws MdsError EAGAIN, ENOMEM. */
   set(request: Request, inode: Inode, lock: Lock, wait: boolean): void {
     const state = this.#state(inode)
-    if (lock.type === LockType.unlock) {
-      const cancelled = state.waiting.filter((w) => isSameOwner(w.lock, lock) && overlap(w.lock, lock))
-      state.waiting = state.waiting.filter((w) => !cancelled.includes(w))
-      for (const { request: waiting } of cancelled) waiting.fail(new MdsError('EINTR'))
-      this.#release(state, lock)
-      request.reply({ lock: told(inode, lock) })
-      this.#serve(inode, state)
+    const mustWait = isBlocked(state, lock)
+    if (mustWait && !wait) throw new MdsError('EAGAIN')
+    const held = mustWait ? state.held : heldAfter(state.held, lock)
+    // An unlock can add a lock too, by splitting a range.
+    const added = mustWait ? 1 : held.length - state.held.length
+    if (added > 0 && state.held.length + state.waiting.length + added > LOCKS_MAX) throw new MdsError('ENOMEM')
+    if (lock.type !== LockType.unlock) request.session.locked.add(inode)
+    if (mustWait) {
+      state.waiting.push({ lock, request })
       return
     }
-    if (state.held.length + state.waiting.length >= LOCKS_MAX) {
-      this.#tidy(inode, state)
-      throw new MdsError('ENOMEM')
-    }
-    const inTheWay = state.held.some((held) => conflict(held, lock)) || state.waiting.some((w) => conflict(w.lock, lock))
-    if (!inTheWay) {
-      this.#grant(request.session, inode, state, lock)
-      request.reply({ lock: told(inode, lock) })
-    } else if (wait) {
-      state.waiting.push({ lock, request })
-      request.session.locked.add(inode)
-    } else {
-      this.#tidy(inode, state)
-      throw new MdsError('EAGAIN')
-    }
+    state.held = held
+    // Earlier clients give up a wait by unlocking its range.
+    if (lock.type === LockType.unlock)
+      this.#interrupt(state, (w) => !w.request.msg.lock?.waitId && isSameOwner(w.lock, lock) && overlap(w.lock, lock))
+    request.reply({ lock: told(inode, lock) })
+    this.#serve(inode, state)
   }
-  /** One that was held before a take-over. */
+  /** Ends a request that still waits. The locks that its owner holds do not change. */
+  cancel(session: Session, inode: Inode, { owner }: Lock, waitId: number): void {
+    const isMeant = ({ msg: { lock } }: Request): boolean => lock?.wait === true && lock.waitId === waitId && lock.owner === owner
+    const state = this.#states.get(inode)
+    if (state) this.#interrupt(state, ({ request }) => request.session === session && isMeant(request))
+    // After a take-over, the request may still be waiting for its inode to load.
+    for (const request of session.requests.values())
+      if (request.msg.ino === inode.ino && isMeant(request)) request.fail(new MdsError('EINTR'))
+  }
+  #interrupt(state: State, isMeant: (waiting: Waiting) => boolean): void {
+    const meant = state.waiting.filter(isMeant)
+    state.waiting = state.waiting.filter((waiting) => !meant.includes(waiting))
+    for (const { request } of meant) request.fail(new MdsError('EINTR'))
+  }
+  /** A lock that was held before a take-over. */
   restore(session: Session, inode: Inode, lock: Lock): void {
-    if (lock.type !== LockType.unlock) this.#grant(session, inode, this.#state(inode), lock)
-  }
-  #grant(session: Session, inode: Inode, state: State, lock: Lock): void {
-    this.#release(state, lock)
-    state.held.push(lock)
+    if (lock.type === LockType.unlock) return
+    const state = this.#state(inode)
+    state.held = heldAfter(state.held, lock)
     session.locked.add(inode)
-  }
-  /** The owner holds nothing of this range any more. */
-  #release(state: State, range: Lock): void {
-    state.held = state.held.flatMap((held) => {
-      if (!isSameOwner(held, range) || !overlap(held, range)) return [held]
-      const left: Lock[] = []
-      if (held.start < range.start) left.push({ ...held, end: range.start })
-      if (held.end > range.end) left.push({ ...held, start: range.end })
-      return left
-    })
+    this.#serve(inode, state)
   }
   #serve(inode: Inode, state: State): void {
-    for (const waiting of [...state.waiting]) {
-      const { lock, request } = waiting
-      const earlier = state.waiting.slice(0, state.waiting.indexOf(waiting))
-      if (state.held.some((held) => conflict(held, lock)) || earlier.some((w) => conflict(w.lock, lock))) continue
-      state.waiting.splice(state.waiting.indexOf(waiting), 1)
-      this.#grant(request.session, inode, state, lock)
-      request.reply({ lock: told(inode, lock) })
+    // A granted request may downgrade its owner's lock, and so unblock a request that was passed over.
+    for (let isChanged = true; isChanged; ) {
+      isChanged = false
+      for (const waiting of [...state.waiting]) {
+        if (isBlocked(state, waiting.lock)) continue
+        state.waiting.splice(state.waiting.indexOf(waiting), 1)
+        state.held = heldAfter(state.held, waiting.lock)
+        waiting.request.reply({ lock: told(inode, waiting.lock) })
+        isChanged = true
+      }
     }
     this.#tidy(inode, state)
   }

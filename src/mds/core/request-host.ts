@@ -55,7 +55,7 @@ export interface RequestHost extends PartHost {
   readonly options: Pick<CoreOptions, 'capsPerClientMax' | 'maxFileSize'>
   readonly sessions: Pick<Sessions, 'all'>
   readonly caps: Pick<Caps, 'pursue'>
-  readonly locks: Pick<Locks, 'set' | 'test'>
+  readonly locks: Pick<Locks, 'cancel' | 'set' | 'test'>
   /** Attributes for a client that gets no hold on the inode: true at this moment. */
   bareStat(inode: Inode): pb.InodeStat.$Properties
 

@@ -1,58 +1,18 @@
 // Three monitors in simulation: power loss, partitions and pauses, while clients at each monitor change and read one option.
 // What was acknowledged stays, and no monitor answers with what was overwritten before it was asked.
 import { describe, expect, it } from 'vitest'
-import { type EntityName, fromUtf8, Options, SepiolaError, silentLogger } from '../../../src/base/mod.ts'
-import { SimWorld } from '../../../src/env/sim/mod.ts'
-import { type Monitor, mkfsMonitor, startMonitor } from '../../../src/mon/mod.ts'
-import { generateKey, type KeyringEntry, MonClient } from '../../../src/msg/mod.ts'
+import { fromUtf8, SepiolaError } from '../../../src/base/mod.ts'
+import type { MonClient } from '../../../src/msg/mod.ts'
+import { hosts, names, SimMonitors } from './sim-monitors.ts'
 
-const names = ['a', 'b', 'c']
-const hosts = names.map((_, i) => ({ host: `10.0.0.${i + 1}`, port: 6789 }))
 const OPTION = 'osd_client_message_cap'
 
-class SimCluster {
-  readonly world: SimWorld
-  readonly keyring = new Map<EntityName, KeyringEntry>()
-  readonly monitors = new Map<string, Monitor>()
-  readonly fatal: string[] = []
+class SimCluster extends SimMonitors {
   acknowledged = 0
   reads = 0
   changes = 0
   #next = 0
   running = true
-
-  constructor(seed: number) {
-    this.world = new SimWorld({ seed })
-  }
-
-  async mkfs(): Promise<void> {
-    const env = this.world.process('mkfs')
-    for (const name of ['mon.', 'client.admin'])
-      this.keyring.set(name as EntityName, { key: generateKey(env.random), caps: { mon: 'allow *' } })
-    this.world.kill('mkfs')
-    const monmap = { fsid: 'f', mons: names.map((name, i) => ({ name, addr: hosts[i] as { host: string; port: number } })) }
-    for (const name of names) {
-      const own = this.world.process(`mon.${name}`)
-      await this.world.run(mkfsMonitor({ env: own, dataDir: '/mon', name, monmap, keyring: this.keyring }))
-      this.world.kill(`mon.${name}`)
-    }
-  }
-
-  start(name: string): Promise<void> {
-    const rank = names.indexOf(name)
-    const env = this.world.process(`mon.${name}`, { clockSkewMs: rank * 5000, clockDriftPpm: (rank - 1) * 200 })
-    const onFatal = (error: Error): void => void this.fatal.push(`${name}: ${error.stack}`)
-    return startMonitor({ env, name, dataDir: '/mon', options: new Options(), log: silentLogger, onFatal }).then(
-      (monitor) => void this.monitors.set(name, monitor),
-      (error) => void (error.code !== 'EBUSY' && onFatal(error)),
-    )
-  }
-
-  client(process: string, to: readonly { host: string; port: number }[]): MonClient {
-    const env = this.world.process(process)
-    const secret = this.keyring.get('client.admin' as EntityName)?.key as Uint8Array
-    return new MonClient({ env, monHosts: to, name: 'client.admin' as EntityName, secret, options: new Options(), log: silentLogger })
-  }
 
   async writer(client: MonClient): Promise<void> {
     while (this.running) {
@@ -100,33 +60,10 @@ async function run(seed: number): Promise<SimCluster> {
   const { random } = world
   const failed = (): boolean => broken !== undefined
   for (let step = 0; step < 25 && !failed(); step++) {
-    const name = names[random.below(3)] as string
-    const process = `mon.${name}`
-    switch (random.below(6)) {
-      case 0:
-      case 1:
-        if (world.alive(process)) world.kill(process, { powerLoss: random.chance(0.7) })
-        else void cluster.start(name)
-        break
-      case 2:
-        world.partition([[process], names.filter((n) => n !== name).map((n) => `mon.${n}`)])
-        break
-      case 3:
-        world.heal()
-        break
-      case 4:
-        if (!world.alive(process)) break
-        if (world.paused(process)) world.resume(process)
-        else world.pause(process)
-        break
-    }
+    cluster.injectFault()
     await world.run(200 + random.below(2500))
   }
-  world.heal()
-  for (const name of names) {
-    if (!world.alive(`mon.${name}`)) void cluster.start(name)
-    else if (world.paused(`mon.${name}`)) world.resume(`mon.${name}`)
-  }
+  cluster.heal()
   const changes = cluster.changes
   if (!failed()) await world.run(() => failed() || cluster.changes > changes + 20, 60_000)
   cluster.running = false

@@ -1,4 +1,5 @@
 // The operations on file locks: getFileLock and setFileLock.
+import { LockType } from '../../../../proto/mod.ts'
 import { MdsError } from '../errors.ts'
 import { lockOf } from '../locks.ts'
 import type { Request } from '../request.ts'
@@ -6,11 +7,17 @@ import type { Request } from '../request.ts'
 export function getFileLock(request: Request): void {
   const { core, msg, session } = request
   const { inode } = request.target(msg.ino, msg.path)
-  request.reply({ lock: core.locks.test(inode, lockOf(session, msg.lock)) })
+  const lock = lockOf(session, msg.lock)
+  if (lock.type === LockType.unlock) throw new MdsError('EINVAL')
+  request.reply({ lock: core.locks.test(inode, lock) })
 }
 export function setFileLock(request: Request): void {
   const { core, msg, session } = request
   const { inode } = request.target(msg.ino, msg.path)
   if (!inode.isFile && !inode.isDir) throw new MdsError('EINVAL')
-  core.locks.set(request, inode, lockOf(session, msg.lock), msg.lock?.wait ?? false)
+  const lock = lockOf(session, msg.lock)
+  if (lock.type === LockType.unlock && msg.lock?.waitId) {
+    core.locks.cancel(session, inode, lock, msg.lock.waitId)
+    request.reply({})
+  } else core.locks.set(request, inode, lock, msg.lock?.wait ?? false)
 }

@@ -59,9 +59,10 @@ const equal = (value: string): ArgumentRule => ({ how: '=', value })
 // What daemons and clients run on their own behalf.
 const READ_ALL: MonGrant = { network: undefined, rights: R }
 const READ_MAPS = ['mon', 'osd', 'pg', 'mds'].map((name) => service(name, R))
+// In every pool. Clients get this right for single pools, from their OSD capabilities (commands/pool/snapshots.ts).
 const SNAPSHOTS = ['osd pool selfmanaged-snap create', 'osd pool selfmanaged-snap rm'].map((prefix) => command(prefix))
 // Who takes an exclusive lock away fences its holder: one life of one client, never a whole host; nobody but an administrator forgives.
-const FENCE = command('osd blocklist add', { addr: { how: 'regex', value: '^[^/]+/[0-9]+$' } })
+const FENCE = command('osd blocklist add', { addr: { how: 'regex', value: '^[^/]+/0*[1-9][0-9]*$' } })
 const bootstrap = (entity: string, caps: Readonly<Record<string, string>>): MonGrant =>
   command('auth get-or-create', {
     entity: { how: 'prefix', value: entity },
@@ -72,13 +73,13 @@ const profiles: Readonly<Record<string, readonly MonGrant[]>> = {
   mgr: [READ_ALL],
   osd: [READ_ALL, ...['osd crush set-device-class', 'osd crush create-or-move', 'config get'].map((prefix) => command(prefix))],
   mds: [READ_ALL, ...SNAPSHOTS, command('config get'), FENCE],
-  rbd: [...READ_MAPS, ...SNAPSHOTS, FENCE],
-  'rbd-mirror': [...READ_MAPS, ...SNAPSHOTS, FENCE, command('config-key get', { key: { how: 'prefix', value: 'rbd/mirror/' } })],
-  'rbd-mirror-peer': [...READ_MAPS, ...SNAPSHOTS, FENCE, command('config-key get', { key: equal('rbd/mirror/site_name') })],
+  rbd: [...READ_MAPS, FENCE],
+  'rbd-mirror': [...READ_MAPS, FENCE, command('config-key get', { key: { how: 'prefix', value: 'rbd/mirror/' } })],
+  'rbd-mirror-peer': [...READ_MAPS, FENCE, command('config-key get', { key: equal('rbd/mirror/site_name') })],
   'rbd-read-only': READ_MAPS,
-  'fs-client': [...READ_MAPS, ...SNAPSHOTS],
-  'simple-rados-client': [...READ_MAPS, ...SNAPSHOTS],
-  'simple-rados-client-with-blocklist': [...READ_MAPS, ...SNAPSHOTS, FENCE],
+  'fs-client': READ_MAPS,
+  'simple-rados-client': READ_MAPS,
+  'simple-rados-client-with-blocklist': [...READ_MAPS, FENCE],
   'role-definer': [service('mon', R), service('auth', ALL)],
   crash: [],
   'bootstrap-mon': [READ_ALL],
@@ -205,7 +206,8 @@ function spellings(prefix: string, args: Arguments): [prefix: string, args: Argu
 
 /** Capabilities among a command's arguments are looked at one by one: caps_mon, caps_osd, ... */
 function follows(rules: ReadonlyMap<string, ArgumentRule>, args: Readonly<Record<string, unknown>>): boolean {
-  const flat: Record<string, unknown> = { ...args }
+  // Commands ignore arguments named caps_mon and the like, so such an argument must not satisfy a rule.
+  const flat = Object.fromEntries(Object.entries(args).filter(([key]) => !key.startsWith('caps_')))
   const words = Array.isArray(args['caps']) ? args['caps'].map(String) : []
   for (let i = 0; i + 1 < words.length; i += 2) flat[`caps_${words[i]}`] = words[i + 1]
   const given = new Set(Object.keys(flat).filter((key) => key.startsWith('caps_')))

@@ -13,6 +13,7 @@ import type {
   StoreReader,
   StoreWrite,
 } from '../common/service.ts'
+import { withoutStoredValue } from './audit.ts'
 
 export type LogLevel = 'debug' | 'info' | 'sec' | 'warn' | 'error'
 export interface LogLine {
@@ -59,7 +60,7 @@ export function createLogService(): LogService {
       seq: e.seq ?? 0,
       level: logLevels.find((l) => l === e.level) ?? 'info',
       channel: e.channel ?? 'cluster',
-      text: e.text ?? '',
+      text: e.channel === 'audit' ? withoutStoredValue(e.text ?? '') : (e.text ?? ''),
     }))
   }
   const push = (line: LogLine): void => {

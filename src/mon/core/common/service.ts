@@ -114,6 +114,8 @@ export interface CommandRequest {
   readonly who: string
   /** It comes from one of Ceph's own clients. */
   readonly speaksCeph?: boolean
+  /** Whether the caller's capabilities allow another command, with the same arguments. Absent for the monitor's own calls. */
+  readonly may?: (prefix: string) => boolean
 }
 export interface CommandResult {
   readonly rc: number // 0 or negative errno
@@ -121,7 +123,7 @@ export interface CommandResult {
   readonly out: string | Uint8Array // the answer (stdout)
   /** Answer only once what is pending now has been committed. */
   readonly afterCommit?: boolean
-  /** Messages for daemons that follow from the command; `to` is required. */
+  /** Messages for daemons that follow from the command, sent without waiting for a commit; `to` is required. */
   readonly send?: readonly DaemonReply[]
 }
 export interface Command {

@@ -242,6 +242,9 @@ export class PendingMap {
   setErasureProfile(name: string, profile: ErasureProfile | undefined): void {
     this.#erasureProfiles.set(name, profile)
   }
+  blocklistedUntil(addr: string): number | undefined {
+    return this.#blocklist.has(addr) ? this.#blocklist.get(addr) : this.base.blocklist.get(addr)
+  }
   /** undefined removes the entry. */
   setBlocklist(addr: string, untilMs: number | undefined): void {
     this.#blocklist.set(addr, untilMs)

@@ -31,7 +31,9 @@ export function blocklistCommands(osdmap: OsdMapService): Command[] {
   const add = (addr: string, request: CommandRequest, context: MonContext): CommandResult => {
     const seconds = textArg(request, 'expire') === undefined ? EXPIRE_SECONDS : real(request, 'expire', { min: 0, max: 1e9 })
     if (mapOf(osdmap).blocklist.size >= ENTRIES_MAX) throw new SepiolaError('ENOSPC', 'the blocklist is full')
-    const untilMs = context.nowMs + Math.round(seconds * 1000)
+    // Shortening an entry lifts it, which a key that may only fence others must not do.
+    const earliestMs = request.may?.('osd blocklist rm') === false ? (osdmap.pending.blocklistedUntil(addr) ?? 0) : 0
+    const untilMs = Math.max(earliestMs, context.nowMs + Math.round(seconds * 1000))
     osdmap.pending.setBlocklist(addr, untilMs)
     return committed(`blocklisting ${addr} until ${stamp(untilMs)} (${seconds} sec)`)
   }

@@ -1,7 +1,7 @@
 // Snapshots of pools (after Ceph's pool operations of that name): ids are counted per pool, and a removed one stays in the map until every PG
 // of the pool has said that it has nothing of it any more. A pool's snapshots are either its own, with names, under which every write happens,
 // or self-managed: which objects those cover, their users say with their writes. The first that is made decides for good.
-import { ALL_NAMESPACES, sizeOfIntervals, unionOf } from '../../../../base/mod.ts'
+import { sizeOfIntervals, unionOf } from '../../../../base/mod.ts'
 import { type Pool, PoolFlag } from '../../../../maps/mod.ts'
 import { answer } from '../../common/answer.ts'
 import type { Command, CommandRequest } from '../../common/service.ts'
@@ -27,11 +27,10 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
     checkPoolId(request, osdmap)
     return pool
   }
-  /** Who may write all of a pool may keep snapshots of it, as in Ceph: `mon 'allow r' osd 'allow rwx pool=rbd'` is what many images are used with. */
+  /** As in Ceph, a key that may write in a pool may manage its self-managed snapshots, whatever its monitor capabilities are. */
   const isOpenTo: Command['isOpenTo'] = (caps, args, host) => {
-    const pool = osdmap.map?.poolByName(String(args['pool']))
-    const wanted = { namespace: ALL_NAMESPACES, read: false, write: true, host }
-    return pool !== undefined && caps.allows({ pool: pool.name, applications: pool.application, ...wanted })
+    const pool = String(args['pool'])
+    return caps.allowsWritingIn({ pool, applications: osdmap.map?.poolByName(pool)?.application ?? {}, host })
   }
   return [
     {
@@ -43,7 +42,6 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
       run(request) {
         const pool = poolOf(request)
         mustBeSelfManaged(pool)
-        // Run again after a change of leader it gives another id: the first is never used.
         const snapid = pool.snapSeq + 1
         osdmap.pending.editPool(pool.id, { snapSeq: snapid, flags: pool.flags | PoolFlag.selfmanagedSnaps })
         return { ...answer(request, { snapid }, String(snapid)), afterCommit: true }

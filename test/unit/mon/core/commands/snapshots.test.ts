@@ -75,12 +75,12 @@ describe('self-managed snapshots', () => {
     driver.advance(1000)
     expect(removed(driver)).toEqual([])
   })
-  it('are for whoever may write to pools', () => {
+  it('are open in every pool only to keys that may change the map, and to metadata servers', () => {
     const may = (caps: string): boolean =>
       mayRun(parseMonCaps(caps) ?? expect.fail(), { prefix: 'osd pool selfmanaged-snap create', permission: 'rw' })
-    for (const caps of ['allow *', 'allow rw', 'profile rbd', 'profile simple-rados-client', 'profile fs-client', 'allow profile mds'])
-      expect(may(caps)).toBe(true)
-    for (const caps of ['', 'allow r', 'profile rbd-read-only']) expect(may(caps)).toBe(false)
+    for (const caps of ['allow *', 'allow rw', 'allow profile mds']) expect(may(caps)).toBe(true)
+    for (const caps of ['', 'allow r', 'profile rbd-read-only', 'profile rbd', 'profile simple-rados-client', 'profile fs-client'])
+      expect(may(caps)).toBe(false)
   })
 })
 
