@@ -122,9 +122,13 @@ function byOwnerOrAcl(
 }
 
 /** A container's readers get the objects that its owner may read: nobody passes on more than they have. */
-const readsContainer = (who: Requester, { acl, owner, ignorePublicAcls }: BucketAccess, ofObject: ObjectAccess['acl']): boolean =>
+const readsContainer = (
+  who: Requester,
+  { acl, owner, ignorePublicAcls, restrictPublicBuckets }: BucketAccess,
+  ofObject: ObjectAccess['acl'],
+): boolean =>
   acl !== undefined &&
-  grants(acl, 'READ_OBJECTS', who, ignorePublicAcls) &&
+  grants(acl, 'READ_OBJECTS', who, ignorePublicAcls || restrictPublicBuckets) &&
   (!ofObject || grants(ofObject, 'READ', { uid: owner, admin: false, policies: [] }, ignorePublicAcls))
 
 const nobody = ({ role }: Requester, reason: string): Decision => ({
