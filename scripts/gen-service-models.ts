@@ -27,7 +27,8 @@ interface Model {
 
 const stsActions = ['AssumeRole', 'AssumeRoleWithWebIdentity', 'GetCallerIdentity', 'GetSessionToken'].map((name) => `sts:${name}`)
 const services = [
-  ['iam', '2010-05-08', iamActions],
+  // A provider gets tags only when it is created, so this action has no operation.
+  ['iam', '2010-05-08', iamActions.filter((action) => action !== 'iam:TagOpenIDConnectProvider')],
   ['sts', '2011-06-15', stsActions],
   ['sns', '2010-03-31', snsActions],
 ] as const

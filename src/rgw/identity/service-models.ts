@@ -272,11 +272,6 @@ export const serviceModels: Readonly<Record<'iam' | 'sts' | 'sns', ServiceModel>
         members: { OpenIDConnectProviderArn: iam_arnType },
       },
       ListOpenIDConnectProviders: { type: 'structure', members: {} },
-      TagOpenIDConnectProvider: {
-        type: 'structure',
-        required: ['OpenIDConnectProviderArn', 'Tags'],
-        members: { OpenIDConnectProviderArn: iam_arnType, Tags: iam_tagListType },
-      },
     },
   },
   sts: {

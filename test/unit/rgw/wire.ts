@@ -103,3 +103,11 @@ export function sendRaw(fixture: Fixture, bytes: Uint8Array | string, responses 
     else socket.write(bytes)
   })
 }
+
+/** As `sendSigned`, without a connection: for tests that send thousands of requests. */
+export async function askSigned(fixture: Fixture, ...[method, url, given = {}]: Signed): Promise<Reply> {
+  const request = { method, url, headers: headersOf(fixture, method, url, given), body: Buffer.from(given.body ?? '') }
+  const { status, headers, body } = await fixture.rgw.answer({ ...request, signal: new AbortController().signal })
+  const text = Buffer.from(body).toString()
+  return { status, headers, body: text, code: /<Code>(.*?)<\/Code>/.exec(text)?.[1] }
+}
