@@ -20,9 +20,11 @@ import { mkfsIfNew } from './mkfs.ts'
 /** Of a daemon, by its kind: what states and the clock need of one inside this process. */
 export interface Inside {
   readonly mon?: { readonly lastCommitted: number }
+  /** Of a monitor. */
+  readonly options?: Options
   /** With its data in memory. */
   readonly osd?: Rewinder
-  readonly mds?: Pick<Mds, 'hasHadClients' | 'isJournaled' | 'journalNow' | 'state'>
+  readonly mds?: Pick<Mds, 'hasHadClients' | 'isJournaled' | 'journalNow' | 'state' | 'daemon'>
   readonly rgw?: Pick<Rgw, 'isReady' | 'comeToRest' | 'renew' | 'store'>
 }
 
@@ -106,7 +108,7 @@ async function startOne(
       const certify = tls && (await import('../directory/certificates.ts')).certify
       const monitor = await startMonitor({ env, name: daemon.id, dataDir, places, options, log, grpc: true, tls, certify, onFatal })
       return endingFirst(followAsMonitor(env, dir, layout, monitor), {
-        inside: { mon: monitor.daemon },
+        inside: { mon: monitor.daemon, options },
         stop: monitor.stop,
         abandon: monitor.abandon,
       })

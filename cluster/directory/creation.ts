@@ -1,9 +1,8 @@
 // The beginning and the end of a cluster's directory: which folder may become one, and what is removed after a failed creation, when a machine
 // leaves, and when a temporary cluster stops. Only Sepiola's own files are removed (contents.ts, ownership.ts).
-import { lstatSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { entriesOf, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../../src/env/node/mod.ts'
+import { entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../../src/env/node/mod.ts'
 import { hasUserSettings } from './ceph-files.ts'
 import { DAEMON_FOLDER, directoryContents, MARK } from './contents.ts'
 import { makePrivateFolder, replaceFile, syncFolder, writeFileDurably } from './files.ts'
@@ -19,15 +18,7 @@ import {
 } from './ownership.ts'
 import { discardRestore, stagingFoldersIn } from './restoring.ts'
 
-const LOCK_BYTES_MAX = 256
-function isLockFile(path: string): boolean {
-  try {
-    const found = lstatSync(path)
-    return isLock(basename(path)) && found.isFile() && found.size < LOCK_BYTES_MAX && /^(\0*$|\d+ )/.test(readFileSync(path, 'latin1'))
-  } catch {
-    return true // Its holder has just released it.
-  }
-}
+const isLockFile = (path: string): boolean => isLock(basename(path)) && mayBeLockFile(path)
 
 /**
  * Checks a directory that has no cluster. It may hold empty disks for daemons and logs, and the remains of a creation that did not finish.

@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { formatKeyring, MON_KEY } from '../../src/msg/mod.ts'
+import { formatKeyring, type KeyringEntry, MON_KEY } from '../../src/msg/mod.ts'
 import { openBlockStore } from '../../src/store/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import { replaceFile, syncAll } from '../directory/files.ts'
@@ -114,6 +114,15 @@ async function fillerOf({ env, layout, durably }: Staging, folder: string, daemo
   return new OsdFiller(store)
 }
 
+/** undefined: its keyring has been lost or damaged. */
+function keptKey(dir: string, path: string, entity: string): Uint8Array | undefined {
+  try {
+    return entity === MON_KEY ? monitorsKey(dir) : readKey(path, entity)
+  } catch {
+    return undefined
+  }
+}
+
 /** The cluster as it was born: the same daemons and keys, and stores that they have yet to make. */
 export function stageNew(staging: Staging): Promise<void> {
   const { env, dir, layout } = staging
@@ -121,7 +130,8 @@ export function stageNew(staging: Staging): Promise<void> {
   const keyrings: Record<string, string> = {}
   for (const name of [ADMIN, ...daemonsOf(layout).map((daemon) => daemon.name)]) {
     const [entity, path] = name === ADMIN ? [ADMIN, paths.keyring(dir)] : [entityOf(name), paths.daemonKeyring(dir, name)]
-    const entry = { key: entity === MON_KEY ? monitorsKey(dir) : readKey(path, entity), caps: keys.get(entity)?.caps ?? {} }
+    const fresh = keys.get(entity) as KeyringEntry
+    const entry = { ...fresh, key: keptKey(dir, path, entity) ?? fresh.key }
     keys.set(entity, entry)
     keyrings[name] = formatKeyring(new Map([[entity, entry]]))
   }

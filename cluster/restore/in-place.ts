@@ -1,7 +1,7 @@
 // Takes and restores states of a cluster that is inside this process and in memory, while its monitors and OSDs run on.
 //
 // A restore:
-//   1. gateways hold new requests back; metadata servers that have had clients end
+//   1. gateways hold new requests back; metadata servers end, unless the file systems are untouched
 //   2. pools that are not in the state are removed
 //   3. in one turn, with every PG at rest, all OSDs put their objects back (src/osd/daemon/rewind.ts)
 //   4. gateways forget what they knew; metadata servers start and read their journals
@@ -12,6 +12,7 @@ import type { Env } from '../../src/env/mod.ts'
 import type { OsdContents } from '../../src/osd/mod.ts'
 import type { InlineRunner } from '../daemons/inline-runner.ts'
 import { isWhole } from '../daemons/runner.ts'
+import type { Inside } from '../daemons/start.ts'
 import { replaceFile } from '../directory/files.ts'
 import { type AdminCommand, askMonitors } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
@@ -55,8 +56,10 @@ export class InPlace {
   readonly #settings = new WeakMap<Captured, Settings>()
   /** They hold for as long as the monitors commit nothing. */
   #known: { readonly version: number; readonly settings: Settings } | undefined
-  /** The file systems are as this state has them, unless a metadata server has had a client. */
-  #files: Captured | undefined
+  /** The file systems matched this state while these servers ran and the metadata pools had this version. */
+  #files: { readonly state: Captured; readonly servers: readonly unknown[]; readonly version: string } | undefined
+  /** The librados addresses of the metadata servers that have run here. */
+  readonly #ownServers = new Set<string>()
 
   constructor(host: InPlaceHost) {
     this.#host = host
@@ -79,15 +82,33 @@ export class InPlace {
     return Math.max(...this.#all('mon').map(({ daemon }) => daemon.lastCommitted))
   }
 
+  /** A command to a daemon has changed what it keeps in memory. */
+  get #isAltered(): boolean {
+    const hasOverride = ({ options }: Inside): boolean => Object.values(options?.diff() ?? {}).some((said) => 'override' in said)
+    return this.#all('osd').some(({ daemon }) => daemon.needsRestart) || [...this.#host.runner.insides().values()].some(hasOverride)
+  }
+
+  #filesNow({ metadataPools }: Settings) {
+    const version = this.#all('osd').map(({ daemon }) => daemon.versionOf(metadataPools))
+    return { servers: this.#all('mds').map(({ daemon }) => daemon), version: version.join() }
+  }
+  /** A server that has been restarted does not know what its predecessor's clients have done, and librados can write to a metadata pool directly. */
+  #areFilesUntouched(state: Captured, settings: Settings): boolean {
+    const [then, now] = [this.#files, this.#filesNow(settings)]
+    if (then?.state !== state || then.version !== now.version) return false
+    return now.servers.every((server) => then.servers.includes(server) && !server.hasHadClients)
+  }
+
   async #settingsNow(): Promise<Settings> {
+    for (const { daemon } of this.#all('mds')) if (daemon.daemon) this.#ownServers.add(daemon.daemon.rados.addr)
     const version = this.#version
-    if (this.#known?.version !== version) this.#known = { version, settings: await settingsOf(this.#host.command) }
+    if (this.#known?.version !== version) this.#known = { version, settings: await settingsOf(this.#host.command, this.#ownServers) }
     return this.#known.settings
   }
-  /** All daemons have been started anew, from this state. */
-  restarted(state: Captured | undefined): void {
+  /** All daemons have been restarted. */
+  restarted(): void {
     this.#known = undefined
-    this.#files = state
+    this.#files = undefined
   }
 
   /** Of a cluster that is not well, or busy, as a power failure would leave it. @param isIdle nobody uses it yet, so it will come to rest. */
@@ -110,9 +131,10 @@ export class InPlace {
       const kv = runner.kvOf(`mon.${id}`)
       return [`mon.${id}`, await (kv ? pairsOf(kv) : pairsAtRest(env, dir, `mon.${id}`))]
     })
+    const files = settings && this.#filesNow(settings)
     const state = new Captured(headOf(dir, layout(), clockOffsetMs), new Map(await Promise.all(monitors)), osds)
     if (settings) this.#settings.set(state, settings)
-    this.#files = state
+    this.#files = files && { state, ...files }
     return state
   }
 
@@ -121,14 +143,15 @@ export class InPlace {
     const { runner, layout, command } = this.#host
     const then = this.#settings.get(state)
     const names = (one: ClusterLayout): string => JSON.stringify(daemonsOf(one))
-    if (!then || !this.#isWell || names(layout()) !== names(state.head.layout)) return false
+    if (!then || !this.#isWell || this.#isAltered || names(layout()) !== names(state.head.layout)) return false
     const added = poolsAdded(then, await this.#settingsNow())
     if (!added) return false
 
     const gateways = this.#all('rgw')
     for (const { name } of gateways) await runner.inject(name, {})
     if (!(await until(() => gateways.map(({ daemon }) => daemon.comeToRest()).every(Boolean)))) return false
-    const servers = this.#files !== state || this.#all('mds').some(({ daemon }) => daemon.hasHadClients) ? this.#all('mds') : []
+    const isUntouched = this.#all('mds').length > 0 && this.#areFilesUntouched(state, then)
+    const servers = isUntouched ? [] : this.#all('mds')
     this.#host.dropCaches()
     for (const { name } of servers) await runner.kill(name)
     // An append to the journal that came after the restore would bring its files back.
@@ -140,14 +163,16 @@ export class InPlace {
     const osds = this.#all('osd').map(({ name, daemon }) => ({ daemon, contents: state.osds.get(name) as OsdContents }))
     const rewind = (): boolean => {
       if (!this.#isAtRest() || !osds.every(({ daemon, contents }) => daemon.canRewind(contents))) return false
-      for (const { daemon, contents } of osds) daemon.rewind(contents, servers.length > 0 ? [] : then.metadataPools)
+      for (const { daemon, contents } of osds) daemon.rewind(contents, isUntouched ? then.metadataPools : [])
       return true
     }
     if (!(await until(rewind))) return false
 
-    this.#files = state
     for (const { daemon } of gateways) daemon.renew()
-    return servers.length === 0 || this.#startServers(servers.map(({ name }) => name))
+    if (servers.length === 0) return true
+    if (!(await this.#startServers(servers.map(({ name }) => name)))) return false
+    this.#files = { state, ...this.#filesNow(then) }
+    return true
   }
 
   async #startServers(names: readonly string[]): Promise<boolean> {

@@ -5,6 +5,9 @@ export interface Settings {
   /** By id. */
   readonly pools: ReadonlyMap<number, { readonly name: string; readonly text: string }>
   readonly metadataPools: readonly number[]
+  /** By file system. The monitors raise it from 0 to 1 by themselves if `hasStandby`. */
+  readonly standbysWanted: readonly number[]
+  readonly hasStandby: boolean
   /** Of all but pools. */
   readonly text: string
 }
@@ -14,7 +17,8 @@ interface OsdDump {
   readonly blocklist: Readonly<Record<string, string>>
 }
 interface FsDump {
-  readonly filesystems: readonly { readonly mdsmap: { readonly metadata_pool: number } }[]
+  readonly filesystems: readonly { readonly mdsmap: { readonly metadata_pool: number; readonly standby_count_wanted: number } }[]
+  readonly standbys: readonly unknown[]
 }
 
 /** Epochs, stamps, and which life of a daemon is where. What is not named here counts as a setting, which costs time at worst. */
@@ -22,32 +26,42 @@ const PASSING = new Set([
   ...['epoch', 'modified', 'last_up_change', 'last_in_change', 'pool_max', 'crush_version', 'osd_xinfo', 'blocklist'],
   ...['up_from', 'up_thru', 'down_at', 'last_clean_begin', 'last_clean_end', 'nonce'],
   ...['public_addr', 'cluster_addr', 'heartbeat_back_addr', 'heartbeat_front_addr'],
-  ...['standbys', 'info', 'last_failure', 'last_failure_osd_epoch'],
+  ...['standbys', 'info', 'last_failure', 'last_failure_osd_epoch', 'standby_count_wanted'],
 ])
-function isPassing(key: string, value: unknown): boolean {
-  // Which MDS has which rank; and monitors want a standby by themselves once there has been one.
-  return PASSING.has(key) || (key === 'up' && typeof value === 'object') || (key === 'standby_count_wanted' && Number(value) <= 1)
-}
-const textOf = (value: unknown): string => JSON.stringify(value, (key, inner: unknown) => (isPassing(key, inner) ? undefined : inner))
+/** Users choose the keys below these, so nothing there is left out. */
+const NAMED_BY_USERS = new Set(['application_metadata', 'erasure_code_profiles'])
 
-export async function settingsOf(command: AdminCommand): Promise<Settings> {
-  const [{ pools, ...map }, crush, files, ...others] = await Promise.all([
+function settingIn(key: string, value: unknown): unknown {
+  if (NAMED_BY_USERS.has(key)) return JSON.stringify(value)
+  // `up` as an object says which MDS has which rank.
+  return PASSING.has(key) || (key === 'up' && typeof value === 'object') ? undefined : value
+}
+const textOf = (value: unknown): string => JSON.stringify(value, settingIn)
+
+/** @param ownServers addresses of metadata servers of this cluster. The monitors blocklist each after it has been replaced, which affects no other client. */
+export async function settingsOf(command: AdminCommand, ownServers: ReadonlySet<string>): Promise<Settings> {
+  const [{ pools, ...map }, files, { mutes }, { mons }, ...others] = await Promise.all([
     askMonitors<OsdDump>(command, { prefix: 'osd dump' }),
-    askMonitors(command, { prefix: 'osd crush dump' }),
     askMonitors<FsDump>(command, { prefix: 'fs dump' }),
-    ...['auth ls', 'config dump', 'config-key dump'].map((prefix) => askMonitors(command, { prefix })),
+    askMonitors<{ mutes: unknown }>(command, { prefix: 'health' }),
+    askMonitors<{ mons: unknown }>(command, { prefix: 'mon dump' }),
+    ...['osd crush dump', 'auth ls', 'config dump', 'config-key dump'].map((prefix) => askMonitors(command, { prefix })),
   ])
-  // An MDS that has been replaced is on the blocklist, with its nonce: that harms nobody who comes later.
-  const hosts = Object.keys(map.blocklist).filter((addr) => addr.endsWith('/0'))
+  const blocked = Object.entries(map.blocklist).filter(([addr]) => !ownServers.has(addr))
   return {
     pools: new Map(pools.map((pool) => [pool.pool, { name: pool.pool_name, text: textOf(pool) }])),
     metadataPools: files.filesystems.map(({ mdsmap }) => mdsmap.metadata_pool),
-    text: JSON.stringify([textOf([map, files]), crush, hosts, others]),
+    standbysWanted: files.filesystems.map(({ mdsmap }) => mdsmap.standby_count_wanted),
+    hasStandby: files.standbys.length > 0,
+    text: JSON.stringify([textOf([map, files]), blocked, mutes, mons, others]),
   }
 }
 
 /** The pools that have been made since; undefined: more than that has changed. */
 export function poolsAdded(then: Settings, now: Settings): string[] | undefined {
   if (then.text !== now.text || [...then.pools].some(([id, { text }]) => now.pools.get(id)?.text !== text)) return undefined
+  const isAsWanted = (wanted: number, n: number): boolean =>
+    wanted === then.standbysWanted[n] || (now.hasStandby && wanted === 1 && then.standbysWanted[n] === 0)
+  if (!now.standbysWanted.every(isAsWanted)) return undefined
   return [...now.pools].filter(([id]) => !then.pools.has(id)).map(([, { name }]) => name)
 }

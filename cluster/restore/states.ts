@@ -116,9 +116,15 @@ export class States {
 
   async #restore(source: StateSource | undefined, start: boolean): Promise<void> {
     const { clock } = this.#host
+    const offsetBefore = clock?.offsetMs ?? 0
     if (clock) clock.offsetMs = source?.head.clockOffsetMs ?? 0
+    let isCommitted = false
     // Monitors refuse to remove some pools.
-    if (source instanceof Captured && (await this.#inPlace?.restore(source).catch(() => false))) return
+    const byRestart = (error: Error): false => {
+      this.#host.env.log.debug({ err: error.message }, 'a restore in place failed: the daemons restart')
+      return false
+    }
+    if (source instanceof Captured && (await this.#inPlace?.restore(source).catch(byRestart))) return
     await this.#claimed(async () => {
       const { env, dir, runner, connections, isTemporary, signal } = this.#host
       const own = this.#host.layout()
@@ -133,6 +139,7 @@ export class States {
         discardRestore(dir)
         throw new SepiolaError('ECANCELED', 'interrupted before anything was changed')
       }
+      isCommitted = true
       await connections.closeAdmin()
       connections.dropCaches()
       await this.#killAll()
@@ -140,8 +147,10 @@ export class States {
       noteAuthority(dir, layout)
       connections.useKey()
       if (kept) (runner as InlineRunner).startFrom(kept.osds)
-      this.#inPlace?.restarted(kept ?? undefined)
+      this.#inPlace?.restarted()
       if (start) await this.#bringUp(source === undefined)
+    }).finally(() => {
+      if (clock && !isCommitted) clock.offsetMs = offsetBefore
     })
   }
 

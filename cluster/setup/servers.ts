@@ -1,6 +1,7 @@
 // Adds a monitor, a metadata server or a gateway while a cluster lives.
 import { type AdminCommand, askMonitors, ensureKey } from '../directory/keys.ts'
 import { readLayout, writeLayout } from '../directory/layout.ts'
+import { assertReplaceable, emptyDaemonFolder } from '../directory/ownership.ts'
 import { resize } from './changes.ts'
 import { makeMonitor } from './monitors.ts'
 
@@ -23,6 +24,9 @@ export async function makeServer(dir: string, kind: 'mon' | 'mds' | 'rgw', comma
   const count = before[`${kind}s`].length + 1
   const layout = await (kind === 'mds' ? resize(before, count, undefined) : resize(before, undefined, count))
   const name = `${kind}.${layout[`${kind}s`].at(-1)?.id}`
+  assertReplaceable(dir, [name])
+  // An earlier daemon of this name may have left a key that the monitors no longer accept.
+  emptyDaemonFolder(dir, name)
   await ensureKey(dir, name, command)
   if (kind === 'mds') await makeFirstFileSystem(command)
   writeLayout(dir, layout)

@@ -10,6 +10,7 @@ import type { Rados } from '../../src/librados/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
 import { makeCertificates } from '../support/certificates.ts'
 import { isLong } from '../support/length.ts'
+import { disks, obstacles, type Site, treeOf, writeDeep } from '../support/planted.ts'
 import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 import { run as typed } from '../unit/cli/typed.ts'
@@ -153,4 +154,38 @@ test.skipIf(!isLong)("with a user's certificates a machine brings its own, at ea
   await using admin = await cluster.connect()
   expect((await admin.monCommand({ prefix: 'machine rm', name: 'two', yes_i_really_mean_it: true })).rc).toBe(0)
   expect((await typed(`up --dir ${at('own')} --detach`)).said).toMatch(/it has been removed/)
+})
+
+test.runIf(isLong)('join, add-osd and leave refuse foreign files by name, and keep a linked disk and other files', async () => {
+  await using cluster = await Cluster.start({ machine: 'one', osds: 1, size: 1, rgw: 0 })
+  const dir = at('planted')
+  const siteOf = (daemon: string): Site => ({
+    path: join(dir, daemon),
+    outside: mkdtempSync(at('outside-')),
+    ofAnotherCluster: join(cluster.dir, 'osd.0'),
+  })
+  const expectRefused = async (line: string, daemon: string): Promise<void> => {
+    const look = async () => [treeOf(dir, /^(run|log|osd\.1)$/), (await cluster.status()).osdmap.num_osds]
+    for (const [obstacle, plant] of Object.entries(obstacles)) {
+      const planted = plant(siteOf(daemon))
+      try {
+        const before = [planted.look(), await look()]
+        expect((await typed(`${line} --dir ${dir}`)).said, `${line}: ${obstacle}`).toContain(join(dir, daemon))
+        expect([planted.look(), await look()], `${line}: ${obstacle}`).toEqual(before)
+      } finally {
+        planted.uproot()
+      }
+    }
+  }
+  const line = `join --mon ${cluster.monHosts[0]} --keyring ${cluster.dir}/keyring --machine two --osds 1 --mds 1 --port-base 0 --detach`
+  await expectRefused(line, 'osd.1')
+  const disk = disks['a linked disk']?.(siteOf('osd.1'))
+  const before = disk?.look()
+  await sepiolaOk([...line.split(' '), '--dir', dir])
+  await expectRefused('cluster add-osd', 'osd.2')
+  await expectRefused('leave', readdirSync(dir).find((name) => name.startsWith('mds.')) as string)
+  writeDeep(join(dir, 'log', 'notes.txt'))
+  await sepiolaOk(['leave', '--dir', dir])
+  expect([disk?.look(), readdirSync(dir), readdirSync(join(dir, 'osd.1'))]).toEqual([before, ['log', 'osd.1'], ['lost+found']])
+  expect(readdirSync(join(dir, 'log'))).toEqual(['notes.txt'])
 })

@@ -1,6 +1,6 @@
 // The Kv port on LevelDB.
 
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -133,6 +133,8 @@ function makeStorePrivate(path: string): void {
 }
 
 async function openDb(path: string, what: string, { onDamage, acceptDamage = false }: KvOpenOptions): Promise<Db> {
+  // RocksDB, which Ceph uses, names its other files as LevelDB does.
+  if (existsSync(`${path}/IDENTITY`)) throw new SepiolaError('EINVAL', `${what}: it is a RocksDB database, which Sepiola did not create`)
   const damage = await guard(what, knownDamage(path))
   if (damage !== undefined) {
     if (!onDamage) throw new SepiolaError('EIO', `${what}: ${damage}`, { retriable: false })

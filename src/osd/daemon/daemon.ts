@@ -75,6 +75,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   readonly remoteReserver: Reserver
   readonly snapTrims: Throttle
   readonly scrubs: OsdScrubs
+  isAlteredByCommand = false
   readonly lostRecords: LostRecords = new LostRecords(this)
   readonly copies: CopyFetcher
   readonly pgs = new Map<string, Pg>()

@@ -22,6 +22,7 @@ export interface OsdContents {
 
 interface RewindHost {
   readonly isActive: boolean
+  readonly isAlteredByCommand: boolean
   readonly pgs: ReadonlyMap<string, Pg>
   readonly clientSessions: { has(peer: string): boolean }
   /** Asks the store for its space. */
@@ -49,6 +50,17 @@ export class Rewinder {
   /** Every PG is clean, and nothing works on any. */
   get isAtRest(): boolean {
     return this.#osd.isActive && [...this.#osd.pgs.values()].every(isAtRest)
+  }
+
+  /** Only a restart brings the OSD back to an earlier state. */
+  get needsRestart(): boolean {
+    return this.#osd.isAlteredByCommand
+  }
+
+  /** A text that changes with every write to one of these pools. */
+  versionOf(pools: readonly number[]): string {
+    const pgs = [...this.#osd.pgs.values()].filter(({ core }) => pools.includes(core.pg.pool))
+    return JSON.stringify(pgs.map(({ cid, core }) => [cid, core.info.lastUpdate]))
   }
 
   /** Until its session has ended here, what a client sent before it was killed may still come. */

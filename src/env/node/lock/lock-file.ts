@@ -3,7 +3,18 @@
 // The kernel's lock (kernel.ts) decides. The file also names its holder, for messages, for older releases, and so that a process in the holder's own
 // pid namespace can check it cheaply. Where the kernel offers no lock, that name is the lock.
 import { randomUUID } from 'node:crypto'
-import { type BigIntStats, closeSync, fstatSync, ftruncateSync, linkSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
+import {
+  type BigIntStats,
+  closeSync,
+  fstatSync,
+  ftruncateSync,
+  linkSync,
+  lstatSync,
+  openSync,
+  readFileSync,
+  statSync,
+  writeSync,
+} from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../../base/mod.ts'
@@ -60,6 +71,17 @@ function holderOf(path: string, askKernel: boolean): LockHolder | undefined {
 /** The process that holds a lock. undefined: the lock is free. */
 export const lockHolder = (path: string): LockHolder | undefined => holderOf(path, true)
 
+const RECORD_BYTES_MAX = 256
+/** Whether a path is absent, or holds what a lock leaves behind. After a power failure that can be nothing, or zeros. */
+export function mayBeLockFile(path: string): boolean {
+  try {
+    const found = lstatSync(path)
+    return found.isFile() && found.size < RECORD_BYTES_MAX && /^$|\0|^\d+ | \d+:\d+ /.test(readFileSync(path, 'latin1'))
+  } catch {
+    return true
+  }
+}
+
 /** @returns a function that releases the lock, or undefined if the lock was not free. */
 function tryLock(path: string): (() => void) | undefined {
   const fd = openLocked(path, 'exclusive')
@@ -107,8 +129,10 @@ export function describeHolder(holder: LockHolder | undefined): string {
   return holder.pid === process.pid ? 'this process' : `process ${holder.pid}`
 }
 
-/** @throws SepiolaError EBUSY, and the errors of the file system. */
+/** @throws SepiolaError EBUSY, EEXIST (another file has that name), and the errors of the file system. */
 export async function takeLock(path: string): Promise<HeldLock> {
+  if (!mayBeLockFile(path))
+    throw new SepiolaError('EEXIST', `${path} is not a lock file of Sepiola, which needs that name. Move it away, then try again.`)
   for (let attempt = 1; ; attempt++) {
     let release: (() => void) | undefined
     try {

@@ -8,4 +8,6 @@ export interface CommandHost extends ClientHost {
   readonly history: OpHistory
   readonly stopwatch: Stopwatch
   readonly lostRecords: LostRecords
+  /** A command may have changed what the OSD keeps in memory, such as its options. Only a restart undoes that (rewind.ts). */
+  isAlteredByCommand: boolean
 }

@@ -107,6 +107,7 @@ async function carryOut(host: CommandHost, session: Session, body: Asked): Promi
   const denied = refusedCommand(host, session, found?.permission ?? 'r')
   if (denied !== undefined) throw new SepiolaError(denied, `access denied: ${command.prefix} asks for more than this client's caps grant`)
   if (!found) throw new SepiolaError('EINVAL', `no command '${command.prefix}'; there is ${Object.keys(table).join(', ')}`)
+  if (found.permission === 'rw' && !body.pg) host.isAlteredByCommand = true
   if (!body.pg) return (found as OsdCommand).run(host, command)
   const pgid = pgFromPb(body.pg)
   const pool = host.map.pools.get(pgid.pool)
