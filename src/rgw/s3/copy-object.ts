@@ -16,6 +16,8 @@ import { newObject, tagsOfMetadata } from './new-object.ts'
 import { isoTime, type Operation, quoted, refuseHeaders, type S3Call } from './operation.ts'
 import { newVersionHeaders } from './version-ids.ts'
 
+const METADATA_DIRECTIVE = 'x-amz-metadata-directive'
+
 /** COPY (the default) or REPLACE. */
 function directive(call: S3Call, header: string): 'COPY' | 'REPLACE' {
   const value = (call.headers.get(header) ?? 'COPY').toUpperCase()
@@ -25,10 +27,17 @@ function directive(call: S3Call, header: string): 'COPY' | 'REPLACE' {
   return value
 }
 
-export const copyObject: Operation = async (call) => {
+/** The directive is accepted in any case. Policy conditions must see the value that takes effect. */
+function withCanonicalDirective(call: S3Call): S3Call {
+  const value = call.headers.get(METADATA_DIRECTIVE)
+  return value === undefined ? call : { ...call, headers: new Map(call.headers).set(METADATA_DIRECTIVE, value.toUpperCase()) }
+}
+
+export const copyObject: Operation = async (request) => {
+  const call = withCanonicalDirective(request)
   const { store, headers, signal } = call
   refuseHeaders(headers, { locks: true })
-  const metadataDirective = directive(call, 'x-amz-metadata-directive')
+  const metadataDirective = directive(call, METADATA_DIRECTIVE)
   const taggingDirective = directive(call, 'x-amz-tagging-directive')
   const given = call.metadata ?? metadataOf(headers)
   const wanted = wantedAlgorithm(headers)

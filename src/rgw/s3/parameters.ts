@@ -8,7 +8,7 @@ import { subResources } from '../sub-resources.ts'
 const invalid = (message: string, name: string, value: string): S3Error =>
   new S3Error('InvalidArgument', message, { ArgumentName: name, ArgumentValue: value })
 
-const spellings = new Map([...subResources, 'versionId', 'partNumber'].map((name) => [name.toLowerCase(), name]))
+const spellings = new Map([...subResources, 'versionId', 'part', 'partNumber', 'select-type'].map((name) => [name.toLowerCase(), name]))
 
 const BOOLEAN = ['true', 'false']
 /** Headers and parameters that have a fixed set of values, in any case. An empty value is the same as none. */

@@ -13,6 +13,7 @@ import { equalSignatures, MAX_SKEW_MS } from './authenticate.ts'
 const signedParameters: ReadonlySet<string> = new Set([
   ...subResources,
   'defaultObjectAcl',
+  'part',
   'partNumber',
   'response-cache-control',
   'response-content-disposition',
