@@ -9,7 +9,7 @@ const Tagging = { TagSet: [{ Key: 'team', Value: 'blue' }] }
 const Id = 'one'
 
 /** By what follows Put and Get: the member that holds the document, the document, and what follows Delete. */
-const settingsOf = (bucket: string): Record<string, readonly [member: string, document: Fields, deleted?: string]> => ({
+export const settingsOf = (bucket: string): Record<string, readonly [member: string, document: Fields, deleted?: string]> => ({
   BucketAccelerateConfiguration: ['AccelerateConfiguration', { Status: 'Enabled' }],
   BucketCors: ['CORSConfiguration', { CORSRules: [{ AllowedMethods: ['GET'], AllowedOrigins: ['*'] }] }, 'BucketCors'],
   BucketEncryption: [
@@ -32,7 +32,7 @@ const settingsOf = (bucket: string): Record<string, readonly [member: string, do
   BucketVersioning: ['VersioningConfiguration', { Status: 'Enabled' }],
   ObjectLockConfiguration: ['ObjectLockConfiguration', { ObjectLockEnabled: 'Enabled' }],
 })
-const withIds: Record<string, Fields> = {
+export const withIds: Record<string, Fields> = {
   Analytics: { StorageClassAnalysis: {} },
   IntelligentTiering: { Status: 'Enabled', Tierings: [{ Days: 90, AccessTier: 'ARCHIVE_ACCESS' }] },
   Inventory: {

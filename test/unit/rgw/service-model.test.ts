@@ -1,42 +1,12 @@
-// S3's service model, as the newest SDK brings it, against the gateway: every operation is there or refused by name, and whatever a header or
-// parameter asks for is obeyed or refused, never dropped.
+// S3's service model, as the newest SDK brings it, against the gateway: every operation is implemented or refused by name, and meaningless values are
+// refused. operations/parameters.test.ts shows the effect of meaningful values.
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { S3Error } from '../../../src/rgw/errors.ts'
 import { Query } from '../../../src/rgw/request.ts'
 import { route } from '../../../src/rgw/s3/mod.ts'
 import { tour } from '../../support/s3-tour.ts'
 import { refusal, startFixture } from './harness.ts'
-import { callsBy, operations } from './service-model.ts'
-
-/** Answered 501; docs/s3.md says so. */
-const notThere = new Set([
-  'CreateBucketMetadataConfiguration',
-  'CreateBucketMetadataTableConfiguration',
-  'CreateSession',
-  'DeleteBucketMetadataConfiguration',
-  'DeleteBucketMetadataTableConfiguration',
-  'DeleteBucketReplication',
-  'DeleteObjectAnnotation',
-  'GetBucketAbac',
-  'GetBucketDefaultStorageClass',
-  'GetBucketMetadataConfiguration',
-  'GetBucketMetadataTableConfiguration',
-  'GetObjectAnnotation',
-  'GetObjectTorrent',
-  'GetPart',
-  'ListObjectAnnotations',
-  'PutBucketAbac',
-  'PutBucketDefaultStorageClass',
-  'PutBucketReplication',
-  'PutObjectAnnotation',
-  'RenameObject',
-  'UpdateBucketMetadataAnnotationTableConfiguration',
-  'UpdateBucketMetadataInventoryTableConfiguration',
-  'UpdateBucketMetadataJournalTableConfiguration',
-  'UpdateObjectEncryption',
-])
-/** Of other endpoints: S3 Express and Object Lambda. */
-const elsewhere = new Set(['ListDirectoryBuckets', 'WriteGetObjectResponse'])
+import { callsBy, elsewhere, implemented, notThere, operations } from './service-model.ts'
 
 describe('operations', () => {
   test('are there, or refused by name', () => {
@@ -82,13 +52,6 @@ const free: Readonly<Record<string, string>> = {
   'content-language': 'kept',
   'content-type': 'kept',
   expires: 'kept',
-  'x-amz-sdk-checksum-algorithm': 'announces a header or trailer, which is verified',
-  'x-amz-checksum-mode': 'anything but ENABLED asks for no checksum',
-  'x-amz-request-payer': 'whoever does not say requester does not pay',
-  'x-amz-optional-object-attributes': 'anything but RestoreStatus asks for nothing',
-  'x-amz-bypass-governance-retention': 'anything but true bypasses nothing',
-  'x-amz-server-side-encryption-bucket-key-enabled': 'anything but true asks for no bucket key',
-  'x-amz-confirm-remove-self-bucket-access': 'anything but true confirms nothing',
   'if-modified-since': 'a date that is none is no condition (RFC 9110)',
   'if-unmodified-since': 'a date that is none is no condition (RFC 9110)',
   'x-amz-copy-source-if-modified-since': 'a date that is none is no condition (RFC 9110)',
@@ -102,7 +65,6 @@ const free: Readonly<Record<string, string>> = {
   'start-after': 'keys after it',
   'key-marker': 'keys after it',
   'upload-id-marker': 'uploads after it',
-  'fetch-owner': 'anything but true asks for no owner',
   'bucket-region': 'buckets of that region',
   'response-cache-control': 'answered so',
   'response-content-disposition': 'answered so',
@@ -112,22 +74,25 @@ const free: Readonly<Record<string, string>> = {
   'response-expires': 'answered so',
   'x-amz-tagging': 'a tag of that name',
   'content-length': "the message's own",
-  'x-amz-skip-destination-validation': 'anything but true skips nothing',
   'x-amz-bucket-object-lock-token': 'a permission that no bucket needs',
-  'x-amz-mfa': 'refused where it would be needed: no bucket can ask for it',
 }
 
-test('every operation obeys or refuses each of its headers and parameters', async () => {
+test('every operation refuses a meaningless value in each of its headers and parameters', async () => {
   const { s3, stop } = await startFixture()
   onTestFinished(stop)
-  const untried = new Map(operations.filter(({ name }) => !notThere.has(name) && !elsewhere.has(name)).map((one) => [one.name, one]))
+  const untried = new Map(implemented.map((one) => [one.name, one]))
   untried.delete('SelectObjectContent')
   // Each call of the tour is good as it is, and is first made with nonsense in one place after another.
   await tour(async (name, input) => {
     for (const ask of untried.get(name)?.asks ?? []) {
       const asked = ask.header ?? ask.query ?? ''
       if (Object.hasOwn(free, asked)) continue
-      expect.soft((await refusal(callsBy(s3, ask)(name, input))).status, `${name} with ${asked}`).toBeOneOf([400, 403, 404, 412, 501])
+      expect
+        .soft(
+          (await refusal(callsBy(s3, { [ask.header ? 'headers' : 'query']: { [asked]: 'nonsense' } })(name, input))).status,
+          `${name} with ${asked}`,
+        )
+        .toBeOneOf([400, 403, 404, 412, 501])
     }
     untried.delete(name)
     return callsBy(s3)(name, input)

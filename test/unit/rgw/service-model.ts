@@ -43,20 +43,102 @@ export const operations: readonly Operation[] = Object.values(sdk as unknown as 
     return { name, method, template, asks, elements: leavesOf(input).filter((leaf) => leaf.includes('.')) }
   })
 
-/** @param nonsense a header or parameter that is sent with a value that means nothing. */
+/** Answered 501; docs/s3.md says so. */
+export const notThere = new Set([
+  'CreateBucketMetadataConfiguration',
+  'CreateBucketMetadataTableConfiguration',
+  'CreateSession',
+  'DeleteBucketMetadataConfiguration',
+  'DeleteBucketMetadataTableConfiguration',
+  'DeleteBucketReplication',
+  'DeleteObjectAnnotation',
+  'GetBucketAbac',
+  'GetBucketDefaultStorageClass',
+  'GetBucketMetadataConfiguration',
+  'GetBucketMetadataTableConfiguration',
+  'GetObjectAnnotation',
+  'GetObjectTorrent',
+  'GetPart',
+  'ListObjectAnnotations',
+  'PutBucketAbac',
+  'PutBucketDefaultStorageClass',
+  'PutBucketReplication',
+  'PutObjectAnnotation',
+  'RenameObject',
+  'UpdateBucketMetadataAnnotationTableConfiguration',
+  'UpdateBucketMetadataInventoryTableConfiguration',
+  'UpdateBucketMetadataJournalTableConfiguration',
+  'UpdateObjectEncryption',
+])
+/** Of other endpoints: S3 Express and Object Lambda. */
+export const elsewhere = new Set(['ListDirectoryBuckets', 'WriteGetObjectResponse'])
+
+export const implemented = operations.filter(({ name }) => !notThere.has(name) && !elsewhere.has(name))
+
+interface SdkRequest {
+  readonly method: string
+  readonly path: string
+  readonly headers: Record<string, string>
+  readonly query: Record<string, string>
+  readonly body?: string | Uint8Array
+}
+
+/** @param look sees the request before it is signed. */
+function commandOf(operation: string, input: Fields | undefined, look: (request: SdkRequest) => void): sdk.GetObjectCommand {
+  const command = new ((sdk as unknown as Fields)[`${operation}Command`] as typeof sdk.GetObjectCommand)(input as never)
+  command.middlewareStack.add(
+    (next) => (args) => {
+      look(args.request as SdkRequest)
+      return next(args)
+    },
+    { step: 'build', priority: 'low' },
+  )
+  return command
+}
+
+/** @param changes headers and parameters that replace the SDK's. Undefined removes one. */
 export const callsBy =
-  (s3: sdk.S3, nonsense?: Ask): Call =>
+  (s3: sdk.S3, changes: Partial<Record<'headers' | 'query', Record<string, string | undefined>>> = {}): Call =>
   async (operation, input) => {
-    const command = new ((sdk as unknown as Fields)[`${operation}Command`] as typeof sdk.GetObjectCommand)(input as never)
-    command.middlewareStack.add(
-      (next) => (args) => {
-        const { headers, query } = args.request as Record<'headers' | 'query', Fields>
-        if (nonsense?.header) headers[nonsense.header] = 'nonsense'
-        if (nonsense?.query) query[nonsense.query] = 'nonsense'
-        return next(args)
-      },
-      { step: 'build', priority: 'low' },
-    )
+    const command = commandOf(operation, input, (request) => {
+      for (const part of ['headers', 'query'] as const) {
+        for (const [name, value] of Object.entries(changes[part] ?? {})) {
+          if (value === undefined) delete request[part][name]
+          else request[part][name] = value
+        }
+      }
+    })
     const answer = await s3.send(command)
+    // The events of SelectObjectContent hold the connection until they are read.
+    await Array.fromAsync((answer as sdk.SelectObjectContentOutput).Payload ?? [])
     return { ...answer, Body: await answer.Body?.transformToString() }
   }
+
+export interface Serialized extends Pick<SdkRequest, 'method' | 'path' | 'headers'> {
+  readonly query: readonly (readonly [name: string, value: string])[]
+  /** The path with the query. */
+  readonly target: string
+  readonly body: Uint8Array
+}
+
+/** The request that the SDK would sign and send. */
+export async function serialize(s3: sdk.S3, operation: string, input: Fields): Promise<Serialized> {
+  let found: SdkRequest | undefined
+  const command = commandOf(operation, input, (request) => {
+    found = request
+    throw new Error('not sent')
+  })
+  await s3.send(command).catch((error: unknown) => {
+    if (!found) throw error
+  })
+  const { method, path, headers, query, body = '' } = found as SdkRequest
+  const lower = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]))
+  return {
+    method,
+    path,
+    headers: lower,
+    query: Object.entries(query),
+    target: `${path}?${new URLSearchParams(query)}`,
+    body: Buffer.from(body),
+  }
+}
