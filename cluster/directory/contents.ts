@@ -7,10 +7,16 @@ import type { DaemonKind } from './layout.ts'
 export const MARK = 'directory.id'
 export const DAEMON_FOLDER = /^(mon|osd|mds|rgw)\.[\w-]{1,64}$/
 
-const PROCESS = String.raw`((mon|osd|mds|rgw)\.[\w-]{1,64}|dashboard)`
 /** A file is first written under its name with a UUID appended (files.ts). */
-const named = (...patterns: string[]): RegExp =>
-  new RegExp(String.raw`^(${patterns.map((pattern) => pattern.replace(/(?<!\\)\./g, '\\.')).join('|')})(\.[0-9a-f]{8}-[0-9a-f-]{27})?$`)
+const TEMPORARY_SUFFIX = /\.[0-9a-f]{8}-[0-9a-f-]{27}$/
+function named(...names: (string | RegExp)[]): FolderContents['files'] {
+  return {
+    test(name) {
+      const bare = name.replace(TEMPORARY_SUFFIX, '')
+      return names.some((one) => (typeof one === 'string' ? one === bare : one.test(bare)))
+    },
+  }
+}
 
 const orderedStore: FolderContents = { files: KV_FILE, mayBeLinked: true }
 const OF_EVERY_DAEMON = [MARK, 'keyring']
@@ -28,13 +34,16 @@ export const daemonContents: Readonly<Record<DaemonKind, FolderContents>> = {
 
 /** A state that is being restored (restoring.ts). */
 export const stagingContents: FolderContents = {
-  files: named(MARK, 'cluster.json', 'keyring', `${PROCESS}~apart`),
-  folders: Object.entries(daemonContents).map(([kind, contents]) => [new RegExp(String.raw`^${kind}\.[\w-]{1,64}(~moving)?$`), contents]),
+  files: named(MARK, 'cluster.json', 'keyring', /^(mon|osd|mds|rgw)\.[\w-]{1,64}~apart$/),
+  folders: Object.entries(daemonContents).map(([kind, contents]) => [
+    { test: (name) => name.startsWith(`${kind}.`) && DAEMON_FOLDER.test(name.replace(/~moving$/, '')) },
+    contents,
+  ]),
 }
 
 const runFiles = named(
-  `${PROCESS}.(json|json.lock|json.stopped|json.SIG[A-Z0-9]+|ended|paused|fault-uses|keep-memory)`,
-  '(owner|partition|faults).json',
+  /^((mon|osd|mds|rgw)\.[\w-]{1,64}|dashboard)\.(json|json\.lock|json\.stopped|json\.SIG[A-Z0-9]{1,8}|ended|paused|fault-uses|keep-memory)$/,
+  /^(owner|partition|faults)\.json$/,
   'inline.lock',
 )
 
@@ -42,16 +51,16 @@ const runFiles = named(
 export const directoryContents: FolderContents = {
   files: named(
     MARK,
-    '(cluster|joining|others|dashboard).json',
-    '(machine.|ceph.client.admin.)?keyring',
+    /^(cluster|joining|others|dashboard)\.json$/,
+    /^(machine\.|ceph\.client\.admin\.)?keyring$/,
     'ceph.conf',
     'provisioning',
     'starting',
   ),
   folders: [
     [/^run$/, { files: runFiles }],
-    [/^log$/, { files: named(`${PROCESS}.log`) }],
-    [/^tls$/, { files: named('(s3-)?(ca|ca-key|cert|key).pem') }],
+    [/^log$/, { files: /^((mon|osd|mds|rgw)\.[\w-]{1,64}|dashboard)\.log$/ }],
+    [/^tls$/, { files: named(/^(s3-)?(ca|ca-key|cert|key)\.pem$/) }],
     [/^sftp$/, { files: named('host_ed25519', 'password') }],
   ],
 }

@@ -20,7 +20,8 @@ brings three OSDs; with any, what they name. Run again with the same D, as 'up' 
 Ports that are taken give way to free ones, unless a flag names them. 'sepiola machine ls' tells what would stop without each machine.`
 
 export const leaveHelp = `sepiola leave [--dir D]
-Takes this machine out of its cluster for good: waits until the other machines have all data, stops its daemons, has the monitors forget it, and empties D.
+Takes this machine out of its cluster for good: waits until the other machines have all data, stops its daemons, has the monitors forget it, and removes
+Sepiola's files from D. Other files stay; in a daemon's folder they must be moved away first.
 For a machine that is dead, on another one: sepiola machine rm NAME.`
 
 const flags = { ...machineFlags, token: { type: 'string' }, 'token-file': { type: 'string' } } as const

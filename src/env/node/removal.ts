@@ -18,11 +18,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../base/errors.ts'
 import { block, codeOf, type System, thisSystem } from './system.ts'
 
+type NamePattern = Pick<RegExp, 'test'>
+
 /** The names that Sepiola creates in one kind of folder. */
 export interface FolderContents {
   /** Names of regular files. A link or a folder with such a name is foreign. */
-  readonly files: RegExp
-  readonly folders?: readonly (readonly [name: RegExp, contents: FolderContents])[]
+  readonly files: NamePattern
+  readonly folders?: readonly (readonly [name: NamePattern, contents: FolderContents])[]
   /** The folder may be a symbolic link, which is then followed. */
   readonly mayBeLinked?: boolean
 }
