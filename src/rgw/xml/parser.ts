@@ -8,19 +8,32 @@ import { excerpt, localName, malformed, type XmlAttribute, XmlElement } from './
 export const xmlLimits = { elements: 150_000, depth: 32, attributesPerElement: 16, attributes: 150_000 } as const
 
 const NAME = /[A-Za-z_:\u00c0-\ufffd][\w:.\u00b7\u00c0-\ufffd-]*/y
-const REFERENCE = /&(?:(amp|lt|gt|quot|apos)|#x([0-9a-fA-F]{1,6})|#([0-9]{1,7}));/y
-const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
+const CHARACTER_REFERENCE = /&#(?:x[0-9a-fA-F]{1,6}|[0-9]{1,7});/y
+const entities = Object.entries({ '&amp;': '&', '&quot;': '"', '&lt;': '<', '&gt;': '>', '&apos;': "'" })
+const [CR, LF] = [0x0d, 0x0a]
 const NO_ATTRIBUTES: readonly XmlAttribute[] = []
 
 const isSpace = (code: number): boolean => code === 0x20 || code === 0x0a || code === 0x09
 
-/** The character that the reference at an offset stands for, and the offset after it. Undefined if the reference is invalid. */
-function referenceAt(text: string, at: number): readonly [character: string, end: number] | undefined {
-  REFERENCE.lastIndex = at
-  const [, name, hex, decimal] = REFERENCE.exec(text) ?? []
-  if (name) return [entities[name] as string, REFERENCE.lastIndex]
-  const code = hex ? Number.parseInt(hex, 16) : Number(decimal)
-  return code <= 0x10ffff && (code < 0xd800 || code > 0xdfff) ? [String.fromCodePoint(code), REFERENCE.lastIndex] : undefined
+/** The character that the reference at an offset stands for. Undefined if the reference is invalid. */
+function referenceAt(text: string, at: number): string | undefined {
+  for (const [reference, character] of entities) if (text.startsWith(reference, at)) return character
+  CHARACTER_REFERENCE.lastIndex = at
+  if (!CHARACTER_REFERENCE.test(text)) return undefined
+  const code = Number(`0${text.slice(at + 2, CHARACTER_REFERENCE.lastIndex - 1)}`)
+  return code <= 0x10ffff && (code < 0xd800 || code > 0xdfff) ? String.fromCodePoint(code) : undefined
+}
+
+/** XML reads every line ending as a line feed. A string replacement would allocate for each one. */
+function withLineFeeds(body: Uint8Array): Uint8Array {
+  if (!body.includes(CR)) return body
+  const bytes = new Uint8Array(body.length)
+  let length = 0
+  for (let at = 0; at < body.length; at++) {
+    const byte = body[at] as number
+    if (byte !== LF || body[at - 1] !== CR) bytes[length++] = byte === CR ? LF : byte
+  }
+  return bytes.subarray(0, length)
 }
 
 class Parser {
@@ -84,15 +97,15 @@ class Parser {
   #decode(text: string): string {
     let at = text.indexOf('&')
     if (at < 0) return text
-    const pieces: string[] = []
+    let decoded = ''
     let end = 0
     for (; at >= 0; at = text.indexOf('&', end)) {
-      const reference = referenceAt(text, at)
-      if (!reference && !this.#isTrusted) throw malformed('An ampersand in text must be written as &amp;.')
-      pieces.push(text.slice(end, at) + (reference?.[0] ?? '&'))
-      end = reference?.[1] ?? at + 1
+      const character = referenceAt(text, at)
+      if (character === undefined && !this.#isTrusted) throw malformed('An ampersand in text must be written as &amp;.')
+      decoded += text.slice(end, at) + (character ?? '&')
+      end = (character === undefined ? at : text.indexOf(';', at)) + 1
     }
-    return pieces.join('') + text.slice(end)
+    return decoded + text.slice(end)
   }
 
   #name(): string {
@@ -150,12 +163,11 @@ class Parser {
 export function parseTree(body: Uint8Array, root: string, isTrusted: boolean): XmlElement {
   let text: string
   try {
-    text = new TextDecoder('utf-8', { fatal: true }).decode(body)
+    text = new TextDecoder('utf-8', { fatal: true }).decode(withLineFeeds(body))
   } catch {
     throw malformed('The document is not valid UTF-8.')
   }
-  // XML reads every line ending as a line feed.
-  const document = new Parser(text.replace(/\r\n?/g, '\n'), isTrusted).document()
+  const document = new Parser(text, isTrusted).document()
   if (document.name !== root) throw malformed(`The root element must be ${root}, not ${excerpt(document.name)}.`)
   return document
 }

@@ -64,7 +64,11 @@ test('in simulation, with power cuts, partitions and pauses, clients and local c
   expect(state.rounds).toBeGreaterThan(10 * seeds)
 })
 
-test('every command that may change something returns its first result from any monitor, also after all have restarted', async () => {
+test.each([
+  ["Sepiola's", () => ({ session: 'run', oldestTid: 1 })],
+  // As src/mon/ceph/link.ts names them.
+  ["Ceph's", (n: number) => ({ cephRequest: `4711/mon.${n}` })],
+])('every command of %s clients returns its first result under another leader, after a power cut', async (_whose, idOf) => {
   const cluster = await started(1)
   const { world } = cluster
   const secret = cluster.keyring.get(ADMIN)?.key as Uint8Array
@@ -98,7 +102,7 @@ test('every command that may change something returns its first result from any 
     const session = messenger.connect({ addr: hosts[rank] as (typeof hosts)[number], peerType: 'mon', policy: 'lossy' })
     const replies: object[] = []
     for (const [n, args] of commands.entries()) {
-      session.send('MonCommand', { tid: n + 1, cmd: JSON.stringify(args), session: 'run', oldestTid: 1 })
+      session.send('MonCommand', { tid: n + 1, cmd: JSON.stringify(args), ...idOf(n) })
       replies.push({ ...args, ...(await world.run(new Promise<object>((resolve) => (onReply = resolve)), 60_000)) })
     }
     return replies

@@ -1,13 +1,14 @@
 // A request document with an unknown, repeated, misplaced or ill-typed element is refused and changes nothing. documents.test.ts
 // checks that the samples contain every element of S3's service model.
 import { hash } from 'node:crypto'
+import * as minio from 'minio'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { lifecycleGet, lifecycleProcess } from '../../../src/rgw/admin/lifecycle.ts'
 import { withSetting } from '../../../src/rgw/bucket/settings.ts'
 import type { Fields } from '../../support/s3-tour.ts'
 import { documentOf, mutantsOf } from './document-mutants.ts'
 import { kept, keptById, StorageClass, Tag } from './document-samples.ts'
-import { type Fixture, refusal, startFixture } from './harness.ts'
+import { credentials, type Fixture, refusal, startFixture } from './harness.ts'
 import { callsBy, operations } from './service-model.ts'
 import { sendSigned } from './wire.ts'
 
@@ -216,4 +217,27 @@ test('a retention lasts at most 100 years', async () => {
   await put(inYears(99.9))
   const longer = fixture.s3.putObjectRetention({ ...object, Retention: { Mode: 'GOVERNANCE', RetainUntilDate: inYears(100.1) } })
   expect((await refusal(longer)).name).toBe('InvalidArgument')
+})
+
+test("the documents of MinIO's client, which builds its own XML, are accepted", async () => {
+  const { hostname, port } = new URL(fixture.rgw.endpoint)
+  const { accessKeyId: accessKey, secretAccessKey: secretKey } = credentials
+  const client = new minio.Client({ endPoint: hostname, port: Number(port), useSSL: false, accessKey, secretKey })
+  await client.makeBucket('minio', 'us-east-1', { ObjectLocking: true })
+  await client.setBucketVersioning('minio', { Status: 'Enabled' })
+  await client.setBucketTagging('minio', { a: 'b', empty: '' })
+  await client.setBucketEncryption('minio')
+  await client.setBucketLifecycle('minio', { Rule: [{ ID: 'a', Status: 'Enabled', Filter: { Prefix: '' }, Expiration: { Days: 9 } }] })
+  await client.removeAllBucketNotification('minio')
+  await client.putObject('minio', 'k', 'data')
+  await client.setObjectLockConfig('minio', {
+    mode: minio.RETENTION_MODES.GOVERNANCE,
+    unit: minio.RETENTION_VALIDITY_UNITS.DAYS,
+    validity: 1,
+  })
+  await client.setObjectTagging('minio', 'k', { a: 'b' })
+  await client.setObjectLegalHold('minio', 'k', { status: minio.LEGAL_HOLD_STATUS.DISABLED })
+  const retainUntilDate = new Date(Date.now() + 86_400_000).toISOString()
+  await client.putObjectRetention('minio', 'k', { versionId: '', mode: minio.RETENTION_MODES.GOVERNANCE, retainUntilDate })
+  expect(await client.removeObjects('minio', [{ name: 'k' }, { name: 'other' }])).toEqual([])
 })

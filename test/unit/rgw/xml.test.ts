@@ -62,6 +62,10 @@ test('documents are read as fast-xml-parser, the parser of earlier releases, rea
   )
 })
 
+test('reads decimal, hexadecimal and named references, but none inside CDATA', () => {
+  expect(parse('<a>&#010;&#x0a;&#x1F600;&#0;&apos;&amp;lt;<![CDATA[&amp;]]></a>').text).toBe("\n\n😀\0'&lt;&amp;")
+})
+
 test.each([
   '',
   '<a>',
