@@ -32,14 +32,16 @@ export const isWhole = (runner: Runner): boolean =>
 export const sharedPid = (states: readonly DaemonState[]): number | undefined =>
   states.flatMap(({ pid }) => pid ?? []).find((pid, n, all) => all.indexOf(pid) < n)
 
+type Stopper = Pick<Runner, 'stop'> & Partial<Runner>
+
 /** With the dashboard's process. */
-export async function stopAll(layout: ClusterLayout, runner: Runner): Promise<void> {
+export async function stopAll(layout: ClusterLayout, runner: Stopper): Promise<void> {
   await runner.stop(DASHBOARD)
   await stopDaemons(layout, runner)
 }
 
 /** Gateways and metadata servers first, so that they finish with the cluster still there; monitors last. */
-export async function stopDaemons(layout: ClusterLayout, runner: Runner): Promise<void> {
+export async function stopDaemons(layout: ClusterLayout, runner: Stopper): Promise<void> {
   const daemons = daemonsOf(layout)
   for (const kinds of [['rgw', 'mds'], ['osd'], ['mon']]) {
     await Promise.all(daemons.filter((d) => kinds.includes(d.kind)).map(({ name }) => runner.stop(name)))

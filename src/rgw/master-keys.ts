@@ -1,8 +1,11 @@
 // The keys that objects' keys are sealed with. The monitors keep them (config-key), not the OSDs: whoever has the disks of the data has nothing to
 // read it with. A key is made when it is first asked for, and never changes or goes: objects name the very one that sealed theirs.
 // Where a Vault is named, the keys that clients name are its own.
+
 import { createCipheriv, createDecipheriv } from 'node:crypto'
+import { SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
+import type { CommandResult } from '../librados/mod.ts'
 import { S3Error } from './errors.ts'
 import type { RgwRados } from './rados.ts'
 
@@ -83,14 +86,19 @@ export class MasterKeys {
   }
 
   async #get(key: string): Promise<string | undefined> {
-    const { rc, outs, out } = await this.#rados.monCommand({ prefix: 'config-key get', key })
+    const { rc, outs, out } = await this.#command({ prefix: 'config-key get', key })
     if (rc === ENOENT) return undefined
     if (rc !== 0) throw refused(outs)
     return new TextDecoder().decode(out)
   }
   async #set(key: string, val: string): Promise<void> {
-    const { rc, outs } = await this.#rados.monCommand({ prefix: 'config-key set', key, val })
+    const { rc, outs } = await this.#command({ prefix: 'config-key set', key, val })
     if (rc !== 0) throw refused(outs)
+  }
+  async #command(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
+    if (!this.#rados.monCommand)
+      throw new SepiolaError('EOPNOTSUPP', "encryption needs the monitors, but the gateway's connection has no monCommand")
+    return this.#rados.monCommand(args)
   }
 }
 

@@ -8,7 +8,8 @@ export type { IoCtx, WriteOp }
 export interface RgwRados {
   createPool(name: string, options?: CreatePoolOptions): Promise<unknown>
   openPool(name: string): Promise<IoCtx>
-  monCommand(args: Readonly<Record<string, unknown>>): Promise<CommandResult>
+  /** Server-side encryption keeps its master keys with the monitors, and fails without this. */
+  monCommand?(args: Readonly<Record<string, unknown>>): Promise<CommandResult>
 }
 
 const pools = {

@@ -430,21 +430,26 @@ const shownPermissions: Readonly<Record<string, string>> = {
 }
 
 /** As radosgw-admin prints it. */
-export const userJson = (user: User): object => ({
+type UserLists = 'policies' | 'attached' | 'caps' | 'subusers' | 'swiftKeys' | 'swiftMetadata'
+/** The lists may be left out. */
+export const userJson = (user: Omit<User, UserLists> & Partial<Pick<User, UserLists>>): object => ({
   user_id: user.uid,
   display_name: user.displayName,
   email: user.email,
   suspended: user.suspended ? 1 : 0,
   max_buckets: user.maxBuckets,
-  subusers: user.subusers.map(({ name, value }) => ({ id: `${user.uid}:${name}`, permissions: shownPermissions[value] ?? '<none>' })),
+  subusers: (user.subusers ?? []).map(({ name, value }) => ({
+    id: `${user.uid}:${name}`,
+    permissions: shownPermissions[value] ?? '<none>',
+  })),
   keys: user.keys.map(({ accessKey, secretKey, subuser, inactive }) => ({
     user: subuser ? `${user.uid}:${subuser}` : user.uid,
     access_key: accessKey,
     secret_key: secretKey,
     ...(inactive ? { active: false } : {}),
   })),
-  swift_keys: user.swiftKeys.map(({ name, value }) => ({ user: `${user.uid}:${name}`, secret_key: value })),
-  caps: user.caps.map(({ name, value }) => ({ type: name, perm: value })),
+  swift_keys: (user.swiftKeys ?? []).map(({ name, value }) => ({ user: `${user.uid}:${name}`, secret_key: value })),
+  caps: (user.caps ?? []).map(({ name, value }) => ({ type: name, perm: value })),
   op_mask: 'read, write, delete',
   ...(user.admin ? { admin: 'true' } : {}),
   default_placement: '',
@@ -452,7 +457,7 @@ export const userJson = (user: User): object => ({
   placement_tags: [],
   bucket_quota: { enabled: false, check_on_raw: false, max_size: -1, max_size_kb: 0, max_objects: -1 },
   user_quota: { enabled: false, check_on_raw: false, max_size: -1, max_size_kb: 0, max_objects: -1 },
-  temp_url_keys: user.swiftMetadata
+  temp_url_keys: (user.swiftMetadata ?? [])
     .filter(({ setter }) => setter)
     .map(({ name, value }) => ({ key: name?.endsWith('-2') ? 1 : 0, val: value })),
   type: 'rgw',

@@ -161,3 +161,6 @@ export interface ObjectStore {
   getMeta(key: string): Promise<string | undefined>
   setMeta(key: string, value: string): Promise<void>
 }
+
+/** What an OSD needs of a store that a program brings: it runs without fault injection. */
+export type OwnObjectStore = Omit<ObjectStore, 'injectReadError'> & Partial<ObjectStore>

@@ -34,6 +34,20 @@ type Node = typeof node
 /** The calls are properties that each FileSystem gets, as the functions of a module are. This names their types: Node's too, for who asks for those. */
 const Base = Object as unknown as new () => Calls & Omit<Node, 'constants'>
 
+type CallName = keyof FsCalls
+type Call = (...args: unknown[]) => unknown
+const CALL_NAMES = Object.getOwnPropertyNames(FsCalls.prototype).filter((name) => name !== 'constructor') as CallName[]
+
+function defineCall(target: FileSystem, name: CallName, call: Call): void {
+  Object.defineProperties(call, { name: { value: name }, length: { value: FsCalls.prototype[name].length } })
+  Object.defineProperty(target, name, {
+    value: call,
+    writable: true,
+    enumerable: target !== target.constructor.prototype,
+    configurable: true,
+  })
+}
+
 /**
  * The calls work taken off their object, and are its own properties: they can be replaced (`vi.spyOn`, `sinon.stub`), spread and wrapped in a Proxy.
  * What replaces one is what the program calls, never what another call uses.
@@ -41,13 +55,22 @@ const Base = Object as unknown as new () => Calls & Omit<Node, 'constants'>
 export class FileSystem extends Base implements AsyncDisposable {
   readonly constants = constants as typeof constants & Node['constants']
 
+  readonly #calls: Record<CallName, Call>
+
+  // The prototype has every call too, so that a program can replace one for all file systems.
+  static {
+    for (const name of CALL_NAMES) {
+      defineCall(FileSystem.prototype, name, function (this: FileSystem, ...args) {
+        return this.#calls[name](...args)
+      })
+    }
+  }
+
   private constructor(calls: FsCalls) {
     super()
-    for (const name of Object.getOwnPropertyNames(FsCalls.prototype) as (keyof FsCalls | 'constructor')[]) {
-      if (name === 'constructor') continue
-      const call = Object.defineProperty(calls[name].bind(calls as never), 'name', { value: name, configurable: true })
-      Object.defineProperty(this, name, { value: call, writable: true, enumerable: true, configurable: true })
-    }
+    this.#calls = calls as unknown as Record<CallName, Call>
+    const shared = FileSystem.prototype as unknown as Record<CallName, Call>
+    for (const name of CALL_NAMES) defineCall(this, name, (...args) => shared[name].apply(this, args))
   }
 
   /**

@@ -56,7 +56,7 @@ export function keepCodeInPauses(): void {
 }
 
 /** Gives back what V8 would keep until much has come on top. It takes 0.1 to 0.3 s, and most optimized code is lost. */
-function shrinkHeap(): void {
+export function shrinkHeap(): void {
   setFlagsFromString('--expose-gc')
   const gc = runInNewContext('gc') as (options: object) => unknown
   void gc({ type: 'major', execution: 'async', flavor: 'last-resort' })

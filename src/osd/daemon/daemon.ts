@@ -109,7 +109,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
 
   constructor(options: OsdDaemonOptions) {
     this.env = options.env
-    this.store = options.store
+    this.store = options.store as ObjectStore
     this.options = options.options
     this.log = options.log
     this.identity = options.identity
@@ -360,6 +360,13 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   }
 
   // --- peers ---
+  sendAll<N extends MessageName>(osds: readonly number[], type: N, body: MessageBody<N> | object, data?: Chunks): void {
+    for (const osd of osds) this.send(osd, type, body, data)
+  }
+  /** @deprecated Use `disk`. */
+  get room(): DiskSpace {
+    return this.disk
+  }
   send<N extends MessageName>(member: number, type: N, body: MessageBody<N> | object, data?: Chunks): void {
     this.outbox.send(member, type, body, data)
   }
@@ -468,13 +475,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
 
   sayAbsent(osd: number, pg: PgId): void {
     const readableMs = Math.ceil(Math.max(0, this.#leaseHorizon - this.env.clock.monotonic()))
-    this.send(osd, 'PgNotify', {
-      epoch: this.epoch,
-      queryEpoch: this.epoch,
-      pg,
-      info: infoToPb(this.lostRecords.infoOfAbsent(pg)),
-      readableMs,
-    })
+    const info = infoToPb(this.lostRecords.infoOfAbsent(pg))
+    this.send(osd, 'PgNotify', { epoch: this.epoch, queryEpoch: this.epoch, pg, info, readableMs })
   }
   removeStray(from: number, cid: string, epoch: number): void {
     const pg = this.pgs.get(cid)

@@ -1,7 +1,7 @@
 // An OSD's data directory: made once by mkfsOsd, with a file that says whose it is.
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { mkfsBlockStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
+import { mkfsBlockStore, type OwnObjectStore, openBlockStore } from '../../store/mod.ts'
 import { mkfsMetaOps } from '../disk/map-store.ts'
 import type { OsdIdentity } from './types.ts'
 
@@ -38,7 +38,7 @@ export async function mkfsOsd({ env, dataDir, id, fsid, uuid, store, sizeBytes =
 }
 
 /** Writes who it is into a fresh store. */
-export async function initializeStore(store: ObjectStore, { id, fsid, uuid }: OsdIdentity): Promise<void> {
+export async function initializeStore(store: OwnObjectStore, { id, fsid, uuid }: OsdIdentity): Promise<void> {
   await store.queueTransaction(mkfsMetaOps())
   await store.setMeta('whoami', String(id))
   await store.setMeta('ceph_fsid', fsid)

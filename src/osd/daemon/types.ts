@@ -1,7 +1,7 @@
 // An OSD's identity, and what its daemon is made of.
 import type { Logger, Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import type { ObjectStore } from '../../store/types.ts'
+import type { OwnObjectStore } from '../../store/types.ts'
 
 export interface OsdIdentity {
   readonly id: number
@@ -10,7 +10,7 @@ export interface OsdIdentity {
 }
 export interface OsdDaemonOptions {
   readonly env: Env
-  readonly store: ObjectStore
+  readonly store: OwnObjectStore
   readonly identity: OsdIdentity
   readonly options: Options
   readonly log: Logger

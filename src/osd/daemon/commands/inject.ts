@@ -17,6 +17,7 @@ export async function injectDataError(
   const stat = pg && (await store.stat(pg.cid, oid))
   if (!stat) throw new SepiolaError('ENOENT', `osd.${whoami} has no copy of '${name}' in pool '${poolName}'`)
   if (stat.size === 0) throw new SepiolaError('EINVAL', `'${name}' has no bytes to damage`)
+  if (!store.injectReadError) throw new SepiolaError('EOPNOTSUPP', 'the object store of this OSD cannot inject read errors')
   store.injectReadError(pg.cid, oid)
   scrubs.clog('info', `injected a read error into ${poolName}/${name}`)
   return `osd.${whoami} can no longer read its copy of '${name}' in PG ${pg.cid}`
