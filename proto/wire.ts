@@ -30,6 +30,22 @@ export function encode<T>(write: Write<T>, message: T): Uint8Array {
 /** @throws RangeError for what is no such message. */
 export const decode = <T>(read: Read<T>, bytes: Uint8Array): T => read(bytes, 0, bytes.length)
 
+/** How many more items of lists and maps may be decoded. An item of two bytes can become an object of hundreds. */
+let itemsLeft = Number.POSITIVE_INFINITY
+
+export function countItem(): void {
+  if (--itemsLeft < 0) throw new RangeError('a message has too many items')
+}
+/** @throws RangeError as `decode`, and if the lists and maps of the message have more than `itemsMax` items together. */
+export function decodeBounded<T>(codec: { decode(bytes: Uint8Array): T }, bytes: Uint8Array, itemsMax: number): T {
+  itemsLeft = itemsMax
+  try {
+    return codec.decode(bytes)
+  } finally {
+    itemsLeft = Number.POSITIVE_INFINITY
+  }
+}
+
 export function writeU32(bytes: Uint8Array, at: number, value: number): number {
   let rest = value >>> 0
   for (; rest > 127; rest >>>= 7) bytes[at++] = (rest & 127) | 128

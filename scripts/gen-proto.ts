@@ -126,7 +126,7 @@ function reading(field: Field): string[] {
     return [
       `case ${tag(field, 2)}: {`,
       `e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; ${fields}`,
-      `if (${name} === w.NO_ENTRIES) ${name} = {}`,
+      `w.countItem(); if (${name} === w.NO_ENTRIES) ${name} = {}`,
       `if (k !== '__proto__') ${name}[k] = v`,
       'continue }',
     ]
@@ -134,7 +134,7 @@ function reading(field: Field): string[] {
   const read = scalar?.read ?? ['e = w.readEnd(b, p, to)', `v = read${nameOf(field)}(b, w.readTo, e)`, 'p = e']
   const wire = scalar?.wire ?? 2
   if (!field.repeated) return [`case ${tag(field, wire)}: ${read.join('; ')}; ${name} = v; continue`]
-  const push = `if (${name} === w.NONE) ${name} = [v]; else ${name}.push(v)`
+  const push = `w.countItem(); if (${name} === w.NONE) ${name} = [v]; else ${name}.push(v)`
   const one = `case ${tag(field, wire)}: ${read.join('; ')}; ${push}; continue`
   if (wire === 2) return [one]
   return [

@@ -88,7 +88,7 @@ function readSubscribeRequest(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readSubscription(b, w.readTo, e); p = e; if (m.what === w.NONE) m.what = [v]; else m.what.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readSubscription(b, w.readTo, e); p = e; w.countItem(); if (m.what === w.NONE) m.what = [v]; else m.what.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -186,7 +186,7 @@ function readStatusReply(b, p, to) {
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.fsid = v; continue
       case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.health = v; continue
-      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.quorum === w.NONE) m.quorum = [v]; else m.quorum.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.quorum === w.NONE) m.quorum = [v]; else m.quorum.push(v); continue
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.json = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -295,12 +295,12 @@ function readOp(b, p, to) {
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.method = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.exclusive = v; continue
-      case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.keys === w.NONE) m.keys = [v]; else m.keys.push(v); continue
+      case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.keys === w.NONE) m.keys = [v]; else m.keys.push(v); continue
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.after = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.max = v; continue
       case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.prefix = v; continue
       case 98: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.until = v; continue
-      case 106: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
+      case 106: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
       case 112: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.version = v; continue
       case 120: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.cmp = v; continue
       case 130: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.value = v; continue
@@ -373,12 +373,12 @@ function readOsdOp(b, p, to) {
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 26: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
       case 34: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.oid = v; continue
-      case 42: e = w.readEnd(b, p, to); v = readOp(b, w.readTo, e); p = e; if (m.ops === w.NONE) m.ops = [v]; else m.ops.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = readOp(b, w.readTo, e); p = e; w.countItem(); if (m.ops === w.NONE) m.ops = [v]; else m.ops.push(v); continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.flags = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.attempt = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.snapSeq = v; continue
-      case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
-      case 74: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
+      case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
+      case 74: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.mtimeMs = v; continue
       case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.traceparent = v; continue
     }
@@ -435,7 +435,7 @@ function readOpResult(b, p, to) {
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.dataLen = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.mtimeMs = v; continue
-      case 42: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.more = v; continue
       case 58: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.value = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.version = v; continue
@@ -529,7 +529,7 @@ function readOsdOpReply(b, p, to) {
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.userVersion = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.retarget = v; continue
-      case 58: e = w.readEnd(b, p, to); v = readOpResult(b, w.readTo, e); p = e; if (m.results === w.NONE) m.results = [v]; else m.results.push(v); continue
+      case 58: e = w.readEnd(b, p, to); v = readOpResult(b, w.readTo, e); p = e; w.countItem(); if (m.results === w.NONE) m.results = [v]; else m.results.push(v); continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.attempt = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -650,10 +650,10 @@ function readSnapSet(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.seq = v; continue
-      case 18: e = w.readEnd(b, p, to); v = readSnapClone(b, w.readTo, e); p = e; if (m.clones === w.NONE) m.clones = [v]; else m.clones.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readSnapClone(b, w.readTo, e); p = e; w.countItem(); if (m.clones === w.NONE) m.clones = [v]; else m.clones.push(v); continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.headExists = v; continue
-      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
-      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
+      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -689,11 +689,11 @@ function readSnapClone(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.id = v; continue
-      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
-      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
+      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
-      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.overlap === w.NONE) m.overlap = [v]; else m.overlap.push(v); continue
-      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.overlap === w.NONE) m.overlap = [v]; else m.overlap.push(v) } w.checkEnd(p, end); continue }
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.overlap === w.NONE) m.overlap = [v]; else m.overlap.push(v); continue
+      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.overlap === w.NONE) m.overlap = [v]; else m.overlap.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -820,7 +820,7 @@ function readWatcherList(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readWatcherInfo(b, w.readTo, e); p = e; if (m.watchers === w.NONE) m.watchers = [v]; else m.watchers.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readWatcherInfo(b, w.readTo, e); p = e; w.countItem(); if (m.watchers === w.NONE) m.watchers = [v]; else m.watchers.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -893,8 +893,8 @@ function readNotifyResult(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readNotifyAck(b, w.readTo, e); p = e; if (m.acks === w.NONE) m.acks = [v]; else m.acks.push(v); continue
-      case 18: e = w.readEnd(b, p, to); v = readNotifyAck(b, w.readTo, e); p = e; if (m.timeouts === w.NONE) m.timeouts = [v]; else m.timeouts.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readNotifyAck(b, w.readTo, e); p = e; w.countItem(); if (m.acks === w.NONE) m.acks = [v]; else m.acks.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readNotifyAck(b, w.readTo, e); p = e; w.countItem(); if (m.timeouts === w.NONE) m.timeouts = [v]; else m.timeouts.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -996,7 +996,7 @@ function readPgListReply(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.tid = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; if (m.objects === w.NONE) m.objects = [v]; else m.objects.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; w.countItem(); if (m.objects === w.NONE) m.objects = [v]; else m.objects.push(v); continue
       case 34: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.cursor = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.end = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
@@ -1120,7 +1120,7 @@ function readCopyReply(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.tid = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
-      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.pgState === w.NONE) m.pgState = [v]; else m.pgState.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.pgState === w.NONE) m.pgState = [v]; else m.pgState.push(v); continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.primary = v; continue
       case 50: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.lastUpdate = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.exists = v; continue
@@ -1195,7 +1195,7 @@ function readMonSubscribe(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readSubscription(b, w.readTo, e); p = e; if (m.what === w.NONE) m.what = [v]; else m.what.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readSubscription(b, w.readTo, e); p = e; w.countItem(); if (m.what === w.NONE) m.what = [v]; else m.what.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -1234,8 +1234,8 @@ function readOsdMaps(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.fsid = v; continue
-      case 18: e = w.readEnd(b, p, to); v = readOsdMap(b, w.readTo, e); p = e; if (m.full === w.NONE) m.full = [v]; else m.full.push(v); continue
-      case 26: e = w.readEnd(b, p, to); v = readOsdMapIncremental(b, w.readTo, e); p = e; if (m.incremental === w.NONE) m.incremental = [v]; else m.incremental.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readOsdMap(b, w.readTo, e); p = e; w.countItem(); if (m.full === w.NONE) m.full = [v]; else m.full.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readOsdMapIncremental(b, w.readTo, e); p = e; w.countItem(); if (m.incremental === w.NONE) m.incremental = [v]; else m.incremental.push(v); continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.oldest = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.newest = v; continue
     }
@@ -1299,7 +1299,7 @@ function readConfigUpdate(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.version = v; continue
       case 18: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.values === w.NO_ENTRIES) m.values = {}
+      w.countItem(); if (m.values === w.NO_ENTRIES) m.values = {}
       if (k !== '__proto__') m.values[k] = v
       continue }
     }
@@ -1492,7 +1492,7 @@ function readAuthGetTickets(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.tid = v; continue
-      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.services === w.NONE) m.services = [v]; else m.services.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.services === w.NONE) m.services = [v]; else m.services.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -1628,7 +1628,7 @@ function readAuthTickets(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.tid = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.rc = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readTicket(b, w.readTo, e); p = e; if (m.tickets === w.NONE) m.tickets = [v]; else m.tickets.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readTicket(b, w.readTo, e); p = e; w.countItem(); if (m.tickets === w.NONE) m.tickets = [v]; else m.tickets.push(v); continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.globalId = v; continue
       case 42: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.serviceSecretsSealed = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.restoredMs = v; continue
@@ -1658,7 +1658,7 @@ function readServiceSecrets(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readServiceSecret(b, w.readTo, e); p = e; if (m.secrets === w.NONE) m.secrets = [v]; else m.secrets.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readServiceSecret(b, w.readTo, e); p = e; w.countItem(); if (m.secrets === w.NONE) m.secrets = [v]; else m.secrets.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -1724,14 +1724,14 @@ function readOsdBoot(b, p, to) {
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 42: e = w.readEnd(b, p, to); v = readAddr(b, w.readTo, e); p = e; m.addr = v; continue
       case 50: e = w.readEnd(b, p, to); v = readAddr(b, w.readTo, e); p = e; m.hbAddr = v; continue
-      case 58: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.crushLocation === w.NONE) m.crushLocation = [v]; else m.crushLocation.push(v); continue
+      case 58: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.crushLocation === w.NONE) m.crushLocation = [v]; else m.crushLocation.push(v); continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.crushWeight = v; continue
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.deviceClass = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.totalBytes = v; continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.bootEpoch = v; continue
       case 98: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.metadata === w.NO_ENTRIES) m.metadata = {}
+      w.countItem(); if (m.metadata === w.NO_ENTRIES) m.metadata = {}
       if (k !== '__proto__') m.metadata[k] = v
       continue }
     }
@@ -1903,8 +1903,8 @@ function readOsdPgReadyToMerge(b, p, to) {
       case 26: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.ready = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.interval = v; continue
-      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v); continue
-      case 50: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v) } w.checkEnd(p, end); continue }
+      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v); continue
+      case 50: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v) } w.checkEnd(p, end); continue }
       case 58: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.version = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -1943,7 +1943,7 @@ function readOsdPgTemp(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.osd = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; if (m.pgTemp === w.NONE) m.pgTemp = [v]; else m.pgTemp.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; w.countItem(); if (m.pgTemp === w.NONE) m.pgTemp = [v]; else m.pgTemp.push(v); continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.forced = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -2114,11 +2114,11 @@ function readPgStat(b, p, to) {
       case 10: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.reportedEpoch = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.reportedSeq = v; continue
-      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.state === w.NONE) m.state = [v]; else m.state.push(v); continue
-      case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.up === w.NONE) m.up = [v]; else m.up.push(v); continue
-      case 42: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.up === w.NONE) m.up = [v]; else m.up.push(v) } w.checkEnd(p, end); continue }
-      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v); continue
-      case 50: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v) } w.checkEnd(p, end); continue }
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.state === w.NONE) m.state = [v]; else m.state.push(v); continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.up === w.NONE) m.up = [v]; else m.up.push(v); continue
+      case 42: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.up === w.NONE) m.up = [v]; else m.up.push(v) } w.checkEnd(p, end); continue }
+      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v); continue
+      case 50: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v) } w.checkEnd(p, end); continue }
       case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.upPrimary = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.actingPrimary = v; continue
       case 74: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.version = v; continue
@@ -2142,10 +2142,10 @@ function readPgStat(b, p, to) {
       case 216: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.lastChangeMs = v; continue
       case 224: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.lastActiveMs = v; continue
       case 232: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.lastCleanMs = v; continue
-      case 242: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.blockedBy === w.NONE) m.blockedBy = [v]; else m.blockedBy.push(v); continue
+      case 242: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.blockedBy === w.NONE) m.blockedBy = [v]; else m.blockedBy.push(v); continue
       case 248: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.sameIntervalSince = v; continue
-      case 256: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v); continue
-      case 258: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v) } w.checkEnd(p, end); continue }
+      case 256: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v); continue
+      case 258: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v) } w.checkEnd(p, end); continue }
       case 264: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.snaptrimqLen = v; continue
       case 272: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.missingOnPrimary = v; continue
       case 320: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.recoveredKeys = v; continue
@@ -2239,8 +2239,8 @@ function readOsdStat(b, p, to) {
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.omapBytes = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.metaBytes = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.numPgs = v; continue
-      case 72: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.hbPeers === w.NONE) m.hbPeers = [v]; else m.hbPeers.push(v); continue
-      case 74: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.hbPeers === w.NONE) m.hbPeers = [v]; else m.hbPeers.push(v) } w.checkEnd(p, end); continue }
+      case 72: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.hbPeers === w.NONE) m.hbPeers = [v]; else m.hbPeers.push(v); continue
+      case 74: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.hbPeers === w.NONE) m.hbPeers = [v]; else m.hbPeers.push(v) } w.checkEnd(p, end); continue }
       case 80: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.slowOps = v; continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.seq = v; continue
       case 96: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.slowestOpMs = v; continue
@@ -2291,7 +2291,7 @@ function readPgStats(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.osd = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readPgStat(b, w.readTo, e); p = e; if (m.pgs === w.NONE) m.pgs = [v]; else m.pgs.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readPgStat(b, w.readTo, e); p = e; w.countItem(); if (m.pgs === w.NONE) m.pgs = [v]; else m.pgs.push(v); continue
       case 34: e = w.readEnd(b, p, to); v = readOsdStat(b, w.readTo, e); p = e; m.osdStat = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.seq = v; continue
     }
@@ -2428,12 +2428,12 @@ function readServiceBeacon(b, p, to) {
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.startMs = v; continue
       case 50: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.metadata === w.NO_ENTRIES) m.metadata = {}
+      w.countItem(); if (m.metadata === w.NO_ENTRIES) m.metadata = {}
       if (k !== '__proto__') m.metadata[k] = v
       continue }
       case 58: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.status === w.NO_ENTRIES) m.status = {}
+      w.countItem(); if (m.status === w.NO_ENTRIES) m.status = {}
       if (k !== '__proto__') m.status[k] = v
       continue }
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.stopping = v; continue
@@ -2467,7 +2467,7 @@ function readClusterLog(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readLogEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readLogEntry(b, w.readTo, e); p = e; w.countItem(); if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.lastSeq = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -2555,11 +2555,11 @@ function readDumpFrame(b, p, to) {
       case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.namespace = v; continue
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.key = v; continue
-      case 42: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
       case 50: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.omapHeader = v; continue
-      case 58: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
-      case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.extents === w.NONE) m.extents = [v]; else m.extents.push(v); continue
-      case 66: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.extents === w.NONE) m.extents = [v]; else m.extents.push(v) } w.checkEnd(p, end); continue }
+      case 58: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
+      case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.extents === w.NONE) m.extents = [v]; else m.extents.push(v); continue
+      case 66: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.extents === w.NONE) m.extents = [v]; else m.extents.push(v) } w.checkEnd(p, end); continue }
       case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.mtimeMs = v; continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.objects = v; continue
@@ -2871,7 +2871,7 @@ function readMonMap(b, p, to) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.fsid = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.modifiedMs = v; continue
-      case 34: e = w.readEnd(b, p, to); v = readMonInfo(b, w.readTo, e); p = e; if (m.mons === w.NONE) m.mons = [v]; else m.mons.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readMonInfo(b, w.readTo, e); p = e; w.countItem(); if (m.mons === w.NONE) m.mons = [v]; else m.mons.push(v); continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.membersEpoch = v; continue
     }
@@ -3028,7 +3028,7 @@ function readPoolInfo(b, p, to) {
       case 88: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.createdEpoch = v; continue
       case 98: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.application === w.NO_ENTRIES) m.application = {}
+      w.countItem(); if (m.application === w.NO_ENTRIES) m.application = {}
       if (k !== '__proto__') m.application[k] = v
       continue }
       case 104: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.quotaMaxBytes = v; continue
@@ -3038,17 +3038,17 @@ function readPoolInfo(b, p, to) {
       case 136: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
       case 146: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.options === w.NO_ENTRIES) m.options = {}
+      w.countItem(); if (m.options === w.NO_ENTRIES) m.options = {}
       if (k !== '__proto__') m.options[k] = v
       continue }
       case 152: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.snapSeq = v; continue
-      case 160: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.removedSnaps === w.NONE) m.removedSnaps = [v]; else m.removedSnaps.push(v); continue
-      case 162: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.removedSnaps === w.NONE) m.removedSnaps = [v]; else m.removedSnaps.push(v) } w.checkEnd(p, end); continue }
-      case 170: e = w.readEnd(b, p, to); v = readPoolSnap(b, w.readTo, e); p = e; if (m.poolSnaps === w.NONE) m.poolSnaps = [v]; else m.poolSnaps.push(v); continue
+      case 160: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.removedSnaps === w.NONE) m.removedSnaps = [v]; else m.removedSnaps.push(v); continue
+      case 162: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.removedSnaps === w.NONE) m.removedSnaps = [v]; else m.removedSnaps.push(v) } w.checkEnd(p, end); continue }
+      case 170: e = w.readEnd(b, p, to); v = readPoolSnap(b, w.readTo, e); p = e; w.countItem(); if (m.poolSnaps === w.NONE) m.poolSnaps = [v]; else m.poolSnaps.push(v); continue
       case 208: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.pgNumTarget = v; continue
       case 216: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.pgpNumTarget = v; continue
       case 224: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.pgNumPending = v; continue
-      case 234: e = w.readEnd(b, p, to); v = readPgMerge(b, w.readTo, e); p = e; if (m.merges === w.NONE) m.merges = [v]; else m.merges.push(v); continue
+      case 234: e = w.readEnd(b, p, to); v = readPgMerge(b, w.readTo, e); p = e; w.countItem(); if (m.merges === w.NONE) m.merges = [v]; else m.merges.push(v); continue
       case 240: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.pgNumEpoch = v; continue
       case 248: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.dataChunks = v; continue
       case 256: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.codingChunks = v; continue
@@ -3125,7 +3125,7 @@ function readErasureProfile(b, p, to) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
       case 18: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.values === w.NO_ENTRIES) m.values = {}
+      w.countItem(); if (m.values === w.NO_ENTRIES) m.values = {}
       if (k !== '__proto__') m.values[k] = v
       continue }
     }
@@ -3258,8 +3258,8 @@ function readPgOsds(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
-      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.osds === w.NONE) m.osds = [v]; else m.osds.push(v); continue
-      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.osds === w.NONE) m.osds = [v]; else m.osds.push(v) } w.checkEnd(p, end); continue }
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.osds === w.NONE) m.osds = [v]; else m.osds.push(v); continue
+      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.osds === w.NONE) m.osds = [v]; else m.osds.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -3324,10 +3324,10 @@ function readUpmapItems(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
-      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.from === w.NONE) m.from = [v]; else m.from.push(v); continue
-      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.from === w.NONE) m.from = [v]; else m.from.push(v) } w.checkEnd(p, end); continue }
-      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.to === w.NONE) m.to = [v]; else m.to.push(v); continue
-      case 26: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.to === w.NONE) m.to = [v]; else m.to.push(v) } w.checkEnd(p, end); continue }
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.from === w.NONE) m.from = [v]; else m.from.push(v); continue
+      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.from === w.NONE) m.from = [v]; else m.from.push(v) } w.checkEnd(p, end); continue }
+      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.to === w.NONE) m.to = [v]; else m.to.push(v); continue
+      case 26: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.to === w.NONE) m.to = [v]; else m.to.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -3444,21 +3444,21 @@ function readOsdMap(b, p, to) {
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.modifiedMs = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.flags = v; continue
-      case 50: e = w.readEnd(b, p, to); v = readPoolInfo(b, w.readTo, e); p = e; if (m.pools === w.NONE) m.pools = [v]; else m.pools.push(v); continue
+      case 50: e = w.readEnd(b, p, to); v = readPoolInfo(b, w.readTo, e); p = e; w.countItem(); if (m.pools === w.NONE) m.pools = [v]; else m.pools.push(v); continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.poolMax = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.maxOsd = v; continue
-      case 74: e = w.readEnd(b, p, to); v = readOsdInfo(b, w.readTo, e); p = e; if (m.osds === w.NONE) m.osds = [v]; else m.osds.push(v); continue
+      case 74: e = w.readEnd(b, p, to); v = readOsdInfo(b, w.readTo, e); p = e; w.countItem(); if (m.osds === w.NONE) m.osds = [v]; else m.osds.push(v); continue
       case 82: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.crush = v; continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.crushVersion = v; continue
-      case 98: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; if (m.pgTemp === w.NONE) m.pgTemp = [v]; else m.pgTemp.push(v); continue
-      case 106: e = w.readEnd(b, p, to); v = readPgPrimary(b, w.readTo, e); p = e; if (m.primaryTemp === w.NONE) m.primaryTemp = [v]; else m.primaryTemp.push(v); continue
-      case 114: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; if (m.pgUpmap === w.NONE) m.pgUpmap = [v]; else m.pgUpmap.push(v); continue
-      case 122: e = w.readEnd(b, p, to); v = readUpmapItems(b, w.readTo, e); p = e; if (m.pgUpmapItems === w.NONE) m.pgUpmapItems = [v]; else m.pgUpmapItems.push(v); continue
-      case 130: e = w.readEnd(b, p, to); v = readBlocklistEntry(b, w.readTo, e); p = e; if (m.blocklist === w.NONE) m.blocklist = [v]; else m.blocklist.push(v); continue
+      case 98: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; w.countItem(); if (m.pgTemp === w.NONE) m.pgTemp = [v]; else m.pgTemp.push(v); continue
+      case 106: e = w.readEnd(b, p, to); v = readPgPrimary(b, w.readTo, e); p = e; w.countItem(); if (m.primaryTemp === w.NONE) m.primaryTemp = [v]; else m.primaryTemp.push(v); continue
+      case 114: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; w.countItem(); if (m.pgUpmap === w.NONE) m.pgUpmap = [v]; else m.pgUpmap.push(v); continue
+      case 122: e = w.readEnd(b, p, to); v = readUpmapItems(b, w.readTo, e); p = e; w.countItem(); if (m.pgUpmapItems === w.NONE) m.pgUpmapItems = [v]; else m.pgUpmapItems.push(v); continue
+      case 130: e = w.readEnd(b, p, to); v = readBlocklistEntry(b, w.readTo, e); p = e; w.countItem(); if (m.blocklist === w.NONE) m.blocklist = [v]; else m.blocklist.push(v); continue
       case 136: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.fullRatioPpm = v; continue
       case 144: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.backfillfullRatioPpm = v; continue
       case 152: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.nearfullRatioPpm = v; continue
-      case 250: e = w.readEnd(b, p, to); v = readErasureProfile(b, w.readTo, e); p = e; if (m.erasureProfiles === w.NONE) m.erasureProfiles = [v]; else m.erasureProfiles.push(v); continue
+      case 250: e = w.readEnd(b, p, to); v = readErasureProfile(b, w.readTo, e); p = e; w.countItem(); if (m.erasureProfiles === w.NONE) m.erasureProfiles = [v]; else m.erasureProfiles.push(v); continue
       case 264: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.minCompatClient = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -3550,27 +3550,27 @@ function readOsdMapIncremental(b, p, to) {
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.modifiedMs = v; continue
       case 34: e = w.readEnd(b, p, to); v = readOsdMap(b, w.readTo, e); p = e; m.full = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.newFlags = v; continue
-      case 50: e = w.readEnd(b, p, to); v = readPoolInfo(b, w.readTo, e); p = e; if (m.newPools === w.NONE) m.newPools = [v]; else m.newPools.push(v); continue
-      case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.oldPools === w.NONE) m.oldPools = [v]; else m.oldPools.push(v); continue
-      case 58: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.oldPools === w.NONE) m.oldPools = [v]; else m.oldPools.push(v) } w.checkEnd(p, end); continue }
+      case 50: e = w.readEnd(b, p, to); v = readPoolInfo(b, w.readTo, e); p = e; w.countItem(); if (m.newPools === w.NONE) m.newPools = [v]; else m.newPools.push(v); continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.oldPools === w.NONE) m.oldPools = [v]; else m.oldPools.push(v); continue
+      case 58: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.oldPools === w.NONE) m.oldPools = [v]; else m.oldPools.push(v) } w.checkEnd(p, end); continue }
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.newMaxOsd = v; continue
-      case 74: e = w.readEnd(b, p, to); v = readOsdInfo(b, w.readTo, e); p = e; if (m.newOsds === w.NONE) m.newOsds = [v]; else m.newOsds.push(v); continue
-      case 80: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.removedOsds === w.NONE) m.removedOsds = [v]; else m.removedOsds.push(v); continue
-      case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.removedOsds === w.NONE) m.removedOsds = [v]; else m.removedOsds.push(v) } w.checkEnd(p, end); continue }
+      case 74: e = w.readEnd(b, p, to); v = readOsdInfo(b, w.readTo, e); p = e; w.countItem(); if (m.newOsds === w.NONE) m.newOsds = [v]; else m.newOsds.push(v); continue
+      case 80: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.removedOsds === w.NONE) m.removedOsds = [v]; else m.removedOsds.push(v); continue
+      case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.removedOsds === w.NONE) m.removedOsds = [v]; else m.removedOsds.push(v) } w.checkEnd(p, end); continue }
       case 90: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.crush = v; continue
-      case 98: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; if (m.newPgTemp === w.NONE) m.newPgTemp = [v]; else m.newPgTemp.push(v); continue
-      case 106: e = w.readEnd(b, p, to); v = readPgPrimary(b, w.readTo, e); p = e; if (m.newPrimaryTemp === w.NONE) m.newPrimaryTemp = [v]; else m.newPrimaryTemp.push(v); continue
-      case 114: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; if (m.newPgUpmap === w.NONE) m.newPgUpmap = [v]; else m.newPgUpmap.push(v); continue
-      case 122: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; if (m.oldPgUpmap === w.NONE) m.oldPgUpmap = [v]; else m.oldPgUpmap.push(v); continue
-      case 130: e = w.readEnd(b, p, to); v = readUpmapItems(b, w.readTo, e); p = e; if (m.newPgUpmapItems === w.NONE) m.newPgUpmapItems = [v]; else m.newPgUpmapItems.push(v); continue
-      case 138: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; if (m.oldPgUpmapItems === w.NONE) m.oldPgUpmapItems = [v]; else m.oldPgUpmapItems.push(v); continue
-      case 146: e = w.readEnd(b, p, to); v = readBlocklistEntry(b, w.readTo, e); p = e; if (m.newBlocklist === w.NONE) m.newBlocklist = [v]; else m.newBlocklist.push(v); continue
-      case 154: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.oldBlocklist === w.NONE) m.oldBlocklist = [v]; else m.oldBlocklist.push(v); continue
+      case 98: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; w.countItem(); if (m.newPgTemp === w.NONE) m.newPgTemp = [v]; else m.newPgTemp.push(v); continue
+      case 106: e = w.readEnd(b, p, to); v = readPgPrimary(b, w.readTo, e); p = e; w.countItem(); if (m.newPrimaryTemp === w.NONE) m.newPrimaryTemp = [v]; else m.newPrimaryTemp.push(v); continue
+      case 114: e = w.readEnd(b, p, to); v = readPgOsds(b, w.readTo, e); p = e; w.countItem(); if (m.newPgUpmap === w.NONE) m.newPgUpmap = [v]; else m.newPgUpmap.push(v); continue
+      case 122: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; w.countItem(); if (m.oldPgUpmap === w.NONE) m.oldPgUpmap = [v]; else m.oldPgUpmap.push(v); continue
+      case 130: e = w.readEnd(b, p, to); v = readUpmapItems(b, w.readTo, e); p = e; w.countItem(); if (m.newPgUpmapItems === w.NONE) m.newPgUpmapItems = [v]; else m.newPgUpmapItems.push(v); continue
+      case 138: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; w.countItem(); if (m.oldPgUpmapItems === w.NONE) m.oldPgUpmapItems = [v]; else m.oldPgUpmapItems.push(v); continue
+      case 146: e = w.readEnd(b, p, to); v = readBlocklistEntry(b, w.readTo, e); p = e; w.countItem(); if (m.newBlocklist === w.NONE) m.newBlocklist = [v]; else m.newBlocklist.push(v); continue
+      case 154: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.oldBlocklist === w.NONE) m.oldBlocklist = [v]; else m.oldBlocklist.push(v); continue
       case 160: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.fullRatioPpm = v; continue
       case 168: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.backfillfullRatioPpm = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.nearfullRatioPpm = v; continue
-      case 250: e = w.readEnd(b, p, to); v = readErasureProfile(b, w.readTo, e); p = e; if (m.newErasureProfiles === w.NONE) m.newErasureProfiles = [v]; else m.newErasureProfiles.push(v); continue
-      case 258: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.oldErasureProfiles === w.NONE) m.oldErasureProfiles = [v]; else m.oldErasureProfiles.push(v); continue
+      case 250: e = w.readEnd(b, p, to); v = readErasureProfile(b, w.readTo, e); p = e; w.countItem(); if (m.newErasureProfiles === w.NONE) m.newErasureProfiles = [v]; else m.newErasureProfiles.push(v); continue
+      case 258: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.oldErasureProfiles === w.NONE) m.oldErasureProfiles = [v]; else m.oldErasureProfiles.push(v); continue
       case 264: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.minCompatClient = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -3680,7 +3680,7 @@ function readOsdScrub(b, p, to) {
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.fsid = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; if (m.pgs === w.NONE) m.pgs = [v]; else m.pgs.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; w.countItem(); if (m.pgs === w.NONE) m.pgs = [v]; else m.pgs.push(v); continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.deep = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.repair = v; continue
     }
@@ -3773,7 +3773,7 @@ function readScrubMapRequest(b, p, to) {
       case 42: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.until = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.deep = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.stride = v; continue
-      case 66: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; if (m.objects === w.NONE) m.objects = [v]; else m.objects.push(v); continue
+      case 66: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; w.countItem(); if (m.objects === w.NONE) m.objects = [v]; else m.objects.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -3830,7 +3830,7 @@ function readScrubObject(b, p, to) {
       case 10: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.oid = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
       case 26: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.record = v; continue
-      case 34: e = w.readEnd(b, p, to); v = readScrubAttr(b, w.readTo, e); p = e; if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readScrubAttr(b, w.readTo, e); p = e; w.countItem(); if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
       case 45: v = w.readFixed32(b, p); p += 4; m.dataDigest = v; continue
       case 53: v = w.readFixed32(b, p); p += 4; m.omapDigest = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.statError = v; continue
@@ -3948,9 +3948,9 @@ function readScrubMap(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 18: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.tid = v; continue
-      case 34: e = w.readEnd(b, p, to); v = readScrubObject(b, w.readTo, e); p = e; if (m.objects === w.NONE) m.objects = [v]; else m.objects.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readScrubObject(b, w.readTo, e); p = e; w.countItem(); if (m.objects === w.NONE) m.objects = [v]; else m.objects.push(v); continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
-      case 50: e = w.readEnd(b, p, to); v = readScrubLogged(b, w.readTo, e); p = e; if (m.logged === w.NONE) m.logged = [v]; else m.logged.push(v); continue
+      case 50: e = w.readEnd(b, p, to); v = readScrubLogged(b, w.readTo, e); p = e; w.countItem(); if (m.logged === w.NONE) m.logged = [v]; else m.logged.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -4029,7 +4029,7 @@ function readLockState(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.type = v; continue
       case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.tag = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readLockLocker(b, w.readTo, e); p = e; if (m.lockers === w.NONE) m.lockers = [v]; else m.lockers.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readLockLocker(b, w.readTo, e); p = e; w.countItem(); if (m.lockers === w.NONE) m.lockers = [v]; else m.lockers.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -4292,7 +4292,7 @@ function readLockNames(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.names === w.NONE) m.names = [v]; else m.names.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.names === w.NONE) m.names = [v]; else m.names.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -4351,7 +4351,7 @@ function readRefcountRefs(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.refs === w.NONE) m.refs = [v]; else m.refs.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.refs === w.NONE) m.refs = [v]; else m.refs.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -4380,8 +4380,8 @@ function readRefcountState(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.refs === w.NONE) m.refs = [v]; else m.refs.push(v); continue
-      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.retired === w.NONE) m.retired = [v]; else m.retired.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.refs === w.NONE) m.refs = [v]; else m.refs.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.retired === w.NONE) m.retired = [v]; else m.retired.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -4508,7 +4508,7 @@ function readVersionConds(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readVersionCond(b, w.readTo, e); p = e; if (m.conds === w.NONE) m.conds = [v]; else m.conds.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readVersionCond(b, w.readTo, e); p = e; w.countItem(); if (m.conds === w.NONE) m.conds = [v]; else m.conds.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -4626,7 +4626,7 @@ function readLogAddOp(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readClsLogEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readClsLogEntry(b, w.readTo, e); p = e; w.countItem(); if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.monotonicInc = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -4700,7 +4700,7 @@ function readLogListReply(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readClsLogEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readClsLogEntry(b, w.readTo, e); p = e; w.countItem(); if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
       case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.marker = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.truncated = v; continue
     }
@@ -4801,7 +4801,7 @@ function readCasRefs(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readCasRef(b, w.readTo, e); p = e; if (m.refs === w.NONE) m.refs = [v]; else m.refs.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readCasRef(b, w.readTo, e); p = e; w.countItem(); if (m.refs === w.NONE) m.refs = [v]; else m.refs.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -5019,7 +5019,7 @@ function readRgwListReply(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readRgwIndexEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readRgwIndexEntry(b, w.readTo, e); p = e; w.countItem(); if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.truncated = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -5090,7 +5090,7 @@ function readMdsInfo(b, p, to) {
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.stateSeq = v; continue
       case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.bootMs = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.fscid = v; continue
-      case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.health === w.NONE) m.health = [v]; else m.health.push(v); continue
+      case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.health === w.NONE) m.health = [v]; else m.health.push(v); continue
       case 96: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.laggySinceMs = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -5173,26 +5173,26 @@ function readMdsMap(b, p, to) {
       case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.modifiedMs = v; continue
-      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.dataPools === w.NONE) m.dataPools = [v]; else m.dataPools.push(v); continue
-      case 50: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.dataPools === w.NONE) m.dataPools = [v]; else m.dataPools.push(v) } w.checkEnd(p, end); continue }
+      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.dataPools === w.NONE) m.dataPools = [v]; else m.dataPools.push(v); continue
+      case 50: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.dataPools === w.NONE) m.dataPools = [v]; else m.dataPools.push(v) } w.checkEnd(p, end); continue }
       case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.metadataPool = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.maxMds = v; continue
       case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.maxFileSize = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.sessionTimeoutMs = v; continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.sessionAutocloseMs = v; continue
-      case 96: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.upRanks === w.NONE) m.upRanks = [v]; else m.upRanks.push(v); continue
-      case 98: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.upRanks === w.NONE) m.upRanks = [v]; else m.upRanks.push(v) } w.checkEnd(p, end); continue }
-      case 104: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.failed === w.NONE) m.failed = [v]; else m.failed.push(v); continue
-      case 106: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.failed === w.NONE) m.failed = [v]; else m.failed.push(v) } w.checkEnd(p, end); continue }
-      case 112: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v); continue
-      case 114: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v) } w.checkEnd(p, end); continue }
-      case 120: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.stopped === w.NONE) m.stopped = [v]; else m.stopped.push(v); continue
-      case 122: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.stopped === w.NONE) m.stopped = [v]; else m.stopped.push(v) } w.checkEnd(p, end); continue }
+      case 96: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.upRanks === w.NONE) m.upRanks = [v]; else m.upRanks.push(v); continue
+      case 98: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.upRanks === w.NONE) m.upRanks = [v]; else m.upRanks.push(v) } w.checkEnd(p, end); continue }
+      case 104: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.failed === w.NONE) m.failed = [v]; else m.failed.push(v); continue
+      case 106: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.failed === w.NONE) m.failed = [v]; else m.failed.push(v) } w.checkEnd(p, end); continue }
+      case 112: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v); continue
+      case 114: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v) } w.checkEnd(p, end); continue }
+      case 120: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.stopped === w.NONE) m.stopped = [v]; else m.stopped.push(v); continue
+      case 122: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.stopped === w.NONE) m.stopped = [v]; else m.stopped.push(v) } w.checkEnd(p, end); continue }
       case 128: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.flags = v; continue
       case 136: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.lastFailureOsdEpoch = v; continue
       case 146: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.options === w.NO_ENTRIES) m.options = {}
+      w.countItem(); if (m.options === w.NO_ENTRIES) m.options = {}
       if (k !== '__proto__') m.options[k] = v
       continue }
       case 152: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.incarnations = v; continue
@@ -5237,8 +5237,8 @@ function readFsMap(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
-      case 18: e = w.readEnd(b, p, to); v = readMdsMap(b, w.readTo, e); p = e; if (m.filesystems === w.NONE) m.filesystems = [v]; else m.filesystems.push(v); continue
-      case 26: e = w.readEnd(b, p, to); v = readMdsInfo(b, w.readTo, e); p = e; if (m.daemons === w.NONE) m.daemons = [v]; else m.daemons.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readMdsMap(b, w.readTo, e); p = e; w.countItem(); if (m.filesystems === w.NONE) m.filesystems = [v]; else m.filesystems.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readMdsInfo(b, w.readTo, e); p = e; w.countItem(); if (m.daemons === w.NONE) m.daemons = [v]; else m.daemons.push(v); continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.nextFscid = v; continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.fsid = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.modifiedMs = v; continue
@@ -5339,10 +5339,10 @@ function readMdsBeacon(b, p, to) {
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 74: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.metadata === w.NO_ENTRIES) m.metadata = {}
+      w.countItem(); if (m.metadata === w.NO_ENTRIES) m.metadata = {}
       if (k !== '__proto__') m.metadata[k] = v
       continue }
-      case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.health === w.NONE) m.health = [v]; else m.health.push(v); continue
+      case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.health === w.NONE) m.health = [v]; else m.health.push(v); continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.stopping = v; continue
       case 98: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.damage = v; continue
     }
@@ -5563,8 +5563,8 @@ function readMdsSnapContext(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.seq = v; continue
-      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
-      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
+      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -5689,7 +5689,7 @@ function readInodeStat(b, p, to) {
       case 120: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.truncateSeq = v; continue
       case 130: e = w.readEnd(b, p, to); v = readFileLayout(b, w.readTo, e); p = e; m.layout = v; continue
       case 138: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.symlink = v; continue
-      case 146: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.xattrs === w.NONE) m.xattrs = [v]; else m.xattrs.push(v); continue
+      case 146: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.xattrs === w.NONE) m.xattrs = [v]; else m.xattrs.push(v); continue
       case 152: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.xattrVersion = v; continue
       case 160: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.files = v; continue
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.subdirs = v; continue
@@ -5848,7 +5848,7 @@ function readClientSession(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.radosAddr = v; continue
       case 42: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.metadata === w.NO_ENTRIES) m.metadata = {}
+      w.countItem(); if (m.metadata === w.NO_ENTRIES) m.metadata = {}
       if (k !== '__proto__') m.metadata[k] = v
       continue }
       case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.maxCaps = v; continue
@@ -5899,12 +5899,12 @@ function readClientReconnect(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readReconnectCap(b, w.readTo, e); p = e; if (m.caps === w.NONE) m.caps = [v]; else m.caps.push(v); continue
-      case 18: e = w.readEnd(b, p, to); v = readFileLock(b, w.readTo, e); p = e; if (m.locks === w.NONE) m.locks = [v]; else m.locks.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readReconnectCap(b, w.readTo, e); p = e; w.countItem(); if (m.caps === w.NONE) m.caps = [v]; else m.caps.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readFileLock(b, w.readTo, e); p = e; w.countItem(); if (m.locks === w.NONE) m.locks = [v]; else m.locks.push(v); continue
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.radosAddr = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.last = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.clientId = v; continue
-      case 50: e = w.readEnd(b, p, to); v = readClientRequest(b, w.readTo, e); p = e; if (m.unsafe === w.NONE) m.unsafe = [v]; else m.unsafe.push(v); continue
+      case 50: e = w.readEnd(b, p, to); v = readClientRequest(b, w.readTo, e); p = e; w.countItem(); if (m.unsafe === w.NONE) m.unsafe = [v]; else m.unsafe.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -6126,8 +6126,8 @@ function readClientRequest(b, p, to) {
       case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.path2 = v; continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.uid = v; continue
       case 96: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.gid = v; continue
-      case 104: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.gids === w.NONE) m.gids = [v]; else m.gids.push(v); continue
-      case 106: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.gids === w.NONE) m.gids = [v]; else m.gids.push(v) } w.checkEnd(p, end); continue }
+      case 104: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.gids === w.NONE) m.gids = [v]; else m.gids.push(v); continue
+      case 106: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.gids === w.NONE) m.gids = [v]; else m.gids.push(v) } w.checkEnd(p, end); continue }
       case 114: e = w.readEnd(b, p, to); v = readTimeSpec(b, w.readTo, e); p = e; m.stamp = v; continue
       case 120: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.mode = v; continue
       case 128: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.flags = v; continue
@@ -6146,7 +6146,7 @@ function readClientRequest(b, p, to) {
       case 232: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.frag = v; continue
       case 240: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.fragOffset = v; continue
       case 250: e = w.readEnd(b, p, to); v = readFileLock(b, w.readTo, e); p = e; m.lock = v; continue
-      case 258: e = w.readEnd(b, p, to); v = readCapRelease(b, w.readTo, e); p = e; if (m.releases === w.NONE) m.releases = [v]; else m.releases.push(v); continue
+      case 258: e = w.readEnd(b, p, to); v = readCapRelease(b, w.readTo, e); p = e; w.countItem(); if (m.releases === w.NONE) m.releases = [v]; else m.releases.push(v); continue
       case 264: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.noFollow = v; continue
       case 272: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.sync = v; continue
       case 280: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.event = v; continue
@@ -6287,19 +6287,19 @@ function readClientReply(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.tid = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readDentryStat(b, w.readTo, e); p = e; if (m.trace === w.NONE) m.trace = [v]; else m.trace.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readDentryStat(b, w.readTo, e); p = e; w.countItem(); if (m.trace === w.NONE) m.trace = [v]; else m.trace.push(v); continue
       case 34: e = w.readEnd(b, p, to); v = readInodeStat(b, w.readTo, e); p = e; m.base = v; continue
       case 42: e = w.readEnd(b, p, to); v = readInodeStat(b, w.readTo, e); p = e; m.target = v; continue
-      case 50: e = w.readEnd(b, p, to); v = readDentryStat(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 50: e = w.readEnd(b, p, to); v = readDentryStat(b, w.readTo, e); p = e; w.countItem(); if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.dirEnd = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.dirComplete = v; continue
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.nextAfter = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.nextFrag = v; continue
       case 90: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.value = v; continue
-      case 98: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
+      case 98: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
       case 104: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.created = v; continue
       case 114: e = w.readEnd(b, p, to); v = readFileLock(b, w.readTo, e); p = e; m.lock = v; continue
-      case 122: e = w.readEnd(b, p, to); v = readSnapInfo(b, w.readTo, e); p = e; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
+      case 122: e = w.readEnd(b, p, to); v = readSnapInfo(b, w.readTo, e); p = e; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
       case 128: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.snapTraceLen = v; continue
       case 138: e = w.readEnd(b, p, to); v = readFsStat(b, w.readTo, e); p = e; m.statfs = v; continue
       case 146: e = w.readEnd(b, p, to); v = readInodeStat(b, w.readTo, e); p = e; m.dir = v; continue
@@ -6582,7 +6582,7 @@ function readClientCapRelease(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readCapRelease(b, w.readTo, e); p = e; if (m.caps === w.NONE) m.caps = [v]; else m.caps.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readCapRelease(b, w.readTo, e); p = e; w.countItem(); if (m.caps === w.NONE) m.caps = [v]; else m.caps.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -6616,8 +6616,8 @@ function readClientSnap(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.tid = v; continue
-      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.inos === w.NONE) m.inos = [v]; else m.inos.push(v); continue
-      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.inos === w.NONE) m.inos = [v]; else m.inos.push(v) } w.checkEnd(p, end); continue }
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.inos === w.NONE) m.inos = [v]; else m.inos.push(v); continue
+      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.inos === w.NONE) m.inos = [v]; else m.inos.push(v) } w.checkEnd(p, end); continue }
       case 26: e = w.readEnd(b, p, to); v = readMdsSnapContext(b, w.readTo, e); p = e; m.snapContext = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -6813,7 +6813,7 @@ function readMdsLinks(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readMdsLink(b, w.readTo, e); p = e; if (m.links === w.NONE) m.links = [v]; else m.links.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readMdsLink(b, w.readTo, e); p = e; w.countItem(); if (m.links === w.NONE) m.links = [v]; else m.links.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -6949,20 +6949,20 @@ function readMdsInode(b, p, to) {
       case 136: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.truncateFrom = v; continue
       case 146: e = w.readEnd(b, p, to); v = readFileLayout(b, w.readTo, e); p = e; m.layout = v; continue
       case 154: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.symlink = v; continue
-      case 162: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.xattrs === w.NONE) m.xattrs = [v]; else m.xattrs.push(v); continue
+      case 162: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.xattrs === w.NONE) m.xattrs = [v]; else m.xattrs.push(v); continue
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.files = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.subdirs = v; continue
       case 186: e = w.readEnd(b, p, to); v = readRStat(b, w.readTo, e); p = e; m.rstat = v; continue
       case 194: e = w.readEnd(b, p, to); v = readRStat(b, w.readTo, e); p = e; m.accounted = v; continue
-      case 200: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.frags === w.NONE) m.frags = [v]; else m.frags.push(v); continue
-      case 202: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.frags === w.NONE) m.frags = [v]; else m.frags.push(v) } w.checkEnd(p, end); continue }
+      case 200: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.frags === w.NONE) m.frags = [v]; else m.frags.push(v); continue
+      case 202: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.frags === w.NONE) m.frags = [v]; else m.frags.push(v) } w.checkEnd(p, end); continue }
       case 208: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.quotaMaxBytes = v; continue
       case 216: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.quotaMaxFiles = v; continue
       case 224: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.layoutSet = v; continue
       case 232: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.first = v; continue
-      case 242: e = w.readEnd(b, p, to); v = readSnapInfo(b, w.readTo, e); p = e; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
-      case 248: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.pastSnaps === w.NONE) m.pastSnaps = [v]; else m.pastSnaps.push(v); continue
-      case 250: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.pastSnaps === w.NONE) m.pastSnaps = [v]; else m.pastSnaps.push(v) } w.checkEnd(p, end); continue }
+      case 242: e = w.readEnd(b, p, to); v = readSnapInfo(b, w.readTo, e); p = e; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
+      case 248: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.pastSnaps === w.NONE) m.pastSnaps = [v]; else m.pastSnaps.push(v); continue
+      case 250: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.pastSnaps === w.NONE) m.pastSnaps = [v]; else m.pastSnaps.push(v) } w.checkEnd(p, end); continue }
       case 256: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.born = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -7081,8 +7081,8 @@ function readMdsUpdate(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.oid = v; continue
-      case 18: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.set === w.NONE) m.set = [v]; else m.set.push(v); continue
-      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.remove === w.NONE) m.remove = [v]; else m.remove.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.set === w.NONE) m.set = [v]; else m.set.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.remove === w.NONE) m.remove = [v]; else m.remove.push(v); continue
       case 34: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.header = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.hasHeader = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.drop = v; continue
@@ -7120,7 +7120,7 @@ function readMdsEvent(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.seq = v; continue
       case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.op = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readMdsUpdate(b, w.readTo, e); p = e; if (m.updates === w.NONE) m.updates = [v]; else m.updates.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readMdsUpdate(b, w.readTo, e); p = e; w.countItem(); if (m.updates === w.NONE) m.updates = [v]; else m.updates.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -7221,7 +7221,7 @@ function readMdsSessionRecord(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.radosAddr = v; continue
       case 42: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.metadata === w.NO_ENTRIES) m.metadata = {}
+      w.countItem(); if (m.metadata === w.NO_ENTRIES) m.metadata = {}
       if (k !== '__proto__') m.metadata[k] = v
       continue }
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.process = v; continue
@@ -7402,7 +7402,7 @@ function readMdsPurgeItem(b, p, to) {
       case 26: e = w.readEnd(b, p, to); v = readFileLayout(b, w.readTo, e); p = e; m.layout = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.bytes = v; continue
       case 42: e = w.readEnd(b, p, to); v = readMdsSnapContext(b, w.readTo, e); p = e; m.snapContext = v; continue
-      case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.oids === w.NONE) m.oids = [v]; else m.oids.push(v); continue
+      case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.oids === w.NONE) m.oids = [v]; else m.oids.push(v); continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.snapid = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -7624,8 +7624,8 @@ function readMonPaxos(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.op = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
-      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.quorum === w.NONE) m.quorum = [v]; else m.quorum.push(v); continue
-      case 26: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.quorum === w.NONE) m.quorum = [v]; else m.quorum.push(v) } w.checkEnd(p, end); continue }
+      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.quorum === w.NONE) m.quorum = [v]; else m.quorum.push(v); continue
+      case 26: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.quorum === w.NONE) m.quorum = [v]; else m.quorum.push(v) } w.checkEnd(p, end); continue }
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.first = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.last = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.pn = v; continue
@@ -7635,7 +7635,7 @@ function readMonPaxos(b, p, to) {
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.pendingVersion = v; continue
       case 90: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.pendingValue = v; continue
       case 96: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.valuesFrom = v; continue
-      case 106: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; if (m.values === w.NONE) m.values = [v]; else m.values.push(v); continue
+      case 106: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; w.countItem(); if (m.values === w.NONE) m.values = [v]; else m.values.push(v); continue
       case 112: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.round = v; continue
       case 121: v = w.readDouble(b, p); p += 8; m.echo = v; continue
       case 128: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.confirmed = v; continue
@@ -7646,7 +7646,7 @@ function readMonPaxos(b, p, to) {
       case 168: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.cookie = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.chunk = v; continue
       case 184: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.end = v; continue
-      case 194: e = w.readEnd(b, p, to); v = readStoreEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 194: e = w.readEnd(b, p, to); v = readStoreEntry(b, w.readTo, e); p = e; w.countItem(); if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
       case 200: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.active = v; continue
       case 208: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.membersEpoch = v; continue
       case 218: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.seat = v; continue
@@ -7767,7 +7767,7 @@ function readMonForward(b, p, to) {
       case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.from = v; continue
       case 26: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.caps === w.NO_ENTRIES) m.caps = {}
+      w.countItem(); if (m.caps === w.NO_ENTRIES) m.caps = {}
       if (k !== '__proto__') m.caps[k] = v
       continue }
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.type = v; continue
@@ -7948,7 +7948,7 @@ function readMonTransaction(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readStoreWriteRecord(b, w.readTo, e); p = e; if (m.writes === w.NONE) m.writes = [v]; else m.writes.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readStoreWriteRecord(b, w.readTo, e); p = e; w.countItem(); if (m.writes === w.NONE) m.writes = [v]; else m.writes.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -8065,7 +8065,7 @@ function readAuthEntity(b, p, to) {
       case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.key = v; continue
       case 26: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.caps === w.NO_ENTRIES) m.caps = {}
+      w.countItem(); if (m.caps === w.NO_ENTRIES) m.caps = {}
       if (k !== '__proto__') m.caps[k] = v
       continue }
       case 34: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.pendingKey = v; continue
@@ -8098,7 +8098,7 @@ function readAuthServiceSecrets(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readAuthServiceSecret(b, w.readTo, e); p = e; if (m.secrets === w.NONE) m.secrets = [v]; else m.secrets.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readAuthServiceSecret(b, w.readTo, e); p = e; w.countItem(); if (m.secrets === w.NONE) m.secrets = [v]; else m.secrets.push(v); continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.nextId = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -8222,7 +8222,7 @@ function readStoredLogEntries(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readStoredLogEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readStoredLogEntry(b, w.readTo, e); p = e; w.countItem(); if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -8301,7 +8301,7 @@ function readPgMapMemory(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; if (m.reports === w.NONE) m.reports = [v]; else m.reports.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; w.countItem(); if (m.reports === w.NONE) m.reports = [v]; else m.reports.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -8593,7 +8593,7 @@ function readTicketContents(b, p, to) {
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.globalId = v; continue
       case 26: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.caps === w.NO_ENTRIES) m.caps = {}
+      w.countItem(); if (m.caps === w.NO_ENTRIES) m.caps = {}
       if (k !== '__proto__') m.caps[k] = v
       continue }
       case 34: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.sessionKey = v; continue
@@ -8707,9 +8707,9 @@ function readObjectInfo(b, p, to) {
       case 58: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.priorVersion = v; continue
       case 66: e = w.readEnd(b, p, to); v = readObjectSnaps(b, w.readTo, e); p = e; m.snapshots = v; continue
       case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.whiteout = v; continue
-      case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
-      case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
-      case 162: e = w.readEnd(b, p, to); v = readWatcherInfo(b, w.readTo, e); p = e; if (m.watchers === w.NONE) m.watchers = [v]; else m.watchers.push(v); continue
+      case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
+      case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
+      case 162: e = w.readEnd(b, p, to); v = readWatcherInfo(b, w.readTo, e); p = e; w.countItem(); if (m.watchers === w.NONE) m.watchers = [v]; else m.watchers.push(v); continue
       case 242: e = w.readEnd(b, p, to); v = readAllocHint(b, w.readTo, e); p = e; m.allocHint = v; continue
       case 250: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.locator = v; continue
       case 256: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.mtimeNs = v; continue
@@ -8743,7 +8743,7 @@ function readObjectSnaps(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.seq = v; continue
-      case 18: e = w.readEnd(b, p, to); v = readObjectClone(b, w.readTo, e); p = e; if (m.clones === w.NONE) m.clones = [v]; else m.clones.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readObjectClone(b, w.readTo, e); p = e; w.countItem(); if (m.clones === w.NONE) m.clones = [v]; else m.clones.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -8779,11 +8779,11 @@ function readObjectClone(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.id = v; continue
-      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
-      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
+      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
-      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.overlap === w.NONE) m.overlap = [v]; else m.overlap.push(v); continue
-      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.overlap === w.NONE) m.overlap = [v]; else m.overlap.push(v) } w.checkEnd(p, end); continue }
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.overlap === w.NONE) m.overlap = [v]; else m.overlap.push(v); continue
+      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.overlap === w.NONE) m.overlap = [v]; else m.overlap.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -8936,8 +8936,8 @@ function readPgInfo(b, p, to) {
       case 82: e = w.readEnd(b, p, to); v = readPgHistory(b, w.readTo, e); p = e; m.history = v; continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.objects = v; continue
       case 96: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.bytes = v; continue
-      case 104: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v); continue
-      case 106: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v) } w.checkEnd(p, end); continue }
+      case 104: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v); continue
+      case 106: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v) } w.checkEnd(p, end); continue }
       case 114: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.rolledTo = v; continue
       case 120: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.doubt = v; continue
       case 136: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.statsInvalid = v; continue
@@ -9069,8 +9069,8 @@ function readPgLogEntry(b, p, to) {
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.mtimeMs = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.returnCode = v; continue
       case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.undoable = v; continue
-      case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
-      case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
+      case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v); continue
+      case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.snaps === w.NONE) m.snaps = [v]; else m.snaps.push(v) } w.checkEnd(p, end); continue }
       case 90: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.outputs = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -9144,8 +9144,8 @@ function readPgLogSegment(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readPgLogEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
-      case 18: e = w.readEnd(b, p, to); v = readPgLogDup(b, w.readTo, e); p = e; if (m.dups === w.NONE) m.dups = [v]; else m.dups.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readPgLogEntry(b, w.readTo, e); p = e; w.countItem(); if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readPgLogDup(b, w.readTo, e); p = e; w.countItem(); if (m.dups === w.NONE) m.dups = [v]; else m.dups.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9227,10 +9227,10 @@ function readPastInterval(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.first = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.last = v; continue
-      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.up === w.NONE) m.up = [v]; else m.up.push(v); continue
-      case 26: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.up === w.NONE) m.up = [v]; else m.up.push(v) } w.checkEnd(p, end); continue }
-      case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v); continue
-      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v) } w.checkEnd(p, end); continue }
+      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.up === w.NONE) m.up = [v]; else m.up.push(v); continue
+      case 26: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.up === w.NONE) m.up = [v]; else m.up.push(v) } w.checkEnd(p, end); continue }
+      case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v); continue
+      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); w.countItem(); if (m.acting === w.NONE) m.acting = [v]; else m.acting.push(v) } w.checkEnd(p, end); continue }
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.primary = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.maybeWentRw = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.unknown = v; continue
@@ -9260,7 +9260,7 @@ function readPastIntervals(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readPastInterval(b, w.readTo, e); p = e; if (m.intervals === w.NONE) m.intervals = [v]; else m.intervals.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readPastInterval(b, w.readTo, e); p = e; w.countItem(); if (m.intervals === w.NONE) m.intervals = [v]; else m.intervals.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9515,13 +9515,13 @@ function readPgLogMsg(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = readPgInfo(b, w.readTo, e); p = e; m.info = v; continue
       case 42: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.tail = v; continue
       case 50: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.head = v; continue
-      case 58: e = w.readEnd(b, p, to); v = readPgLogEntry(b, w.readTo, e); p = e; if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
-      case 66: e = w.readEnd(b, p, to); v = readPgMissingItem(b, w.readTo, e); p = e; if (m.missing === w.NONE) m.missing = [v]; else m.missing.push(v); continue
+      case 58: e = w.readEnd(b, p, to); v = readPgLogEntry(b, w.readTo, e); p = e; w.countItem(); if (m.entries === w.NONE) m.entries = [v]; else m.entries.push(v); continue
+      case 66: e = w.readEnd(b, p, to); v = readPgMissingItem(b, w.readTo, e); p = e; w.countItem(); if (m.missing === w.NONE) m.missing = [v]; else m.missing.push(v); continue
       case 74: e = w.readEnd(b, p, to); v = readPastIntervals(b, w.readTo, e); p = e; m.past = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.activate = v; continue
       case 89: v = w.readDouble(b, p); p += 8; m.leaseStamp = v; continue
       case 96: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.leaseMs = v; continue
-      case 162: e = w.readEnd(b, p, to); v = readPgLogDup(b, w.readTo, e); p = e; if (m.dups === w.NONE) m.dups = [v]; else m.dups.push(v); continue
+      case 162: e = w.readEnd(b, p, to); v = readPgLogDup(b, w.readTo, e); p = e; w.countItem(); if (m.dups === w.NONE) m.dups = [v]; else m.dups.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9664,7 +9664,7 @@ function readPgLease(b, p, to) {
     switch (t) {
       case 9: v = w.readDouble(b, p); p += 8; m.stamp = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.leaseMs = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readLeaseItem(b, w.readTo, e); p = e; if (m.items === w.NONE) m.items = [v]; else m.items.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readLeaseItem(b, w.readTo, e); p = e; w.countItem(); if (m.items === w.NONE) m.items = [v]; else m.items.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9695,7 +9695,7 @@ function readPgLeaseAck(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 9: v = w.readDouble(b, p); p += 8; m.stamp = v; continue
-      case 18: e = w.readEnd(b, p, to); v = readLeaseItem(b, w.readTo, e); p = e; if (m.items === w.NONE) m.items = [v]; else m.items.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readLeaseItem(b, w.readTo, e); p = e; w.countItem(); if (m.items === w.NONE) m.items = [v]; else m.items.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9764,8 +9764,8 @@ function readStoreChange(b, p, to) {
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.offset = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.length = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.dataLen = v; continue
-      case 42: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
-      case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.keys === w.NONE) m.keys = [v]; else m.keys.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
+      case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.keys === w.NONE) m.keys = [v]; else m.keys.push(v); continue
       case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.gte = v; continue
       case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.lt = v; continue
       case 74: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.value = v; continue
@@ -9837,14 +9837,14 @@ function readRepOp(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 18: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
       case 26: e = w.readEnd(b, p, to); v = readPgLogEntry(b, w.readTo, e); p = e; m.entry = v; continue
-      case 34: e = w.readEnd(b, p, to); v = readStoreChange(b, w.readTo, e); p = e; if (m.changes === w.NONE) m.changes = [v]; else m.changes.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readStoreChange(b, w.readTo, e); p = e; w.countItem(); if (m.changes === w.NONE) m.changes = [v]; else m.changes.push(v); continue
       case 42: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.trimTo = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.objects = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.bytes = v; continue
       case 66: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.committedTo = v; continue
-      case 74: e = w.readEnd(b, p, to); v = readPgLogEntry(b, w.readTo, e); p = e; if (m.before === w.NONE) m.before = [v]; else m.before.push(v); continue
-      case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v); continue
-      case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v) } w.checkEnd(p, end); continue }
+      case 74: e = w.readEnd(b, p, to); v = readPgLogEntry(b, w.readTo, e); p = e; w.countItem(); if (m.before === w.NONE) m.before = [v]; else m.before.push(v); continue
+      case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v); continue
+      case 82: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.purgedSnaps === w.NONE) m.purgedSnaps = [v]; else m.purgedSnaps.push(v) } w.checkEnd(p, end); continue }
       case 120: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.logOnly = v; continue
       case 130: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.traceparent = v; continue
       case 136: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.replyWithOthers = v; continue
@@ -9950,7 +9950,7 @@ function readEcReadReply(b, p, to) {
       case 18: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.tid = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
-      case 42: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -10033,7 +10033,7 @@ function readRepOpReply(b, p, to) {
       case 26: e = w.readEnd(b, p, to); v = readEversion(b, w.readTo, e); p = e; m.version = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.roomBytes = v; continue
-      case 50: e = w.readEnd(b, p, to); v = readRepOpReply(b, w.readTo, e); p = e; if (m.more === w.NONE) m.more = [v]; else m.more.push(v); continue
+      case 50: e = w.readEnd(b, p, to); v = readRepOpReply(b, w.readTo, e); p = e; w.countItem(); if (m.more === w.NONE) m.more = [v]; else m.more.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -10171,9 +10171,9 @@ function readPgPush(b, p, to) {
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.last = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.offset = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
-      case 74: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
+      case 74: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
       case 82: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.omapHeader = v; continue
-      case 90: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
+      case 90: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
       case 96: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.omapDone = v; continue
       case 104: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.pulled = v; continue
       case 112: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
@@ -10290,7 +10290,7 @@ function readPgScan(b, p, to) {
       case 42: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.until = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.toEnd = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.max = v; continue
-      case 66: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; if (m.named === w.NONE) m.named = [v]; else m.named.push(v); continue
+      case 66: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; w.countItem(); if (m.named === w.NONE) m.named = [v]; else m.named.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -10366,7 +10366,7 @@ function readPgScanReply(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 18: e = w.readEnd(b, p, to); v = readPgId(b, w.readTo, e); p = e; m.pg = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readScanItem(b, w.readTo, e); p = e; if (m.items === w.NONE) m.items = [v]; else m.items.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readScanItem(b, w.readTo, e); p = e; w.countItem(); if (m.items === w.NONE) m.items = [v]; else m.items.push(v); continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.end = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.named = v; continue
@@ -10666,9 +10666,9 @@ function readCopyPiece(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
-      case 18: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
       case 26: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.omapHeader = v; continue
-      case 34: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.end = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.mtimeMs = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.mtimeNs = v; continue
@@ -10901,17 +10901,17 @@ function readRgwUser(b, p, to) {
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.suspended = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.maxBuckets = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.admin = v; continue
-      case 74: e = w.readEnd(b, p, to); v = readRgwAccessKey(b, w.readTo, e); p = e; if (m.keys === w.NONE) m.keys = [v]; else m.keys.push(v); continue
+      case 74: e = w.readEnd(b, p, to); v = readRgwAccessKey(b, w.readTo, e); p = e; w.countItem(); if (m.keys === w.NONE) m.keys = [v]; else m.keys.push(v); continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
-      case 242: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.policies === w.NONE) m.policies = [v]; else m.policies.push(v); continue
-      case 250: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.attached === w.NONE) m.attached = [v]; else m.attached.push(v); continue
-      case 258: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.caps === w.NONE) m.caps = [v]; else m.caps.push(v); continue
-      case 266: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.subusers === w.NONE) m.subusers = [v]; else m.subusers.push(v); continue
+      case 242: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.policies === w.NONE) m.policies = [v]; else m.policies.push(v); continue
+      case 250: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.attached === w.NONE) m.attached = [v]; else m.attached.push(v); continue
+      case 258: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.caps === w.NONE) m.caps = [v]; else m.caps.push(v); continue
+      case 266: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.subusers === w.NONE) m.subusers = [v]; else m.subusers.push(v); continue
       case 274: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.uniqueId = v; continue
       case 282: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.path = v; continue
-      case 290: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
-      case 322: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.swiftKeys === w.NONE) m.swiftKeys = [v]; else m.swiftKeys.push(v); continue
-      case 330: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
+      case 290: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
+      case 322: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.swiftKeys === w.NONE) m.swiftKeys = [v]; else m.swiftKeys.push(v); continue
+      case 330: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; w.countItem(); if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11014,9 +11014,9 @@ function readRgwRole(b, p, to) {
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
       case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.trust = v; continue
       case 72: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.maxSessionS = v; continue
-      case 82: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.policies === w.NONE) m.policies = [v]; else m.policies.push(v); continue
-      case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.attached === w.NONE) m.attached = [v]; else m.attached.push(v); continue
-      case 98: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
+      case 82: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.policies === w.NONE) m.policies = [v]; else m.policies.push(v); continue
+      case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.attached === w.NONE) m.attached = [v]; else m.attached.push(v); continue
+      case 98: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11062,10 +11062,10 @@ function readRgwOidcProvider(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.url = v; continue
-      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.clientIds === w.NONE) m.clientIds = [v]; else m.clientIds.push(v); continue
-      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; if (m.thumbprints === w.NONE) m.thumbprints = [v]; else m.thumbprints.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.clientIds === w.NONE) m.clientIds = [v]; else m.clientIds.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.thumbprints === w.NONE) m.thumbprints = [v]; else m.thumbprints.push(v); continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
-      case 58: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
+      case 58: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11182,12 +11182,12 @@ function readRgwBucket(b, p, to) {
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.pendingBeside = v; continue
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.region = v; continue
       case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.renamedTo = v; continue
-      case 90: e = w.readEnd(b, p, to); v = readRgwSetting(b, w.readTo, e); p = e; if (m.settings === w.NONE) m.settings = [v]; else m.settings.push(v); continue
+      case 90: e = w.readEnd(b, p, to); v = readRgwSetting(b, w.readTo, e); p = e; w.countItem(); if (m.settings === w.NONE) m.settings = [v]; else m.settings.push(v); continue
       case 162: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.versioning = v; continue
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.versionedMs = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.closed = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
-      case 322: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
+      case 322: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; w.countItem(); if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11250,7 +11250,7 @@ function readRgwAcl(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 10: e = w.readEnd(b, p, to); v = readRgwGrant(b, w.readTo, e); p = e; if (m.grants === w.NONE) m.grants = [v]; else m.grants.push(v); continue
+      case 10: e = w.readEnd(b, p, to); v = readRgwGrant(b, w.readTo, e); p = e; w.countItem(); if (m.grants === w.NONE) m.grants = [v]; else m.grants.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11693,7 +11693,7 @@ function readRgwManifest(b, p, to) {
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; if (m.pieces === w.NONE) m.pieces = [v]; else m.pieces.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; w.countItem(); if (m.pieces === w.NONE) m.pieces = [v]; else m.pieces.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11752,8 +11752,8 @@ function readRgwMetadata(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.contentEncoding = v; continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.contentLanguage = v; continue
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.expires = v; continue
-      case 58: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.user === w.NONE) m.user = [v]; else m.user.push(v); continue
-      case 66: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
+      case 58: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.user === w.NONE) m.user = [v]; else m.user.push(v); continue
+      case 66: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.redirect = v; continue
       case 322: e = w.readEnd(b, p, to); v = readRgwLargeObject(b, w.readTo, e); p = e; m.large = v; continue
     }
@@ -12027,7 +12027,7 @@ function readRgwUpload(b, p, to) {
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
       case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.pool = v; continue
       case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.initiator = v; continue
-      case 98: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.policyHeaders === w.NONE) m.policyHeaders = [v]; else m.policyHeaders.push(v); continue
+      case 98: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.policyHeaders === w.NONE) m.policyHeaders = [v]; else m.policyHeaders.push(v); continue
       case 162: e = w.readEnd(b, p, to); v = readRgwLock(b, w.readTo, e); p = e; m.lock = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 250: e = w.readEnd(b, p, to); v = readRgwCrypt(b, w.readTo, e); p = e; m.crypt = v; continue
@@ -12151,7 +12151,7 @@ function readRgwGcEntry(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.key = v; continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.headTag = v; continue
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.uploadId = v; continue
-      case 58: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; if (m.pieces === w.NONE) m.pieces = [v]; else m.pieces.push(v); continue
+      case 58: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; w.countItem(); if (m.pieces === w.NONE) m.pieces = [v]; else m.pieces.push(v); continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.garbage = v; continue
       case 160: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.version = v; continue
     }
@@ -12203,7 +12203,7 @@ function readRgwTopic(b, p, to) {
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.owner = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
-      case 50: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; if (m.attributes === w.NONE) m.attributes = [v]; else m.attributes.push(v); continue
+      case 50: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.attributes === w.NONE) m.attributes = [v]; else m.attributes.push(v); continue
       case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.ownerId = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -12298,7 +12298,7 @@ function readStateHead(b, p, to) {
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.layout = v; continue
       case 34: {
       e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
-      if (m.keyrings === w.NO_ENTRIES) m.keyrings = {}
+      w.countItem(); if (m.keyrings === w.NO_ENTRIES) m.keyrings = {}
       if (k !== '__proto__') m.keyrings[k] = v
       continue }
     }
@@ -12394,14 +12394,14 @@ function readStateRecord(b, p, to) {
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = readStateHead(b, w.readTo, e); p = e; m.head = v; continue
       case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.daemon = v; continue
-      case 26: e = w.readEnd(b, p, to); v = readStatePair(b, w.readTo, e); p = e; if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
-      case 34: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.meta === w.NONE) m.meta = [v]; else m.meta.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readStatePair(b, w.readTo, e); p = e; w.countItem(); if (m.pairs === w.NONE) m.pairs = [v]; else m.pairs.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.meta === w.NONE) m.meta = [v]; else m.meta.push(v); continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.collection = v; continue
       case 50: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.object = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
-      case 66: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
+      case 66: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
       case 74: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.omapHeader = v; continue
-      case 82: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
+      case 82: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.offset = v; continue
       case 98: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.data = v; continue
       case 104: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.end = v; continue
@@ -12529,7 +12529,7 @@ function readStoreCheckpoint(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.seq = v; continue
-      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; if (m.ranges === w.NONE) m.ranges = [v]; else m.ranges.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; w.countItem(); if (m.ranges === w.NONE) m.ranges = [v]; else m.ranges.push(v); continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.whole = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.oldLogDone = v; continue
     }
@@ -12575,8 +12575,8 @@ function readStoreRecord(b, p, to) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.cid = v; continue
       case 18: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.oid = v; continue
       case 26: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.travelled = v; continue
-      case 34: e = w.readEnd(b, p, to); v = readStoreChange(b, w.readTo, e); p = e; if (m.changes === w.NONE) m.changes = [v]; else m.changes.push(v); continue
-      case 42: e = w.readEnd(b, p, to); v = readStoreSpan(b, w.readTo, e); p = e; if (m.spans === w.NONE) m.spans = [v]; else m.spans.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readStoreChange(b, w.readTo, e); p = e; w.countItem(); if (m.changes === w.NONE) m.changes = [v]; else m.changes.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = readStoreSpan(b, w.readTo, e); p = e; w.countItem(); if (m.spans === w.NONE) m.spans = [v]; else m.spans.push(v); continue
       case 50: e = w.readEnd(b, p, to); v = readStoreSpan(b, w.readTo, e); p = e; m.spilled = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -12604,7 +12604,7 @@ function readStoreTravelled(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 34: e = w.readEnd(b, p, to); v = readStoreChange(b, w.readTo, e); p = e; if (m.changes === w.NONE) m.changes = [v]; else m.changes.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readStoreChange(b, w.readTo, e); p = e; w.countItem(); if (m.changes === w.NONE) m.changes = [v]; else m.changes.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12647,12 +12647,12 @@ function readStoreSpan(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.op = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.first = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.end = v; continue
-      case 37: v = w.readFixed32(b, p); p += 4; if (m.sums === w.NONE) m.sums = [v]; else m.sums.push(v); continue
-      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = w.readFixed32(b, p); p += 4; if (m.sums === w.NONE) m.sums = [v]; else m.sums.push(v) } w.checkEnd(p, end); continue }
-      case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v); continue
-      case 42: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v) } w.checkEnd(p, end); continue }
-      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v); continue
-      case 50: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v) } w.checkEnd(p, end); continue }
+      case 37: v = w.readFixed32(b, p); p += 4; w.countItem(); if (m.sums === w.NONE) m.sums = [v]; else m.sums.push(v); continue
+      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = w.readFixed32(b, p); p += 4; w.countItem(); if (m.sums === w.NONE) m.sums = [v]; else m.sums.push(v) } w.checkEnd(p, end); continue }
+      case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v); continue
+      case 42: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v) } w.checkEnd(p, end); continue }
+      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v); continue
+      case 50: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.damaged === w.NONE) m.damaged = [v]; else m.damaged.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -12691,7 +12691,7 @@ function readStoreCollection(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.version = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.id = v; continue
-      case 34: e = w.readEnd(b, p, to); v = readStorePart(b, w.readTo, e); p = e; if (m.parts === w.NONE) m.parts = [v]; else m.parts.push(v); continue
+      case 34: e = w.readEnd(b, p, to); v = readStorePart(b, w.readTo, e); p = e; w.countItem(); if (m.parts === w.NONE) m.parts = [v]; else m.parts.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12784,10 +12784,10 @@ function readStoreExtents(b, p, to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
-      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v); continue
-      case 10: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v) } w.checkEnd(p, end); continue }
-      case 21: v = w.readFixed32(b, p); p += 4; if (m.checksums === w.NONE) m.checksums = [v]; else m.checksums.push(v); continue
-      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = w.readFixed32(b, p); p += 4; if (m.checksums === w.NONE) m.checksums = [v]; else m.checksums.push(v) } w.checkEnd(p, end); continue }
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v); continue
+      case 10: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v) } w.checkEnd(p, end); continue }
+      case 21: v = w.readFixed32(b, p); p += 4; w.countItem(); if (m.checksums === w.NONE) m.checksums = [v]; else m.checksums.push(v); continue
+      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = w.readFixed32(b, p); p += 4; w.countItem(); if (m.checksums === w.NONE) m.checksums = [v]; else m.checksums.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -12850,14 +12850,14 @@ function readStoreOnode(b, p, to) {
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.id = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
-      case 42: e = w.readEnd(b, p, to); v = readStoreAttr(b, w.readTo, e); p = e; if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
+      case 42: e = w.readEnd(b, p, to); v = readStoreAttr(b, w.readTo, e); p = e; w.countItem(); if (m.attrs === w.NONE) m.attrs = [v]; else m.attrs.push(v); continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.omapId = v; continue
       case 58: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.omapHeader = v; continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.shareGroup = v; continue
       case 72: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.shards = v; continue
       case 82: e = w.readEnd(b, p, to); v = readStoreExtents(b, w.readTo, e); p = e; m.extents = v; continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.blocks = v; continue
-      case 98: e = w.readEnd(b, p, to); v = readStoreOmapLayer(b, w.readTo, e); p = e; if (m.omapLayers === w.NONE) m.omapLayers = [v]; else m.omapLayers.push(v); continue
+      case 98: e = w.readEnd(b, p, to); v = readStoreOmapLayer(b, w.readTo, e); p = e; w.countItem(); if (m.omapLayers === w.NONE) m.omapLayers = [v]; else m.omapLayers.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12888,7 +12888,7 @@ function readStoreOmapLayer(b, p, to) {
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.id = v; continue
-      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; if (m.ranges === w.NONE) m.ranges = [v]; else m.ranges.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; w.countItem(); if (m.ranges === w.NONE) m.ranges = [v]; else m.ranges.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }

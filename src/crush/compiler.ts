@@ -3,10 +3,12 @@
 //   bucket   = TYPE NAME { (id N [class C])* alg A hash H (item NAME [weight W] [pos N])* }
 //   rule     = rule [NAME] { (id|ruleset) N  type T  [min_size N  max_size N]  step... }
 // Bucket weights, straw lengths and shadow trees are worked out anew; ids are kept as written.
+
 import { makeBucket } from './bucket.ts'
 import { populateClasses } from './classes.ts'
 import { chooseSteps, settingSteps, tunableNames } from './decompiler.ts'
 import { checkSteps } from './encoding.ts'
+import { checkHierarchyLimits } from './limits.ts'
 import { CrushMap, isValidCrushName } from './map.ts'
 import {
   type Bucket,
@@ -48,6 +50,7 @@ class Parser {
   readonly #items = new Map<string, number>()
   readonly #usedIds = new Set<number>()
   readonly #shadowIds = new Map<number, Map<number, number>>()
+  #nextFreeId = -1
   #sawRule = false
 
   constructor(source: string) {
@@ -205,9 +208,8 @@ class Parser {
   }
 
   #freeId(): number {
-    let id = -1
-    while (this.#usedIds.has(id)) id--
-    return id
+    while (this.#usedIds.has(this.#nextFreeId)) this.#nextFreeId--
+    return this.#nextFreeId
   }
 
   #item(bucket: string): { item: number; weight: number; pos: number | undefined; line: number } {
@@ -260,6 +262,7 @@ class Parser {
   /** Once the hierarchy is whole, device classes get their shadow trees. */
   #finishBuckets(): void {
     try {
+      checkHierarchyLimits(this.#map)
       populateClasses(this.#map, this.#shadowIds)
     } catch (cause) {
       this.#fail((cause as Error).message)

@@ -182,7 +182,7 @@ export class CrushMap {
     const todo = [id]
     for (let next = todo.pop(); next !== undefined; next = todo.pop()) {
       if (next >= 0) found.add(next)
-      else todo.push(...(this.bucket(next)?.items ?? []))
+      else for (const item of this.bucket(next)?.items ?? []) todo.push(item)
     }
     return [...found].sort((a, b) => a - b)
   }

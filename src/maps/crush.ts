@@ -7,6 +7,7 @@ export {
   bucketAlgName,
   CrushError,
   type CrushMap,
+  checkCrushLimits,
   compileCrushMap,
   createDefaultMap,
   createOrMove,

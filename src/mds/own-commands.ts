@@ -1,6 +1,15 @@
 // Answers the commands that are for every MDS, whether it serves a rank or stands by: `ceph tell mds.NAME version`. All else is for the rank, and refused without one.
 import type { MessageBody, pb } from '../../proto/mod.ts'
-import { type MdsPerfDump, mayCommandMds, negativeErrno, perfSelection, SepiolaError, utf8, version } from '../base/mod.ts'
+import {
+  type MdsPerfDump,
+  mayCommandMds,
+  negativeErrno,
+  parseCommandJson,
+  perfSelection,
+  SepiolaError,
+  utf8,
+  version,
+} from '../base/mod.ts'
 import { rankCommands } from './core/commands.ts'
 
 export interface OwnState {
@@ -38,7 +47,7 @@ const commands: Readonly<Record<string, (me: OwnState, words: Words) => unknown>
 
 function wordsOf(cmd: string): Words {
   try {
-    return (JSON.parse(cmd) as Words | null) ?? {}
+    return parseCommandJson(cmd)
   } catch {
     return { prefix: '' }
   }

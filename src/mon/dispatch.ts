@@ -11,6 +11,7 @@ import {
   type Logger,
   negativeErrno,
   OsdCaps,
+  parseCommandJson,
   parseEntity,
   SepiolaError,
   utf8,
@@ -69,7 +70,6 @@ export interface DispatchHost {
 const WAITING_MAX = 10_000
 const FORWARDED_MAX = 10_000
 const REQUEST_CHARS_MAX = 64
-const COMMAND_CHARS_MAX = 1 << 20
 // The field that says for which daemon a report speaks; others speak about somebody else.
 const CLAIMS: ReadonlySet<string> = new Set([
   'OsdBoot',
@@ -313,9 +313,11 @@ export class Dispatch {
     const { tid, cmd, tell } = body
     const { requester, message } = request
     const refuse = (code: keyof typeof errno, outs: string): void => this.#reply(requester, tid, { rc: negativeErrno(code), outs, out: '' })
-    const args = parseArguments(cmd)
-    if (!args) {
-      refuse('EINVAL', 'a command is a JSON object with a prefix')
+    let args: CommandRequest['args']
+    try {
+      args = parseCommandJson(cmd)
+    } catch (error) {
+      refuse('EINVAL', (error as Error).message)
       return
     }
     // In JSON half of a surrogate pair is an escape.
@@ -388,18 +390,6 @@ function runCommand(command: Command, request: CommandRequest, context: MonConte
     if (error instanceof SepiolaError) return { rc: negativeErrno(error.code), outs: error.message, out: '' }
     context.log.error({ command: command.prefix, error: (error as Error).stack ?? String(error) }, 'a command failed')
     return { rc: negativeErrno('EINVAL'), outs: `internal error in '${command.prefix}': ${(error as Error).message}`, out: '' }
-  }
-}
-
-function parseArguments(cmd: string): CommandRequest['args'] | undefined {
-  if (cmd.length > COMMAND_CHARS_MAX) return undefined
-  try {
-    const parsed: unknown = JSON.parse(cmd)
-    if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return undefined
-    const prefix = (parsed as { prefix?: unknown }).prefix
-    return typeof prefix === 'string' ? (parsed as CommandRequest['args']) : undefined
-  } catch {
-    return undefined
   }
 }
 

@@ -1,12 +1,13 @@
 // One session: its queue, the messages that the peer has not acknowledged, and the number of the last that came. It outlives connections when lossless.
 // Promise (lossless): each message reaches the peer's dispatcher exactly once and in order while both processes live.
-import { type Codec, type MessageBody, type MessageName, messageById, messageTypes, pb } from '../../proto/mod.ts'
+import { type Codec, decodeBounded, type MessageBody, type MessageName, messageById, messageTypes, pb } from '../../proto/mod.ts'
 import {
   AssertionFailed,
   type Chunks,
   EMPTY_BYTES,
   type EntityName,
   type Logger,
+  MESSAGE_ITEMS_MAX,
   markReceived,
   markSole,
   noteSums,
@@ -282,7 +283,7 @@ export class SessionImpl implements Session {
     if (!name) throw new BadFrame(`message type ${frame.type} is unknown`)
     if (frame.seq <= this.#inSeq && this.policy === 'lossless') return // replayed, though it had come
     if (frame.seq !== this.#inSeq + 1) throw new BadFrame(`message ${frame.seq} after ${this.#inSeq}`)
-    const message = decodeMessage(name, frame)
+    const message = decodeMessage(name, frame, this.peer.startsWith('client.') ? MESSAGE_ITEMS_MAX : Number.POSITIVE_INFINITY)
     // What an OSD has stored may be read from the same memory, as long as it has not been written to its place.
     if (frame.sums && this.#host.dataStays) {
       noteSums(frame.data, frame.sums)
@@ -357,9 +358,10 @@ export class SessionImpl implements Session {
   }
 }
 
-function decodeMessage(type: MessageName, frame: InFrame): Message {
+function decodeMessage(type: MessageName, frame: InFrame, itemsMax: number): Message {
   try {
-    return { type, body: messageTypes[type].codec.decode(frame.header), header: frame.header, data: frame.data } as Message
+    const body = decodeBounded<unknown>(messageTypes[type].codec, frame.header, itemsMax)
+    return { type, body, header: frame.header, data: frame.data } as Message
   } catch (error) {
     throw new BadFrame(`${type} does not decode: ${(error as Error).message}`)
   }

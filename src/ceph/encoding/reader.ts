@@ -1,5 +1,5 @@
 // Reads Ceph's encoding: little-endian numbers, bytes behind their length, and sections with a version.
-import { keptNameAt, SepiolaError } from '../../base/mod.ts'
+import { keptNameAt, MESSAGE_ITEMS_MAX, SepiolaError } from '../../base/mod.ts'
 
 /** Bytes that are not what they should encode. */
 export class BadEncoding extends SepiolaError {
@@ -13,6 +13,7 @@ export class Reader {
   readonly #bytes: Uint8Array
   #at = 0
   #end: number
+  #items = 0
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes
@@ -81,10 +82,12 @@ export class Reader {
     const at = this.skip(length)
     return keptNameAt(this.#bytes, at, at + length)
   }
-  /** An item takes a byte at least, so a count cannot ask for more memory than the input is worth. */
+  /** An item takes at least one byte, and the items of all lists together are limited. */
   list<T>(item: (reader: Reader) => T): T[] {
     const count = this.u32()
     if (count > this.left) throw new BadEncoding(`a list of ${count} does not fit into ${this.left} bytes`)
+    this.#items += count
+    if (this.#items > MESSAGE_ITEMS_MAX) throw new BadEncoding(`a message has more than ${MESSAGE_ITEMS_MAX} items in its lists`)
     const items: T[] = []
     for (let i = 0; i < count; i++) items.push(item(this))
     return items

@@ -286,7 +286,9 @@ async function writeAll(handle: FileHandle, data: Uint8Array, offset: number): P
 async function copyData(request: Extract<Request, { op: 'copyData' }>, handles: Handles): Promise<void> {
   const [source, target] = [fileOf(handles, request.handle), fileOf(handles, request.handle2)]
   if (source === target) throw failure('EINVAL', 'a file cannot be copied into itself')
-  const end = request.length === 0 ? Number.POSITIVE_INFINITY : request.offset + request.length
+  // Two handles may be of one file, which then grows as it is copied.
+  const { size } = await source.file.stat()
+  const end = request.length === 0 ? size : Math.min(size, request.offset + request.length)
   const buffer = Buffer.allocUnsafeSlow(COPY_BYTES)
   for (let at = request.offset; at < end; ) {
     const { bytesRead } = await source.file.read(buffer, 0, Math.min(COPY_BYTES, end - at), at)

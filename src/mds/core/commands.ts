@@ -1,6 +1,6 @@
 // Administration: JSON commands, as `ceph tell mds.NAME ...`.
 import { LockRule, LockType, type pb } from '../../../proto/mod.ts'
-import { mayCommandMds, negativeErrno, utf8 } from '../../base/mod.ts'
+import { mayCommandMds, negativeErrno, parseCommandJson, utf8 } from '../../base/mod.ts'
 import { pathOf } from './access.ts'
 import type { MdsCore } from './core.ts'
 import type { Connection } from './effects.ts'
@@ -121,12 +121,12 @@ export function runCommand(core: MdsCore, connection: Connection, { tid, cmd }: 
   }
   let args: Record<string, unknown>
   try {
-    args = JSON.parse(cmd) as Record<string, unknown>
-  } catch {
-    reply(negativeErrno('EINVAL'), 'not a command')
+    args = parseCommandJson(cmd)
+  } catch (error) {
+    reply(negativeErrno('EINVAL'), (error as Error).message)
     return
   }
-  const prefix = String(args?.['prefix'])
+  const prefix = String(args['prefix'])
   const command = Object.hasOwn(commands, prefix) ? commands[prefix] : undefined
   if (!command) {
     reply(negativeErrno('EINVAL'), `unknown command '${prefix}'`)

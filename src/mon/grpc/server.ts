@@ -4,7 +4,7 @@
 import type { Duplex } from 'node:stream'
 import type { ServerUnaryCall, ServerWritableStream, ServiceError, sendUnaryData } from '@grpc/grpc-js'
 import type { MessageBody, MessageName, pb } from '../../../proto/mod.ts'
-import { type Chunks, type EntityName, fromUtf8, type Logger, SepiolaError } from '../../base/mod.ts'
+import { type Chunks, type EntityName, fromUtf8, type Logger, parseCommandJson, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { decodeEncoded, type EncodedMessage, formsOf, isFormOf, type Session } from '../../msg/mod.ts'
 import { mayRead, parseMonCaps, topicService } from '../core/auth/caps.ts'
@@ -88,14 +88,11 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     data: Uint8Array,
     host: string,
   ): Promise<{ rc: number; outs: string; out: Uint8Array }> => {
-    let args: unknown
+    let args: object
     try {
-      args = JSON.parse(cmd)
-    } catch {
-      args = undefined
-    }
-    if (typeof args !== 'object' || args === null || typeof (args as { prefix?: unknown }).prefix !== 'string') {
-      throw refuse(grpc.status.INVALID_ARGUMENT, 'cmd is a JSON object with "prefix"')
+      args = parseCommandJson(cmd)
+    } catch (error) {
+      throw refuse(grpc.status.INVALID_ARGUMENT, (error as Error).message)
     }
     const reply = await handlers.handleCommand(who, caps, args, data, host)
     // Other programs' protobuf refuses a string that is not UTF-8.

@@ -1,6 +1,6 @@
 // Takes an operation of one of Ceph's clients: refuses or drops what Ceph would, and puts the rest on the way of Sepiola's own.
 import { OpCode, OpFlag } from '../../../proto/mod.ts'
-import { errno, isNameLonger, SepiolaError } from '../../base/mod.ts'
+import { errno, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, SepiolaError } from '../../base/mod.ts'
 import { SNAP_DIR, SNAP_HEAD } from '../../ceph/encoding/mod.ts'
 import { OsdErrno, type OsdOp, OsdOpFlag, StepCode } from '../../ceph/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
@@ -36,7 +36,14 @@ function stepsOf({ host }: CephClient, op: OsdOp): Op[] | number {
   // librbd reads an image's header with four calls for each snapshot.
   if (op.steps.length > STEPS_MAX && op.steps.filter(({ code }) => code !== StepCode.call).length > STEPS_MAX) return -errno.E2BIG
   try {
-    const steps = op.steps.map(parseStep)
+    const steps: Op[] = []
+    let keys = 0
+    for (const step of op.steps) {
+      const parsed = parseStep(step)
+      keys += (parsed.keys?.length ?? 0) + (parsed.pairs?.length ?? 0)
+      if (keys > OMAP_KEYS_PER_OPERATION_MAX) return -errno.E2BIG
+      steps.push(parsed)
+    }
     for (const step of steps) if (copiesItself(op, step)) return -errno.EINVAL
     return steps.some(isUnknownCall) ? -errno.EOPNOTSUPP : steps
   } catch (error) {

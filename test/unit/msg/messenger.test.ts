@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { type EntityName, Options, SepiolaError, silentLogger } from '../../../src/base/mod.ts'
+import { type EntityName, MESSAGE_ITEMS_MAX, Options, SepiolaError, silentLogger } from '../../../src/base/mod.ts'
 import type { Connection, Env } from '../../../src/env/mod.ts'
 import {
   type AuthClient,
@@ -92,6 +92,23 @@ describe('sessions', () => {
     await until(() => server.events.length === 2)
     expect(server.events).toEqual(['connect client.admin', 'reset client.admin closed'])
     expect(client.events).toHaveLength(1)
+  })
+
+  it("end when a client's message has too many items, which a daemon's may have", async () => {
+    const { env } = wiredEnv()
+    const server = peer(env, 'mon.a')
+    const addr = await server.messenger.listen(at)
+    const send = (self: string, items: number): Session => {
+      const session = peer(env, self).messenger.connect({ addr, peerType: 'mon', policy: 'lossy' })
+      session.send('OsdOp', { ops: [{ keys: Array(items - 1).fill('') }] })
+      return session
+    }
+    const refused = send('client.a', MESSAGE_ITEMS_MAX + 1)
+    send('client.b', MESSAGE_ITEMS_MAX)
+    send('osd.0', MESSAGE_ITEMS_MAX + 1)
+    await until(() => refused.closed && server.got.length === 2)
+    expect(server.got.map(({ session }) => session.peer).sort()).toEqual(['client.b', 'osd.0'])
+    expect(server.errors.join()).toContain('too many items')
   })
 
   it('say that their process ends, and which it was, behind all that was to be sent', async () => {

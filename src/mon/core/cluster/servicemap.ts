@@ -7,6 +7,10 @@ import type { Command, DaemonMessage, MonContext, MonService } from '../common/s
 
 const GRACE_MS = 15_000
 const DAEMONS_MAX = 10_000
+const COUNTERS_DEPTH_MAX = 16
+
+const isWithinDepth = (value: unknown, levels: number): boolean =>
+  typeof value !== 'object' || value === null || (levels > 0 && Object.values(value).every((member) => isWithinDepth(member, levels - 1)))
 
 interface Daemon {
   readonly beacon: pb.ServiceBeacon
@@ -92,12 +96,13 @@ export class ServiceMapService implements MonService {
   metadata(): [service: string, daemons: Readonly<Record<string, string>>[]][] {
     return [...this.#services].map(([service, daemons]) => [service, [...daemons.values()].map(({ beacon }) => beacon.metadata)])
   }
-  /** By "SERVICE.DAEMON". Any client may send a beacon: what is not JSON is left out. */
+  /** By "SERVICE.DAEMON". Any client may send a beacon: what is not JSON, or is nested too deeply to be written again, is left out. */
   #counters(): object {
     const all = [...this.#services.values()].flatMap((daemons) => [...daemons.values()])
     const rows = all.flatMap(({ beacon: { service, daemon, counters } }) => {
       try {
-        return [[`${service}.${daemon}`, JSON.parse(counters)]]
+        const parsed: unknown = JSON.parse(counters)
+        return isWithinDepth(parsed, COUNTERS_DEPTH_MAX) ? [[`${service}.${daemon}`, parsed]] : []
       } catch {
         return []
       }

@@ -1,7 +1,17 @@
 // Runs commands that are given to an OSD itself, past the monitors: `ceph tell osd.N` and `ceph pg PGID COMMAND`. Each part of the OSD keeps
 // a table of its own commands; here they are found, allowed or refused, and answered.
 import type { MessageBody } from '../../../../proto/mod.ts'
-import { configCommands, errno, injectArgs, perfSelection, pgIdString, SepiolaError, utf8, version } from '../../../base/mod.ts'
+import {
+  configCommands,
+  errno,
+  injectArgs,
+  parseCommandJson,
+  perfSelection,
+  pgIdString,
+  SepiolaError,
+  utf8,
+  version,
+} from '../../../base/mod.ts'
 import type { Session } from '../../../msg/types.ts'
 import { refusedCommand } from '../../clients/access.ts'
 import { opsInFlight } from '../../clients/op-tracker.ts'
@@ -81,27 +91,10 @@ const ofOsds: Readonly<Record<string, OsdCommand>> = {
   help: { permission: 'r', run: () => ({ json: Object.keys(ofOsds).sort() }) },
 }
 
-const COMMAND_CHARS_MAX = 1 << 20
-
-/** @throws SepiolaError EINVAL. */
-function parse(text: string): CommandWords & { readonly prefix: string } {
-  let command: unknown
-  if (text.length <= COMMAND_CHARS_MAX) {
-    try {
-      command = JSON.parse(text)
-    } catch {
-      // falls through: not a command
-    }
-  }
-  if (typeof command === 'object' && command !== null && 'prefix' in command && typeof command.prefix === 'string')
-    return command as CommandWords & { readonly prefix: string }
-  throw new SepiolaError('EINVAL', 'a command is a JSON object with a prefix')
-}
-
 type Asked = Pick<MessageBody<'OsdCommand'>, 'cmd' | 'pg'>
 
 async function carryOut(host: CommandHost, session: Session, body: Asked): Promise<CommandOutcome> {
-  const command = parse(body.cmd)
+  const command = parseCommandJson(body.cmd)
   const table = body.pg ? ofPgs : ofOsds
   const found = Object.hasOwn(table, command.prefix) ? table[command.prefix] : undefined
   const denied = refusedCommand(host, session, found?.permission ?? 'r')

@@ -246,6 +246,9 @@ describe('requests', () => {
         .equals(readFileSync(at('big')).subarray(1)),
     ).toBe(true)
     expect(await client.status(200, 'copy-data', from, 0n, 0n, from, 0n)).toBe(Status.badMessage)
+    const again = await client.open('/big', write)
+    expect(await client.status(200, 'copy-data', from, 0n, 0n, again, BigInt(3 << 20))).toBe(Status.ok)
+    expect(statSync(at('big')).size).toBe(6 << 20)
     expect(await client.status(200, 'unknown@example.com')).toBe(Status.unsupported)
     expect(await client.status(99)).toBe(Status.unsupported)
     expect(await client.status(3, Buffer.from([0xff, 0xfe]), read, 0)).toBe(Status.unsupported)

@@ -1,6 +1,13 @@
 // `ceph osd getcrushmap`, `setcrushmap` and `osd crush tree|dump|ls`: the CRUSH map as a whole.
 import { SepiolaError, textOf } from '../../../../base/mod.ts'
-import { bucketAlgName, compileCrushMap, decodeCrushMap, encodeCrushMap, looksLikeCrushMap } from '../../../../maps/mod.ts'
+import {
+  bucketAlgName,
+  checkCrushLimits,
+  compileCrushMap,
+  decodeCrushMap,
+  encodeCrushMap,
+  looksLikeCrushMap,
+} from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/answer.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import { textTable, weightText } from '../../common/text.ts'
@@ -46,6 +53,7 @@ class MapCommands extends CrushCommands {
     for (const pool of this.pending.pools) {
       if (!crush.rules[pool.crushRule]) throw invalid(`pool '${pool.name}' uses crush rule ${pool.crushRule}, which the map does not have`)
     }
+    checkCrushLimits(crush)
     // What cannot be encoded must not become a map.
     decodeCrushMap(encodeCrushMap(crush))
     this.pending.setCrush(crush)
