@@ -16,7 +16,9 @@ const REMEDIES_MAX = 6
 const typed = (...lines: string[]): Remedy[] => lines.map((line) => ({ words: line.split(' ') }))
 const click = (verb: Remedy['verb'], of: string, line: string): Remedy => ({ verb, of, words: line.split(' ') })
 const addOsd = click('add', 'OSD', 'cluster add-osd')
-const named = ({ summary, detail }: HealthCheck, pattern: RegExp): string[] => [...new Set([summary, ...detail].join('\n').match(pattern))]
+const named = ({ summary, detail }: HealthCheck, pattern: RegExp): string[] => [
+  ...new Set(pattern[Symbol.match]([summary, ...detail].join('\n'))),
+]
 const osdsIn = (check: HealthCheck): string[] => named(check, /osd\.\d+/g)
 const pgsIn = (check: HealthCheck): string[] => named(check, /(?<=^pg )\S+/gm)
 const inconsistent = ({ pgs }: Picture): string[] => pgs.filter(({ state }) => state.includes('inconsistent')).map(({ id }) => id)

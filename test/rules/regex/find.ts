@@ -37,8 +37,12 @@ export function findPatterns(file: string, text: string): Occurrence[] {
     if (node.type === 'Literal') return node.regex ? undefined : String(node.value)
     if (node.type === 'BinaryExpression' && node.operator === '+') return join([constantText(node.left), constantText(node.right)])
     if (node.type === 'MemberExpression' && node.property.name === 'source') return resolve(node.object).regex?.pattern
-    if (node.type !== 'TemplateLiteral') return undefined
-    return join(node.quasis.flatMap((quasi: Node, n: number) => [quasi.value.cooked, quasi.tail ? '' : constantText(node.expressions[n])]))
+    const isRaw = node.tag?.object?.name === 'String' && node.tag.property.name === 'raw'
+    const { type, quasis, expressions } = isRaw ? node.quasi : node
+    if (type !== 'TemplateLiteral') return undefined
+    return join(
+      quasis.flatMap((quasi: Node, n: number) => [quasi.value[isRaw ? 'raw' : 'cooked'], quasi.tail ? '' : constantText(expressions[n])]),
+    )
   }
   const isRegExp = (node: Node): boolean => node.regex !== undefined || node.callee?.name === 'RegExp'
 

@@ -1,0 +1,34 @@
+// The fuzzer as tests: for each target of a group, one round with a fixed seed, and every input that was a finding.
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { targets } from '../targets.ts'
+import { describeFinding } from './findings.ts'
+import { type Round, type RoundResult, Supervisor } from './supervisor.ts'
+
+const SEED = 1
+/** The supervisor's watchdog detects hangs. */
+const TIMEOUT = { timeout: 900_000 }
+
+export function testGroup(group: string): void {
+  const supervisor = new Supervisor()
+  afterAll(() => supervisor.stop())
+  async function expectNoFindings(round: Round): Promise<RoundResult> {
+    const result = await supervisor.run(round)
+    expect(result.findings.map((finding) => describeFinding(round, finding)).join('\n\n')).toBe('')
+    return result
+  }
+  for (const { name, inputs } of targets.filter((target) => target.group === group)) {
+    test(`${name} survives ${inputs} generated inputs, and accepts some of them`, TIMEOUT, async () => {
+      const { accepted, refused } = await expectNoFindings({ target: name, seed: SEED, inputs })
+      expect(accepted).toBeGreaterThan(0)
+      expect(refused).toBeGreaterThan(0)
+    })
+    const folder = join(import.meta.dirname, '..', 'regressions', name)
+    if (!existsSync(folder)) continue
+    test(`${name} survives the inputs of earlier findings`, TIMEOUT, async () => {
+      const files = readdirSync(folder).map((file) => join(folder, file))
+      await expectNoFindings({ target: name, seed: SEED, inputs: files.length, files })
+    })
+  }
+}

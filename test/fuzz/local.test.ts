@@ -1,0 +1,4 @@
+// The fuzzer's seeded round and saved inputs for the targets in ./local (docs/internals/fuzzing.md).
+import { testGroup } from './engine/suite.ts'
+
+testGroup('local')

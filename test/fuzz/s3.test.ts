@@ -1,0 +1,4 @@
+// The fuzzer's seeded round and saved inputs for the targets in ./s3 (docs/internals/fuzzing.md).
+import { testGroup } from './engine/suite.ts'
+
+testGroup('s3')
