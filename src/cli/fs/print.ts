@@ -1,4 +1,5 @@
 // Files and their attributes as the `fs` commands print them.
+import { isoStamp } from '../../base/mod.ts'
 import { modeText } from '../../cephfs/sftp/text.ts'
 import type { Stats } from './files.ts'
 
@@ -18,7 +19,6 @@ export const kindOf = (stats: Pick<Stats, 'isFile' | 'isDirectory' | 'isSymbolic
   stats.isDirectory() ? 'directory' : stats.isSymbolicLink() ? 'symlink' : stats.isFile() ? 'file' : 'other'
 
 const octal = (mode: number): string => (mode & 0o7777).toString(8).padStart(4, '0')
-const iso = (ms: number): string => new Date(ms).toISOString()
 
 export function statJson(path: string, s: Stats, target?: string): Record<string, unknown> {
   return {
@@ -30,10 +30,10 @@ export function statJson(path: string, s: Stats, target?: string): Record<string
     uid: s.uid,
     gid: s.gid,
     size: s.size,
-    atime: iso(s.atimeMs),
-    mtime: iso(s.mtimeMs),
-    ctime: iso(s.ctimeMs),
-    birthtime: iso(s.birthtimeMs),
+    atime: isoStamp(s.atimeMs),
+    mtime: isoStamp(s.mtimeMs),
+    ctime: isoStamp(s.ctimeMs),
+    birthtime: isoStamp(s.birthtimeMs),
     ...(target !== undefined && { target }),
   }
 }
@@ -43,10 +43,10 @@ export function statText(path: string, s: Stats, target?: string): string {
     `  File: ${path}${target === undefined ? '' : ` -> ${target}`}`,
     `  Size: ${String(s.size).padEnd(15)} Inode: ${String(s.ino).padEnd(15)} Links: ${String(s.nlink).padEnd(5)} ${kindOf(s)}`,
     `Access: (${octal(s.mode)}/${modeText(s.mode)})  Uid: ${s.uid}  Gid: ${s.gid}`,
-    `Access: ${iso(s.atimeMs)}`,
-    `Modify: ${iso(s.mtimeMs)}`,
-    `Change: ${iso(s.ctimeMs)}`,
-    ` Birth: ${iso(s.birthtimeMs)}`,
+    `Access: ${isoStamp(s.atimeMs)}`,
+    `Modify: ${isoStamp(s.mtimeMs)}`,
+    `Change: ${isoStamp(s.ctimeMs)}`,
+    ` Birth: ${isoStamp(s.birthtimeMs)}`,
     '',
   ].join('\n')
 }
@@ -64,7 +64,7 @@ export function longRows(rows: readonly Row[], human: boolean): string {
     String(stats.uid),
     String(stats.gid),
     human ? humanSize(stats.size) : String(stats.size),
-    iso(stats.mtimeMs).slice(0, 19).replace('T', ' '),
+    isoStamp(stats.mtimeMs).slice(0, 19).replace('T', ' '),
     target === undefined ? name : `${name} -> ${target}`,
   ])
   const widths = [0, 1, 2, 3, 4].map((n) => Math.max(...cells.map((row) => (row[n] as string).length)))

@@ -1,6 +1,6 @@
 // Report of a scrub, for people and programs: lines of the cluster log, and Ceph's JSON of `rados list-inconsistent-obj` and
 // `list-inconsistent-snapset`.
-import { eversionString, type PgId, pgIdString } from '../../base/mod.ts'
+import { eversionString, isoStamp, type PgId, pgIdString } from '../../base/mod.ts'
 import {
   compareStored,
   digestText,
@@ -97,7 +97,7 @@ function objectJson({ oid, errors, shards, info, authoritative }: ObjectVerdict,
             last_reqid: info.lastReqid ? `${info.lastReqid.client}.${info.lastReqid.incarnation}:${info.lastReqid.tid}` : '',
             user_version: info.userVersion,
             size: info.size,
-            mtime: new Date(info.mtimeMs).toISOString(),
+            mtime: isoStamp(info.mtimeMs),
             ...(info.dataDigest === undefined ? {} : { data_digest: digestText(info.dataDigest) }),
           },
         }
