@@ -6,7 +6,7 @@
 import { isInside, parseAddress, parseRange } from './address.ts'
 import type { Budget } from './budget.ts'
 import { arnParts, type Keys, Pattern } from './pattern.ts'
-import { PolicyError, quote } from './policy-error.ts'
+import { EvaluationError, PolicyError, quote } from './policy-error.ts'
 
 export interface Condition {
   /** As the policy has it. */
@@ -30,6 +30,9 @@ const SCALAR_MAX = 64
 /** What comparing two addresses costs, in steps of the budget. */
 const RANGE_STEPS = 20
 
+/** Otherwise a client could pass a Deny with a spelling that the operation accepts and the comparison does not. */
+const unreadable = new EvaluationError("a value of the request is not of its operator's type")
+
 const number = (text: string): number =>
   text.length <= SCALAR_MAX && /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i.test(text.trim()) ? Number(text) : Number.NaN
 /** ISO 8601, or seconds since 1970. A time without a zone is UTC, wherever the gateway runs. */
@@ -48,6 +51,7 @@ const compared =
     })
     return (text) => {
       const given = read(text)
+      if (Number.isNaN(given)) throw unreadable
       return wanted.some((one) => holds(given, one))
     }
   }
@@ -123,7 +127,8 @@ const operators: Readonly<Record<string, Operator>> = {
     return (given, _keys, budget) => {
       budget.spend((ranges.length + 10) * RANGE_STEPS)
       const address = parseAddress(given)
-      return address !== undefined && ranges.some((range) => isInside(range, address))
+      if (!address) throw unreadable
+      return ranges.some((range) => isInside(range, address))
     }
   },
   ArnEquals: arnLike,

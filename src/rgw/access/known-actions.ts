@@ -43,8 +43,8 @@ export const iamActions: readonly string[] = [
 export const snsActions: readonly string[] = of('sns', 'CreateTopic ListTopics GetTopic GetTopicAttributes SetTopicAttributes DeleteTopic')
 
 /** The actions that each kind of policy is asked about. */
-export const evaluatedActions = {
+export const evaluatedActions: Readonly<Record<'bucket' | 'identity' | 'trust', readonly string[]>> = {
   bucket: knownActions,
   identity: [...knownActions, ...iamActions, ...snsActions, 'sts:AssumeRole', 'sts:GetSessionToken'],
   trust: ['sts:AssumeRole', 'sts:AssumeRoleWithWebIdentity'],
-} as const
+}

@@ -11,7 +11,7 @@ import { evaluatedActions, isKnownAction } from './known-actions.ts'
 import { arnParts, Pattern } from './pattern.ts'
 import type { Policy, Statement } from './policy.ts'
 import { PolicyError, quote } from './policy-error.ts'
-import { LOG_SERVICE, type Principals, parsePrincipals } from './principals.ts'
+import { LOG_SERVICE, type Principal, type Principals, parsePrincipals } from './principals.ts'
 
 /** `bucket`: names principals, and resources of one bucket, if that is named. `identity`: a user's or a role's own. `trust`: who may act in a role. */
 export type PolicyKind = { readonly kind: 'bucket'; readonly bucket?: string } | { readonly kind: 'identity' | 'trust' }
@@ -45,7 +45,6 @@ function either(statement: Json, name: string): { value: unknown; not: boolean }
   return has || hasNot ? { value: statement[has ? name : `Not${name}`], not: hasNot } : undefined
 }
 
-/** Answers are remembered: there are few actions, and every request asks. */
 function parseActions(value: unknown, not: boolean, { kind }: PolicyKind): Statement['covers'] {
   const patterns = [...new Set(texts(value, 'action'))].map((one) => {
     const pattern = new Pattern(one.toLowerCase())
@@ -53,14 +52,18 @@ function parseActions(value: unknown, not: boolean, { kind }: PolicyKind): State
     if (!known) throw new PolicyError('Policy has invalid action')
     return pattern
   })
+  return (action) => {
+    const name = action.toLowerCase()
+    return patterns.some((one) => one.matches(name)) !== not
+  }
+}
+
+/** Remembers the answers: there are few actions, and every request asks. */
+function remembering(covers: Statement['covers']): Statement['covers'] {
   const answers = new Map<string, boolean>()
   return (action) => {
-    let answer = answers.get(action)
-    if (answer === undefined) {
-      const name = action.toLowerCase()
-      answer = patterns.some((one) => one.matches(name)) !== not
-      answers.set(action, answer)
-    }
+    const answer = answers.get(action) ?? covers(action)
+    answers.set(action, answer)
     return answer
   }
 }
@@ -103,35 +106,36 @@ function conditionEntries(value: unknown): { operator: string; key: string; valu
   })
 }
 
+/** The parts of a statement that decide which keys it may use. */
+interface Scope extends Pick<Statement, 'covers' | 'principals'> {
+  readonly kind: PolicyKind['kind']
+}
+
+const namesOnly = (principals: Principals | undefined, test: (principal: Principal) => boolean): boolean =>
+  principals !== undefined && !principals.not && !principals.anybody && principals.named.every(test)
+
 /** Why no request that a statement covers carries a key; undefined if one does. */
-function keyProblem(key: string, covered: readonly string[], principals: Principals | undefined, { kind }: PolicyKind): string | undefined {
+function keyProblem(key: string, { covers, principals, kind }: Scope): string | undefined {
   const actions = actionsOfKey(key)
   if (actions === undefined) return 'is not supported: no request carries it'
   if (kind !== 'bucket' && serviceKeys.includes(key)) return 'applies only in a bucket policy'
-  if (actions !== 'any' && !covered.some((action) => actions.includes(action))) return 'does not apply to any action of its statement'
-  if (!isClaimKey(key) || !principals || principals.not || principals.anybody) return undefined
-  const isOfOther = principals.named.every((one) => one.type === 'provider' && !key.startsWith(`${one.name.toLowerCase()}:`))
+  if (actions !== 'any' && !actions.some((action) => covers(action) && evaluatedActions[kind].includes(action)))
+    return 'does not apply to any action of its statement'
+  const isOfOther =
+    isClaimKey(key) && namesOnly(principals, (one) => one.type === 'provider' && !key.startsWith(`${one.name.toLowerCase()}:`))
   return isOfOther ? 'is not a claim of the identity provider that its statement names' : undefined
 }
 
-/** Returns a check of the keys that a statement uses. A statement about other services is never evaluated, and may use any key. */
-function keyCheck(covers: Statement['covers'], principals: Principals | undefined, of: PolicyKind) {
-  let covered: readonly string[] | undefined
-  return (keys: readonly string[], variables: readonly string[]): void => {
-    if (keys.length + variables.length === 0) return
-    const isOfOtherServices =
-      principals &&
-      !principals.not &&
-      !principals.anybody &&
-      principals.named.every((one) => one.type === 'service' && one.name !== LOG_SERVICE)
-    covered ??= isOfOtherServices ? [] : evaluatedActions[of.kind].filter(covers)
-    if (covered.length === 0) return
-    for (const key of new Set([...keys, ...variables])) {
-      const problem = keyProblem(key, covered, principals, of)
-      if (problem) throw new PolicyError(`The condition key ${quote(key)} ${problem}`)
-    }
-    const list = variables.find((key) => multivaluedKeys.includes(key))
-    if (list) throw new PolicyError(`The condition key ${quote(list)} has several values and cannot be a policy variable`)
+/** A statement about other services is never evaluated, and may use any key. */
+const isEvaluated = ({ covers, principals, kind }: Scope): boolean =>
+  !namesOnly(principals, (one) => one.type === 'service' && one.name !== LOG_SERVICE) && evaluatedActions[kind].some(covers)
+
+/** @param key of a condition, if any. @param variables the keys that policy variables name. @throws PolicyError. */
+function checkKeys(scope: Scope, key: string | undefined, variables: readonly string[]): void {
+  for (const one of new Set(key === undefined ? variables : [key, ...variables])) {
+    const isList = multivaluedKeys.includes(one) && variables.includes(one)
+    const problem = isList ? 'has several values and cannot be a policy variable' : keyProblem(one, scope)
+    if (problem && isEvaluated(scope)) throw new PolicyError(`The condition key ${quote(one)} ${problem}`)
   }
 }
 
@@ -168,15 +172,14 @@ function parseStatement(value: unknown, index: number, parsing: Parsing, repeate
   }
   const covers = parseActions(action.value, action.not, of)
   const principals = principal && part(() => parsePrincipals(principal.value, principal.not, of.kind === 'trust'))
-  const checkKeys = keyCheck(covers, principals, of)
+  // Its answers are dropped after parsing, so that a cached policy holds only those that requests have asked for.
+  const scope = { covers: remembering(covers), principals, kind: of.kind }
   const resources =
     resource &&
     part(() => {
       const patterns = parseResources(resource.value, (effect === 'Deny') !== resource.not, parsing)
-      checkKeys(
-        [],
-        patterns.flatMap((one) => one.variables),
-      )
+      const used = patterns.flatMap((one) => one.variables)
+      checkKeys(scope, undefined, used)
       return patterns
     })
   const entries = part(() => {
@@ -187,12 +190,23 @@ function parseStatement(value: unknown, index: number, parsing: Parsing, repeate
     ({ operator, key, values }): Condition[] =>
       part(() => {
         const condition = parseCondition(operator, key, values, variables)
-        checkKeys([condition.key], condition.variables)
+        checkKeys(scope, condition.key, condition.variables)
         return [condition]
       }) ?? [],
   )
   const notResources = resource?.not ?? false
-  return { number: index + 1, sid, effect, principals, covers, resources, notResources, conditions, unsupported, source: value }
+  return {
+    number: index + 1,
+    sid,
+    effect,
+    principals,
+    covers: remembering(covers),
+    resources,
+    notResources,
+    conditions,
+    unsupported,
+    source: value,
+  }
 }
 
 function parse(text: string, of: PolicyKind, name: string, isStored: boolean): Policy {

@@ -1,7 +1,10 @@
 // Every condition key in AWS's authorization reference is evaluated wherever it applies, or a policy that uses it is refused. A key counts as
 // evaluated when a Deny on the value that AWS would fill in refuses the request, and a Deny on every other value does not.
-import { createHash } from 'node:crypto'
+import { createHash, createHmac } from 'node:crypto'
 import { get } from 'node:https'
+import { GetObjectCommand } from '@aws-sdk/client-s3'
+import { createPresignedPost } from '@aws-sdk/s3-presigned-post'
+import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import {
   getAllGlobalConditionKeys,
   iamActionDetails,
@@ -12,7 +15,7 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makeCertificates } from '../../../support/certificates.ts'
 import { isLong } from '../../../support/length.ts'
-import { type Fixture, startFixture } from '../harness.ts'
+import { credentials, type Fixture, startFixture } from '../harness.ts'
 import type { Reply } from '../wire.ts'
 import {
   ADMINISTRATOR,
@@ -175,15 +178,13 @@ async function failures(caller: Caller, kind: Kind, probe: Probe, values: Params
     return (await store(kind, denial)).code ?? (await probe.send(opened)).code === 'AccessDenied'
   }
   const found: string[] = []
-  const like = (value: string): string => (value === '*' ? variable('*') : value)
   for (const [key, value] of Object.entries(values)) {
-    const result = await isDenied('StringLike', key, like(value))
+    const result = await isDenied('StringLike', key, value)
     if (result !== true) found.push(`${probe.action}, ${kind} policy, ${key}: ${result || 'no effect'}`)
   }
   // Last, because a request that is allowed can change what it acts on.
   for (const [key, value] of control ? Object.entries(values) : [])
-    if ((await isDenied('StringNotLike', key, like(value))) !== false)
-      found.push(`${probe.action}, ${kind} policy, ${key}: denies other values`)
+    if ((await isDenied('StringNotLike', key, value)) !== false) found.push(`${probe.action}, ${kind} policy, ${key}: denies other values`)
   await must(store(kind))
   return found
 }
@@ -237,6 +238,38 @@ test('a Deny holds for callers without credentials: web identities, unsigned req
 test('a Deny on a global key holds in GetSessionToken', async () => {
   const probe = { action: 'sts:GetSessionToken', values: {}, send: (by: Signer) => call(fixture, 'GetSessionToken', {}, by) }
   expect(await failures(callers.user, 'user', probe, { ...ofEveryRequest, ...ofUser })).toEqual([])
+})
+
+test('a Deny on the way of signing holds for presigned URLs of both versions, and for forms', async () => {
+  const fetched = async (url: string, init?: RequestInit): Promise<Reply> => {
+    const response = await fetch(url, init)
+    const body = await response.text()
+    return { status: response.status, headers: {}, body, code: response.status === 403 ? 'AccessDenied' : undefined }
+  }
+  const Expires = String(Math.floor(Date.now() / 1000) + 3600)
+  const Signature = createHmac('sha1', credentials.secretAccessKey).update(`GET\n\n\n${Expires}\n/${BUCKET}/kept`).digest('base64')
+  const version2 = `${fixture.rgw.endpoint}/${BUCKET}/kept?${new URLSearchParams({ AWSAccessKeyId: credentials.accessKeyId, Expires, Signature })}`
+  const version4 = await getSignedUrl(fixture.s3, new GetObjectCommand({ Bucket: BUCKET, Key: 'kept' }), { expiresIn: 3600 })
+  const form = await createPresignedPost(fixture.s3, { Bucket: BUCKET, Key: 'form' })
+  const body = new FormData()
+  for (const [name, value] of Object.entries(form.fields)) body.set(name, value)
+  body.set('file', new Blob(['x']))
+  const signed = { 's3:signatureversion': 'AWS4-HMAC-SHA256', 's3:signatureage': '?*' }
+  const inQuery = { 's3:authtype': 'REST-QUERY-STRING' }
+  const probes: Probe[] = [
+    { action: 's3:GetObject', values: { ...inQuery, 's3:signatureversion': 'AWS' }, send: () => fetched(version2) },
+    {
+      action: 's3:GetObject',
+      values: { ...inQuery, ...signed, 's3:x-amz-content-sha256': 'UNSIGNED-PAYLOAD' },
+      send: () => fetched(version4),
+    },
+    {
+      action: 's3:PutObject',
+      values: { ...signed, 's3:authtype': 'POST', 's3:objectcreationoperation': 'true' },
+      send: () => fetched(form.url, { method: 'POST', body }),
+    },
+  ]
+  for (const probe of probes) expect(await failures(callers.user, 'bucket', probe, probe.values)).toEqual([])
 })
 
 test('a Deny on the TLS version holds', async () => {

@@ -70,6 +70,14 @@ test('a variable with several values fails closed', () => {
   expect(applies({ StringEquals: { 'aws:Referer': variable('example.org:aud') } }, ['a', 'b'])).toEqual([false, true])
 })
 
+test.each([
+  ['NumericGreaterThan', '10', `${'0'.repeat(100)}11`],
+  ['DateNotEquals', '2026-01-01', 'soon'],
+  ['NotIpAddress', '192.0.2.0/24', '192.0.2.1:80'],
+])('%s fails closed for a value of another type', (operator, wanted, given) => {
+  expect(applies({ [operator]: { 'aws:Referer': wanted } }, [given])).toEqual([false, true])
+})
+
 test('binary values are compared as bytes', () => {
   const Condition = { BinaryEquals: { 'aws:UserAgent': Buffer.from('tests').toString('base64') } }
   expect([applies(Condition, ['tests']), applies(Condition, ['other'])].flat()).toEqual([true, true, false, false])
