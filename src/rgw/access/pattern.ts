@@ -8,6 +8,8 @@ export type Keys = (name: string) => readonly string[] | undefined
 /** Parts between '*'; -1 in one stands for any letter. */
 type Glob = readonly (readonly number[])[]
 const ANY = -1
+/** What copying a character into a glob costs, in steps of the budget. */
+const COPY_STEPS = 4
 
 type Token = { readonly text: string } | { readonly wild: '*' | '?' } | { readonly key: string; readonly fallback: string | undefined }
 
@@ -36,10 +38,11 @@ function tokensOf(source: string, variables: boolean): Token[] {
 }
 
 function globOf(tokens: readonly Token[], keys?: Keys, budget?: Budget): Glob | undefined {
+  budget?.spend(tokens.length * COPY_STEPS)
   const parts: number[][] = [[]]
   const letters = (text: string): void => {
     const part = parts.at(-1) as number[]
-    budget?.spend(text.length)
+    budget?.spend(text.length * COPY_STEPS)
     for (let i = 0; i < text.length; i++) part.push(text.charCodeAt(i))
   }
   for (const token of tokens) {
@@ -121,7 +124,7 @@ export class Pattern {
     for (const token of this.#tokens) {
       const part = 'text' in token ? token.text : 'wild' in token ? token.wild : filled(token, keys)
       if (part === undefined) return undefined
-      budget?.spend(part.length)
+      budget?.spend(part.length + COPY_STEPS)
       text += part
     }
     return text

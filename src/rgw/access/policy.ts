@@ -40,6 +40,8 @@ export interface Question {
   readonly keys: Keys
   /** The requester's own policies allow the action. Only then does an Allow for an account include the sessions of roles. */
   readonly hasOwnAllow?: boolean | undefined
+  /** Shared by the questions of one request. */
+  readonly budget?: Budget | undefined
   /** Set for a preliminary question, which is answered as favourably as the values that are still unknown could make it. */
   readonly pending?: Pending | undefined
 }
@@ -49,6 +51,9 @@ export interface Pending {
   /** The resource is any object below `resource`, which ends with a slash. */
   readonly isObject: boolean
 }
+
+/** What looking up a condition's key costs. */
+const CONDITION_STEPS = 50
 
 function coversResource({ effect, resources, notResources }: Statement, question: Question, budget: Budget): boolean {
   if (!resources) return true
@@ -64,13 +69,19 @@ function coversResource({ effect, resources, notResources }: Statement, question
 }
 
 /** Why a statement says nothing about a question; undefined when it does. A statement that cannot be evaluated fails closed. */
-export function mismatch(statement: Statement, question: Question, budget = new Budget()): string | undefined {
+export const mismatch = (statement: Statement, question: Question): string | undefined =>
+  Budget.pass(question.budget, (budget) => mismatchWithin(statement, question, budget))
+
+function mismatchWithin(statement: Statement, question: Question, budget: Budget): string | undefined {
   const { who, action, keys, pending, hasOwnAllow } = question
-  const { effect, principals, covers, conditions, unsupported } = statement
+  const { effect, principals, covers, resources, conditions, unsupported } = statement
   const isDeny = effect === 'Deny'
   if (!covers(action)) return 'another action'
   if (unsupported !== undefined && !isDeny) return 'it is not supported'
+  // Throwing for each of the remaining statements would be work too.
+  if (budget.isSpent) return isDeny ? undefined : 'the budget for evaluation is spent'
   try {
+    budget.spend(1 + (principals?.named.length ?? 0) + (resources?.length ?? 0) + conditions.length * CONDITION_STEPS)
     if (principals && !includes(principals, who, isDeny ? 'broad' : hasOwnAllow ? 'narrow' : 'direct', budget)) return 'another principal'
     if (!coversResource(statement, question, budget)) return 'another resource'
     const unmet = conditions.find(({ key, variables, holds }) =>
@@ -91,13 +102,14 @@ export interface Found {
 /** The first statement with this effect that speaks of the question. */
 export function findStatement(policies: readonly Policy[], effect: Statement['effect'], question: Question): Found | undefined {
   if (policies.length === 0) return undefined
-  const budget = new Budget()
-  for (const policy of policies) {
-    for (const statement of policy.statements) {
-      if (statement.effect === effect && mismatch(statement, question, budget) === undefined) return { policy, statement }
+  return Budget.pass(question.budget, (budget) => {
+    for (const policy of policies) {
+      for (const statement of policy.statements) {
+        if (statement.effect === effect && mismatchWithin(statement, question, budget) === undefined) return { policy, statement }
+      }
     }
-  }
-  return undefined
+    return undefined
+  })
 }
 
 /** The reason for a decision, for people. */

@@ -1,6 +1,7 @@
 // Authorizes S3 calls. `ownBucket` loads the bucket's record and checks the call's action. An action that the object's ACL or tags can affect is checked
 // once the head has been read (`openObject`, `permitHead`). A call that ends without a decision fails (gateway.ts).
 import { aclRuleOf } from '../access/acl.ts'
+import { Budget, REQUEST_STEPS } from '../access/budget.ts'
 import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../access/decide.ts'
 import type { Pending } from '../access/policy.ts'
 import type { Requester } from '../access/principals.ts'
@@ -23,6 +24,8 @@ export interface CallAccess {
   readonly peer: Peer
   /** Somebody has asked whether the call may do what it does. */
   decided: boolean
+  /** For evaluating policies; made at the first decision. */
+  budget?: Budget
   /** The call's own, once it has been looked up: its access log hears of the call. */
   bucket?: Bucket | undefined
 }
@@ -52,6 +55,7 @@ function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: Asked, head
     action,
     resource: arnOfResource(bucket?.name ?? call.bucket, asked.key ?? call.key) + (pending?.isObject ? '/' : ''),
     keys: requestKeys(call, { action, bucketOwner: bucket?.owner, head, requestTags, versionId, locationConstraint }),
+    budget: (access.budget ??= new Budget(REQUEST_STEPS)),
     pending,
   }
   return decide(question, bucket && accessOf(bucket), head && objectOf(head), asked.relation)

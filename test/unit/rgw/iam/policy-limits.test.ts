@@ -4,6 +4,7 @@ import { duplicateKeys } from '../../../../src/rgw/access/duplicate-keys.ts'
 import { parsePolicy } from '../../../../src/rgw/access/parse-policy.ts'
 import { findStatement } from '../../../../src/rgw/access/policy.ts'
 import { PolicyError } from '../../../../src/rgw/access/policy-error.ts'
+import { startFixture } from '../harness.ts'
 import { allow, policy, variable } from './harness.ts'
 
 const parse = (text: string) => parsePolicy(text, { kind: 'identity' }, 'the policy')
@@ -64,6 +65,23 @@ test('the largest ordinary policies are within the limit', () => {
   expect(applies({ StringLike: { 'aws:UserAgent': agents } }, ['Mozilla/5.0 '.repeat(20)])).toEqual([false, false])
   const ranges = Array.from({ length: 1200 }, (_, n) => `10.${n >> 8}.${n & 255}.0/24`)
   expect(applies({ NotIpAddress: { 'aws:SourceIp': ranges } }, ['192.0.2.1'])).toEqual([true, true])
+})
+
+test('the keys of one DeleteObjects share a limit, which a large ordinary policy does not reach', async () => {
+  const fixture = await startFixture()
+  const Objects = Array.from({ length: 1000 }, (_, n) => ({ Key: `${'a'.repeat(900)}${n}` }))
+  const refusedUnder = async (count: number, pattern: (n: number) => string): Promise<number> => {
+    const Resource = Array.from({ length: count }, (_, n) => `arn:aws:s3:::bulk/${pattern(n)}`)
+    await fixture.s3.putBucketPolicy({ Bucket: 'bulk', Policy: policy({ Effect: 'Deny', Principal: '*', Action: 's3:Delete*', Resource }) })
+    return (await fixture.s3.deleteObjects({ Bucket: 'bulk', Delete: { Objects, Quiet: true } })).Errors?.length ?? 0
+  }
+  try {
+    await fixture.s3.createBucket({ Bucket: 'bulk' })
+    expect(await refusedUnder(200, (n) => `${'a'.repeat(70)}/${n}/*`)).toBe(0)
+    expect(await refusedUnder(200, (n) => `*x${n}*`)).toBeGreaterThan(800)
+  } finally {
+    await fixture.stop()
+  }
 })
 
 test('a variable with several values fails closed', () => {
