@@ -12,7 +12,7 @@ export function marked(layout: ClusterLayout, marks: readonly Mark[], before = l
   const next = Math.max(...last.map((ms) => ms + 1), Math.round(performance.timeOrigin + performance.now()))
   return { ...layout, options: { ...layout.options, ...Object.fromEntries(marks.map((mark) => [mark, next])) } }
 }
-export const ALL_MARKS: readonly Mark[] = ['mon_restored_ms', 'mds_restored_ms']
+const ALL_MARKS: readonly Mark[] = ['mon_restored_ms', 'mds_restored_ms']
 
 /** A directory that has no cluster yet. */
 export function emptyLayout(state: ClusterLayout, store: ClusterLayout['store']): ClusterLayout {

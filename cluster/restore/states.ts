@@ -22,7 +22,7 @@ import { Captured, ClusterState, contentsOf } from '../state/state.ts'
 import type { MovableClock } from '../time/clock.ts'
 import { recordsAtRest, type Staging, stageNew, stageState } from './at-rest.ts'
 import { InPlace } from './in-place.ts'
-import { ALL_MARKS, marked, restoredLayout } from './layout.ts'
+import { restoredLayout } from './layout.ts'
 
 export interface StatesHost {
   readonly env: Env
@@ -60,6 +60,8 @@ export class States {
   readonly #inPlace: InPlace | undefined
   /** `reset` goes back to this. Undefined: to stores that are made anew. */
   #first: StateSource | undefined
+  /** The daemons and options that such a reset goes back to. */
+  #firstLayout: ClusterLayout | undefined
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(host: StatesHost) {
@@ -72,6 +74,7 @@ export class States {
 
   /** The cluster has started, from this state or from none. */
   async started(from: StateSource | undefined, isHealthy: boolean): Promise<void> {
+    this.#firstLayout = this.#host.layout()
     this.#first = this.#inPlace ? await this.#inPlace.take(this.#host.clock?.offsetMs ?? 0, isHealthy) : from
   }
   /** Resolves when nothing is being taken or restored. */
@@ -128,7 +131,7 @@ export class States {
     await this.#claimed(async () => {
       const { env, dir, runner, connections, isTemporary, signal } = this.#host
       const own = this.#host.layout()
-      const layout = source ? await restoredLayout(source.head.layout, own) : marked(own, ALL_MARKS)
+      const layout = await restoredLayout(source?.head.layout ?? this.#firstLayout ?? own, own)
       await assertStoresClosed(
         dir,
         [own, layout].flatMap(daemonsOf).map(({ name }) => name),

@@ -1,4 +1,6 @@
 // What a test may do to a cluster between two restores. Each action works in any state, and `n` varies what it does.
+
+import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { Image, RBD } from '../../../../src/rbd/mod.ts'
 import { NAMESPACES, STRAY, type World } from './world.ts'
 
@@ -51,10 +53,11 @@ export const changesOfData: Readonly<Record<string, Action>> = {
   },
   'create or remove an S3 user': async (world, n) => {
     const uid = `u${n % 2}`
-    const exists = (await world.cli('user list')).includes(`"${uid}"`)
+    const exists = (await world.users()).includes(uid)
     await world.cli(
       exists ? `user rm --uid=${uid}` : `user create --uid=${uid} --display-name=${n} --access-key=${uid} --secret-key=${uid}-secret`,
     )
+    await world.usersAtGateway()
   },
   'write to an image': (world, n) => withImage(world, n, (image) => image.write((n * 4099) % (1 << 19), bytesOf(n))),
   'write a file': (world, n) =>
@@ -131,6 +134,19 @@ export const outages: Readonly<Record<string, Action>> = {
   'drop all messages': ({ cluster }, n) => cluster.inject(pick(KINDS, n), { netDrop: true }),
   'mark an OSD out': (world) => world.cli('osd out 1'),
   'pause all clients': (world) => world.cli('osd pause'),
-  'enter a monitor that never starts': (world) => world.cli('mon add z 127.0.0.1:1').catch(() => {}),
+  'add a daemon': ({ cluster }, n) => (n % 4 === 3 ? cluster.addOsd() : cluster.addServer(pick(['mon', 'mds', 'rgw'] as const, n % 4))),
+  'make a copy unreadable': async (world) => {
+    const objects = (await world.pool('data0')).list()
+    for await (const { oid } of objects)
+      for (const osd of [0, 1]) await world.cli(`tell osd.${osd} injectdataerr data0 ${oid}`).catch(() => {})
+  },
+  'leave a file open with unwritten data': async ({ rados }, n) => {
+    const fs = await FileSystem.mount(rados)
+    await (await fs.open(`/open${n}`, 'w')).write(bytesOf(n))
+  },
+  'leave an image open with unwritten data': async (world, n) => {
+    await withImage(world, n, async () => {})
+    await (await Image.open(await world.pool('images'), `disk${n % 2}`)).write(0, bytesOf(n))
+  },
   'move the clock': async ({ cluster }) => cluster.mode === 'inline' && cluster.clock.advance(2 * 3600_000),
 }

@@ -1,4 +1,7 @@
 // After `reset` or `restore`, every interface shows exactly what it showed when the state was taken, whatever has been done since.
+
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { ClusterState } from '../../../../cluster/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
@@ -71,6 +74,22 @@ describe('one action, then a restore', () => {
   })
 })
 
+test.runIf(isLong)(
+  'a reset of stores on disk brings back the daemons that the cluster started with, even without their keyrings',
+  async () => {
+    await using world = await World.start({ store: 'block', osds: 1, mds: 0 })
+    const { cluster } = world
+    const before = cluster.daemons()
+    await cluster.addOsd()
+    for (const kind of ['mon', 'mds', 'rgw'] as const) await cluster.addServer(kind)
+    rmSync(join(cluster.dir, 'osd.0', 'keyring'))
+    await cluster.reset()
+    const { health, osdmap, quorum_names } = await cluster.status()
+    expect([cluster.daemons(), health.status, osdmap.num_osds, quorum_names]).toEqual([before, 'HEALTH_OK', 1, ['a']])
+    expect((await world.s3.listBuckets({})).Buckets).toMatchObject([{ Name: 'first' }])
+  },
+)
+
 const seeds = givenSeeds ?? (isLong ? [1, 3] : [1])
 const ROUNDS = givenSeeds ? 8 : isLong ? 4 : 2
 
@@ -104,5 +123,6 @@ test.each(seeds)('random actions and faults leave no trace after a reset or a re
     history.push(state ? `restore ${chosen}` : 'reset')
     await (state ? cluster.restore(state) : cluster.reset())
     expect(await world.look(), history.join('\n')).toEqual(seen)
+    expect(await world.usersAtGateway(), history.join('\n')).toEqual(await world.users())
   }
 })

@@ -59,6 +59,27 @@ export class World implements AsyncDisposable {
     return await work(fs)
   }
 
+  async users(): Promise<string[]> {
+    return JSON.parse(await this.cli('user list'))
+  }
+  /** The users whose keys the gateway accepts. It caches the answers for some seconds, but not across a restore. */
+  async usersAtGateway(): Promise<string[]> {
+    const accepted = ['admin']
+    for (const uid of ['u0', 'u1']) {
+      const client = new S3({
+        ...this.cluster.s3.client,
+        credentials: { accessKeyId: uid, secretAccessKey: `${uid}-secret` },
+        maxAttempts: 1,
+      })
+      await client.listBuckets({}).then(
+        () => accepted.push(uid),
+        () => {},
+      )
+      client.destroy()
+    }
+    return accepted
+  }
+
   async look(): Promise<Record<string, unknown>> {
     await this.rados.waitForLatestOsdMap()
     return {
@@ -127,11 +148,8 @@ export class World implements AsyncDisposable {
   async #s3(): Promise<unknown> {
     const { s3 } = this
     const orError = (call: Promise<unknown>): Promise<unknown> => call.catch((error: Error) => error.name)
-    const found: Record<string, unknown> = { users: JSON.parse(await this.cli('user list')) }
-    for (const uid of ['u0', 'u1']) {
-      const client = new S3({ ...this.cluster.s3.client, credentials: { accessKeyId: uid, secretAccessKey: `${uid}-secret` } })
-      found[uid] = await orError(client.listBuckets({}).then(({ Owner }) => Owner)).finally(() => client.destroy())
-    }
+    const found: Record<string, unknown> = {}
+    for (const uid of await this.users()) found[uid] = JSON.parse(await this.cli(`user info --uid=${uid}`))
     for (const { Name: Bucket } of (await s3.listBuckets({})).Buckets ?? []) {
       const { Versions = [], DeleteMarkers } = await s3.listObjectVersions({ Bucket })
       const bodies = Versions.map(async ({ Key, VersionId }) => (await s3.getObject({ Bucket, Key, VersionId })).Body?.transformToString())
