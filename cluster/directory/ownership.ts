@@ -179,7 +179,8 @@ export function markExistingFolders(dir: string, layout: ClusterLayout): void {
   // A directory that was copied without its id gets it back from its folders.
   const [known, ...others] = new Set(names.flatMap((name) => readMark(paths.data(dir, name)).split(' ')[0] || []))
   ensureDirectoryId(dir, writeFileDurably, others.length === 0 ? known : undefined)
-  for (const name of names) {
+  // Purged OSDs too: their data is this cluster's, although cluster.json no longer lists them.
+  for (const name of daemonFoldersIn(dir).filter((one) => existsSync(paths.daemonKeyring(dir, one)))) {
     const folder = paths.data(dir, name)
     if (readMark(folder) === '' && isOwned(dir, name)) writeMark(dir, folder, name, replaceFile)
   }

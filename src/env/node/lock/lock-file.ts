@@ -22,7 +22,7 @@ import { systemError } from '../errors.ts'
 import { isRunning, type ProcessName, thisProcess } from '../process/identity.ts'
 import { pidNamespace } from '../processes.ts'
 import { removeFile } from '../removal.ts'
-import { codeOf } from '../system.ts'
+import { codeOf, thisSystem } from '../system.ts'
 import { isLocked, openLocked } from './kernel.ts'
 
 export interface LockHolder extends ProcessName {
@@ -37,8 +37,8 @@ export interface HeldLock {
 const ATTEMPTS = 80
 const RETRY_MS = 25
 
-/** Distinguishes a file from its copies. */
-const identityOf = ({ dev, ino }: BigIntStats): string => `${dev}:${ino}`
+/** Distinguishes a file from its copies. On Windows, some versions of Node report different devices for a path and for its open file. */
+const identityOf = ({ dev, ino }: BigIntStats): string => `${thisSystem === 'windows' ? 0 : dev}:${ino}`
 const identityOfOpen = (fd: number): string => identityOf(fstatSync(fd, { bigint: true }))
 function isAt(path: string, identity: string | undefined): boolean {
   const found = statSync(path, { bigint: true, throwIfNoEntry: false })
