@@ -10,6 +10,7 @@ import {
   createPinoLogger,
   createPrivateFiles,
   keepCodeInPauses,
+  limitBufferGarbage,
   receiveSignals,
   shrinkAtRest,
   tuneYoungGeneration,
@@ -39,6 +40,8 @@ import { type RunningDaemon, startDaemon } from './start.ts'
 
 /** What daemons have in memory is mostly buffers. With 200 an OSD under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
 const HEAP_GROWING_PERCENT = 125
+/** A gateway's memory budget, and room for buffers that wait for the collector. */
+const GATEWAY_BUFFER_BYTES = 192 << 20
 /** So long after it is ready a daemon has run what a start needs: V8's flags end the loading and keeping of compiled code. */
 const STARTED_AFTER_MS = 1500
 
@@ -160,6 +163,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       countBuffers(HEAP_GROWING_PERCENT)
       keepCodeInPauses()
       tuneYoungGeneration()
+      if (daemon.kind === 'rgw') limitBufferGarbage(GATEWAY_BUFFER_BYTES)
     }, STARTED_AFTER_MS)
     shrinkAtRest()
   } catch (error) {

@@ -156,7 +156,11 @@ class CheckedBody implements Upload, Disposable {
       if (ready) {
         this.#take(ready)
         const taken = this.#digests.update(ready)
-        if (taken) await taken
+        if (taken) {
+          this.#raw.memory?.charge(ready.byteLength)
+          await taken
+          this.#raw.memory?.release(ready.byteLength)
+        }
         return ready
       }
       if (this.#ended) return undefined

@@ -72,6 +72,11 @@ export class MemoryBudget {
     return new MemoryAccount(this)
   }
 
+  /** Whether half of the budget would still be free without these bytes. */
+  isPlentiful(bytes: number): boolean {
+    return this.freeBytes - bytes >= this.maxBytes / 2
+  }
+
   /** The size of a buffer that only adds speed: up to `bytes`, a small part of what is free, and possibly 0. */
   spare(bytes: number): number {
     return Math.max(0, Math.min(bytes, Math.floor((this.freeBytes - this.maxBytes / 4) / 16)))
@@ -205,7 +210,7 @@ export class MemoryAccount implements Disposable {
 
   /** Charges a piece that is read before the client needs it. @returns false if memory is not plentiful, or the client is slow. */
   takeAhead(bytes: number): boolean {
-    if (4 * bytes > this.#pieceBytes || this.budget.freeBytes - bytes < this.budget.maxBytes / 2) return false
+    if (4 * bytes > this.#pieceBytes || !this.budget.isPlentiful(bytes)) return false
     this.charge(bytes)
     return true
   }

@@ -9,6 +9,7 @@ const PEAK_MAX_MIB = 512
 const SECONDS = 20
 /** Each slow client reads or sends this much ten times a second. */
 const STEP_BYTES = 8192
+const SENT_BYTES = 512
 const OBJECT = Buffer.alloc(32 << 20, `${'a,b,c'.repeat(200)}\n`)
 const QUERY =
   '<SelectObjectContentRequest><Expression>select * from s3object</Expression><ExpressionType>SQL</ExpressionType>' +
@@ -38,7 +39,7 @@ try {
   const { endpoint } = cluster.s3
   async function timed(name: string, init?: RequestInit): Promise<number> {
     const begun = performance.now()
-    const response = await fetch(`${endpoint}/films/${name}`, init)
+    const response = await fetch(`${endpoint}/films/${name}`, { ...init, signal: AbortSignal.timeout(60_000) })
     const { byteLength } = await response.arrayBuffer()
     if (!response.ok || (!init && byteLength !== OBJECT.byteLength)) throw new Error(`the fast client got status ${response.status}`)
     return Math.round(performance.now() - begun)
@@ -61,7 +62,7 @@ try {
       const { socket, isSending } = client
       const bytes = (socket.read(Math.min(STEP_BYTES, socket.readableLength || STEP_BYTES)) ?? undefined) as Buffer | undefined
       client.status ||= bytes?.toString('latin1', 9, 12) ?? ''
-      if (isSending && socket.writable && socket.writableLength === 0) socket.write(OBJECT.subarray(0, STEP_BYTES))
+      if (isSending && socket.writable && socket.writableLength === 0) socket.write(OBJECT.subarray(0, SENT_BYTES))
     }
   }, 100)
   try {

@@ -1,7 +1,7 @@
 // Sets V8 for programs that hold much in buffers. To be called once a program has loaded: V8 takes compiled code only from where its settings were the
 // same, and Node's own modules come compiled for the usual ones. Without them each process takes 60 ms longer to start.
 import { setInterval } from 'node:timers'
-import { setFlagsFromString } from 'node:v8'
+import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { KEEP_CODE } from './chunks/script.ts'
 import { thisRuntime } from './runtime.ts'
@@ -56,10 +56,37 @@ export function keepCodeInPauses(): void {
 }
 
 /** Gives back what V8 would keep until much has come on top. It takes 0.1 to 0.3 s, and most optimized code is lost. */
-export function shrinkHeap(): void {
-  setFlagsFromString('--expose-gc')
-  const gc = runInNewContext('gc') as (options: object) => unknown
-  void gc({ type: 'major', execution: 'async', flavor: 'last-resort' })
+export const shrinkHeap = (): void => collect({ type: 'major', execution: 'async', flavor: 'last-resort' })
+
+let gc: ((options: object) => unknown) | undefined
+function collect(options: object): void {
+  if (!gc) setFlagsFromString('--expose-gc')
+  gc ??= runInNewContext('gc') as NonNullable<typeof gc>
+  void gc(options)
+}
+
+const BUFFERS_EVERY_MS = 100
+const GARBAGE_BYTES = 48 << 20
+
+/**
+ * V8 lets unreachable buffers pile up in proportion to those in use, which would more than double a memory budget. Above `maxBytes` of buffers this
+ * collects whenever 48 MiB have been added. Below that it does nothing.
+ */
+export function limitBufferGarbage(
+  maxBytes: number,
+  bufferBytes = (): number => getHeapStatistics().external_memory,
+  collectNow = (): void => collect({ type: 'major', execution: 'sync' }),
+): void {
+  if (thisRuntime.name !== 'Node') return
+  /** The least since the last collection: V8 frees buffers in the background. */
+  let inUse = 0
+  setInterval(() => {
+    const bytes = bufferBytes()
+    inUse = Math.min(inUse, bytes)
+    if (bytes <= Math.max(maxBytes, inUse + GARBAGE_BYTES)) return
+    collectNow()
+    inUse = bufferBytes()
+  }, BUFFERS_EVERY_MS).unref()
 }
 
 const LOOK_EVERY_MS = 2000

@@ -1,7 +1,16 @@
 // The real environment: this machine's clock, timers, randomness, sockets, files and LevelDB. All that differs between systems and runtimes is in this folder.
 export { anchor, createNodeEnv } from './env.ts'
 export { localName, socketPath, syncFile, syncFileSync, syncFolder, syncFolderSync, syncOpenFile } from './files.ts'
-export { countBuffers, keepCodeInPauses, keepCompiledCode, roomToStart, shrinkAtRest, shrinkHeap, tuneYoungGeneration } from './heap.ts'
+export {
+  countBuffers,
+  keepCodeInPauses,
+  keepCompiledCode,
+  limitBufferGarbage,
+  roomToStart,
+  shrinkAtRest,
+  shrinkHeap,
+  tuneYoungGeneration,
+} from './heap.ts'
 export { isStoreOpen } from './lock/leveldb.ts'
 export { type HeldLock, lockHolder, mayBeLockFile, takeLock } from './lock/lock-file.ts'
 export { createPinoLogger } from './logger.ts'

@@ -43,9 +43,9 @@ export const defaultLimits: StoreLimits = {
   eventLeaseMs: 15_000,
   intentLeaseMs: 60 * 60_000,
   window: 4,
-  memoryBytesMax: 192 << 20,
-  uploadBytesMax: 128 << 20,
-  heldBytesMax: 160 << 20,
+  memoryBytesMax: 160 << 20,
+  uploadBytesMax: 96 << 20,
+  heldBytesMax: 128 << 20,
 }
 
 /** 96 random bits as text without '_' or NUL: a tag of a PUT, a part, an upload. */

@@ -52,6 +52,8 @@ export interface StripeWriterOptions {
 
 /** Less is not worth an operation of its own, unless memory is short. */
 const WRITE_OUT_MIN = MINIMUM_BYTES
+/** An upload may always keep this much while it waits for the next chunk. */
+const KEPT_MIN = MINIMUM_BYTES / 2
 
 /** Cuts a stream into head and stripes and writes the stripes: each in one go, or by and by when the client is slow. */
 export class StripeWriter implements Disposable {
@@ -132,7 +134,7 @@ export class StripeWriter implements Disposable {
   }
 
   get #isOverShare(): boolean {
-    return this.#memory.bytes >= MINIMUM_BYTES && !this.#memory.hasShareFor(0)
+    return this.#memory.bytes >= KEPT_MIN && !this.#memory.hasShareFor(0)
   }
 
   /** Brings the upload within its share of the memory budget. It waits for its own writes only, never for other requests. */
@@ -140,7 +142,7 @@ export class StripeWriter implements Disposable {
     if (this.#sending.size > 0) await Promise.all(this.#sending)
     while (this.#isOverShare && this.#flying.size > 0) await Promise.race(this.#flying)
     if (this.#isOverShare) this.#memory.budget.reclaim()
-    if (!this.#isOverShare || this.#held < WRITE_OUT_MIN) return
+    if (!this.#isOverShare || this.#held < KEPT_MIN) return
     await this.#writeOut()
     await Promise.all(this.#flying)
   }

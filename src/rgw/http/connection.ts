@@ -37,8 +37,10 @@ export interface ConnectionHost {
   serve(exchange: Exchange): Promise<void>
   /** Reports a defect that has cost one connection. */
   connectionFailed(error: unknown): void
-  /** How many bytes of a body may be read ahead. */
+  /** How many bytes of a body may be read ahead. With 0 the socket is read only while an operation waits for the body. */
   share(): number
+  /** Pays for the buffers into which bodies are being read. */
+  readonly places: MemoryAccount
   /** One more, or one fewer, body is wanted and has yet to come to its end. */
   countBody(change: 1 | -1): void
 }
@@ -54,6 +56,8 @@ const HELD_PIECES_MAX = 64
 const landing = Buffer.allocUnsafeSlow(64 << 10)
 /** A body's next place is at most so many times what its client has sent: to announce much must cost no memory. */
 const PLACE_GROWTH = 16
+/** A place cannot be taken back from a stalled client, so all places together get only this part of the memory budget. */
+const PLACES_SHARE = 1 / 8
 
 export class HttpConnection implements RequestSink, BodySource {
   readonly timers: Timers
@@ -76,6 +80,7 @@ export class HttpConnection implements RequestSink, BodySource {
   #isPaused = false
   /** The rest of the buffer into which a body is being read. */
   #place: Buffer | undefined
+  #placeBytes = 0
 
   /** @param open gives the socket, which reads in this way if it can, and else has `data` events. */
   constructor(host: ConnectionHost, open: (onread: OnReadOpts) => Socket) {
@@ -142,9 +147,19 @@ export class HttpConnection implements RequestSink, BodySource {
 
   #nextPlace(): Buffer {
     if (this.#place) return this.#place
+    this.#releasePlace()
     if (this.#state !== 'serving') return landing
-    const length = Math.min(this.#reader.dataLeft, this.#host.share(), PLACE_GROWTH * this.#bodyBytes)
-    return length < landing.byteLength ? landing : Buffer.allocUnsafeSlow(length)
+    const { places, memory } = this.#host
+    const available = Math.floor((PLACES_SHARE * memory.maxBytes - places.bytes) / 8)
+    const length = Math.min(this.#reader.dataLeft, this.#host.share(), PLACE_GROWTH * this.#bodyBytes, available)
+    if (length < landing.byteLength) return landing
+    this.#placeBytes = length
+    places.charge(length)
+    return Buffer.allocUnsafeSlow(length)
+  }
+  #releasePlace(): void {
+    if (this.#placeBytes > 0) this.#host.places.release(this.#placeBytes)
+    this.#placeBytes = 0
   }
 
   #onBytes(bytes: Buffer, length: number): void {
@@ -174,7 +189,7 @@ export class HttpConnection implements RequestSink, BodySource {
     const isFull =
       this.#heldBytes >= HELD_BYTES_MAX ||
       this.#held.length >= HELD_PIECES_MAX ||
-      (this.#state === 'serving' && this.#reader.isInBody && (this.#exchange?.body.waitingBytes ?? 0) >= this.#host.share())
+      (this.#state === 'serving' && this.#reader.isInBody && this.#exchange?.body.hasEnough(this.#host.share()) === true)
     if (isFull === this.#isPaused) return
     this.#isPaused = isFull
     if (isFull) this.#socket.pause()
@@ -328,6 +343,7 @@ export class HttpConnection implements RequestSink, BodySource {
     if (this.#state === 'closing') return
     const exchange = this.#state === 'serving' ? this.#exchange : undefined
     this.#state = 'closing'
+    this.#releasePlace()
     this.#endDeadline()
     this.#stopReceiving()
     if (!exchange) return

@@ -11,7 +11,7 @@ export interface BodySource {
   readonly idleMs: number
   /** Called at the first pull. */
   bodyWanted(): void
-  /** Less waits here than before. */
+  /** Less waits here than before, or an operation has begun to wait for more. */
   bodyTaken(): void
 }
 
@@ -30,9 +30,9 @@ export class IncomingBody implements RawBody {
     this.memory = memory
   }
 
-  /** Bytes that have come and were not pulled yet. */
-  get waitingBytes(): number {
-    return this.#waiting.bytes
+  /** Whether the socket need not be read now. */
+  hasEnough(aheadBytes: number): boolean {
+    return !this.#wake && this.#waiting.bytes >= aheadBytes
   }
 
   /** Nothing counts of a body that nobody has asked for. */
@@ -88,6 +88,7 @@ export class IncomingBody implements RawBody {
         timer.cancel()
         resolve()
       }
+      this.#source.bodyTaken()
     })
   }
 }

@@ -10,7 +10,7 @@ import type { Env } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
 import { errorResponse, type Handler } from '../gateway.ts'
-import { type MemoryBudget, MINIMUM_BYTES } from '../memory.ts'
+import { type MemoryAccount, type MemoryBudget, MINIMUM_BYTES } from '../memory.ts'
 import type { RequestNotes, WireRequest } from '../request.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { type ConnectionHost, type Exchange, HttpConnection } from './connection.ts'
@@ -39,6 +39,7 @@ export class HttpShell implements ConnectionHost {
   readonly env: HttpServerOptions['env']
   readonly limits: HttpLimits
   readonly memory: MemoryBudget
+  readonly places: MemoryAccount
   readonly #options: HttpServerOptions
   readonly #server: Server
   /** All that are open, also those that have yet to agree on TLS. */
@@ -56,6 +57,7 @@ export class HttpShell implements ConnectionHost {
     this.env = options.env
     this.limits = options.limits
     this.memory = options.memory
+    this.places = options.memory.open()
     const { tls } = options
     if (tls) {
       this.#server = createTlsServer({ ...tls, noDelay: true, ALPNProtocols: ['http/1.1'] }, (socket) => this.#connect(() => socket))
@@ -131,7 +133,9 @@ export class HttpShell implements ConnectionHost {
 
   share(): number {
     const { maxBytes, freeBytes } = this.memory
-    return Math.ceil(Math.min(AHEAD_MAX_BYTES, (AHEAD_SHARE * maxBytes) / this.#bodies, 1 + freeBytes / 16))
+    const share = Math.floor(Math.min(AHEAD_MAX_BYTES, (AHEAD_SHARE * maxBytes) / this.#bodies, freeBytes / 16))
+    // A single read may bring this much.
+    return share < MINIMUM_BYTES ? 0 : share
   }
   connectionFailed(error: unknown): void {
     this.#options.log.error({ err: isError(error) ? error.stack : String(error) }, 'connection failed')

@@ -12,6 +12,7 @@ import type { S3Call } from './operation.ts'
 
 /** How long a request waits for the memory to read a head in one piece. */
 const HEAD_TIMEOUT_MS = 2000
+const SMALL_BYTES = 512 << 10
 /** What the manifest of a multipart object holds in memory for each part. */
 const PART_BYTES = 200
 /** A head has at most this many bytes, whatever the stripe size was when it was written. */
@@ -33,8 +34,9 @@ export async function openData(call: S3Call, bucket: Bucket, wanted: Wanted | un
 async function openWithData(call: S3Call, bucket: Bucket, wanted: Wanted, asked?: Asked): Promise<OpenedObject> {
   const { memory, options } = call
   const { offset, length = HEAD_MAX_BYTES } = wanted
-  // The size is not known yet. Most objects are small, so the first attempt takes only what the budget can spare.
-  const guess = Math.min(length, Math.max(MINIMUM_BYTES, memory.budget.spare(options.get('rgw_obj_stripe_size_bytes'))))
+  // The size is not known yet. Unless memory is plentiful, the first attempt is for a small object.
+  const whole = Math.min(length, options.get('rgw_obj_stripe_size_bytes'))
+  const guess = memory.budget.isPlentiful(whole) ? whole : Math.min(whole, Math.max(MINIMUM_BYTES, memory.budget.spare(SMALL_BYTES)))
   memory.charge(guess)
   let opened = await openCharged(call, bucket, offset, guess, asked)
   const inHead = Math.min(length, opened.head.headSize - offset)

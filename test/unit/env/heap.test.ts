@@ -1,6 +1,6 @@
 // When a daemon gives back the memory that its start and its work took.
 import { afterEach, expect, test, vi } from 'vitest'
-import { shrinkAtRest } from '../../../src/env/node/mod.ts'
+import { limitBufferGarbage, shrinkAtRest } from '../../../src/env/node/mod.ts'
 
 afterEach(() => vi.useRealTimers())
 
@@ -35,4 +35,20 @@ test('after work it shrinks once two minutes have been quiet, and not again befo
 })
 test('it leaves the heap of another engine alone', () => {
   expect(shrinksAt([20, 20], 'Bun')).toEqual([])
+})
+
+test('buffers are collected only above the limit, and again only after more have been added', () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  const collectedAt: number[] = []
+  let mib = 0
+  const collect = (): void => {
+    collectedAt.push(mib)
+    mib = 190
+  }
+  limitBufferGarbage(200 << 20, () => mib << 20, collect)
+  for (const next of [100, 200, 201, 230, 240, 10, 201]) {
+    mib = next
+    vi.advanceTimersToNextTimer()
+  }
+  expect(collectedAt).toEqual([201, 240, 201])
 })
