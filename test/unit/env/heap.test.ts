@@ -1,12 +1,23 @@
 // When a daemon gives back the memory that its start and its work took.
+import { syncBuiltinESMExports } from 'node:module'
+import timers from 'node:timers'
 import { afterEach, expect, test, vi } from 'vitest'
 import { limitBufferGarbage, shrinkAtRest } from '../../../src/env/node/mod.ts'
 
-afterEach(() => vi.useRealTimers())
+function fakeIntervals(): void {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  vi.spyOn(timers, 'setInterval').mockImplementation(globalThis.setInterval)
+  syncBuiltinESMExports()
+}
+afterEach(() => {
+  vi.restoreAllMocks()
+  vi.useRealTimers()
+  syncBuiltinESMExports()
+})
 
 /** The looks at which it shrinks, for a process that uses so much CPU before each. */
 function shrinksAt(cpuMs: readonly number[], runtime: 'Node' | 'Bun' = 'Node'): number[] {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  fakeIntervals()
   const looks: number[] = []
   let used = 5000
   let look = 0
@@ -38,7 +49,7 @@ test('it leaves the heap of another engine alone', () => {
 })
 
 test('buffers are collected only above the limit, and again only after more have been added', () => {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  fakeIntervals()
   const collectedAt: number[] = []
   let mib = 0
   const collect = (): void => {
