@@ -197,7 +197,7 @@ export class Multipart {
       signal?.throwIfAborted()
     } catch (error) {
       await writer.settle()
-      if (intent) await this.#gc.discard(bucket.id, piece, intent).catch(() => {})
+      if (intent) await this.#gc.discard(bucket.id, { ...piece, size: writer.size }, intent).catch(() => {})
       throw error
     }
     try {

@@ -165,7 +165,7 @@ export class S3Objects {
       options.signal?.throwIfAborted()
     } catch (error) {
       await writer.settle()
-      if (intent) await this.#gc.discard(bucket.id, tail(), intent).catch(() => {})
+      if (intent) await this.#gc.discard(bucket.id, { ...tail(), size: writer.size }, intent).catch(() => {})
       await leaveIndex()
       throw error
     }
