@@ -3,6 +3,7 @@ import { parseAlgorithm, startChecksum } from './checksum/mod.ts'
 import { S3Error } from './errors.ts'
 import { checkHeaderText } from './request.ts'
 import type { SignedHead } from './sigv4/canonical.ts'
+import { subResources } from './sub-resources.ts'
 
 /** Signatures sort the query, so they do not cover which of two values comes first. @throws S3Error InvalidArgument. */
 export function checkSingleValues({ query }: SignedHead): void {
@@ -26,9 +27,11 @@ function isPlaceholder(name: string, value: string): boolean {
 }
 
 /** The headers of a presigned request, with those in its URL. @throws S3Error InvalidArgument, SignatureDoesNotMatch. */
-export function headersOfSignedUrl({ headers, query }: SignedHead, version: 2 | 4): ReadonlyMap<string, string> {
+export function headersOfSignedUrl({ method, headers, query }: SignedHead, version: 2 | 4): ReadonlyMap<string, string> {
   const all = new Map(headers)
-  const hasSdkChecksum = query.some(([name]) => name === SDK_CHECKSUM)
+  // The checksum of a document is real: the SDK has built that body itself.
+  const isUpload = method === 'PUT' && !query.some(([name]) => name !== 'uploadId' && subResources.has(name))
+  const hasSdkChecksum = isUpload && query.some(([name]) => name === SDK_CHECKSUM)
   for (const [given, value] of query) {
     const name = given.toLowerCase()
     if (!name.startsWith('x-amz-')) continue

@@ -116,7 +116,7 @@ function* tampered(signed: Request, isPresigned: boolean): Generator<[what: stri
 
 /** The short run tries one operation of each method and level, and those that several parameters select. */
 const typical =
-  /^(ListBuckets|ListObjectsV2|(Create|Delete|Head)Bucket|(Get|Head|Put|Copy|Delete)Object|UploadPart|CompleteMultipartUpload)$/
+  /^(ListBuckets|ListObjectsV2|(Create|Delete|Head)Bucket|(Get|Head|Put|Copy|Delete)Object|DeleteObjects|UploadPart|CompleteMultipartUpload)$/
 
 describe.each(Object.entries(forms))('%s', (form, sign) => {
   test.each(implemented.filter(({ name }) => isLong || typical.test(name)))('$name', async ({ name }) => {
