@@ -112,6 +112,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       },
       deleteRange: (range) => whileAlive(() => kv.deleteRange(range)),
       approximateSize: (range) => whileAlive(() => kv.approximateSize(range)),
+      compact: (range) => whileAlive(async () => kv.compact?.(range)),
       close: () => {
         cleanups.delete(close)
         return holding(close)

@@ -232,7 +232,8 @@ export interface KvRange {
 }
 /**
  * An ordered store of byte keys (LevelDB). A batch is atomic; it is durable when its own or a later `sync: true` batch resolves. Of what no sync has
- * covered a power loss leaves a beginning, in the order of the calls. After a write has failed all later ones do.
+ * covered a power loss leaves a beginning, in the order of the calls. After a write has failed all later ones do, until the store is
+ * opened again. A full file system is ENOSPC.
  */
 export interface Kv {
   /** At once: one key is microseconds from memory. @throws SepiolaError EIO. */
@@ -244,6 +245,8 @@ export interface Kv {
   deleteRange(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void>
   /** About how many bytes of the files a range takes, without reading it. What was written last may be in memory alone and not count. */
   approximateSize(range: { gte: Uint8Array; lt: Uint8Array }): Promise<number>
+  /** Rewrites the files of a range without the deleted and replaced values. Needs free space for the new files meanwhile. */
+  compact?(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void>
   close(): Promise<void>
 }
 export interface KvOpenOptions {

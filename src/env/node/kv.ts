@@ -24,7 +24,12 @@ function kvError(what: string, cause: unknown): SepiolaError {
   const code = error.cause?.code ?? error.code
   const busy = code === 'LEVEL_LOCKED'
   const detail = error.cause?.message ?? error.message
-  return new SepiolaError(busy ? 'EBUSY' : 'EIO', `${what}: ${busy ? 'it is open elsewhere' : detail}`, { cause, retriable: false })
+  // LevelDB reports only the system's text.
+  const isFull = code === 'ENOSPC' || /No space left on device|quota exceeded|not enough space on the disk/i.test(detail)
+  return new SepiolaError(busy ? 'EBUSY' : isFull ? 'ENOSPC' : 'EIO', `${what}: ${busy ? 'it is open elsewhere' : detail}`, {
+    cause,
+    retriable: false,
+  })
 }
 
 async function guard<T>(what: string, action: Promise<T>): Promise<T> {
@@ -99,6 +104,7 @@ function wrap(db: Db, path: string, release: () => void): Kv {
     },
     deleteRange: (range) => guard(`writing ${path}`, writes.deleteRange(range)),
     approximateSize: ({ gte, lt }) => guard(`reading ${path}`, db.approximateSize(gte, lt)),
+    compact: ({ gte, lt }) => guard(`compacting ${path}`, db.compactRange(gte, lt)),
     async close() {
       await writes.close().catch(() => {}) // what has failed has been told
       const wasOpen = db.status === 'open'

@@ -1,5 +1,5 @@
 // The Disk port of one process life over its machine's storage (kv.ts has the Kv port). How long an operation takes, and whether it fails, is the driver's say.
-import { type Chunks, chunksLength, SepiolaError } from '../../base/mod.ts'
+import { type Chunks, chunksLength, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../types.ts'
 import type { SimRandom } from './random.ts'
 import { Inode, normalize, parentOf, type SimStorage } from './storage.ts'
@@ -118,7 +118,10 @@ export function createSimDisk(storage: SimStorage, driver: StorageDriver, locks:
         return () => storage.syncedNames(path, covered)
       }),
     space: () =>
-      now('look', () => ({ totalBytes: storage.capacityBytes, freeBytes: Math.max(0, storage.capacityBytes - storage.usedBytes) })),
+      now('look', () => {
+        const { capacityBytes, freeBytes, name } = storage.volume
+        return { totalBytes: capacityBytes, freeBytes, ...(name === undefined ? {} : { fileSystem: name }) }
+      }),
     lock: (given) =>
       now('look', () => {
         const path = normalize(given)
@@ -182,13 +185,21 @@ class SimFile implements DiskFile {
     const bytes = chunksLength(chunks)
     return this.#perform('write', bytes, () => {
       this.#mustBeWritable()
-      // As on ext4 and XFS, what is written over takes no new space.
+      const storage = this.#storage
       const more = this.#inode.unallocatedBytes(offset, bytes)
-      if (more > 0 && this.#storage.usedBytes + more > this.#storage.capacityBytes)
+      if (more > 0 && more > storage.volume.freeBytes) {
+        const fitting = this.#inode.fittingBytes(offset, bytes, storage.volume.freeBytes)
+        if (fitting > 0) this.#inode.write(offset, sliceChunks(chunks, 0, fitting))
         throw new SepiolaError('ENOSPC', `no space for ${this.#path}`)
-      const write = (): void => this.#inode.write(offset, chunks)
-      if (bytes > AT_ONCE_BYTES) return write
-      write()
+      }
+      if (bytes > AT_ONCE_BYTES) {
+        storage.claimedBytes += more
+        return () => {
+          storage.claimedBytes -= more
+          this.#inode.write(offset, chunks)
+        }
+      }
+      this.#inode.write(offset, chunks)
       return () => {}
     })
   }

@@ -32,6 +32,7 @@ class SimLog {
   /** So many of them fit into it. */
   readonly room: number
   named = false
+  bytes = 0
 
   constructor(number: number, room: number) {
     this.number = number
@@ -54,6 +55,7 @@ class SimLog {
     copy.batches.push(...this.batches)
     copy.#synced = this.#synced
     copy.named = this.named
+    copy.bytes = this.bytes
     return copy
   }
 }
@@ -80,6 +82,24 @@ export class KvMedium {
     return this.#logs
   }
 
+  /** Space that the logs take beside the tables, replaced and deleted values included. */
+  get logBytes(): number {
+    return this.#logs.reduce((sum, { bytes }) => sum + bytes, 0)
+  }
+  /** The size of the table that the logs would become. */
+  get flushBytes(): number {
+    const sizes = new Map<string, number>()
+    for (const { changes } of this.#logs.flatMap(({ batches }) => batches)) {
+      for (const { key, value } of changes) sizes.set(key, key.length + (value?.length ?? 0))
+    }
+    return [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0)
+  }
+  /** A new log begins, and the older logs become tables. */
+  compact(random: SimRandom): void {
+    this.#logs.push(this.#newLog(random))
+    this.#toTables()
+  }
+
   /** As LevelDB does when it opens a store: all that the logs hold goes into tables, and a new log begins. */
   begin(random: SimRandom): void {
     this.settle()
@@ -102,6 +122,7 @@ export class KvMedium {
     } else if (this.#logs.length > 1 && random.chance(0.2)) this.#toTables()
     log.batches.push({ sequence: this.#sequence, operations: changes.length, uncovered, changes })
     this.#sequence += changes.length
+    for (const { key, value } of changes) log.bytes += key.length + (value?.length ?? 0)
     applyTo(this.#current, changes)
     return log
   }

@@ -12,6 +12,8 @@ const bytesOf = (key: string): Uint8Array => {
   for (let i = 0; i < key.length; i++) bytes[i] = key.charCodeAt(i)
   return bytes
 }
+/** LevelDB opens a store by writing its logs into a table, and then a new manifest. */
+const MANIFEST_BYTES = 8192
 const ENTRIES_AT_A_TIME = 256
 /** LevelDB's binding removes a range in several batches. */
 const KEYS_CLEARED_AT_A_TIME = 16
@@ -35,6 +37,7 @@ export function createSimKv(storage: SimStorage, driver: StorageDriver): KvProvi
           onDamage(state.damage)
           if (acceptDamage) state.damage = undefined
         }
+        if (state.flushBytes + MANIFEST_BYTES > storage.volume.freeBytes) throw new SepiolaError('ENOSPC', `no space to open ${path}`)
         state.open = true
         const opened = state
         return () => {
@@ -88,6 +91,14 @@ class SimKv implements Kv {
     return bytes
   }
 
+  compact(): Promise<void> {
+    return this.#perform('kvSync', 0, () => {
+      if (this.#state.flushBytes > this.#storage.volume.freeBytes) throw new SepiolaError('ENOSPC', `no space for ${this.#path}`)
+      this.#state.compact(this.#driver.logs)
+      return () => {}
+    })
+  }
+
   #engine(): LogEngine {
     const state = this.#state
     return {
@@ -122,7 +133,7 @@ class SimKv implements Kv {
   }
   #write(sync: boolean, bytes: number, changes: readonly KvChange[], uncovered: number | undefined): Promise<void> {
     return this.#perform(sync ? 'kvSync' : 'kvWrite', bytes, () => {
-      if (this.#storage.usedBytes + bytes > this.#storage.capacityBytes) throw new SepiolaError('ENOSPC', `no space for ${this.#path}`)
+      if (bytes > this.#storage.volume.freeBytes) throw new SepiolaError('ENOSPC', `no space for ${this.#path}`)
       const log = this.#state.write(changes, uncovered, this.#driver.logs)
       const batches = log.batches.length
       return () => {

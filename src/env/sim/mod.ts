@@ -4,6 +4,7 @@ export { defaultNetwork, type NetworkConfig, type StreamTap } from './network.ts
 export { atEveryWritePoint, type PowerLossOptions } from './power-loss.ts'
 export { SimRandom } from './random.ts'
 export { SimStorage } from './storage.ts'
+export { SimVolume } from './volume.ts'
 export {
   type DiskConfig,
   defaultDisk,

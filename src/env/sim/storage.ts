@@ -9,6 +9,7 @@
 import { type Chunks, chunksLength, SepiolaError } from '../../base/mod.ts'
 import type { KvMedium } from './kv-medium.ts'
 import type { SimRandom } from './random.ts'
+import { SimVolume } from './volume.ts'
 
 const PAGE = 4096
 const SECTORS = [512, 4096] as const
@@ -111,6 +112,15 @@ export class Inode {
     let bytes = 0
     for (let index = Math.floor(offset / PAGE); index * PAGE < offset + length; index++) if (!this.#current.pages.has(index)) bytes += PAGE
     return bytes
+  }
+  /** How many bytes of a write at `offset` can be stored with so much free space. */
+  fittingBytes(offset: number, length: number, freeBytes: number): number {
+    let left = freeBytes
+    for (let index = Math.floor(offset / PAGE); index * PAGE < offset + length; index++) {
+      if (!this.#current.pages.has(index)) left -= PAGE
+      if (left < 0) return Math.max(0, index * PAGE - offset)
+    }
+    return length
   }
   get dirty(): boolean {
     return this.#unsynced.length > 0
@@ -218,21 +228,28 @@ export interface CrashOptions {
 }
 
 export class SimStorage {
-  readonly capacityBytes: number
+  readonly volume: SimVolume
+  /** Taken by large writes that have begun and not ended. */
+  claimedBytes = 0
   readonly directories = new Set<string>(['/'])
   readonly files = new Map<string, Inode>()
   readonly stores = new Map<string, KvMedium>()
   #durableNames = new Map<string, Inode>()
   #unsyncedNames: NameChange[] = []
 
-  constructor(capacityBytes: number) {
-    this.capacityBytes = capacityBytes
+  /** @param volume a file system that it may share with others, or the capacity of its own. */
+  constructor(volume: SimVolume | number) {
+    this.volume = typeof volume === 'number' ? new SimVolume(volume) : volume
+    this.volume.add(this)
   }
 
+  get capacityBytes(): number {
+    return this.volume.capacityBytes
+  }
   get usedBytes(): number {
-    let total = 0
+    let total = this.claimedBytes
     for (const inode of this.files.values()) total += inode.allocatedBytes
-    for (const store of this.stores.values()) total += store.current.bytes
+    for (const store of this.stores.values()) total += store.current.bytes + store.logBytes
     return total
   }
 

@@ -245,6 +245,7 @@ export class SimWorld {
     this.network.died(life)
     const { storage } = this.machine(name)
     for (const store of storage.stores.values()) store.open = false
+    storage.claimedBytes = 0
     if (powerLoss) storage.crash({ random: this.#diskRandom, tear })
     for (const watcher of this.#deathWatchers) watcher(name)
   }
