@@ -97,6 +97,8 @@ export interface StoreSpace {
   readonly totalBytes: number
   readonly usedBytes: number
   readonly availBytes: number
+  /** What small writes can still use, even when `availBytes` is 0: deletions write records too. Default: `availBytes`. */
+  readonly cleanupBytes?: number
   readonly dataBytes: number
   readonly omapBytes: number
   readonly metaBytes: number

@@ -1,5 +1,6 @@
 // The allocator of the block file: a bitmap of free blocks in memory, rebuilt from the block maps at mount, so that nothing can leak for long. Space is
-// taken behind the highest block ever used while little is free below it, which keeps objects contiguous and the file short.
+// taken behind the highest block ever used while little is free below it, which keeps objects contiguous and the file short. On a file system that
+// is low on space, the file grows only when its free blocks do not suffice.
 import { assert } from '../../base/mod.ts'
 import { firstDataBlock } from './layout.ts'
 
@@ -21,6 +22,8 @@ export class Allocator {
   readonly #log: Run
   /** The file has been written up to here. */
   written = 0
+  /** The file system is low on space: free blocks of the file are taken before it grows, however scattered they are. */
+  prefersHoles = false
   #used: Uint32Array<ArrayBuffer>
   #groupFree: Uint16Array<ArrayBuffer>
   #free: number
@@ -55,7 +58,20 @@ export class Allocator {
   }
   /** Whether `count` blocks are better taken behind the high water than from between others. */
   prefersEnd(count: number): boolean {
-    return this.#freeBelow < Math.max(count * 4, (this.#highWater - this.#log.count) >>> 2)
+    return this.#freeBelow < (this.prefersHoles ? count : Math.max(count * 4, (this.#highWater - this.#log.count) >>> 2))
+  }
+  #takesEnd(count: number): boolean {
+    const end = this.#highWater + count
+    const mayGrow = end <= this.written || (!this.prefersHoles && (count >= largeBlocks || this.readyBlocks < count))
+    return end <= this.totalBlocks && mayGrow && this.prefersEnd(count)
+  }
+  /**
+   * The high water after `allocate(count)`; 0 if it stays where it is. The file system must be asked for this space before the allocation: the
+   * high water never falls, and blocks below it count as part of the file even if they are freed without having been written.
+   */
+  endAfter(count: number): number {
+    if (this.#takesEnd(count)) return this.#highWater + count
+    return this.#freeBelow < count ? this.#highWater + count - this.#freeBelow : 0
   }
 
   isUsed(block: number): boolean {
@@ -71,9 +87,7 @@ export class Allocator {
     if (count > this.#free) return undefined
     const runs: Run[] = []
     let left = count
-    const end = this.#highWater + count
-    const mayGrow = end <= this.written || count >= largeBlocks || this.readyBlocks < count
-    if (end <= this.totalBlocks && mayGrow && this.prefersEnd(count)) left -= this.#take(runs, this.#highWater, left)
+    if (this.#takesEnd(count)) left -= this.#take(runs, this.#highWater, left)
     if (left > 0) left = this.#scan(runs, this.#cursor, this.#highWater, left)
     if (left > 0) left = this.#scan(runs, firstDataBlock, Math.min(this.#cursor, this.#highWater), left)
     if (left > 0) left -= this.#take(runs, this.#highWater, left)

@@ -7,7 +7,7 @@ import { blocksOf, splitBlocks } from './checksum.ts'
 import type { DeferredBlock } from './deferred.ts'
 import { blockBytes, shardBlocks } from './layout.ts'
 import { type Onode, reserveMap } from './onode.ts'
-import { endOfRuns, loggedSpan, padded, placedSpan, type Span, zeroBlock as zeros } from './span.ts'
+import { loggedSpan, padded, placedSpan, type Span, zeroBlock as zeros } from './span.ts'
 import type { Staged } from './staged.ts'
 import { DamagedBlock, type StoreState } from './state.ts'
 
@@ -26,8 +26,8 @@ const noRuns: readonly Run[] = []
 
 export class BlockChanges {
   readonly #state: StoreState
-  /** Makes the space of earlier transactions' freed blocks usable; false when there was none. */
-  readonly #reclaim: (() => Promise<boolean>) | undefined
+  /** Makes the space of earlier transactions' freed blocks usable. */
+  readonly #reclaim: (() => Promise<void>) | undefined
   readonly #nameOf: (onode: Onode) => string
   /** Made by the ops that have been run. */
   readonly spans: Span[] = []
@@ -46,7 +46,7 @@ export class BlockChanges {
   /** Blocks that this transaction changes in part and that were damaged. */
   #damaged: Set<number> | undefined
 
-  constructor(state: StoreState, reclaim: (() => Promise<boolean>) | undefined, nameOf: (onode: Onode) => string) {
+  constructor(state: StoreState, reclaim: (() => Promise<void>) | undefined, nameOf: (onode: Onode) => string) {
     this.#state = state
     this.#reclaim = reclaim
     this.#nameOf = nameOf
@@ -171,19 +171,29 @@ export class BlockChanges {
   }
 
   #allocate(count: number): Later<readonly Run[]> {
-    const runs = this.#state.allocator.allocate(count)
-    if (!runs) return this.#allocateReclaimed(count)
+    return this.#canTake(count) ? this.#take(count) : this.#allocateLater(count)
+  }
+  #canTake(count: number): boolean {
+    const { allocator, file } = this.#state
+    return count <= allocator.freeBlocks && file.surelyHasRoom(count)
+  }
+  /** In this order: the file system's spare space, blocks that a checkpoint frees, the file system's headroom. */
+  async #allocateLater(count: number): Promise<readonly Run[]> {
+    const { allocator, file } = this.#state
+    for (const mayUseHeadroom of [false, true]) {
+      if (mayUseHeadroom) await this.#reclaim?.()
+      // A loop, because staged data may take blocks meanwhile.
+      while (count <= allocator.freeBlocks && (await file.makeRoom(count, mayUseHeadroom))) {
+        if (this.#canTake(count)) return this.#take(count)
+      }
+    }
+    throw count > allocator.freeBlocks ? this.#full(count) : new SepiolaError('ENOSPC', 'the file system that holds the store is full')
+  }
+  #take(count: number): readonly Run[] {
+    const runs = this.#state.allocator.allocate(count) as Run[]
     for (const run of runs) this.#allocated.push(run)
     this.#state.keepZerosAhead(count)
-    return whenThere(this.#state.file.hasRoom(endOfRuns(runs)), (room) => {
-      if (!room) throw new SepiolaError('ENOSPC', 'the file system that holds the store is full')
-      return runs
-    })
-  }
-  async #allocateReclaimed(count: number): Promise<readonly Run[]> {
-    const { allocator } = this.#state
-    if (!(await this.#reclaim?.()) || allocator.freeBlocks < count) throw this.#full(count)
-    return this.#allocate(count)
+    return runs
   }
   #full(count: number): SepiolaError {
     return new SepiolaError('ENOSPC', `the store is full: ${count} blocks wanted, ${this.#state.allocator.freeBlocks} free`)

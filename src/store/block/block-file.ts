@@ -1,16 +1,20 @@
 // The block file, which holds data and log: one sync covers both. It grows by written zeros, ahead of need and never by holes, for a sync of
 // blocks that the file system has yet to find a place for commits its journal too, which takes as long again.
-import { type Chunks, type Later, PassingSet, SepiolaError } from '../../base/mod.ts'
+import { type Chunks, PassingSet, SepiolaError } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../../env/mod.ts'
-import type { Allocator, Run } from './allocator.ts'
+import { isOutOfSpace, LOW_SPACE_BYTES } from '../space-reserve.ts'
+import { type Allocator, largeBlocks, type Run } from './allocator.ts'
 import { blockBytes } from './layout.ts'
 
 interface Write extends Run {
   readonly done: Promise<void>
 }
 
-/** Free space of the file system that is never used up, and the step in which it is looked at. */
-export const spareBytes = 16 << 20
+/** Levels of the file system's free space; free-space.ts explains them. */
+export const headroomBytes = 16 << 20
+export const largeFloorBytes = 6 << 20
+export const smallFloorBytes = 1 << 20
+/** The file grows by at most this much before the file system's free space is read again. */
 const roomStepBytes = 64 << 20
 /** Zeros are written and synced in pieces, so that no commit waits for many. */
 const pieceBlocks = 512
@@ -37,6 +41,7 @@ export class BlockFile {
   #syncing: Promise<void> | undefined
   #nextSync: Promise<void> | undefined
   #failure: unknown
+  #isStopped = false
 
   /** @param directory where the file lies. */
   constructor(file: DiskFile, bytes: number, allocator: Allocator, disk: Disk, directory: string) {
@@ -55,6 +60,7 @@ export class BlockFile {
 
   /** Writes to the same blocks take effect in the order of the calls. `isBulk`: as the disk's. */
   write(start: number, count: number, chunks: Chunks, isBulk = false): Promise<void> {
+    if (this.#isStopped) return Promise.reject(new SepiolaError('ESHUTDOWN', 'the block file is closed'))
     const gap = start > this.#end ? this.#write(this.#end, start - this.#end, zerosOf(start - this.#end)) : undefined
     this.#dataEnd = Math.max(this.#dataEnd, start + count)
     return this.#write(start, count, chunks, isBulk, gap)
@@ -107,18 +113,37 @@ export class BlockFile {
     return this.#syncing
   }
 
-  /** Makes sure that the file system has room for the file up to this block. @returns false when it has not. */
-  hasRoom(end: number): Later<boolean> {
-    return this.surelyHasRoom(end) || this.#makeRoom(end)
+  /** Whether `count` blocks can be allocated now without asking the file system. */
+  surelyHasRoom(count: number): boolean {
+    return this.#allocator.endAfter(count) <= this.#roomUpTo
   }
-  surelyHasRoom(end: number): boolean {
-    return end <= this.#roomUpTo
+  /** Asks the file system for the space that an allocation of `count` blocks needs. @returns whether `surelyHasRoom` has become true. */
+  async makeRoom(count: number, mayUseHeadroom = false): Promise<boolean> {
+    const freeBytes = await this.#readFreeSpace()
+    const floorBytes = count < largeBlocks ? smallFloorBytes : largeFloorBytes
+    return this.#grant(this.#allocator.endAfter(count), freeBytes, mayUseHeadroom ? floorBytes : headroomBytes)
   }
-  async #makeRoom(end: number): Promise<boolean> {
-    const spare = (await this.#freeBytes()) - spareBytes - Math.max(0, end - this.#allocator.written) * blockBytes
-    if (end > this.#roomUpTo && spare < 0) return false
-    this.#roomUpTo = Math.max(this.#roomUpTo, end + Math.floor(Math.max(0, Math.min(roomStepBytes, spare / 4)) / blockBytes))
+  async #readFreeSpace(): Promise<number> {
+    const freeBytes = await this.#freeBytes()
+    this.#allocator.prefersHoles = freeBytes < LOW_SPACE_BYTES
+    return freeBytes
+  }
+  /** Lets the file grow to the block `end` if that leaves `floorBytes` free, and further if there is plenty. */
+  #grant(end: number, freeBytes: number, floorBytes: number): boolean {
+    if (end <= this.#roomUpTo) return true
+    const leftBytes = freeBytes - Math.max(0, end - this.#allocator.written) * blockBytes
+    if (leftBytes < floorBytes) return false
+    this.#roomUpTo = end + stepBlocks(leftBytes)
     return true
+  }
+  /** Takes a new reading of the file system's free space into account: other programs may have used what was there before. */
+  setFreeSpace(freeBytes: number): void {
+    const allocator = this.#allocator
+    allocator.prefersHoles = freeBytes < LOW_SPACE_BYTES
+    if (!allocator.prefersHoles) return
+    this.#roomUpTo = Math.min(this.#roomUpTo, this.#end + stepBlocks(freeBytes))
+    // A new store has not written all of its log yet.
+    this.keepAhead(allocator.highWater, allocator.highWater)
   }
 
   /** Once the file ends before `low`, lets it grow to `high` in the background. */
@@ -131,22 +156,29 @@ export class BlockFile {
   }
   async #fill(): Promise<void> {
     try {
-      while (this.#end < this.#wanted && (await this.hasRoom(this.#end + pieceBlocks))) {
+      while (this.#end < this.#wanted) {
+        const end = this.#end + pieceBlocks
+        if (end > this.#roomUpTo && !this.#grant(end, await this.#readFreeSpace(), headroomBytes)) break
         const count = Math.min(pieceBlocks, this.#wanted - this.#end)
         if (count > 0) await this.#write(this.#end, count, zerosOf(count))
         await this.sync()
       }
     } catch (error) {
       // Without zeros ahead it is slower, and no less safe.
-      if (error instanceof SepiolaError && error.code === 'ENOSPC')
-        this.#roomUpTo = this.#end = Math.max(this.#allocator.written, this.#dataEnd)
+      if (isOutOfSpace(error)) this.#roomUpTo = this.#end = Math.max(this.#allocator.written, this.#dataEnd)
       else this.#failure ??= error
     }
   }
 
-  /** Nothing is done in the background any more. */
+  /** Resolves when nothing is written any more, also after a failure: the same process may open the file again. */
   async stop(): Promise<void> {
     this.#wanted = -1
     await this.#filling
+    this.#isStopped = true
+    await Promise.allSettled([...[...this.#writes].map(({ done }) => done), this.#nextSync, this.#syncing])
   }
 }
+
+/** Several stores may each take a step on the same reading of the free space. */
+const stepBlocks = (freeBytes: number): number =>
+  Math.floor(Math.max(0, Math.min(roomStepBytes, (freeBytes - headroomBytes) / 8)) / blockBytes)

@@ -80,6 +80,7 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   blocks.release()
   for (const block of freed) allocator.free(block, 1)
   await deleteRanges(view.kv, ranges)
+  state.checkpoints++
 }
 
 /** When checkpoints are made. */
@@ -88,14 +89,23 @@ export class Checkpoints {
   readonly #log: Log
   readonly #env: Pick<Env, 'timers' | 'rare'>
   readonly #applyAll: () => void
+  readonly #before: () => Promise<unknown> | undefined
   #seq: number
   #timer: TimerHandle | undefined
   #running: Promise<void> | undefined
   /** Begins when the one that runs has ended. */
   #next: Promise<void> | undefined
 
-  /** @param applyAll works out all that is logged. */
-  constructor(state: StoreState, log: Log, env: Pick<Env, 'timers' | 'rare'>, seq: number, applyAll: () => void) {
+  /** @param applyAll works out all that is logged. @param before returns what a checkpoint has to wait for. */
+  constructor(
+    state: StoreState,
+    log: Log,
+    env: Pick<Env, 'timers' | 'rare'>,
+    seq: number,
+    applyAll: () => void,
+    before: () => Promise<unknown> | undefined,
+  ) {
+    this.#before = before
     this.#state = state
     this.#log = log
     this.#env = env
@@ -134,6 +144,8 @@ export class Checkpoints {
     this.#timer?.cancel()
     this.#timer = undefined
     try {
+      const prepared = this.#log.isNeeded && !this.#log.failure ? this.#before() : undefined
+      if (prepared) await prepared
       if (this.#log.isNeeded) this.#applyAll()
       if (!this.#log.isNeeded || this.#log.failure) return
       const cut = this.#log.cut()

@@ -75,7 +75,7 @@ export class Execution {
   isUntidy = false
 
   /** @param reclaim makes the space of earlier transactions' freed blocks usable; false when there was none. */
-  constructor(state: StoreState, reclaim?: () => Promise<boolean>) {
+  constructor(state: StoreState, reclaim?: () => Promise<void>) {
     this.#state = state
     this.blocks = new BlockChanges(state, reclaim, (onode) => this.#name(onode))
     this.#omaps = new OmapChanges(state, this.#changes)

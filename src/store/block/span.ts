@@ -34,9 +34,3 @@ export function loggedSpan(op: number, first: number, end: number, whole: Chunks
 export function placedSpan(op: number, first: number, end: number, whole: Chunks, runs: readonly Run[]): Span {
   return { op, first, end, sums: blockChecksums(whole), runs, blocks: undefined, damaged: undefined }
 }
-
-export function endOfRuns(runs: readonly Run[]): number {
-  let end = 0
-  for (const { start, count } of runs) end = Math.max(end, start + count)
-  return end
-}

@@ -69,6 +69,8 @@ export class StoreState {
   readonly layered = new Set<BinaryKey>()
   /** To omaps, since this store was opened. */
   omapWrittenBytes = 0
+  /** Completed since this store was opened. */
+  checkpoints = 0
   open = new Generation()
   /** The one before, while its checkpoint is made. */
   closed: Generation | undefined
@@ -105,7 +107,8 @@ export class StoreState {
   keepZerosAhead(count: number): void {
     const { allocator, totals, superblock } = this
     if (count >= largeBlocks || !allocator.prefersEnd(Math.max(count, largeBlocks / 4))) return
-    const ahead = Math.min(Math.max(totals.blocks >> 1, aheadBlocksMin), aheadBlocksMax, (2 * superblock.logBytes) / blockBytes)
+    const most = allocator.prefersHoles ? aheadBlocksMin : aheadBlocksMax
+    const ahead = Math.min(Math.max(totals.blocks >> 1, aheadBlocksMin), most, (2 * superblock.logBytes) / blockBytes)
     this.file.keepAhead(allocator.highWater + (ahead >> 1), allocator.highWater + ahead)
   }
 

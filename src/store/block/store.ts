@@ -1,9 +1,10 @@
 // BlockStore: the ObjectStore on a disk. One block file for data and the write-ahead log, LevelDB for metadata. Transactions go to the log
 // (transactions.ts), and reads see them from then on.
 import { type Chunks, chunksLength, isPromise, type Later, type Logger, type Options, SepiolaError, whenThere } from '../../base/mod.ts'
-import type { Disk, Env } from '../../env/mod.ts'
+import type { Env } from '../../env/mod.ts'
 import { checkTransaction, describeObject, reverseBits } from '../order.ts'
 import { ReadErrors } from '../read-errors.ts'
+import { openWithReserve } from '../space-reserve.ts'
 import type {
   CollectionId,
   ObjectKey,
@@ -16,10 +17,10 @@ import type {
   Transaction,
   Travelled,
 } from '../types.ts'
-import { spareBytes } from './block-file.ts'
 import type { Execution } from './execution.ts'
 import { openFiles, type StoreFiles } from './files.ts'
-import { afterPrefix, type BinaryKey, binary, keyBytes, metaKey, omapPrefix, onodeKey, parseOnodeKey, unbinary } from './keys.ts'
+import { FreeSpace } from './free-space.ts'
+import { type BinaryKey, binary, metaKey, onodeKey, parseOnodeKey, unbinary } from './keys.ts'
 import { blockBytes, defaultTunables, type StoreTunables } from './layout.ts'
 import { type Mounted, mountState } from './mount.ts'
 import { omapPairs, omapValues } from './omap-reads.ts'
@@ -41,11 +42,12 @@ export interface BlockStoreOptions {
 }
 
 const readTries = 8
-/** So much of what was written last may be in no file of the KV store yet (LevelDB's write buffer). */
-const kvMemoryBytes = 4 << 20
 
 /** Opens the store in the directory `path`, replaying what its log holds. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY, ENOSPC. */
-export async function openBlockStore(env: Env, path: string, options: BlockStoreOptions = {}): Promise<BlockStore> {
+export function openBlockStore(env: Env, path: string, options: BlockStoreOptions = {}): Promise<BlockStore> {
+  return openWithReserve(env.disk, path, () => openOnce(env, path, options))
+}
+async function openOnce(env: Env, path: string, options: BlockStoreOptions): Promise<BlockStore> {
   const log = options.log ?? env.log
   const opened = await openFiles(env, path)
   try {
@@ -62,7 +64,7 @@ export async function openBlockStore(env: Env, path: string, options: BlockStore
 export class BlockStore implements ObjectStore {
   readonly #readErrors = new ReadErrors()
   readonly #opened: StoreFiles
-  readonly #disk: Disk
+  readonly #freeSpace: FreeSpace
   readonly #state: StoreState
   readonly #transactions: Transactions
   readonly #staging = new Set<Promise<unknown>>()
@@ -78,7 +80,7 @@ export class BlockStore implements ObjectStore {
   /** @internal Use openBlockStore. */
   constructor(env: Env, opened: StoreFiles, { state, seq, flaws }: Mounted, options: BlockStoreOptions) {
     this.#opened = opened
-    this.#disk = env.disk
+    this.#freeSpace = new FreeSpace(state, env, opened.path)
     this.#state = state
     this.flaws = flaws
     this.#log = state.log
@@ -86,6 +88,7 @@ export class BlockStore implements ObjectStore {
     this.#transactions = new Transactions(state, env, seq, {
       failStop: this.#failStop,
       onUntidy: () => this.#tidy(),
+      beforeCheckpoint: () => this.#freeSpace.beforeCheckpoint(),
       onFailure: (error) => {
         this.#log.error({ error: error.message, path: opened.path }, 'the object store failed: it refuses transactions from here on')
         options.onFailure?.(error)
@@ -117,6 +120,7 @@ export class BlockStore implements ObjectStore {
       await Promise.allSettled(this.#staging)
       await this.#transactions.close()
     } finally {
+      await this.#freeSpace.close()
       await this.#opened.close()
     }
   }
@@ -350,29 +354,7 @@ export class BlockStore implements ObjectStore {
   async space(): Promise<StoreSpace> {
     await this.#ready()
     this.#transactions.waiting.applyAll()
-    const { superblock, allocator, totals } = this.#state
-    const { freeBytes, fileSystem } = await this.#disk.space(this.#opened.path)
-    const omapBytes = await this.#omapBytes()
-    const dataBytes = totals.blocks * blockBytes
-    const usedBytes = dataBytes + omapBytes + superblock.logBytes
-    // Blocks freed in the file are taken again although the file system gets nothing back.
-    const inFile = (allocator.readyBlocks + this.#state.freedBlocks) * blockBytes
-    const free = Math.max(0, freeBytes - spareBytes)
-    const onDisk = free + inFile
-    const inStore = (allocator.freeBlocks + this.#state.freedBlocks) * blockBytes
-    // The metadata needs its file system too: without some of it left, nothing can be written.
-    const sizeBytes = superblock.sizeBytes + superblock.logBytes
-    const availBytes = freeBytes < spareBytes / 4 ? 0 : Math.max(0, Math.min(inStore, onDisk, sizeBytes - usedBytes))
-    // What its file system has no room for is not its own, whatever size it was made for: with others there, it shrinks as they grow.
-    const totalBytes = Math.min(sizeBytes, usedBytes + availBytes)
-    const shared = fileSystem === undefined ? {} : { shared: { fileSystem, freeBytes: free, claimBytes: Math.max(0, availBytes - inFile) } }
-    return { totalBytes, usedBytes, availBytes, dataBytes, omapBytes, metaBytes: superblock.logBytes, ...shared }
-  }
-  /** As the KV store estimates it (Ceph's way too): to look up the size of what each write replaces would cost every write. */
-  async #omapBytes(): Promise<number> {
-    const { view, omapWrittenBytes } = this.#state
-    const inFiles = await view.kv.approximateSize({ gte: keyBytes(omapPrefix), lt: keyBytes(afterPrefix(omapPrefix)) })
-    return inFiles + Math.min(omapWrittenBytes, kvMemoryBytes)
+    return this.#freeSpace.measure()
   }
   async getMeta(key: string): Promise<string | undefined> {
     await this.#ready()

@@ -8,7 +8,7 @@ import { Execution } from './execution.ts'
 import { blockBytes } from './layout.ts'
 import { Log, type Settled } from './log.ts'
 import { type AnyOp, encodeRecord, encodeSpilled, isTidying } from './record.ts'
-import { endOfRuns, padded, type Span } from './span.ts'
+import { padded, type Span } from './span.ts'
 import { Staged } from './staged.ts'
 import type { StoreState } from './state.ts'
 import { type Plain, Waiting } from './waiting.ts'
@@ -30,6 +30,8 @@ export interface TransactionsOptions {
   readonly onFailure: (error: SepiolaError) => void
   /** Told of each transaction that leaves something to be tidied. */
   readonly onUntidy: () => void
+  /** @returns what the checkpoint has to wait for. */
+  readonly beforeCheckpoint: () => Promise<unknown> | undefined
 }
 
 /** Done in order, one at a time. */
@@ -58,7 +60,7 @@ export class Transactions {
     this.#options = options
     this.#log = new Log(state, env, seq, options.onFailure)
     this.waiting = new Waiting(state, (error) => this.#log.fail(error))
-    this.#checkpoints = new Checkpoints(state, this.#log, env, seq, () => this.waiting.applyAll())
+    this.#checkpoints = new Checkpoints(state, this.#log, env, seq, () => this.waiting.applyAll(), options.beforeCheckpoint)
     this.#maxRecordBytes = state.superblock.logBytes / 4 - 2 * blockBytes
   }
 
@@ -201,13 +203,11 @@ export class Transactions {
     settled(error as Error)
   }
 
-  /** Makes the blocks that transactions have freed usable. @returns whether there were any. */
-  async #reclaim(): Promise<boolean> {
-    const hasFreed = this.#state.freedBlocks > 0
-    // Else the transaction is refused, which may end the store: not before those ahead of it are durable.
-    await (hasFreed ? this.#checkpoints.make() : this.#log.cut().durable)
+  /** Makes the blocks that transactions have freed usable. */
+  async #reclaim(): Promise<void> {
+    // Without any the transaction is refused, which may end the store: not before those ahead of it are durable.
+    await (this.#state.freedBlocks > 0 ? this.#checkpoints.make() : this.#log.cut().durable)
     if (this.failure) throw this.failure
-    return hasFreed
   }
 
   /** The sync of the frame that names these blocks makes them durable. */
@@ -215,14 +215,12 @@ export class Transactions {
     const state = this.#state
     if (this.failure) throw this.failure
     const bytes = chunksLength(data)
-    const runs = this.waiting.allocate(Math.ceil(bytes / blockBytes))
+    const count = Math.ceil(bytes / blockBytes)
+    if (!state.file.surelyHasRoom(count)) await state.file.makeRoom(count)
+    const runs = this.waiting.allocate(count)
     // With no room to be had at once, its transaction finds some or says that there is none.
     if (!runs) return undefined
     const staged = new Staged(state.allocator, runs)
-    if (!(await state.file.hasRoom(endOfRuns(runs)))) {
-      staged.release()
-      return undefined
-    }
     await state.writeRuns(runs, padded(data, bytes)).catch((error) => {
       throw error instanceof SepiolaError ? this.#log.fail(error) : error
     })

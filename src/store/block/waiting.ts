@@ -7,7 +7,7 @@ import { Execution } from './execution.ts'
 import { blockBytes } from './layout.ts'
 import { keyIn } from './parts.ts'
 import type { AnyOp, LogRecord } from './record.ts'
-import { endOfRuns, loggedSpan, padded, placedSpan, type Span } from './span.ts'
+import { loggedSpan, padded, placedSpan, type Span } from './span.ts'
 import type { StoreState } from './state.ts'
 
 type Write = StoreOp & { op: 'write' }
@@ -121,19 +121,16 @@ export class Waiting {
   }
 
   #place(count: number, whole: Chunks): { runs: readonly Run[]; written: Promise<unknown> } | undefined {
-    const state = this.#state
     const runs = this.allocate(count)
-    if (!runs) return undefined
-    if (state.file.surelyHasRoom(endOfRuns(runs))) return { runs, written: state.writeRuns(runs, whole) }
-    for (const run of runs) state.allocator.free(run.start, run.count)
-    return undefined
+    return runs && { runs, written: this.#state.writeRuns(runs, whole) }
   }
 
-  /** Blocks for data that is written at once: none of those that are kept for what waits. */
+  /** Blocks for data that is written at once: none of those that are kept for what waits. undefined: there are none without waiting. */
   allocate(count: number): Run[] | undefined {
     const state = this.#state
     if (state.allocator.readyBlocks - this.#reserved < count) this.#applyAll()
     if (this.#reserved > 0 && state.allocator.readyBlocks - this.#reserved < count) return undefined
+    if (!state.file.surelyHasRoom(count)) return undefined
     const runs = state.allocator.allocate(count)
     state.keepZerosAhead(count)
     return runs
