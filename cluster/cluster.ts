@@ -23,6 +23,7 @@ import { abandonCreation, removeTemporaryCluster } from './directory/creation.ts
 import type { AdminCommand } from './directory/keys.ts'
 import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId, readLayout, writeLayout } from './directory/layout.ts'
 import { disown, own } from './directory/owner.ts'
+import { freeSpaceToStart } from './directory/reserves.ts'
 import { type DaemonState, isAlive } from './directory/states.ts'
 import { daemonTls } from './directory/tls.ts'
 import { type Variables, variablesOf } from './environment.ts'
@@ -159,6 +160,7 @@ export class Cluster implements AsyncDisposable {
     // Neither the daemons' processes nor an Env's timers keep a program alive that waits for the cluster.
     anchor.hold()
     try {
+      await freeSpaceToStart(dir)
       claim = await claimDirectory(env.disk, dir)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)

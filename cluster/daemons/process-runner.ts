@@ -1,4 +1,5 @@
 // The runner of daemons that have a process each.
+
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
@@ -7,6 +8,7 @@ import { replaceFile, writeFileDurably } from '../directory/files.ts'
 import { assertNotInUseElsewhere } from '../directory/in-use.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
 import { disown, lostOwner } from '../directory/owner.ts'
+import { freeSpaceToStart } from '../directory/reserves.ts'
 import { daemonState, isAlive, runsElsewhere } from '../directory/states.ts'
 import { type Faults, faultTexts, machineFaults, readFaults } from '../faults/injected.ts'
 import { readPartition } from '../faults/partitions.ts'
@@ -41,6 +43,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       const state = daemonState(dir, name)
       if (state.isElsewhere) throw runsElsewhere(name)
       if (isAlive(state)) throw new SepiolaError('EEXIST', `${name} is already running (pid ${state.pid})`)
+      await freeSpaceToStart(dir)
       await spawnDaemon(dir, name, signal)
     },
     stop: (name) => stopDaemon(dir, name),

@@ -4834,6 +4834,8 @@ export namespace sepiola {
     reply: boolean
     upFrom: number
     roomBytes?: number | null
+    cleanupBytes?: number | null
+    fileSystem: string
     constructor(properties?: OsdPing.$Properties)
     static encode(message: OsdPing.$Properties): Uint8Array
     /** @throws RangeError for what is no such message. */
@@ -4846,6 +4848,8 @@ export namespace sepiola {
       reply?: boolean | null
       upFrom?: number | null
       roomBytes?: number | null
+      cleanupBytes?: number | null
+      fileSystem?: string | null
     }
   }
   class CopyGet {

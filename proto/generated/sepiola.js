@@ -10487,13 +10487,15 @@ class OsdPing {
     this.reply = false
     this.upFrom = 0
     this.roomBytes = null
+    this.cleanupBytes = null
+    this.fileSystem = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOsdPing, m) }
   static decode(b) { return w.decode(readOsdPing, b) }
 }
 function writeOsdPing(m, b, p) {
-  let v
+  let v, s
   v = m.epoch
   if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
   v = m.stamp
@@ -10504,11 +10506,15 @@ function writeOsdPing(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 32; p = w.writeU32(b, p, v) }
   v = m.roomBytes
   if (v != null) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  v = m.cleanupBytes
+  if (v != null) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  v = m.fileSystem
+  if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
   return p
 }
 function readOsdPing(b, p, to) {
   const m = new OsdPing()
-  let v
+  let v, e
   while (p < to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
@@ -10518,6 +10524,8 @@ function readOsdPing(b, p, to) {
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.reply = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.upFrom = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.roomBytes = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.cleanupBytes = v; continue
+      case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.fileSystem = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -4,11 +4,13 @@ import { assert, fromUtf8, type Logger, type Options, SepiolaError, utf8 } from 
 import { shellWord } from '../base/shell-word.ts'
 import type { Env } from '../env/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseKeyring } from '../msg/mod.ts'
+import { openWithReserve } from '../store/mod.ts'
 import { newSeat } from './core/cluster/membership.ts'
 import { type MonPlace, placesThatCount } from './core/cluster/places.ts'
 import type { Certify } from './core/machines/types.ts'
 import { createServices, type Services } from './core/services.ts'
 import { forgotten, MON_PREFIX, MonStore, seatEntry, storePath } from './store.ts'
+import { MonVolume } from './volume.ts'
 
 const IDENTITY_VERSION = 1
 
@@ -117,11 +119,12 @@ export async function openMonitorStore(
 ): Promise<OpenedStore> {
   const { env, dataDir, name } = options
   if (!(await env.disk.stat(dataDir))) throw new SepiolaError('ENOENT', `there is no monitor in ${dataDir}`)
-  const store = await MonStore.open(env, storePath(dataDir), onFatal).catch((error) => {
+  const store = await openWithReserve(env.disk, dataDir, () => MonStore.open(env, storePath(dataDir), onFatal)).catch((error) => {
     if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
     const way = `'sepiola objectstore fsck ${shellWord(dataDir)} --repair' lets it go on with what is left and what other monitors know`
     throw new SepiolaError('EIO', `${error.message}; ${way}`, { cause: error, retriable: false })
   })
+  store.surviveFullDisk(new MonVolume(env, dataDir, storePath(dataDir), options.log))
   try {
     const read = (key: string): Uint8Array => {
       const bytes = store.get(MON_PREFIX, key)

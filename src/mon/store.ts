@@ -1,6 +1,7 @@
 // The monitor's store: everything in an ordered key/value store on disk, mirrored in memory, so that reads are synchronous.
 // Writes are visible in memory at once and reach the disk in the order in which they were made; those of one turn, and those made while a
-// batch is under way, share a batch. A failed write is fatal: what memory holds is then no longer what the disk holds.
+// batch is under way, share a batch. A write to a full file system waits for space. Any other failed write is fatal: what memory holds is
+// then no longer what the disk holds.
 //
 // Keys: prefix, a zero byte, key; all UTF-8. Prefixes of its own: `%mon` (identity, seat, monmap and keyring of mkfs), `%paxos` (what Paxos must
 // not forget), `%value` (committed values, key = version in 16 digits). All other prefixes belong to services and are built by values alone.
@@ -8,8 +9,10 @@ import { pb } from '../../proto/mod.ts'
 import { assert, compareUtf8, fromUtf8, SepiolaError, utf8 } from '../base/mod.ts'
 import type { Env, Kv, KvOp, KvOpenOptions } from '../env/mod.ts'
 import { INITIAL_STATE, type PaxosStorage, type PersistedState, type PersistWrite, type StoreEntry } from '../paxos/mod.ts'
+import { isOutOfSpace } from '../store/mod.ts'
 import { LATEST_MONMAP } from './core/cluster/monmap.ts'
 import type { StoreReader, StoreWrite } from './core/common/service.ts'
+import type { MonVolume } from './volume.ts'
 
 export const MON_PREFIX = '%mon'
 export const storePath = (dataDir: string): string => `${dataDir}/store.db`
@@ -36,7 +39,8 @@ interface QueuedBatch {
 }
 
 export class MonStore implements StoreReader, PaxosStorage {
-  readonly #kv: Kv
+  #kv: Kv
+  #volume: MonVolume | undefined
   readonly #data = new Map<string, Map<string, Uint8Array>>()
   readonly #sortedKeys = new Map<string, string[]>()
   readonly #onFatal: (error: Error) => void
@@ -79,6 +83,11 @@ export class MonStore implements StoreReader, PaxosStorage {
       throw new SepiolaError('EIO', `the monitor store in ${path} cannot be read: ${(error as Error).message}`, { cause: error })
     }
     return store
+  }
+
+  /** From now on a full file system delays writes and does not fail them. The store closes the volume. */
+  surviveFullDisk(volume: MonVolume): void {
+    this.#volume = volume
   }
 
   /** What keeps the monitor from using it. */
@@ -250,10 +259,11 @@ export class MonStore implements StoreReader, PaxosStorage {
       const { ops, sync, done } = this.#queued
       this.#queued = undefined
       try {
-        if (ops.length > 0) await this.#kv.batch(ops, { sync })
+        if (ops.length > 0) await this.#batch(ops, sync)
       } catch (error) {
         // Nobody waiting is told: what they wait for has not happened and never will in this process.
         this.#failed = true
+        if (isOutOfSpace(error) && this.#volume?.isClosed) return
         this.#onFatal(new SepiolaError('EIO', `writing the monitor store failed: ${(error as Error).message}`, { cause: error }))
         return
       }
@@ -262,7 +272,21 @@ export class MonStore implements StoreReader, PaxosStorage {
     this.#writing = undefined
   }
 
+  /** LevelDB accepts no write after a failed one until it is opened again. A batch holds only puts and deletes, so it can be repeated. */
+  async #batch(ops: KvOp[], sync: boolean): Promise<void> {
+    for (;;) {
+      try {
+        return await this.#kv.batch(ops, { sync })
+      } catch (error) {
+        if (!this.#volume || !isOutOfSpace(error)) throw error
+        await this.#kv.close()
+        this.#kv = await this.#volume.reopen(error)
+      }
+    }
+  }
+
   async close(): Promise<void> {
+    await this.#volume?.close()
     while (this.#writing && !this.#failed) await this.#writing
     await this.#kv.close()
   }

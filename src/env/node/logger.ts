@@ -1,10 +1,47 @@
-// The logger of real daemons: pino, one JSON line per entry.
+// The logger of real daemons: pino, one JSON line per entry. A log that cannot be written, on a full disk for example, never ends a daemon.
+import { openSync, writeSync } from 'node:fs'
 import type { Logger } from '../../base/mod.ts'
 import { loadPino } from './pino.ts'
+import { block, codeOf } from './system.ts'
+
+/** How long to wait for the reader of a full pipe. */
+const PIPE_RETRY_MS = 10
 
 /** To a file, or to standard output. Lines are written at once: the last ones before a crash are those that matter. */
 export function createPinoLogger({ level = 'info', file }: { level?: string; file?: string } = {}): Logger {
-  const { destination, pino } = loadPino()
+  const { pino } = loadPino()
   const known = Object.hasOwn(pino.levels.values, level) || level === 'silent' ? level : 'info'
-  return pino({ level: known, base: null, timestamp: pino.stdTimeFunctions.isoTime }, destination({ dest: file ?? 1, sync: true }))
+  const fd = file === undefined ? 1 : openSync(file, 'a')
+  const destination = lossyDestination((bytes) => writeSync(fd, bytes))
+  return pino({ level: known, base: null, timestamp: pino.stdTimeFunctions.isoTime }, destination)
+}
+
+/**
+ * Drops the lines that cannot be written, and logs their number when writing works again. pino's own destination throws instead, and keeps every
+ * unwritten line in memory.
+ * @param writeSome returns how many bytes it has written.
+ */
+export function lossyDestination(writeSome: (bytes: Uint8Array) => number): { write(line: string): void } {
+  let lostLines = 0
+  let isWithinLine = false
+  const writeLine = (line: string): boolean => {
+    for (let rest = Buffer.from(isWithinLine ? `\n${line}` : line); rest.length > 0; ) {
+      try {
+        rest = rest.subarray(writeSome(rest))
+        isWithinLine = rest.length > 0
+      } catch (error) {
+        if (!['EAGAIN', 'EBUSY'].includes(codeOf(error))) return false
+        block(PIPE_RETRY_MS)
+      }
+    }
+    return true
+  }
+  const lossNotice = (): string =>
+    `${JSON.stringify({ level: 40, time: new Date().toISOString(), lostLines, msg: 'log lines could not be written' })}\n`
+  return {
+    write(line) {
+      if (lostLines > 0 && writeLine(lossNotice())) lostLines = 0
+      if (lostLines > 0 || !writeLine(line)) lostLines++
+    },
+  }
 }

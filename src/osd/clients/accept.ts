@@ -137,7 +137,7 @@ export function acceptClientOp(
     steps: body.ops,
     data,
     isWrite,
-    need: traits.frees ? 'frees' : (body.flags & OpFlag.fullTry) !== 0 ? 'try' : 'room',
+    need: traits.frees ? 'frees' : (body.flags & OpFlag.fullTry) === 0 ? 'room' : dialect ? 'try' : 'cleanup',
     arrivedMs: host.env.clock.monotonic(),
     dialect,
     span,

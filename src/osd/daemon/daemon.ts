@@ -99,6 +99,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   #messenger: Messenger | undefined
   #mon: MonLink | undefined
   readonly #boot = new Boot(this)
+  #isReportedFull = false
   #leaseHorizon = 0
   readonly clientSessions = new ClientSessions()
   readonly #mapWaiters = new MapWaiters((epoch) => epoch <= this.epoch && !this.#loading.isDue)
@@ -342,10 +343,11 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
 
   /** The monitors hear at once of a disk that has become full, or no longer is. */
   look(): void {
-    const wasFull = this.disk.full
     this.disk.look().then(
       () => {
-        if (this.disk.full !== wasFull) this.guard(() => this.#reports.sendStats(false))
+        if (this.disk.full === this.#isReportedFull) return
+        this.#isReportedFull = this.disk.full
+        this.guard(() => this.#reports.sendStats(false))
       },
       (error) => this.fatal(error),
     )
@@ -442,8 +444,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   #onPeer(session: Session, from: number, message: Message): void {
     switch (message.type) {
       case 'OsdPing':
-        if (!message.body.reply) session.send('OsdPing', { ...message.body, epoch: this.epoch, reply: true, roomBytes: this.disk.left })
-        this.disk.heard(from, message.body.roomBytes)
+        if (!message.body.reply) session.send('OsdPing', { ...message.body, epoch: this.epoch, reply: true, ...this.disk.report })
+        this.disk.heard(from, message.body.roomBytes, message.body)
         this.#peers.heard(from)
         return
       case 'CopyGet':

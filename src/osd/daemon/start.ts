@@ -1,58 +1,30 @@
 // Starts an OSD on its data directory: opens the store, loads the PGs, listens, and begins to follow the monitors.
 
-import { type EntityName, type Logger, type Options, SepiolaError } from '../../base/mod.ts'
-import type { Endpoint, Env } from '../../env/mod.ts'
+import { type EntityName, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
-import { type MemoryDisk, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
+import { isOutOfSpace, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
 import { cephDoor } from '../ceph/door.ts'
 import { OsdDaemon } from './daemon.ts'
 import { initializeStore, readIdentity } from './data-dir.ts'
+import { startSurvivingFullDisk } from './full-disk.ts'
+import type { Osd, StartOsdOptions } from './start-options.ts'
 import type { OsdIdentity } from './types.ts'
 
-export interface StartOsdOptions {
-  readonly env: Env
-  readonly id: number
-  readonly dataDir: string
-  /** 'memory' forgets everything when it stops. */
-  readonly store: 'block' | 'memory'
-  /** The disk of a memory store, for whoever keeps it from one life to the next. */
-  readonly memory?: { readonly disk: MemoryDisk; readonly commitDelayMs: number | (() => number) }
-  readonly monHosts: readonly Endpoint[]
-  readonly secret: Uint8Array
-  readonly host: string
-  readonly port?: number
-  readonly crushLocation: Readonly<Record<string, string>>
-  readonly options: Options
-  readonly log: Logger
-  /** It cannot go on (a failed store, a broken invariant): the process must end. */
-  readonly onFatal?: (error: Error) => void
-}
-
-export interface Osd {
-  readonly id: number
-  readonly addr: Endpoint & { readonly nonce: number }
-  /** 'preboot', 'booting', 'active', 'stopping', 'stopped'. */
-  readonly state: string
-  /** For tests and inspection. */
-  readonly daemon: OsdDaemon
-  readonly store: ObjectStore
-  readonly monClient: Pick<MonClient, 'monHosts'>
-  dump(): ReturnType<OsdDaemon['dump']>
-  /** Its key has been replaced (Ceph's rotate-key): from now on the monitors are shown this one. */
-  useSecret(secret: Uint8Array): void
-  /** Tells the monitors, finishes what is queued, closes the store. */
-  stop(): Promise<void>
-}
+export type { Osd, StartOsdOptions }
 
 /** Resolves once it listens; it boots into the cluster behind that. @throws SepiolaError EIO, EINVAL (data), EBUSY (port, data in use). */
-export async function startOsd(options: StartOsdOptions): Promise<Osd> {
+export function startOsd(options: StartOsdOptions): Promise<Osd> {
+  return options.store === 'block' ? startSurvivingFullDisk(options, startOnce) : startOnce(options)
+}
+
+async function startOnce(options: StartOsdOptions): Promise<Osd> {
   const { env, id, dataDir, log } = options
   const identity = await readIdentity(env, dataDir, id)
   let running: OsdDaemon | undefined
   const store = await openStore(options, identity, (error) => running?.fatal(error))
   const name = `osd.${id}` as EntityName
   const nonce = randomNonce(env)
-  let fatal = false
+  let fatal: Error | undefined
   const daemon = new OsdDaemon({
     env,
     store,
@@ -62,7 +34,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
     crushLocation: options.crushLocation,
     objectStore: options.store,
     onFatal: (error) => {
-      fatal = true
+      fatal = error
       options.onFatal?.(error)
     },
   })
@@ -116,6 +88,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
         await messenger.close()
         await mon.stop()
         if (!fatal) await store.close()
+        else if (isOutOfSpace(fatal)) await store.close().catch(() => {})
         await daemon.tracer.close()
       },
     }

@@ -27,6 +27,7 @@ const SHRINKING: ReadonlySet<number> = new Set([
   OpCode.omapRmRange,
   OpCode.omapClear,
   OpCode.truncate,
+  OpCode.zero,
   OpCode.watch,
 ])
 const NO_COPIES: readonly pb.Op.$Properties[] = []

@@ -18,7 +18,7 @@ import type { TimerHandle } from '../../env/mod.ts'
 import type { Change } from '../../store/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
 import { bringSources, type CopiedSources, type CopyingPg, copiesFrom } from '../copy/sources.ts'
-import { keyOf, type LogDup, type ObjectContext, type ObjectInfo, type ObjectKey, type SnapContext } from '../core/mod.ts'
+import { keyOf, type LogDup, type ObjectContext, type ObjectInfo, type ObjectKey, osdOf, type SnapContext } from '../core/mod.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
 import type { PgShards } from '../ec/shards.ts'
 import type { OpOutcome } from '../ops/mod.ts'
@@ -57,6 +57,8 @@ export class PgOps {
   readonly #all = new PassingSet<ClientOp>()
   #waiting: ClientOp[] = []
   #wake: TimerHandle | undefined
+  /** This PG's part of the writes in flight that `DiskSpace` counts. */
+  #orderedBytes = 0
 
   constructor(pg: OpsHost) {
     this.#pg = pg
@@ -89,6 +91,7 @@ export class PgOps {
   /** Nothing is answered any more. */
   stop(): void {
     this.#wake?.cancel()
+    if (this.#orderedBytes > 0) this.#endOrdered(this.#orderedBytes)
   }
 
   accept(op: ClientOp): void {
@@ -291,7 +294,7 @@ export class PgOps {
       if (interval !== pg.interval) return
       if (!pg.shards || outcome.rval < 0 || outcome.changes.length === 0) return this.#order(op, state, context, outcome)
       return pg.shards.prepared(op.oid, context, outcome, interval, op.span?.traceparent).then((shardData) => {
-        if (interval === pg.interval) this.#order(op, state, context, outcome, shardData)
+        if (interval === pg.interval) return this.#order(op, state, context, outcome, shardData)
       })
     })
   }
@@ -302,9 +305,9 @@ export class PgOps {
     context: ObjectContext,
     ran: OpOutcome,
     shardData?: readonly (readonly Change[])[] | undefined,
-  ): void {
+  ): Later<void> {
     const pg = this.#pg
-    const { core } = pg
+    const { core, interval } = pg
     if (this.#refuseFenced(op)) {
       state.release(true)
       return
@@ -318,7 +321,10 @@ export class PgOps {
       this.#leaveUnchanged(op, state, context, outcome)
       return
     }
-    const noRoom = pg.refusal(op.need, transactionBytes(outcome.changes as readonly Change[] as readonly StoreOp[]))
+    const bytes = transactionBytes(outcome.changes as readonly Change[] as readonly StoreOp[])
+    const delay = pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
+    if (delay) return delay.then(() => (interval === pg.interval ? this.#order(op, state, context, ran, shardData) : undefined))
+    const noRoom = pg.refusal(op.need, bytes)
     if (noRoom) {
       if (dialect?.putOffForRoom()) this.#dropFrom(op, state)
       else this.#refuse(op, state, context, noRoom)
@@ -340,7 +346,10 @@ export class PgOps {
     const { version, userVersion } = allowed.entry
     let isLetGo = false
     const letGo = !pg.shards && isLargeWrite(op) ? () => void (isLetGo = true) : undefined
+    this.#orderedBytes += bytes
+    pg.host.disk.ordered(bytes)
     const answer = (): void => {
+      if (interval === pg.interval) this.#endOrdered(bytes)
       this.answerVersion(op, 0, version, userVersion, outcome.results)
       // Every member has received the data, so no session sends it again.
       if (isLetGo) giveBackReceived(op.data)
@@ -348,6 +357,10 @@ export class PgOps {
     pg.writes.submit(state, allowed, answer, shardData, op.span?.traceparent, letGo)
     pg.watches.carryOut(op, allowed.context, outcome.watchEffects, outcome.results)
     state.release(true)
+  }
+  #endOrdered(bytes: number): void {
+    this.#orderedBytes -= bytes
+    this.#pg.host.disk.ended(bytes)
   }
   #stamp(op: ClientOp, context: ObjectContext, results: readonly OpResultData[]): WriteStamp {
     const { core, host } = this.#pg

@@ -39,7 +39,7 @@ export class PeerWatch {
       every: (ms, callback) => env.timers.every(ms, callback),
       intervalMs: () => options.get('osd_heartbeat_interval_ms'),
       graceMs: () => options.get('osd_heartbeat_grace_ms'),
-      ping: (osd, stamp) => host.send(osd, 'OsdPing', { epoch: host.epoch, stamp, reply: false, roomBytes: host.disk.left }),
+      ping: (osd, stamp) => host.send(osd, 'OsdPing', { epoch: host.epoch, stamp, reply: false, ...host.disk.report }),
       report: (osd, failed, silentMs, immediate) => this.#report(osd, failed, silentMs, immediate),
     })
   }

@@ -1,7 +1,7 @@
 // Room on disks: what a write may still take, of our own disk and of others'.
 import { expect, test } from 'vitest'
 import { type OSDMap, PoolFlag } from '../../../../src/maps/mod.ts'
-import { DiskSpace, transactionBytes } from '../../../../src/osd/disk/disk-space.ts'
+import { DiskSpace, type Need, transactionBytes } from '../../../../src/osd/disk/disk-space.ts'
 import type { StoreOp, StoreSpace } from '../../../../src/store/types.ts'
 
 const MIB = 1 << 20
@@ -22,8 +22,7 @@ function diskAt(usedMib: number) {
   const disk = new DiskSpace({ space: async () => space(at.used), map: () => map, failsafeRatio: () => 0.97 })
   return { at, disk }
 }
-const ask = (disk: DiskSpace, need: 'room' | 'try' | 'frees', bytes: number, flags = 0, members = [0]) =>
-  disk.refusal(need, bytes, flags, members, 0)
+const ask = (disk: DiskSpace, need: Need, bytes: number, flags = 0, members = [0]) => disk.refusal(need, bytes, flags, members, 0)
 
 test('what is queued counts before the store is looked at again', async () => {
   const { at, disk } = diskAt(94)
@@ -121,4 +120,44 @@ test('what is being staged counts before any transaction speaks of it', async ()
   at.used = 70 * MIB
   await disk.look()
   expect(done).toEqual(['a', 'b', 'c'])
+})
+
+test('OSDs on one file system each count an equal share of its free space', async () => {
+  const shared = { fileSystem: 'one', freeBytes: 90 * MIB, claimBytes: 90 * MIB }
+  const disk = new DiskSpace({ space: async () => ({ ...space(10 * MIB), shared }), map: () => undefined, failsafeRatio: () => 1 })
+  await disk.look()
+  for (const [osd, fileSystem] of ['one', 'one', 'another'].entries()) disk.heard(osd + 1, 0, { fileSystem })
+  expect(disk.left).toBe(30 * MIB)
+})
+
+test('a refused write of ordinary size makes the disk full until such a write fits again', async () => {
+  const { at, disk } = diskAt(90)
+  await disk.look()
+  expect([ask(disk, 'room', 50 * MIB), disk.full]).toEqual(['ENOSPC', false])
+  expect([ask(disk, 'room', 8 * MIB), disk.full]).toEqual(['ENOSPC', true])
+  at.used = 88 * MIB
+  await disk.look()
+  expect([ask(disk, 'room', 8 * MIB), disk.full]).toEqual([undefined, false])
+})
+
+test('the small records of a deletion pass the failsafe ratio, until a member has no block left', async () => {
+  const { disk } = diskAt(98)
+  await disk.look()
+  expect([ask(disk, 'try', 4096), ask(disk, 'cleanup', 4096), ask(disk, 'cleanup', MIB + 1)]).toEqual(['ENOSPC', undefined, 'ENOSPC'])
+  disk.heard(1, 0, { cleanupBytes: MIB })
+  disk.heard(2, 0, { cleanupBytes: 0 })
+  expect([ask(disk, 'cleanup', 4096, 0, [0, 1]), ask(disk, 'cleanup', 4096, 0, [0, 2])]).toEqual([undefined, 'ENOSPC'])
+})
+
+test("a primary delays a write that exceeds its share of the members' space until one of its own has ended", async () => {
+  const { disk } = diskAt(77)
+  await disk.look()
+  expect(disk.delay('room', 8 * MIB, [0, 1, 2], 0)).toBeUndefined()
+  disk.ordered(4 * MIB)
+  expect(disk.delay('room', MIB, [0, 1, 2], 0)).toBeUndefined()
+  const delayed = disk.delay('room', 4 * MIB, [0, 1, 2], 0)
+  expect(delayed).toBeDefined()
+  expect(disk.delay('frees', 4 * MIB, [0, 1, 2], 0)).toBeUndefined()
+  disk.ended(4 * MIB)
+  await delayed
 })

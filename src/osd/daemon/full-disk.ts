@@ -1,0 +1,90 @@
+// Keeps an OSD's process alive when its file system fills up under writes that were already admitted, for example because another program took
+// the space. The store cannot skip a transaction, and to wait would block the deletions behind it. So the OSD restarts within its process, which
+// for its peers and for the store is the same as a crash: the store replays its log, and the new instance refuses writes until there is space.
+import { isOutOfSpace } from '../../store/mod.ts'
+import type { Osd, StartOsdOptions } from './start-options.ts'
+
+const RETRY_MS = 1000
+
+/** @param start starts one instance of the OSD. */
+export async function startSurvivingFullDisk(options: StartOsdOptions, start: (options: StartOsdOptions) => Promise<Osd>): Promise<Osd> {
+  const { env, log } = options
+  let { secret, monHosts } = options
+  let current: Osd
+  let restarting: Promise<void> | undefined
+  let isStopping = false
+  let lastRestartMs = Number.NEGATIVE_INFINITY
+  let endPause: (() => void) | undefined
+
+  const startInstance = async (port: number): Promise<Osd> => {
+    // An instance that fails while it starts is dealt with when it has started.
+    let failure: Error | undefined
+    let onFailure = (error: Error): void => void (failure = error)
+    const instance = await start({ ...options, secret, monHosts, port, onFatal: (error) => onFailure(error) })
+    if (failure) {
+      await instance.stop()
+      throw failure
+    }
+    onFailure = onFatal
+    return instance
+  }
+  const onFatal = (error: Error): void => {
+    if (!isOutOfSpace(error)) options.onFatal?.(error)
+    else if (!isStopping) restarting = restart().catch((cause) => options.onFatal?.(cause as Error))
+  }
+  const pause = (): Promise<void> =>
+    new Promise((resolve) => {
+      endPause = resolve
+      env.timers.after(isStopping ? 0 : Math.max(0, lastRestartMs + RETRY_MS - env.clock.monotonic()), resolve)
+    })
+  const restart = async (): Promise<void> => {
+    log.warn({ path: options.dataDir }, 'the file system is full: the OSD restarts, and refuses writes until there is space')
+    monHosts = current.monClient.monHosts
+    await current.stop()
+    for (await pause(); !isStopping; await pause()) {
+      lastRestartMs = env.clock.monotonic()
+      try {
+        current = await startInstance(current.addr.port)
+        restarting = undefined
+        return
+      } catch (error) {
+        if (!isOutOfSpace(error)) throw error
+      }
+    }
+  }
+
+  current = await startInstance(options.port ?? 0)
+  return {
+    id: options.id,
+    get addr() {
+      return current.addr
+    },
+    get state() {
+      return restarting && !isStopping ? 'preboot' : current.state
+    },
+    get daemon() {
+      return current.daemon
+    },
+    get store() {
+      return current.store
+    },
+    get monClient() {
+      return current.monClient
+    },
+    dump: () => current.dump(),
+    useSecret(newSecret) {
+      secret = newSecret
+      current.useSecret(newSecret)
+    },
+    async stop() {
+      isStopping = true
+      endPause?.()
+      await restarting
+      if (restarting) return
+      // The last checkpoint may find no space. Everything that was acknowledged is in the log.
+      await current.stop().catch((error) => {
+        if (!isOutOfSpace(error)) throw error
+      })
+    },
+  }
+}
