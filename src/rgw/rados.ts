@@ -12,6 +12,12 @@ export interface RgwRados {
   monCommand?(args: Readonly<Record<string, unknown>>): Promise<CommandResult>
 }
 
+/**
+ * For the small records that a deletion writes, and for those that finish a change which the cluster has accepted. Without it nothing could be
+ * deleted from a full cluster.
+ */
+export const EVEN_IF_FULL = { flags: ['full_try'] } as const
+
 const pools = {
   root: ['.rgw.root', 4],
   meta: ['default.rgw.meta', 8],

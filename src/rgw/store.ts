@@ -51,7 +51,11 @@ export class Store {
     const slow = new SlowUploads(context.env.timers, context.limits.heldBytesMax, memory)
     this.context = context
     this.memory = memory
-    this.index = new BucketIndex(context, (bucket, key, tag) => this.versions.deferLost(bucket, key, tag))
+    this.index = new BucketIndex(
+      context,
+      (bucket, key, tag) => this.versions.deferLost(bucket, key, tag),
+      (error) => this.gc.pressure.noteError(error),
+    )
     this.gc = new GarbageCollector(context)
     this.buckets = new Buckets(context, this.index)
     this.versions = new Versions(context, this.index, this.gc)

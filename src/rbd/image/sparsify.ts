@@ -20,7 +20,9 @@ export async function sparsifyImage(session: ImageSession, blockBytes: number, {
     const needless: number[] = []
     await overObjects(objectsToVisit(session, from, to), 0, { signal }, (objectNo) =>
       session.write(async (view) => {
-        await absent(session.dataIo.operate(view.oid(objectNo), (op) => op.assertExists().exec('rbd', 'sparsify', keepingEmpty)))
+        await absent(
+          session.dataIo.withFullTry().operate(view.oid(objectNo), (op) => op.assertExists().exec('rbd', 'sparsify', keepingEmpty)),
+        )
         if (await isNeedless(view, objectNo)) needless.push(objectNo)
       }),
     )

@@ -19,7 +19,14 @@ export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<
   if ((await io.listWatchers(headerObject(id))).length > 0)
     throw new RadosError('EBUSY', `image ${spec} is open elsewhere (it has watchers)`)
   const nowMs = io.client.env.clock.now()
-  await setTrashed(io, { id, name, source: 'user', state: 'normal', deleted: new Date(nowMs), deferredUntil: new Date(nowMs + keepMs) })
+  await setTrashed(io.withFullTry(), {
+    id,
+    name,
+    source: 'user',
+    state: 'normal',
+    deleted: new Date(nowMs),
+    deferredUntil: new Date(nowMs + keepMs),
+  })
   await releaseName(io, name)
   await removeFromDirectory(io, name, id)
   return id

@@ -55,7 +55,7 @@ export async function joinParent(io: IoCtx, parent: ParentSpec, id: string, form
 
 export async function leaveParent(io: IoCtx, parent: ParentSpec, id: string, format: CloneFormat): Promise<void> {
   if (format === 2) await absent(detach(io, parent, specOf(io, id)))
-  else for (const key of childrenKeys(parent)) await changeIds(io, key, (ids) => ids.filter((other) => other !== id))
+  else for (const key of childrenKeys(parent)) await changeIds(io.withFullTry(), key, (ids) => ids.filter((other) => other !== id))
 }
 
 async function detach(io: IoCtx, parent: ParentSpec, child: ChildSpec): Promise<void> {
@@ -89,7 +89,7 @@ export async function leaveAllParents(io: IoCtx, id: string): Promise<void> {
   } catch (error) {
     if (!isCode(error, 'ENOENT')) throw error
   }
-  for (const key of keys) await changeIds(io, key, (ids) => ids.filter((other) => other !== id))
+  for (const key of keys) await changeIds(io.withFullTry(), key, (ids) => ids.filter((other) => other !== id))
 }
 
 export interface ChildImage {

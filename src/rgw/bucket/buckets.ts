@@ -4,7 +4,7 @@
 // entries exists, so one that races with the bucket's deletion either keeps the bucket or fails, and never ends in the void.
 import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
-import { isThere, type WriteOp } from '../rados.ts'
+import { EVEN_IF_FULL, isThere, type WriteOp } from '../rados.ts'
 import { BriefCache } from './cache.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
@@ -74,10 +74,10 @@ export class Buckets {
     for (let shard = 0; shard < bucket.shards; shard++) {
       for await (const entry of index.omapEntries(shardName(bucket.id, shard), { prefix: 'p' })) pendings.push(entry)
     }
-    await index.operate(pendingName(bucket.id), (op) => (pendings.length > 0 ? op.create().omapSet(pendings) : op.create()))
+    await index.operate(pendingName(bucket.id), (op) => (pendings.length > 0 ? op.create().omapSet(pendings) : op.create()), EVEN_IF_FULL)
     const record = encodeBucket({ ...bucket, pendingBeside: true })
     try {
-      await buckets.operate(bucket.name, (op) => op.assertVersion(version).writeFull(record))
+      await buckets.operate(bucket.name, (op) => op.assertVersion(version).writeFull(record), EVEN_IF_FULL)
       return true
     } catch (error) {
       if (isCode(error, 'ENOENT')) await this.#removeQuietly(pendingName(bucket.id))
@@ -89,10 +89,10 @@ export class Buckets {
   /** Lets no operation begin any more that knows nothing of versions: gateways remember buckets for a while. */
   async #close(bucket: Bucket, version: number): Promise<void> {
     const { buckets, index } = this.#context.pools
-    await index.operate(pendingName(bucket.id), (op) => op.assertExists().setXattr(CLOSED_XATTR, '1'))
+    await index.operate(pendingName(bucket.id), (op) => op.assertExists().setXattr(CLOSED_XATTR, '1'), EVEN_IF_FULL)
     const record = encodeBucket({ ...bucket, closed: true })
     await buckets
-      .operate(bucket.name, (op) => op.assertVersion(version).writeFull(record))
+      .operate(bucket.name, (op) => op.assertVersion(version).writeFull(record), EVEN_IF_FULL)
       .catch((error) => {
         if (!isCode(error, 'ENOENT', 'ERANGE', 'EOVERFLOW')) throw error
       })
@@ -307,7 +307,7 @@ export class Buckets {
     if (failed) {
       const isClosed = (oid: string): boolean => bucket.closed && oid === pendingName(bucket.id)
       const restore = (oid: string) => (op: WriteOp) => (isClosed(oid) ? op.create().setXattr(CLOSED_XATTR, '1') : op.create())
-      await Promise.all(removed.map((oid) => this.#context.pools.index.operate(oid, restore(oid))))
+      await Promise.all(removed.map((oid) => this.#context.pools.index.operate(oid, restore(oid), EVEN_IF_FULL)))
       throw failed.reason
     }
     await this.#removeRecord(bucket)

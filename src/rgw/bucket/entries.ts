@@ -5,8 +5,10 @@
 //
 // A tombstone goes when no older change of its key can come any more: none is pending, and none has been ended by somebody else
 // than its holder (x KEY NUL TAG says so, and stays, for nobody knows what became of the holder).
+
 import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../errors.ts'
+import { EVEN_IF_FULL } from '../rados.ts'
 import type { StoreContext } from './context.ts'
 import { HISTORY_BASE } from './history.ts'
 import { encodeEntry, entryKey, hiddenKey, shardName, splitTagged, tombstoneKey, versionBytes, versionOf } from './layout.ts'
@@ -157,24 +159,28 @@ export class EntryWriter {
   #write(changes: readonly Change[], abandoned: readonly string[]): Promise<unknown> {
     const set: [string, Uint8Array | string][] = abandoned.map((name) => [name, ''])
     const removed: string[] = []
-    return this.#context.pools.index.operate(this.#oid, (op) => {
-      op.assertExists()
-      for (const { key, version: number, entry } of changes) {
-        const version = versionBytes(number)
-        for (const name of entryNames(key, number)) op.omapCmp(name, 'lt', version)
-        const hidden = number < HISTORY_BASE ? [] : [hiddenKey(key)]
-        if (entry && !entry.marker) {
-          set.push([entryKey(key), encodeEntry(number, entry)])
-          removed.push(...hidden)
-        } else {
-          set.push([tombstoneKey(key), version])
-          removed.push(entryKey(key), ...hidden)
-          if (entry) set.push([hiddenKey(key), encodeEntry(number, entry)])
+    return this.#context.pools.index.operate(
+      this.#oid,
+      (op) => {
+        op.assertExists()
+        for (const { key, version: number, entry } of changes) {
+          const version = versionBytes(number)
+          for (const name of entryNames(key, number)) op.omapCmp(name, 'lt', version)
+          const hidden = number < HISTORY_BASE ? [] : [hiddenKey(key)]
+          if (entry && !entry.marker) {
+            set.push([entryKey(key), encodeEntry(number, entry)])
+            removed.push(...hidden)
+          } else {
+            set.push([tombstoneKey(key), version])
+            removed.push(entryKey(key), ...hidden)
+            if (entry) set.push([hiddenKey(key), encodeEntry(number, entry)])
+          }
         }
-      }
-      if (removed.length > 0) op.omapRmKeys(removed)
-      if (set.length > 0) op.omapSet(set)
-    })
+        if (removed.length > 0) op.omapRmKeys(removed)
+        if (set.length > 0) op.omapSet(set)
+      },
+      EVEN_IF_FULL,
+    )
   }
 
   async #notOutdated(changes: readonly Change[]): Promise<Change[]> {

@@ -4,11 +4,27 @@
 // - What an object or an upload had goes when the upload has ended, then no change of the key is pending, then the key's head names other pieces. The
 //   order matters: a completion makes its pending entry first, and then looks whether its upload is still there.
 // - Claims on stripes that are being written stay until their time has come.
+import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../errors.ts'
 import { isThere } from '../rados.ts'
 import type { StoreContext } from './context.ts'
-import type { GarbageCollector, Logged } from './gc.ts'
-import { abandonedKey, INDEX_SHARDS, pendingKey, pendingName, shardName, shardOf, uploadName } from './layout.ts'
+import { abandonedKey, INDEX_SHARDS, type Piece, pendingKey, pendingName, shardName, shardOf, uploadName } from './layout.ts'
+
+/** One entry of the collector's log. */
+export interface Logged {
+  readonly shard: string
+  readonly name: string
+  readonly value: Uint8Array
+  readonly dueMs: number
+  readonly entry: pb.RgwGcEntry
+}
+
+/** What this file needs of the collector (gc.ts). */
+interface GarbageLog {
+  entries(): AsyncIterable<Logged>
+  take(logged: Logged): Promise<number>
+  inUse(entry: pb.RgwGcEntry): Promise<(piece: Piece) => boolean>
+}
 
 export interface Collected {
   /** How many stripes went. */
@@ -18,7 +34,7 @@ export interface Collected {
 }
 
 /** @param onlyBucket of this bucket alone, by its id. */
-export async function collectEarly(context: StoreContext, gc: GarbageCollector, onlyBucket?: string): Promise<Collected> {
+export async function collectEarly(context: StoreContext, gc: GarbageLog, onlyBucket?: string): Promise<Collected> {
   const gone = new Map<string, Promise<boolean>>()
   const isGone = (id: string): Promise<boolean> => {
     const known = gone.get(id) ?? isBucketGone(context, id)
@@ -42,7 +58,7 @@ async function isBucketGone({ pools }: StoreContext, id: string): Promise<boolea
   return true
 }
 
-async function isUnused(context: StoreContext, gc: GarbageCollector, { entry }: Logged): Promise<boolean> {
+async function isUnused(context: StoreContext, gc: GarbageLog, { entry }: Logged): Promise<boolean> {
   const { bucketId, key, uploadId } = entry
   if (!entry.garbage) return false
   if (uploadId !== '' && (await isThere(context.pools.nonEc, uploadName(bucketId, key, uploadId)))) return false

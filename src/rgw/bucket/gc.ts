@@ -5,10 +5,12 @@
 // an entry too many is harmless. Entries are omap pairs TIME_TAG of a few log objects.
 import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
-import type { WriteOp } from '../rados.ts'
+import { EVEN_IF_FULL, type WriteOp } from '../rados.ts'
 import { newTag, type StoreContext } from './context.ts'
+import { collectEarly, type Logged } from './gc-early.ts'
 import { referringHead, removeVersionHead } from './gc-heads.ts'
 import { decodeRecord, encodeRecord, type Piece, partKey, stripeName, stripesOf, uploadName } from './layout.ts'
+import { SpacePressure } from './space-pressure.ts'
 
 const SHARDS = 8
 const PIECES_PER_ENTRY = 500
@@ -23,15 +25,6 @@ export interface GcOwner {
   readonly headTag?: string | undefined
   /** In use while this upload, or the head it became, has the piece. */
   readonly uploadId?: string | undefined
-}
-
-/** One entry of the log. */
-export interface Logged {
-  readonly shard: string
-  readonly name: string
-  readonly value: Uint8Array
-  readonly dueMs: number
-  readonly entry: pb.RgwGcEntry
 }
 
 /** A logged claim on stripes that are being written. */
@@ -73,9 +66,13 @@ class SharedWriter {
     while (this.#waiting.length > 0) {
       const batch = this.#waiting.splice(0, 100)
       try {
-        await this.#context.pools.gc.operate(this.#oid, (op) => {
-          for (const { add } of batch) add(op)
-        })
+        await this.#context.pools.gc.operate(
+          this.#oid,
+          (op) => {
+            for (const { add } of batch) add(op)
+          },
+          EVEN_IF_FULL,
+        )
         for (const { resolve } of batch) resolve()
       } catch (error) {
         for (const { reject } of batch) reject(error)
@@ -86,6 +83,7 @@ class SharedWriter {
 }
 
 export class GarbageCollector {
+  readonly pressure: SpacePressure
   readonly #context: StoreContext
   readonly #writers = new Map(shardNames.map((name) => [name, undefined as SharedWriter | undefined]))
   #timer: { cancel(): void } | undefined
@@ -94,6 +92,7 @@ export class GarbageCollector {
 
   constructor(context: StoreContext) {
     this.#context = context
+    this.pressure = new SpacePressure(context, () => collectEarly(context, this))
   }
 
   start(): void {
@@ -103,6 +102,7 @@ export class GarbageCollector {
   async stop(): Promise<void> {
     this.#stopped = true
     this.#timer?.cancel()
+    await this.pressure.stop()
     await this.#running?.catch(() => {})
   }
 
@@ -139,11 +139,14 @@ export class GarbageCollector {
     const dueMs = now + limits.intentLeaseMs
     const name = entryName(dueMs, newTag(this.#context))
     try {
-      await pools.gc.operate(intent.shard, (op) =>
-        op
-          .omapCmp(intent.name, 'ne', '')
-          .omapSet([[name, intent.value]])
-          .omapRmKeys([intent.name]),
+      await pools.gc.operate(
+        intent.shard,
+        (op) =>
+          op
+            .omapCmp(intent.name, 'ne', '')
+            .omapSet([[name, intent.value]])
+            .omapRmKeys([intent.name]),
+        EVEN_IF_FULL,
       )
     } catch (error) {
       if (isCode(error, 'ECANCELED', 'ENOENT')) throw new S3Error('SlowDown', 'The upload took too long. Try again.')
@@ -170,6 +173,7 @@ export class GarbageCollector {
       writes.push(this.#writer(this.#pickShard()).write((op) => op.omapSet([[name, value]])))
     }
     await Promise.all(writes)
+    this.pressure.noteGarbage()
   }
 
   /** Logs a version's head and pieces for removal, to be called before its history forgets it, or when that may never have named it. */
@@ -177,6 +181,7 @@ export class GarbageCollector {
     const dueMs = this.#context.env.clock.now() + this.#context.limits.gcWaitMs
     const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: [...pieces], garbage: true, version: true })
     await this.#writer(this.#pickShard()).write((op) => op.omapSet([[entryName(dueMs, newTag(this.#context)), value]]))
+    this.pressure.noteGarbage()
   }
 
   /** Removes what a failed upload has written, then its entry. Best effort. */
@@ -205,12 +210,14 @@ export class GarbageCollector {
     return removed
   }
 
-  /** The whole log, each shard in the order of time. */
+  /** The whole log, each shard in the order of time. Ends early when the collector is stopped. */
   async *entries(): AsyncGenerator<Logged> {
     for (const shard of shardNames) {
       try {
-        for await (const [name, value] of this.#context.pools.gc.omapEntries(shard, { pageSize: 100 }))
+        for await (const [name, value] of this.#context.pools.gc.omapEntries(shard, { pageSize: 100 })) {
+          if (this.#stopped) return
           yield { shard, name, value, dueMs: dueOf(name), entry: decodeEntry(value) }
+        }
       } catch (error) {
         if (!isCode(error, 'ENOENT')) throw error
       }
@@ -248,11 +255,14 @@ export class GarbageCollector {
     const { gc } = this.#context.pools
     const claimed = entryName(nowMs + CLAIM_MS, newTag(this.#context))
     try {
-      await gc.operate(shard, (op) =>
-        op
-          .omapCmp(name, 'eq', value)
-          .omapSet([[claimed, value]])
-          .omapRmKeys([name]),
+      await gc.operate(
+        shard,
+        (op) =>
+          op
+            .omapCmp(name, 'eq', value)
+            .omapSet([[claimed, value]])
+            .omapRmKeys([name]),
+        EVEN_IF_FULL,
       )
     } catch (error) {
       if (isCode(error, 'ECANCELED')) return 0

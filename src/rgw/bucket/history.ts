@@ -10,7 +10,7 @@
 // versions have no histories. Ids sort by their order, so a page of versions begins anywhere without a look at those before it.
 import { pb } from '../../../proto/mod.ts'
 import { isCode } from '../errors.ts'
-import type { WriteOp } from '../rados.ts'
+import { EVEN_IF_FULL, type WriteOp } from '../rados.ts'
 import type { StoreContext } from './context.ts'
 import { openHead } from './heads.ts'
 import { decodeRecord, encodeRecord, entryOf, headName, historyName, versionHeadName } from './layout.ts'
@@ -179,7 +179,7 @@ export async function changeHistory(
     if (set.length > 0) op.omapSet(set)
   }
   try {
-    const { version } = await pools.index.operate(historyName(bucketId, key), build)
+    const { version } = await pools.index.operate(historyName(bucketId, key), build, EVEN_IF_FULL)
     return { version, newest: added ? [added, ...kept] : kept, added }
   } catch (error) {
     if (isCode(error, 'EEXIST', 'ENOENT', 'ERANGE', 'EOVERFLOW')) return undefined

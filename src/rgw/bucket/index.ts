@@ -6,9 +6,11 @@
 //    lists meanwhile sees the pending entry and looks at the head itself, so a listing never misses what was acknowledged.
 //
 // Completions overtake one another, of one gateway and of several: their versions tell which is the last (entries.ts).
+
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
+import { EVEN_IF_FULL } from '../rados.ts'
 import type { StoreContext } from './context.ts'
 import { type Along, type Change, EntryWriter } from './entries.ts'
 import { HISTORY_BASE, historyEntry, readHistory } from './history.ts'
@@ -73,11 +75,20 @@ export async function* pendingEntries(
 export class BucketIndex {
   readonly #context: StoreContext
   readonly #onLost: (bucket: Bucket, key: string, tag: string) => Promise<void>
+  readonly #onRefused: (error: unknown) => void
   readonly #pendings = new Map<string, PendingWriter>()
   readonly #entries = new Map<string, EntryWriter>()
 
-  /** @param onLost called for an operation on versions that may have left a head behind, before its pending entry ends. */
-  constructor(context: StoreContext, onLost: (bucket: Bucket, key: string, tag: string) => Promise<void>) {
+  /**
+   * @param onLost called for an operation on versions that may have left a head behind, before its pending entry ends.
+   * @param onRefused called when the cluster has no space for a pending entry.
+   */
+  constructor(
+    context: StoreContext,
+    onLost: (bucket: Bucket, key: string, tag: string) => Promise<void>,
+    onRefused: (error: unknown) => void,
+  ) {
+    this.#onRefused = onRefused
     this.#context = context
     this.#onLost = onLost
   }
@@ -86,7 +97,7 @@ export class BucketIndex {
     let writer = this.#pendings.get(bucketId)
     if (!writer) {
       forgetIdle(this.#pendings)
-      writer = new PendingWriter(this.#context, bucketId)
+      writer = new PendingWriter(this.#context, bucketId, this.#onRefused)
       this.#pendings.set(bucketId, writer)
     }
     return writer
@@ -119,7 +130,7 @@ export class BucketIndex {
    */
   prepare(bucket: Bucket, key: string, tag: string, kind: 'put' | 'delete'): Promise<Pending> {
     if (this.#entriesOf(bucket, key).waiting >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
-    return this.#pendingsOf(bucket.id).prepare(key, tag, bucket.versioning === '' ? kind : VERSION_KIND)
+    return this.#pendingsOf(bucket.id).prepare(key, tag, bucket.versioning === '' ? kind : VERSION_KIND, kind === 'delete')
   }
 
   /** Queues the second phase; never fails. */
@@ -152,7 +163,7 @@ export class BucketIndex {
         // Nothing is there, and so no version that could fend off completions of older PUTs: making and removing it in a single step gives one.
         const [pool, oid, base] =
           bucket.versioning === '' ? [data, headName(bucket.id, key), 0] : [index, historyName(bucket.id, key), HISTORY_BASE]
-        const { version } = await pool.operate(oid, (op) => op.create({ exclusive: true }).remove())
+        const { version } = await pool.operate(oid, (op) => op.create({ exclusive: true }).remove(), EVEN_IF_FULL)
         return { key, version: base + version, entry: undefined }
       } catch (error) {
         // A head has come meanwhile; or nobody knows whether one was made and removed, which may be done again.

@@ -27,6 +27,7 @@ import type { Lock } from './locks.ts'
 import type { PutOptions, S3Objects, StoredChecksum, Upload } from './objects.ts'
 import { checksumOf, type GivenChecksum, sumOf } from './part-checksums.ts'
 import type { SlowUploads } from './slow-uploads.ts'
+import { isRefusedForSpace } from './space-pressure.ts'
 import type { Placement } from './storage-classes.ts'
 import { type ByteBudget, extentsOf, readExtents, StripeWriter } from './stripes.ts'
 import type { StoredHead } from './versions.ts'
@@ -196,6 +197,7 @@ export class Multipart {
       if (intent) await this.#gc.renew(intent)
       signal?.throwIfAborted()
     } catch (error) {
+      this.#gc.pressure.noteError(error)
       await writer.settle()
       if (intent) await this.#gc.discard(bucket.id, { ...piece, size: writer.size }, intent).catch(() => {})
       throw error
@@ -203,7 +205,7 @@ export class Multipart {
     try {
       await this.#setPart(bucket, key, uploadId, part)
     } catch (error) {
-      if (intent && error instanceof S3Error) await this.#gc.discard(bucket.id, piece, intent).catch(() => {})
+      if (intent && (error instanceof S3Error || isRefusedForSpace(error))) await this.#gc.discard(bucket.id, piece, intent).catch(() => {})
       throw error
     }
     if (intent) this.#gc.release(intent)

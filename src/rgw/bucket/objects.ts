@@ -15,6 +15,7 @@ import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, ty
 import type { Lock } from './locks.ts'
 import { VersionsBegun } from './pendings.ts'
 import type { SlowUploads } from './slow-uploads.ts'
+import { isRefusedForSpace } from './space-pressure.ts'
 import type { Placement } from './storage-classes.ts'
 import { type ByteBudget, type Pacing, StripeWriter } from './stripes.ts'
 import type { Removed, RemoveOptions, StoredHead, Versions } from './versions.ts'
@@ -164,6 +165,7 @@ export class S3Objects {
       if (intent) await this.#gc.renew(intent)
       options.signal?.throwIfAborted()
     } catch (error) {
+      this.#gc.pressure.noteError(error)
       await writer.settle()
       if (intent) await this.#gc.discard(bucket.id, { ...tail(), size: writer.size }, intent).catch(() => {})
       await leaveIndex()
@@ -236,6 +238,11 @@ export class S3Objects {
         if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
       }
     } catch (error) {
+      if (isRefusedForSpace(error)) {
+        this.#gc.pressure.noteError(error)
+        this.#index.complete(bucket, pending, { kind: 'unchanged' })
+        return { head, refused: error }
+      }
       this.#settle(bucket, pending)
       throw error
     }

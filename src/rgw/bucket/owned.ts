@@ -1,8 +1,10 @@
 // The list of a user's buckets: the omap of one object names them, its header counts them, and both change in one step. So making a bucket costs the same
 // however many there are.
+
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { isCode } from '../errors.ts'
+import { EVEN_IF_FULL } from '../rados.ts'
 import { userBuckets } from '../users.ts'
 import { type StoreContext, sleep } from './context.ts'
 import { type Bucket, decodeRecord, encodeRecord } from './layout.ts'
@@ -101,13 +103,17 @@ export class OwnedBuckets {
       if (!value && !has) return
       const header = encodeRecord(pb.RgwUserBuckets, { count: Math.max(0, count + (value ? 1 : 0) - (has ? 1 : 0)) })
       try {
-        await pools.users.operate(userBuckets(owner), (op) => {
-          if (version === undefined) op.create({ exclusive: true })
-          else op.assertVersion(version)
-          op.omapSetHeader(header)
-          if (value) op.omapSet([[name, value]])
-          else op.omapRmKeys([name])
-        })
+        await pools.users.operate(
+          userBuckets(owner),
+          (op) => {
+            if (version === undefined) op.create({ exclusive: true })
+            else op.assertVersion(version)
+            op.omapSetHeader(header)
+            if (value) op.omapSet([[name, value]])
+            else op.omapRmKeys([name])
+          },
+          value ? {} : EVEN_IF_FULL,
+        )
         return
       } catch (error) {
         if (!isCode(error, 'ERANGE', 'EOVERFLOW', 'EEXIST', 'ENOENT')) throw error

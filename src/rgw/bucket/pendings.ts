@@ -1,9 +1,12 @@
 // The object beside a bucket's index shards that names, in its omap, every operation whose entry may not be in the index yet.
 // All shards share it, so that the PUTs of one moment share one write: while one is under way, the next gathers.
+
 import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
+import { EVEN_IF_FULL } from '../rados.ts'
 import type { StoreContext } from './context.ts'
 import { CLOSED_XATTR, encodeRecord, pendingKey, pendingName } from './layout.ts'
+import { isRefusedForSpace } from './space-pressure.ts'
 
 /** A durable pending entry: its holder must complete it. */
 export interface Pending {
@@ -14,6 +17,7 @@ export interface Pending {
 interface Prepare {
   readonly pending: Pending
   readonly kind: string
+  readonly isDeletion: boolean
   readonly resolve: (pending: Pending) => void
   readonly reject: (error: unknown) => void
 }
@@ -53,6 +57,7 @@ export class Progress {
 export class PendingWriter {
   readonly #context: StoreContext
   readonly #bucketId: string
+  readonly #onRefused: (error: unknown) => void
   #prepares: Prepare[] = []
   #ended: string[] = []
   readonly #ends = new Progress()
@@ -61,7 +66,8 @@ export class PendingWriter {
   begun = 0
   #timer: { cancel(): void } | undefined
 
-  constructor(context: StoreContext, bucketId: string) {
+  constructor(context: StoreContext, bucketId: string, onRefused: (error: unknown) => void) {
+    this.#onRefused = onRefused
     this.#context = context
     this.#bucketId = bucketId
   }
@@ -71,12 +77,12 @@ export class PendingWriter {
   }
 
   /** Durable once resolved. @throws S3Error NoSuchBucket, SlowDown; VersionsBegun. */
-  prepare(key: string, tag: string, kind: string): Promise<Pending> {
+  prepare(key: string, tag: string, kind: string, isDeletion: boolean): Promise<Pending> {
     if (this.#prepares.length >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
     const pending = { key, tag, startedMs: this.#context.env.clock.now() }
     return new Promise((resolve, reject) => {
       this.begun++
-      this.#prepares.push({ pending, kind, resolve, reject })
+      this.#prepares.push({ pending, kind, isDeletion, resolve, reject })
       this.#pump()
     })
   }
@@ -115,10 +121,19 @@ export class PendingWriter {
     this.#timer = undefined
     const knows = this.#prepares[0]?.kind === VERSION_KIND
     const others = this.#prepares.findIndex(({ kind }) => (kind === VERSION_KIND) !== knows)
-    const prepares = this.#prepares.splice(0, others < 0 ? BATCH_MAX : Math.min(others, BATCH_MAX))
+    let prepares = this.#prepares.splice(0, others < 0 ? BATCH_MAX : Math.min(others, BATCH_MAX))
     const ended = this.#ended.splice(0, BATCH_MAX)
     try {
-      await this.#write(prepares, ended, !knows && prepares.length > 0)
+      try {
+        await this.#write(prepares, ended, !knows && prepares.length > 0)
+      } catch (error) {
+        if (!isRefusedForSpace(error)) throw error
+        // A full cluster takes no new objects, but deletions go on.
+        this.#onRefused(error)
+        for (const { isDeletion, reject } of prepares) if (!isDeletion) reject(error)
+        prepares = prepares.filter(({ isDeletion }) => isDeletion)
+        if (prepares.length + ended.length > 0) await this.#write(prepares, ended, !knows && prepares.length > 0, EVEN_IF_FULL)
+      }
       for (const { resolve, pending } of prepares) resolve(pending)
     } catch (error) {
       if (isCode(error, 'ECANCELED')) {
@@ -140,20 +155,24 @@ export class PendingWriter {
     }
   }
 
-  #write(prepares: readonly Prepare[], ended: readonly string[], mustBeOpen: boolean): Promise<unknown> {
-    return this.#context.pools.index.operate(pendingName(this.#bucketId), (op) => {
-      op.assertExists()
-      if (mustBeOpen) op.cmpXattr(CLOSED_XATTR, 'eq', '')
-      if (ended.length > 0) op.omapRmKeys(ended)
-      if (prepares.length > 0) {
-        op.omapSet(
-          prepares.map(({ pending: { key, tag, startedMs }, kind }) => [
-            pendingKey(key, tag),
-            encodeRecord(pb.RgwPending, { op: kind, startedMs }),
-          ]),
-        )
-      }
-    })
+  #write(prepares: readonly Prepare[], ended: readonly string[], mustBeOpen: boolean, options?: typeof EVEN_IF_FULL): Promise<unknown> {
+    return this.#context.pools.index.operate(
+      pendingName(this.#bucketId),
+      (op) => {
+        op.assertExists()
+        if (mustBeOpen) op.cmpXattr(CLOSED_XATTR, 'eq', '')
+        if (ended.length > 0) op.omapRmKeys(ended)
+        if (prepares.length > 0) {
+          op.omapSet(
+            prepares.map(({ pending: { key, tag, startedMs }, kind }) => [
+              pendingKey(key, tag),
+              encodeRecord(pb.RgwPending, { op: kind, startedMs }),
+            ]),
+          )
+        }
+      },
+      options,
+    )
   }
 
   stop(): void {

@@ -28,6 +28,7 @@ import { type BucketIndex, type Outcome, type Pending, pendingEntries } from './
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, versionHeadName } from './layout.ts'
 import { checkRemoval, type Lock } from './locks.ts'
 import { VERSION_KIND } from './pendings.ts'
+import { isRefusedForSpace } from './space-pressure.ts'
 
 const ATTEMPTS = 50
 
@@ -81,6 +82,7 @@ export class Versions {
     // Meanwhile, so that it costs no time; what others change of it is noticed.
     const seen = this.#look(bucket, key, { uploadId })
     seen.catch(() => {})
+    let isWritten = false
     try {
       await this.#context.pools.data.operate(oid, (op) =>
         op
@@ -89,6 +91,7 @@ export class Versions {
           .setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head))
           .setXattr(TAG_XATTR, tagValue(head)),
       )
+      isWritten = true
       const made = await this.#change(bucket, key, pending, { uploadId, seen }, async (now) => {
         const uploaded = await this.#uploadedHead(bucket, key, now, uploadId)
         if (uploaded) condition?.(uploaded)
@@ -98,6 +101,11 @@ export class Versions {
       })
       return { versionId: made?.added && shownId(made.added) }
     } catch (error) {
+      this.#gc.pressure.noteError(error)
+      if (!isWritten && isRefusedForSpace(error)) {
+        this.#index.complete(bucket, pending, { kind: 'unchanged' })
+        return { refused: error }
+      }
       if (!(error instanceof Refused)) throw error
       await this.#context.pools.data.remove(oid).catch(() => {})
       return { refused: error.refused }

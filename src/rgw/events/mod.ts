@@ -2,9 +2,11 @@
 //
 // An event is durable in the queue of its topic before the client hears that its request is done. A change whose request has failed on the way may have
 // none; the client's next attempt has one, even where it finds everything done.
+
 import { SepiolaError } from '../../base/mod.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import type { Bucket } from '../bucket/layout.ts'
+import { EVEN_IF_FULL } from '../rados.ts'
 import type { UserStore } from '../users.ts'
 import { isFor, notificationsOf } from './configuration.ts'
 import { type Delivery, EventQueue, type QueuedEvent } from './queue.ts'
@@ -44,7 +46,7 @@ export class Events {
   /** Delivers from now on what is in the queues, whoever has put it there. */
   async start(listener?: S3EventListener): Promise<void> {
     if (listener) {
-      await this.#context.pools.events.operate(queueName(LISTENER), (op) => op.create())
+      await this.#context.pools.events.operate(queueName(LISTENER), (op) => op.create(), EVEN_IF_FULL)
       this.#listener = listener
       this.#queueOf(LISTENER).deliver()
     }

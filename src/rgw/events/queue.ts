@@ -3,11 +3,13 @@
 //
 // An event stays until its receiver has taken it, so each arrives at least once. One gateway at a time delivers, and of each key one event after the
 // other, so they arrive in order; other keys do not wait for one whose event is refused.
+
 import { pb } from '../../../proto/mod.ts'
 import { forEachLimit } from '../../base/mod.ts'
 import { newTag, type StoreContext } from '../bucket/context.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
+import { EVEN_IF_FULL } from '../rados.ts'
 import { queueName } from './topics.ts'
 
 const LEASE = 'lease'
@@ -70,7 +72,7 @@ export class EventQueue {
     const name = `e${event.sequencer}_${newTag(this.#context)}`
     const record = encodeRecord(pb.RgwEvent, event)
     try {
-      await this.#context.pools.events.operate(this.#oid, (op) => op.assertExists().omapSet([[name, record]]))
+      await this.#context.pools.events.operate(this.#oid, (op) => op.assertExists().omapSet([[name, record]]), EVEN_IF_FULL)
     } catch (error) {
       if (!isCode(error, 'ENOENT')) throw error
     }
@@ -205,11 +207,14 @@ export class EventQueue {
     if (holder !== this.#self && Number(until) > env.clock.now()) return false
     const lease = `${env.clock.now() + limits.eventLeaseMs} ${this.#self}`
     try {
-      await pools.events.operate(this.#oid, (op) =>
-        op
-          .assertExists()
-          .omapCmp(LEASE, 'eq', there)
-          .omapSet([[LEASE, lease]]),
+      await pools.events.operate(
+        this.#oid,
+        (op) =>
+          op
+            .assertExists()
+            .omapCmp(LEASE, 'eq', there)
+            .omapSet([[LEASE, lease]]),
+        EVEN_IF_FULL,
       )
     } catch (error) {
       if (isCode(error, 'ECANCELED')) return false

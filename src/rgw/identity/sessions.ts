@@ -5,7 +5,7 @@ import { pb } from '../../../proto/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode, S3Error } from '../errors.ts'
-import type { Pools } from '../rados.ts'
+import { EVEN_IF_FULL, type Pools } from '../rados.ts'
 import { equalSignatures } from '../sigv4/authenticate.ts'
 
 const KEY_OBJECT = 'session_key'
@@ -51,7 +51,7 @@ export class Sessions {
   async #readKey(): Promise<Uint8Array> {
     try {
       const record = encodeRecord(pb.RgwSecret, { key: this.#env.random.bytes(32) })
-      await this.#root.operate(KEY_OBJECT, (op) => op.create({ exclusive: true }).writeFull(record))
+      await this.#root.operate(KEY_OBJECT, (op) => op.create({ exclusive: true }).writeFull(record), EVEN_IF_FULL)
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
     }

@@ -1,11 +1,14 @@
 // Begins the daily runs of lifecycle rules. A bucket's day is the work of one gateway: the one that writes it first into `lc`, an object of the log pool
 // whose omap has, by a bucket's id, when its last run began.
+
 import { forEachLimit } from '../../base/mod.ts'
 import type { Buckets } from '../bucket/buckets.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
+import { EVEN_IF_FULL } from '../rados.ts'
 import { activeRules, DAY_MS, invalidRules } from './rules.ts'
+
 import { LifecycleRun, type Processed, type RunParts } from './run.ts'
 
 const RUNS_OBJECT = 'lc'
@@ -88,11 +91,11 @@ export class Lifecycle {
   /** @returns whether the run is this gateway's. */
   async #claim(bucketId: string, beginMs: number): Promise<boolean> {
     const runs = this.#context.pools.gc.withNamespace('lc')
-    await runs.operate(RUNS_OBJECT, (op) => op.create())
+    await runs.operate(RUNS_OBJECT, (op) => op.create(), EVEN_IF_FULL)
     const before = Buffer.from((await runs.omapGetByKeys(RUNS_OBJECT, [bucketId])).get(bucketId) ?? '').toString('latin1')
     if (before !== '' && Number(before) >= beginMs) return false
     try {
-      await runs.operate(RUNS_OBJECT, (op) => op.omapCmp(bucketId, 'eq', before).omapSet([[bucketId, String(beginMs)]]))
+      await runs.operate(RUNS_OBJECT, (op) => op.omapCmp(bucketId, 'eq', before).omapSet([[bucketId, String(beginMs)]]), EVEN_IF_FULL)
       return true
     } catch (error) {
       if (isCode(error, 'ECANCELED')) return false

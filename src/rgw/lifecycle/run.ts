@@ -1,5 +1,6 @@
 // One run of a bucket's lifecycle rules. It goes through the versions of the prefixes that the rules are about, in order, and removes and moves as a
 // client would: what has changed since it was listed stays, and nothing that is locked goes.
+
 import { forEachLimit } from '../../base/mod.ts'
 import { newTag, type StoreContext } from '../bucket/context.ts'
 import type { Version } from '../bucket/history.ts'
@@ -10,6 +11,7 @@ import { allVersions, type ListedVersion } from '../bucket/list-versions.ts'
 import type { Multipart } from '../bucket/multipart.ts'
 import type { S3Objects } from '../bucket/objects.ts'
 import { settingOf } from '../bucket/settings.ts'
+import { isRefusedForSpace } from '../bucket/space-pressure.ts'
 import type { StorageClasses } from '../bucket/storage-classes.ts'
 import type { Transitions } from '../bucket/transitions.ts'
 import { S3Error } from '../errors.ts'
@@ -163,12 +165,12 @@ export class LifecycleRun {
   }
 }
 
-/** Passes over what is locked, or has been changed by somebody else. */
+/** Passes over what is locked, or has been changed by somebody else. A transition that finds no space must not stop expirations. */
 async function unlessRefused(work: Promise<unknown>): Promise<void> {
   try {
     await work
   } catch (error) {
-    if (!(error instanceof S3Error && error.status < 500)) throw error
+    if (!(error instanceof S3Error && error.status < 500) && !isRefusedForSpace(error)) throw error
   }
 }
 
