@@ -1,28 +1,47 @@
 // A few power cuts of real daemons on real files, at the moments that programs get wrong; `npm run powercut` makes hundreds.
 import { rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { type Cut, cutAll } from '../powercut/campaign.ts'
-import { doorNames } from '../powercut/content.ts'
-import { canRecord, makeWorkFolder, record } from '../powercut/recording.ts'
+import { openDirect } from '../../src/env/node/disk/direct-file.ts'
+import { cutAll } from '../powercut/campaign.ts'
+import { type DoorName, largeDoors, smallDoors } from '../powercut/content.ts'
+import { canRecord, directBytesOf, makeWorkFolder, type Recording, record } from '../powercut/recording.ts'
 
-const CUTS = { aimed: 4, random: 1 }
+const isRecordable = await canRecord()
 
-test.skipIf(!(await canRecord()))(
+async function expectNoLoss(
+  doors: readonly DoorName[],
+  seconds: number,
+  aimed: number,
+  check?: (recording: Recording) => Promise<void>,
+): Promise<void> {
+  const folder = makeWorkFolder(doors)
+  try {
+    const recording = await record(folder, { mons: 1, doors, seconds, syncMs: 0.5 })
+    await check?.(recording)
+    const cuts = await cutAll(recording, { aimed, random: 1, seed: 1, names: 'ordered', numbers: undefined, keep: false, onCut: () => {} })
+    expect(cuts).toHaveLength(aimed + 1)
+    const lost = cuts.filter(({ result }) => result.problems.length > 0)
+    expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
+    // Something was promised through every door before the last cut.
+    expect(Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()).toEqual([...doors].sort())
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+test.runIf(isRecordable)(
   'a power cut loses nothing that was acknowledged (needs Linux and a C compiler)',
-  async () => {
-    const folder = makeWorkFolder()
-    try {
-      const recording = await record(folder, { mons: 1, doors: doorNames, seconds: 4, syncMs: 0.5 })
-      const cuts: Cut[] = []
-      await cutAll(recording, { ...CUTS, seed: 1, names: 'ordered', numbers: undefined, keep: false, onCut: (cut) => cuts.push(cut) })
-      expect(cuts).toHaveLength(CUTS.aimed + CUTS.random)
-      const lost = cuts.filter(({ result }) => result.problems.length > 0)
-      expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
-      // Something was promised through every door before the last cut.
-      expect(Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()).toEqual([...doorNames].sort())
-    } finally {
-      rmSync(folder, { recursive: true, force: true })
-    }
-  },
+  () => expectNoLoss(smallDoors, 4, 4),
   300_000,
+)
+
+test.runIf(isRecordable)(
+  'a power cut loses no large object, written with direct I/O where the file system has it',
+  () =>
+    expectNoLoss(largeDoors, 4, 6, async (recording) => {
+      const direct = await openDirect(`${recording.folder}/options.json`)
+      await direct?.close()
+      if (direct) expect(directBytesOf(recording)).toBeGreaterThan(16 << 20)
+    }),
+  600_000,
 )

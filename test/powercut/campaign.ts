@@ -6,9 +6,10 @@ import { SimRandom } from '../../src/env/sim/mod.ts'
 import { exited } from '../support/program.ts'
 import { promisedAt } from './acknowledged.ts'
 import type { CheckRequest, CheckResult } from './checker.ts'
+import { isLarge } from './content.ts'
 import { Disk, type NameRule } from './disk.ts'
 import type { Survivors } from './file.ts'
-import { aimedMoments, type Moment, randomMoments } from './moments.ts'
+import { aimedMoments, largeMoments, type Moment, randomMoments } from './moments.ts'
 import type { Recording } from './recording.ts'
 
 export interface Cut extends Moment {
@@ -62,10 +63,16 @@ class Checker {
   }
 }
 
-function chooseMoments({ root, notes, acknowledged }: Recording, { aimed, random: others, seed }: CampaignOptions): Moment[] {
+function chooseMoments({ root, notes, acknowledged, doors }: Recording, { aimed, random: others, seed }: CampaignOptions): Moment[] {
   const span = { first: acknowledged[0]?.at ?? 0, last: acknowledged.at(-1)?.at ?? 0 }
   const random = new SimRandom(seed, 'moments')
-  const all = [...(aimed > 0 ? aimedMoments(root, notes, span, aimed, random) : []), ...randomMoments(span, others, random)]
+  const atLarge = doors.every(isLarge) ? aimed : doors.some(isLarge) ? Math.floor(aimed / 2) : 0
+  const largeTimes = acknowledged.filter(({ door }) => isLarge(door)).map(({ at }) => at)
+  const all = [
+    ...(aimed > atLarge ? aimedMoments(root, notes, span, aimed - atLarge, random) : []),
+    ...(atLarge > 0 ? largeMoments(notes, largeTimes, span, atLarge, random) : []),
+    ...randomMoments(span, others, random),
+  ]
   return all.sort((a, b) => a.at - b.at)
 }
 

@@ -79,7 +79,7 @@ async function checkDoor(name: DoorName, rados: Rados, cluster: Cluster, promise
 async function start(dir: string, log: Logger): Promise<Cluster> {
   for (const deadline = performance.now() + START_MS; ; await sleep(200)) {
     try {
-      return await Cluster.start({ dir, timeoutMs: START_MS, log })
+      return await Cluster.start({ dir, timeoutMs: START_MS, log, onWarning: (message) => log.warn({}, message) })
     } catch (error) {
       if ((error as { code?: string }).code !== 'EBUSY' || performance.now() > deadline) throw error
     }

@@ -1,8 +1,13 @@
 // The content of what is written: a checker knows from a key and a version which bytes must be there.
 import { createHash } from 'node:crypto'
+import { largeVersion, VERSIONS_PER_LIFE, versionedContent } from './large.ts'
 
-export const doorNames = ['rados', 'ec', 's3', 'fs', 'rbd', 'mon'] as const
+export const smallDoors = ['rados', 'ec', 's3', 'fs', 'rbd', 'mon'] as const
+/** Objects of 1 to 16 MiB: in a pool with a single copy, in an erasure-coded pool, and in a versioned bucket. */
+export const largeDoors = ['large', 'large-ec', 'versions'] as const
+export const doorNames = [...smallDoors, ...largeDoors] as const
 export type DoorName = (typeof doorNames)[number]
+export const isLarge = (door: DoorName): door is (typeof largeDoors)[number] => (largeDoors as readonly string[]).includes(door)
 
 /** A key's change: to the content of this version, or away. */
 export interface Change {
@@ -11,10 +16,11 @@ export interface Change {
   readonly version: number
 }
 /** Every fifth version of a key is that it is gone. Blocks of an image, and files (whose removal nothing makes durable), only ever change. */
-export const isRemoval = ({ door, version }: Change): boolean => version % 5 === 4 && door !== 'rbd' && door !== 'fs'
+export const isRemoval = ({ door, version }: Change): boolean =>
+  version % VERSIONS_PER_LIFE === VERSIONS_PER_LIFE - 1 && door !== 'rbd' && door !== 'fs'
 
 export const BLOCK_BYTES = 4096
-const sizes: Readonly<Record<DoorName, readonly number[]>> = {
+const sizes: Readonly<Record<(typeof smallDoors)[number], readonly number[]>> = {
   rados: [100, 3000, 40_000],
   ec: [100, 9000, 50_000],
   s3: [50, 5000, 100_000],
@@ -25,6 +31,7 @@ const sizes: Readonly<Record<DoorName, readonly number[]>> = {
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')
 
 export function contentOf({ door, key, version }: Change): Buffer {
+  if (isLarge(door)) return door === 'versions' ? versionedContent(key, version) : largeVersion(key, version).content
   const own = sizes[door]
   const hash = sha256(`${key} ${version}`)
   const size = own[(version + key.charCodeAt(key.length - 1)) % own.length] as number

@@ -1,4 +1,5 @@
 // The ways in which users write to a cluster, each with what it promises to keep.
+import { hash } from 'node:crypto'
 import { Agent, request } from 'node:http'
 import { dirname } from 'node:path'
 import { FileSystem } from '../../src/cephfs/mod.ts'
@@ -6,11 +7,12 @@ import { type Rados, RadosError } from '../../src/librados/mod.ts'
 import { createImage, Image } from '../../src/rbd/mod.ts'
 import { sha256, signedHeaders } from '../bench/s3-sign.ts'
 import type { S3Keys } from '../support/program.ts'
-import { BLOCK_BYTES, type DoorName } from './content.ts'
+import { BLOCK_BYTES, type DoorName, isRemoval } from './content.ts'
+import { largeVersion, PART_BYTES, versionedContent } from './large.ts'
 
 export interface Door {
   /** Resolves when the content is promised to stay. */
-  write(key: string, content: Buffer): Promise<unknown>
+  write(key: string, content: Buffer, version: number): Promise<unknown>
   remove?(key: string): Promise<unknown>
   /** undefined: it is not there. @throws Error when what belongs together does not fit together. */
   read(key: string): Promise<Uint8Array | undefined>
@@ -24,23 +26,13 @@ export interface Reached {
 }
 
 const BUCKET = 'powercut'
+const VERSIONED_BUCKET = 'powercut-versions'
 const IMAGE_BYTES = 64 << 20
 
 /** What a door needs to be there before anybody writes. */
 export const prepare: Readonly<Record<DoorName, (at: Reached) => Promise<unknown>>> = {
   rados: ({ rados }) => rados.createPool('data', { pgNum: 4 }),
-  ec: async ({ rados }) => {
-    const profile = ['k=2', 'm=1', 'crush-failure-domain=osd']
-    await rados.monCommand({ prefix: 'osd erasure-code-profile set', name: 'powercut', profile })
-    const { rc, outs } = await rados.monCommand({
-      prefix: 'osd pool create',
-      pool: 'ec',
-      pg_num: 2,
-      pool_type: 'erasure',
-      erasure_code_profile: 'powercut',
-    })
-    if (rc < 0) throw RadosError.of(rc, outs)
-  },
+  ec: ({ rados }) => createErasurePool(rados, 'ec'),
   s3: ({ s3 }) => s3Request(s3, 'PUT', `/${BUCKET}`),
   fs: async () => {},
   rbd: async ({ rados }) => {
@@ -48,6 +40,26 @@ export const prepare: Readonly<Record<DoorName, (at: Reached) => Promise<unknown
     await createImage(await rados.openPool('rbd'), 'disk', IMAGE_BYTES)
   },
   mon: async () => {},
+  // No other copy can hide a loss.
+  large: ({ rados }) => command(rados, { prefix: 'osd pool create', pool: 'large', pg_num: 4, size: 1, yes_i_really_mean_it: true }),
+  'large-ec': async ({ rados }) => {
+    await createErasurePool(rados, 'large-ec')
+    await command(rados, { prefix: 'osd pool set', pool: 'large-ec', var: 'allow_ec_overwrites', val: 'true' })
+  },
+  versions: async ({ s3 }) => {
+    await s3Request(s3, 'PUT', `/${VERSIONED_BUCKET}`)
+    const enabled = '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
+    await s3Request(s3, 'PUT', `/${VERSIONED_BUCKET}?versioning=`, Buffer.from(enabled))
+  },
+}
+
+async function command(rados: Rados, args: Readonly<Record<string, unknown>>): Promise<void> {
+  const { rc, outs } = await rados.monCommand(args)
+  if (rc < 0) throw RadosError.of(rc, outs)
+}
+async function createErasurePool(rados: Rados, pool: string): Promise<void> {
+  await command(rados, { prefix: 'osd erasure-code-profile set', name: pool, profile: ['k=2', 'm=1', 'crush-failure-domain=osd'] })
+  await command(rados, { prefix: 'osd pool create', pool, pg_num: 2, pool_type: 'erasure', erasure_code_profile: pool })
 }
 
 export const openDoor: Readonly<Record<DoorName, (at: Reached) => Promise<Door>>> = {
@@ -57,6 +69,9 @@ export const openDoor: Readonly<Record<DoorName, (at: Reached) => Promise<Door>>
   fs: openFiles,
   rbd: openImage,
   mon: openMonitors,
+  large: (at) => openLarge(at, 'large'),
+  'large-ec': (at) => openLarge(at, 'large-ec'),
+  versions: openVersions,
 }
 
 const orAbsent = async <T>(reading: Promise<T>): Promise<T | undefined> => {
@@ -103,6 +118,57 @@ async function openErasure({ rados }: Reached): Promise<Door> {
       const found = await orAbsent(io.operateRead(key, (op) => op.read().getXattr('sha256')))
       if (found && Buffer.from(found[1]).toString() !== sha256(found[0])) throw new Error('its attribute is not that of its data')
       return found?.[0]
+    },
+  }
+}
+
+/** Sends only the edit that leads to a version. */
+async function openLarge({ rados }: Reached, pool: string): Promise<Door> {
+  const io = await rados.openPool(pool)
+  return {
+    write(key, _content, version) {
+      const { edit } = largeVersion(key, version)
+      if (edit.kind === 'whole') return io.writeFull(key, edit.data)
+      return io.operate(key, (op) => (edit.kind === 'write' ? op.write(edit.data, edit.offset) : op.truncate(edit.size)))
+    },
+    remove: (key) => io.remove(key),
+    read: (key) => orAbsent(io.read(key)),
+  }
+}
+
+/** A removal adds a delete marker. Reading a key also checks that every earlier version is there and whole. */
+async function openVersions({ s3 }: Reached): Promise<Door> {
+  const path = (key: string): string => `/${VERSIONED_BUCKET}/${key}`
+  const text = async (method: string, target: string): Promise<string> => (await s3Request(s3, method, target))?.toString() ?? ''
+  const uploadInParts = async (key: string, content: Buffer): Promise<unknown> => {
+    const upload = `uploadId=${/<UploadId>(\w+)</.exec(await text('POST', `${path(key)}?uploads=`))?.[1]}`
+    const parts = [content.subarray(0, PART_BYTES), content.subarray(PART_BYTES)]
+    await Promise.all(parts.map((part, i) => s3Request(s3, 'PUT', `${path(key)}?partNumber=${i + 1}&${upload}`, part)))
+    const listed = parts.map((part, i) => `<Part><PartNumber>${i + 1}</PartNumber><ETag>${hash('md5', part)}</ETag></Part>`)
+    const body = Buffer.from(`<CompleteMultipartUpload>${listed.join('')}</CompleteMultipartUpload>`)
+    const answer = await s3Request(s3, 'POST', `${path(key)}?${upload}`, body)
+    if (!answer?.includes('<ETag>')) throw new Error(`the upload of ${key} was not completed: ${answer}`)
+    return answer
+  }
+  return {
+    write: (key, content, version) => (version % 2 === 1 ? uploadInParts(key, content) : s3Request(s3, 'PUT', path(key), content)),
+    remove: (key) => s3Request(s3, 'DELETE', path(key)),
+    async read(key) {
+      const found = new Set<number>()
+      const listing = await text('GET', `/${VERSIONED_BUCKET}?prefix=${key}&versions=`)
+      for (const [entry] of listing.matchAll(/<Version>.*?<\/Version>/gs)) {
+        if (!entry.includes(`<Key>${key}</Key>`)) continue
+        const id = /<VersionId>([^<]+)</.exec(entry)?.[1]
+        const content = await s3Request(s3, 'GET', `${path(key)}?versionId=${id}`)
+        const version = Number(content?.toString('latin1', 0, 64).split(' ')[1])
+        if (!content || !Number.isInteger(version) || !content.equals(versionedContent(key, version)))
+          throw new Error(`version ${id} is damaged`)
+        found.add(version)
+      }
+      for (let version = Math.max(-1, ...found); version >= 0; version--) {
+        if (!found.has(version) && !isRemoval({ door: 'versions', key, version })) throw new Error(`its version ${version} is gone`)
+      }
+      return s3Request(s3, 'GET', path(key))
     },
   }
 }

@@ -25,6 +25,8 @@ export interface Note {
   readonly offset: number
   /** When a sync began: what had been noted by then is durable at `at`. */
   readonly began: number
+  /** A write that went past the page cache. */
+  readonly isDirect: boolean
   readonly path: string
   readonly to: string
   /** Bytes of a write, which stay in the journal. */
@@ -73,6 +75,7 @@ function readJournal(path: string, notes: Note[]): void {
       inode,
       offset,
       began,
+      isDirect: kind === Kind.write && began === 1,
       path: names?.toString('utf8', 0, pathBytes) ?? '',
       to: names?.toString('utf8', pathBytes) ?? '',
       length,

@@ -3,17 +3,19 @@
 import { openSync, writeSync } from 'node:fs'
 import { Rados } from '../../src/librados/mod.ts'
 import { type Acknowledged, now } from './acknowledged.ts'
-import { type Change, contentOf, type DoorName, isRemoval } from './content.ts'
+import { type Change, contentOf, type DoorName, isLarge, isRemoval } from './content.ts'
 import { type Door, openDoor, prepare } from './doors.ts'
 import { s3Of } from './reach.ts'
 
-const WRITERS: Readonly<Record<DoorName, number>> = { rados: 12, ec: 4, s3: 8, fs: 6, rbd: 6, mon: 4 }
+const WRITERS: Readonly<Record<DoorName, number>> = { rados: 12, ec: 4, s3: 8, fs: 6, rbd: 6, mon: 4, large: 6, 'large-ec': 2, versions: 1 }
 /** Of each writer; beside them every eighth write is to a key of its own. */
 const CHANGING_KEYS = 5
 const RETRY_MS = 50
+/** Large writers have one changing key each, and all write at the same moments: bursts make a stream, and pauses bound the recording. */
+const BURST_EVERY_MS = 600
 
 async function change(door: Door, change: Change, again: boolean): Promise<void> {
-  if (!isRemoval(change)) return void (await door.write(change.key, contentOf(change)))
+  if (!isRemoval(change)) return void (await door.write(change.key, contentOf(change), change.version))
   try {
     await door.remove?.(change.key)
   } catch (error) {
@@ -24,11 +26,13 @@ async function change(door: Door, change: Change, again: boolean): Promise<void>
 
 async function writer(name: DoorName, door: Door, number: number, acknowledge: (change: Acknowledged) => void): Promise<never> {
   let [changes, news] = [0, 0]
+  const keys = isLarge(name) ? 1 : CHANGING_KEYS
   for (;;) {
+    if (isLarge(name)) await new Promise((resolve) => setTimeout(resolve, BURST_EVERY_MS - (Date.now() % BURST_EVERY_MS)))
     const isNew = changes + news >= 8 * (news + 1)
     const changed: Change = isNew
       ? { door: name, key: `${name}-${number}-n${news++}`, version: 0 }
-      : { door: name, key: `${name}-${number}-${changes % CHANGING_KEYS}`, version: Math.floor(changes++ / CHANGING_KEYS) }
+      : { door: name, key: `${name}-${number}-${changes % keys}`, version: Math.floor(changes++ / keys) }
     for (let again = false; ; again = true) {
       try {
         await change(door, changed, again)

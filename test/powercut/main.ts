@@ -3,8 +3,9 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { type Cut, cutAll } from './campaign.ts'
+import { isLarge } from './content.ts'
 import { HELP, type Options, parseOptions } from './options.ts'
-import { canRecord, makeWorkFolder, type Recording, readRecording, record } from './recording.ts'
+import { canRecord, directBytesOf, makeWorkFolder, type Recording, readRecording, record } from './recording.ts'
 
 const PROBLEMS_SHOWN = 12
 const say = (text: string): void => void process.stderr.write(`${text}\n`)
@@ -28,6 +29,8 @@ async function recordAll(options: Options, work: string): Promise<Recording[]> {
     const { doors, seconds, syncMs } = options
     const recording = await record(folder, { mons, doors, seconds, syncMs })
     say(`recorded ${mons} mon: ${recording.acknowledged.length} acknowledged changes, ${recording.notes.length} changes and syncs of files`)
+    if (doors.some(isLarge))
+      say(`${Math.round(directBytesOf(recording) / 2 ** 20)} MiB were written with direct I/O, which needs --work on ext4 or XFS`)
     recordings.push(recording)
     for (const port of recording.ports)
       held.push(
@@ -41,7 +44,7 @@ async function recordAll(options: Options, work: string): Promise<Recording[]> {
 }
 
 async function main(options: Options): Promise<boolean> {
-  const work = options.again ? undefined : makeWorkFolder(options.work)
+  const work = options.again ? undefined : makeWorkFolder(options.doors, options.work)
   try {
     const recordings = work ? await recordAll(options, work) : [readRecording(options.again as string)]
     const all = await Promise.all(

@@ -96,3 +96,49 @@ export function aimedMoments(root: string, notes: readonly Note[], { first, last
 
 export const randomMoments = ({ first, last }: Span, count: number, random: SimRandom): Moment[] =>
   Array.from({ length: count }, () => ({ at: first + random.float() * (last - first), why: 'a random moment', isAimed: false }))
+
+const LARGE_WRITE_BYTES = 256 << 10
+
+/**
+ * Moments at which large data is at risk, in turn: right after a large change was acknowledged; just before the end of the sync that covers large
+ * data, direct writes if there are any; and the same for data that is written over the blocks of earlier objects.
+ */
+export function largeMoments(
+  notes: readonly Note[],
+  acknowledgedAt: readonly number[],
+  span: Span,
+  count: number,
+  random: SimRandom,
+): Moment[] {
+  const sizes = new Map<number, number>()
+  const unsynced = new Map<number, { at: number; isDirect: boolean; isReused: boolean }[]>()
+  const syncs: { at: number; isDirect: boolean; isReused: boolean }[] = []
+  for (const { at, kind, inode, offset, length, began, isDirect } of notes) {
+    if (kind === Kind.write && length >= LARGE_WRITE_BYTES) {
+      const size = sizes.get(inode) ?? 0
+      unsynced.set(inode, [...(unsynced.get(inode) ?? []), { at, isDirect, isReused: offset + length < size - LARGE_WRITE_BYTES }])
+      sizes.set(inode, Math.max(size, offset + length))
+    } else if (kind === Kind.sync) {
+      const { covered = [], later = [] } = Object.groupBy(unsynced.get(inode) ?? [], (write) => (write.at <= began ? 'covered' : 'later'))
+      unsynced.set(inode, later)
+      if (covered.length > 0 && at > span.first && at < span.last)
+        syncs.push({ at, isDirect: covered.some((write) => write.isDirect), isReused: covered.some((write) => write.isReused) })
+    }
+  }
+  if (acknowledgedAt.length === 0 || syncs.length === 0)
+    throw new Error('no large object was written while the cluster was recorded: record for longer (--seconds)')
+  const beforeSync = (preferred: typeof syncs): Moment => {
+    const { at, isDirect, isReused } = random.pick(preferred.length > 0 ? preferred : syncs)
+    return {
+      at: at - 1000,
+      why: `large ${isDirect ? 'direct' : 'cached'} writes${isReused ? ' to reused blocks' : ''} are being synced`,
+      isAimed: true,
+    }
+  }
+  const choices: (() => Moment)[] = [
+    () => ({ at: random.pick(acknowledgedAt) + 1000, why: 'a large change has just been acknowledged', isAimed: true }),
+    () => beforeSync(syncs.filter(({ isDirect }) => isDirect)),
+    () => beforeSync(syncs.filter(({ isReused }) => isReused)),
+  ]
+  return Array.from({ length: count }, (_, i) => (choices[i % choices.length] as () => Moment)())
+}

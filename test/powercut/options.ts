@@ -1,6 +1,6 @@
 // The options of `npm run powercut`.
 import { parseArgs } from 'node:util'
-import { type DoorName, doorNames } from './content.ts'
+import { type DoorName, doorNames, largeDoors } from './content.ts'
 import { type NameRule, nameRules } from './disk.ts'
 
 export const HELP = `npm run powercut -- [options]
@@ -11,15 +11,18 @@ it: of what no sync had covered nothing is there, or any part. The cluster is st
 and have all that it had acknowledged by that moment, and nothing that never was. Needs Linux and a C compiler. Exit code 1 when anything was lost.
 
   --mons LIST        a cluster for each of these numbers of monitors; they are recorded one after the other, and cut at the same time (1,3)
-  --aimed N          cuts of each cluster when a file was begun or synced while the one before it was not, or right after a name had changed (10)
+  --aimed N          cuts of each cluster when a file was begun or synced while the one before it was not, or right after a name had changed; with
+                     large objects also right after one was acknowledged, or just before the sync of its data ends (10)
   --random N         cuts of each cluster at any moment (10)
   --doors LIST       what is written through: ${doorNames.join(',')} (all)
+                     ${largeDoors.join(', ')} write, edit and remove objects of 1 to 16 MiB, with direct I/O on ext4 and XFS
   --seconds N        how long the load lasts (8)
   --sync-ms N        what a sync takes, beside what it takes in the folder of --work (0.5)
   --names RULE       when names of files are durable. ordered: in their order, with the sync of any file that has grown, as on ext4 and XFS; folder: with
                      the sync of their folder alone, which is all that POSIX promises (ordered)
   --seed N           chooses moments, and what survives (1)
-  --work DIRECTORY   takes up to 1 GiB for each cluster; the faster the better (/dev/shm where it has room, else the system's for temporary files)
+  --work DIRECTORY   takes up to 2 GiB for each cluster; the faster the better (the system's temporary folder; without large objects
+                     /dev/shm, if it has space)
   --json             the verdict as JSON
   --keep             leave the recordings of clusters that lost something, and what each such cut left
   --again DIRECTORY  cut a recording again that --keep has left: with its seed, the same cuts

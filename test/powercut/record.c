@@ -191,7 +191,7 @@ static off_t position(int fd, const struct stat *s) {
   off_t from = place; \
   ssize_t written = call; \
   int error = errno; \
-  if (written > 0) note((struct note){.kind = WRITE, .inode = s.st_ino, .offset = (uint64_t)from}, NULL, NULL, parts, (size_t)written); \
+  if (written > 0) note((struct note){.kind = WRITE, .inode = s.st_ino, .offset = (uint64_t)from, .began = (fcntl(fd, F_GETFL) & O_DIRECT) != 0}, NULL, NULL, parts, (size_t)written); \
   pthread_mutex_unlock(&lock); \
   errno = error; \
   return written

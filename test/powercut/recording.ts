@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { processRunner, readLayout } from '../../cluster/mod.ts'
 import { exited, hasProgram, sepiolaOk } from '../support/program.ts'
 import { type Acknowledged, readAcknowledged } from './acknowledged.ts'
-import type { DoorName } from './content.ts'
+import { type DoorName, isLarge } from './content.ts'
 import { type Note, readJournals } from './journal.ts'
 import { shrinkPools } from './pools.ts'
 
@@ -30,14 +30,14 @@ export interface Recording extends RecordingOptions {
 export const canRecord = async (): Promise<boolean> => process.platform === 'linux' && (await hasProgram('cc'))
 
 const ROOM_BYTES = 4 * 2 ** 30
-/** In memory, if there is room: each cut writes and reads a whole cluster. */
-export function makeWorkFolder(parent?: string): string {
+/** In memory if there is space, because each cut writes and reads a whole cluster. Large data needs a disk: tmpfs has no direct I/O. */
+export function makeWorkFolder(doors: readonly DoorName[], parent?: string): string {
   const memory = '/dev/shm'
   const hasRoom = (): boolean => {
     const { bavail, bsize } = statfsSync(memory)
     return bavail * bsize > ROOM_BYTES
   }
-  return mkdtempSync(join(parent ?? (existsSync(memory) && hasRoom() ? memory : tmpdir()), 'powercut-'))
+  return mkdtempSync(join(parent ?? (!doors.some(isLarge) && existsSync(memory) && hasRoom() ? memory : tmpdir()), 'powercut-'))
 }
 
 /** Killed and started again under the load, so that the opening of stores is cut as well. */
@@ -78,6 +78,8 @@ export async function record(folder: string, options: RecordingOptions): Promise
     POWERCUT_JOURNALS: journals,
     POWERCUT_SYNC_US: String(Math.round(options.syncMs * 1000)),
     UV_USE_IO_URING: '0',
+    // Recording slows a disk so much that no data would arrive fast enough to count as a stream.
+    SEPIOLA_DIRECT_IO: 'always',
   }
   await sepiolaOk(['up', '--dir', root, '--detach', '--mons', String(options.mons), ...UP], { env })
   const inCluster = (...command: string[]): Promise<string> => sepiolaOk(['cluster', ...command, '--dir', root], { env })
@@ -108,6 +110,8 @@ export async function record(folder: string, options: RecordingOptions): Promise
   rmSync(root, { recursive: true }) // the journals know it all
   return readRecording(folder)
 }
+
+export const directBytesOf = ({ notes }: Recording): number => notes.reduce((sum, { isDirect, length }) => sum + (isDirect ? length : 0), 0)
 
 export function readRecording(folder: string): Recording {
   const { root, journals, acknowledged, options } = inside(folder)

@@ -17,12 +17,15 @@ const regionFrom = (offset: number): number => Math.ceil(offset / LARGE_BYTES)
 
 export class CacheChoice {
   readonly #nowMs: () => number
+  readonly #isAlways: boolean
   #aheadBytes = 0
   #lastMs = 0
   /** By region, how many more reads bring it into the cache; 0: it is there, or nothing is known of it. */
   #readsLeft = new Uint8Array(0)
 
-  constructor(nowMs: () => number) {
+  /** @param isAlways every large write counts as a stream. */
+  constructor(nowMs: () => number, isAlways = false) {
+    this.#isAlways = isAlways
     this.#nowMs = nowMs
   }
 
@@ -33,7 +36,7 @@ export class CacheChoice {
     const before = Math.max(0, this.#aheadBytes - (now - this.#lastMs) * BYTES_PER_MS)
     this.#aheadBytes = Math.min(2 * AHEAD_BYTES, before + length)
     this.#lastMs = now
-    const isStream = before >= AHEAD_BYTES
+    const isStream = this.#isAlways || before >= AHEAD_BYTES
     const end = regionFrom(offset + length)
     if (isStream && end > this.#readsLeft.length) {
       const longer = new Uint8Array(2 * end)

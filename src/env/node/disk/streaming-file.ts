@@ -30,7 +30,11 @@ export class StreamingFile implements DiskFile {
   /** Large reads and writes under way. They may wait for a buffer, and their descriptor must not be another file's by then. */
   readonly #streaming = new Set<Promise<unknown>>()
 
-  constructor(cached: CachedFile, direct: DirectFile, choice = new CacheChoice(() => performance.now())) {
+  constructor(
+    cached: CachedFile,
+    direct: DirectFile,
+    choice = new CacheChoice(() => performance.now(), process.env['SEPIOLA_DIRECT_IO'] === 'always'),
+  ) {
     this.#cached = cached
     this.#direct = direct
     this.#choice = choice
