@@ -21,6 +21,7 @@ const SHORT_PROCESS_TESTS: readonly string[] = [
   'test/cluster/librados.test.ts',
   'test/cluster/embedded.test.ts',
   'test/cluster/life.test.ts',
+  'test/cluster/full-disk.test.ts',
   'test/cluster/cephfs-programs.test.ts',
   'test/clients/stock-clients.test.ts',
   'test/clients/ceph-rados.test.ts',

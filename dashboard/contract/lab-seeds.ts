@@ -13,6 +13,7 @@ export const workloadNames = [
   'lostrecords',
   'states',
   'lostpgs',
+  'fulldisk',
   'membership',
   'ceph-objects',
   'ceph-erasure',

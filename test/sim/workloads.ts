@@ -4,6 +4,7 @@ import { labLink, workloadNames } from '../../dashboard/contract/lab-seeds.ts'
 import type { LogSink } from '../../src/env/sim/mod.ts'
 import { runGarbageSeed } from './runs/ceph-garbage.ts'
 import { runFileSystemSeed } from './runs/cephfs.ts'
+import { runFullDiskSeed } from './runs/full-disk.ts'
 import { runLostPgsSeed } from './runs/lost-pgs.ts'
 import { runLostRecordsSeed } from './runs/lost-records.ts'
 import { runMembershipSeed } from './runs/membership/run.ts'
@@ -110,6 +111,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     cephfs: () => fileSystem(seed, common),
     s3: () => counted(runS3Seed, seed, common),
     space: () => smallDisks(seed, common),
+    fulldisk: () => counted(runFullDiskSeed, seed, common),
     poolsnaps: () => poolSnaps(seed, common),
     lostrecords: () => counted(runLostRecordsSeed, seed, common),
     lostpgs: () => counted(runLostPgsSeed, seed, common),

@@ -17,7 +17,7 @@ export async function whyNoHosts(): Promise<string | undefined> {
   return code === 0 ? undefined : `network namespaces cannot be made (root, util-linux and iproute2 are needed): ${stderr.trim()}`
 }
 
-async function hold(command: readonly string[], script = 'true'): Promise<ChildProcess> {
+export async function hold(command: readonly string[], script = 'true'): Promise<ChildProcess> {
   const child = spawn(command[0] as string, [...command.slice(1), 'sh', '-c', `${script} && { ${HOLD}; }`], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })
@@ -31,7 +31,7 @@ async function inNet(holder: ChildProcess, script: string): Promise<void> {
   const { code, stderr } = await run('nsenter', [netOf(holder), 'sh', '-ec', script])
   if (code !== 0) throw new Error(`${script}: ${stderr}`)
 }
-async function end(child: ChildProcess | undefined): Promise<void> {
+export async function end(child: ChildProcess | undefined): Promise<void> {
   if (!child || child.exitCode !== null || child.signalCode !== null) return
   // Its pipes close when all processes in it have ended.
   const closed = once(child, 'close')

@@ -1,0 +1,89 @@
+// A small real file system for tests that fill a disk. It is mounted in mount and process namespaces of its own, so the machine never sees it, and
+// everything that runs on it ends with the test.
+import type { ChildProcess } from 'node:child_process'
+import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { end, hold } from './hosts.ts'
+import { program, type Ran, run } from './program.ts'
+
+export type DiskKind = 'tmpfs' | 'ext4'
+
+const isRoot = process.getuid?.() === 0
+const UNSHARE = [...(isRoot ? [] : ['--user', '--map-root-user']), '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
+
+function mountScript(kind: DiskKind, folder: string, mebibytes: number): string {
+  if (kind === 'tmpfs') return `mount -t tmpfs -o size=${mebibytes}m tmpfs '${folder}/mnt'`
+  // No blocks are reserved for root, which the test is.
+  return `truncate -s ${mebibytes}M '${folder}/image' && mkfs.ext4 -q -m 0 -b 4096 '${folder}/image' && mount -o loop '${folder}/image' '${folder}/mnt'`
+}
+function makeFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'sepiola-disk-'))
+  mkdirSync(join(folder, 'mnt'))
+  return folder
+}
+
+/** Why such a file system cannot be mounted here; undefined if it can. */
+export async function whyNoDisk(kind: DiskKind): Promise<string | undefined> {
+  const folder = makeFolder()
+  const { code, stderr } = await run('unshare', [...UNSHARE, 'sh', '-c', `nsenter --version && ${mountScript(kind, folder, 16)}`])
+  rmSync(folder, { recursive: true })
+  return code === 0 ? undefined : `${kind} cannot be mounted in a namespace: ${stderr.trim()}`
+}
+
+export class SmallDisk {
+  readonly #folder: string
+  readonly #holder: ChildProcess
+
+  private constructor(folder: string, holder: ChildProcess) {
+    this.#folder = folder
+    this.#holder = holder
+  }
+  static async mount(kind: DiskKind, mebibytes: number): Promise<SmallDisk> {
+    const folder = makeFolder()
+    return new SmallDisk(folder, await hold(['unshare', ...UNSHARE], mountScript(kind, folder, mebibytes)))
+  }
+
+  /** A path on the disk for the programs that `sepiola` starts. */
+  inside(name: string): string {
+    return join(this.#folder, 'mnt', name)
+  }
+  /** The same path for this process. */
+  outside(name: string): string {
+    return `/proc/${this.#holder.pid}/root${this.inside(name)}`
+  }
+  get freeBytes(): number {
+    const { bavail, bsize } = statfsSync(this.outside('.'))
+    return bavail * bsize
+  }
+
+  sepiola(args: readonly string[]): Promise<Ran> {
+    const ns = `/proc/${this.#holder.pid}/ns`
+    const user = isRoot ? [] : [`--user=${ns}/user`, '--preserve-credentials']
+    return run('nsenter', [...user, `--mount=${ns}/mnt`, `--pid=${ns}/pid_for_children`, process.execPath, program, ...args])
+  }
+
+  /** Takes all free space, as another program would. */
+  fill(): void {
+    const fd = openSync(this.outside('filler'), 'a')
+    try {
+      for (const piece of [Buffer.alloc(1 << 20, 1), Buffer.alloc(4096, 1)]) {
+        try {
+          for (;;) writeSync(fd, piece)
+        } catch (error) {
+          if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error
+        }
+      }
+    } finally {
+      closeSync(fd)
+    }
+  }
+  removeFiller(): void {
+    rmSync(this.outside('filler'))
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await end(this.#holder)
+    rmSync(this.#folder, { recursive: true })
+  }
+}
