@@ -160,7 +160,7 @@ export class Cluster implements AsyncDisposable {
     // Neither the daemons' processes nor an Env's timers keep a program alive that waits for the cluster.
     anchor.hold()
     try {
-      await freeSpaceToStart(dir)
+      await freeSpaceToStart(env.disk, dir)
       claim = await claimDirectory(env.disk, dir)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)

@@ -3,7 +3,7 @@
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { signalTaken, statusOf } from '../../src/env/node/mod.ts'
+import { createNodeEnv, signalTaken, statusOf } from '../../src/env/node/mod.ts'
 import { replaceFile, writeFileDurably } from '../directory/files.ts'
 import { assertNotInUseElsewhere } from '../directory/in-use.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
@@ -43,7 +43,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       const state = daemonState(dir, name)
       if (state.isElsewhere) throw runsElsewhere(name)
       if (isAlive(state)) throw new SepiolaError('EEXIST', `${name} is already running (pid ${state.pid})`)
-      await freeSpaceToStart(dir)
+      await freeSpaceToStart(createNodeEnv().disk, dir)
       await spawnDaemon(dir, name, signal)
     },
     stop: (name) => stopDaemon(dir, name),

@@ -1,20 +1,21 @@
 // Makes a start possible on a full file system. Locks and pid files are written before any daemon opens its store, so the space for them is taken
 // from the reserve files that monitors and OSDs keep (src/store/space-reserve.ts).
-import { nodeDisk } from '../../src/env/node/disk/disk.ts'
-import { releaseReserve } from '../../src/store/space-reserve.ts'
+import type { Disk } from '../../src/env/mod.ts'
 import { daemonsOf, hasCluster, paths, readLayout } from './layout.ts'
 
 const START_BYTES = 512 << 10
 
-export async function freeSpaceToStart(dir: string): Promise<void> {
+export async function freeSpaceToStart(disk: Disk, dir: string): Promise<void> {
   if (!hasCluster(dir)) return
-  const isEnough = async (): Promise<boolean> => (await nodeDisk.space(dir)).freeBytes >= START_BYTES / 2
+  const isEnough = async (): Promise<boolean> => (await disk.space(dir)).freeBytes >= START_BYTES / 2
   if (await isEnough()) return
-  const { fileSystem } = await nodeDisk.space(dir)
+  // Loaded late: most commands never need the store.
+  const { releaseReserve } = await import('../../src/store/mod.ts')
+  const { fileSystem } = await disk.space(dir)
   for (const { name } of daemonsOf(readLayout(dir))) {
     const data = paths.data(dir, name)
-    if (!(await nodeDisk.stat(data)) || (await nodeDisk.space(data)).fileSystem !== fileSystem) continue
-    await releaseReserve(nodeDisk, data, START_BYTES)
+    if (!(await disk.stat(data)) || (await disk.space(data)).fileSystem !== fileSystem) continue
+    await releaseReserve(disk, data, START_BYTES)
     if (await isEnough()) return
   }
 }

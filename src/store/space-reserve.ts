@@ -5,10 +5,10 @@
 // - A running daemon releases at most three quarters of it, and only as needed, since the other program may take what is released. The
 //   rest is for opening LevelDB, which first writes its log into a table.
 // - It grows back as soon as there is space, before the block file may grow again.
-import { SepiolaError } from '../base/mod.ts'
+import { isError, SepiolaError } from '../base/mod.ts'
 import type { Disk, Env } from '../env/mod.ts'
 
-export const RESERVE_FILE = 'reserve'
+const RESERVE_FILE = 'reserve'
 /** A file system with less free space than this is low on space. */
 export const LOW_SPACE_BYTES = 2 ** 31
 /** Space is released to keep this much free. */
@@ -19,7 +19,7 @@ const PIECE_BYTES = 256 << 10
 
 /** Whether the error, or one of its causes, says that a file system or the user's quota on it is full. */
 export function isOutOfSpace(error: unknown): boolean {
-  for (let cause = error; cause instanceof Error; cause = cause.cause) {
+  for (let cause = error; isError(cause); cause = cause.cause) {
     if (cause instanceof SepiolaError && (cause.code === 'ENOSPC' || cause.code === 'EDQUOT')) return true
   }
   return false

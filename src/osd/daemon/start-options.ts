@@ -1,4 +1,4 @@
-// What an OSD is started with, and the handle of a running OSD.
+// The options that start an OSD, and the handle of a running OSD.
 import type { Logger, Options } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
 import type { MonClient } from '../../msg/mod.ts'

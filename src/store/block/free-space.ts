@@ -1,4 +1,4 @@
-// How a block store shares its file system with its own LevelDB, with other stores and with other programs. By the free space of the file system:
+// The free space of a block store, whose file system also serves its LevelDB, other stores and other programs. Free space of the file system:
 //   more than the headroom     is reported as available
 //   down to largeFloorBytes    takes large writes that were admitted before the space ran out
 //   down to smallFloorBytes    takes small writes: maps, and the records that deletions write
