@@ -24,6 +24,7 @@ export interface DataHost {
   readonly updates: Pick<CapUpdates, 'wrote' | 'flushUnderQuota'>
   readonly inodes: Pick<InodeCache, 'pagesOf'>
   readonly requests: Pick<Requests, 'ask'>
+  readonly session: { readonly maxFileSize: number }
   readonly filer: Filer
   readonly ahead: ReadAhead
   readonly behind: WriteBehind
@@ -141,7 +142,8 @@ async function writeAt(client: DataHost, inode: Inode, where: () => number, data
   await client.behind.room(data.byteLength)
   let maxSize = where() + data.byteLength
   for (;;) {
-    if (maxSize > FILE_BYTES_MAX) throw new Errno('EFBIG')
+    // The MDS never grants more than max_file_size, so a write beyond it would wait forever.
+    if (maxSize > FILE_BYTES_MAX || (maxSize > client.session.maxFileSize && maxSize > inode.size)) throw new Errno('EFBIG')
     await client.caps.acquire(inode, WRITER_ALONE, { maxSize })
     // The end may have moved while we waited.
     const end = where() + data.byteLength

@@ -110,7 +110,7 @@ export const monitor: Target<Input> = async (harness) => {
   const others = recorded.filter(({ type }) => type !== OSD_OP.type)
   return {
     send,
-    probe: simulated.probe,
+    ...simulated.checks,
     generate(draw) {
       const tid = 1 + draw.below(1e9)
       if (draw.chance(0.55)) return { messages: [{ ...mutateFront(draw, draw.pick(draw.pick([built, others]))), tid }] }
@@ -136,7 +136,7 @@ async function osdTarget(harness: Harness, pools: string[]) {
     })
     return { osd: placement.osd, messages }
   }
-  return { send, probe: simulated.probe, operations }
+  return { send, ...simulated.checks, operations }
 }
 
 export const osd: Target<Input> = async (harness) => {

@@ -72,7 +72,7 @@ function parsed(command: string): { prefix: string } | undefined {
 export const monitor: Target<{ command: string; data?: Uint8Array | undefined }> = async (harness) => {
   const simulated = await startSimulated(harness, { osds: 3, hasFiles: true })
   const { cluster, run } = simulated
-  const mon = cluster.monitors.get('a')!
+  let mon = cluster.monitors.get('a')!
   const out = async (args: object): Promise<Uint8Array> => (await run(mon.command(args))).out
   const [crush, keyring] = [await out({ prefix: 'osd getcrushmap' }), fromUtf8(await out({ prefix: 'auth export' }))]
   // Many commands rightly end a daemon or a client, so only the monitor keeps running.
@@ -93,6 +93,12 @@ export const monitor: Target<{ command: string; data?: Uint8Array | undefined }>
     'osd crush dump',
   ]
   let probes = 0
+  async function expectAnswers(prefixes: readonly string[]): Promise<void> {
+    for (const prefix of prefixes) {
+      const { rc, outs } = await run(mon.command({ prefix }))
+      assert.equal(rc, 0, `${prefix}: ${outs}`)
+    }
+  }
   return {
     generate(draw) {
       const { prefix, args } = draw.chance(0.04) ? { prefix: 'osd setcrushmap', args: [] } : draw.pick(commands)
@@ -108,11 +114,13 @@ export const monitor: Target<{ command: string; data?: Uint8Array | undefined }>
       checkText('the answer', answer?.outs ?? '')
       return answer?.rc === 0
     },
-    async probe() {
-      for (const prefix of ['status', reports[probes++ % reports.length]]) {
-        const { rc, outs } = await run(mon.command({ prefix }))
-        assert.equal(rc, 0, `${prefix}: ${outs}`)
-      }
+    probe: () => expectAnswers(['status', reports[probes++ % reports.length]!]),
+    async audit() {
+      cluster.kill('mon.a')
+      cluster.start('mon.a')
+      await simulated.runUntil(() => cluster.monitors.has('a'), 60_000)
+      mon = cluster.monitors.get('a')!
+      await expectAnswers(reports)
     },
   }
 }
@@ -125,7 +133,7 @@ export const daemons: Target<{ to: 'mon' | 'osd' | 'pg' | 'mds'; command: string
   const { admin, run } = simulated
   const shapes: Record<string, Shapes> = { mon: monShapes, osd: osdShapes, pg: pgShapes, mds: mdsShapes }
   return {
-    probe: simulated.probe,
+    ...simulated.checks,
     generate(draw) {
       const to = draw.pick(['mon', 'osd', 'pg', 'mds'])
       const [prefix, [names]] = draw.pick(Object.entries(shapes[to]!).filter(([name]) => !DISRUPTIVE.test(name)))

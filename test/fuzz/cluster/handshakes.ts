@@ -59,7 +59,7 @@ export const own: Target<Input> = async (harness) => {
   const simulated = await startSimulated(harness)
   const { monClient, options, osdMap } = await simulated.connect()
   return {
-    probe: simulated.probe,
+    ...simulated.checks,
     generate: (draw) => ({ peer: draw.pick(['mon', 'osd']), write: draw.pick([0, 0, 0, 1, 2]), seed: draw.below(1e9) }),
     async send(input) {
       let isAnswered = false
@@ -97,7 +97,7 @@ export const ceph: Target<Input> = async (harness) => {
   const simulated = await startSimulated(harness)
   const client = await cephClientOf(simulated)
   return {
-    probe: simulated.probe,
+    ...simulated.checks,
     generate: (draw) => ({ peer: draw.pick(['mon', 'osd']), write: draw.below(6), seed: draw.below(1e9) }),
     async send(input) {
       let outcome: boolean | undefined

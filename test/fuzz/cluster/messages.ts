@@ -45,7 +45,7 @@ async function subjectOf(simulated: Simulated, peer: Peer): Promise<Subject<Samp
   const { env, runUntil } = simulated
   const { monClient, options } = await simulated.connect()
   return {
-    probe: simulated.probe,
+    ...simulated.checks,
     generate: (draw) => [
       ...draw.list(0, 2, () => peer.sample(draw)),
       mutated(draw, peer.sample(draw)),

@@ -7,7 +7,7 @@ import { mutateBytes } from '../mutate/bytes.ts'
 import { startSimulated } from './simulated.ts'
 
 export const target: Target<Uint8Array> = async (harness) => {
-  const { admin, run, probe } = await startSimulated(harness)
+  const { admin, run, checks } = await startSimulated(harness)
   const io = await run(admin.openPool('data'))
   await run(
     io.operate('a', (op) =>
@@ -22,7 +22,7 @@ export const target: Target<Uint8Array> = async (harness) => {
     yield bytes
   }
   return {
-    probe,
+    ...checks,
     generate: (draw) => (draw.chance(0.05) ? sample : mutateBytes(draw, sample)),
     send: (input) => run(accepts(() => importObjects(io, streamOf(input)))),
   }

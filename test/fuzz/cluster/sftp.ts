@@ -110,7 +110,7 @@ export const target: Target<{ bytes: Uint8Array; cuts: number[] }> = async (harn
   const samples = samplesFor((await converse([])).handles)
   const valid = (draw: Draw): Buffer[] => draw.list(0, 2, () => encodeField(bodyOf(draw.pick(samples))))
   return {
-    probe: simulated.probe,
+    ...simulated.checks,
     generate: (draw) => ({
       bytes: Buffer.concat([...valid(draw), mutatePacket(draw, draw.pick(samples)), ...valid(draw)]),
       cuts: draw.cuts(),

@@ -12,6 +12,7 @@ export const KEY = new Uint8Array(16).fill(7)
 const CAPS = { mon: 'allow rw', osd: 'allow * pool=data, allow * pool=ec', mds: 'allow *' }
 /** Of virtual time: longer than the eviction of a client that holds capabilities. */
 const PATIENCE_MS = 400_000
+const SCRUB_MS = 5000
 
 export type Simulated = Awaited<ReturnType<typeof startSimulated>>
 
@@ -53,7 +54,11 @@ export async function startSimulated({ log }: Harness, { osds = 1, hasFiles = fa
     await command({ prefix: 'osd erasure-code-profile set', name: 'small', profile: ['k=2', 'm=1'] })
     await command({ prefix: 'osd pool create', pool: 'ec', pg_num: 1, pool_type: 'erasure', erasure_code_profile: 'small' })
   }
-  if (hasFiles) await command({ prefix: 'fs volume create', name: 'cephfs' })
+  if (hasFiles) {
+    await command({ prefix: 'fs volume create', name: 'cephfs' })
+    // Removing a sparse file rightly costs an operation for each object that it could have.
+    await command({ prefix: 'fs set', fs_name: 'cephfs', var: 'max_file_size', val: `${1 << 28}` })
+  }
   await runUntil(() => cluster.unconverged === undefined, PATIENCE_MS)
   await run(admin.waitForLatestOsdMap())
   const bystander = await run(admin.openPool('bystander'))
@@ -61,6 +66,24 @@ export async function startSimulated({ log }: Harness, { osds = 1, hasFiles = fa
   const env = world.process(FUZZER)
 
   let probes = 0
+  async function probe(): Promise<void> {
+    const text = `probe ${++probes}`
+    await run(bystander.writeFull('probe', utf8(text)))
+    assert.equal(fromUtf8(await run(bystander.read('probe'))), text)
+    await command({ prefix: 'status' })
+    if (files) await run(files.mkdtemp('/probe').then((folder) => files.rmdir(folder)))
+  }
+  /** Every daemon must start again from what the inputs made it store, and the OSDs must be able to scrub it. */
+  async function audit(): Promise<void> {
+    for (const process of cluster.daemons) cluster.kill(process)
+    cluster.startAll()
+    await runUntil(() => cluster.unconverged === undefined, PATIENCE_MS)
+    assert.equal(cluster.unconverged, undefined)
+    await probe()
+    await command({ prefix: 'osd deep-scrub', who: 'all' })
+    await runUntil(() => false, SCRUB_MS)
+    assert.doesNotMatch(fromUtf8((await command({ prefix: 'health', detail: 'detail' })).out), /inconsistent|damage/)
+  }
   return {
     cluster,
     admin,
@@ -70,12 +93,6 @@ export async function startSimulated({ log }: Harness, { osds = 1, hasFiles = fa
     run,
     runUntil,
     connect: () => run(Rados.connect({ monHosts: cluster.monHosts, name: FUZZER, key: KEY, log, timeoutMs: 0 }, { env })),
-    async probe(): Promise<void> {
-      const text = `probe ${++probes}`
-      await run(bystander.writeFull('probe', utf8(text)))
-      assert.equal(fromUtf8(await run(bystander.read('probe'))), text)
-      await command({ prefix: 'status' })
-      if (files) await run(files.mkdtemp('/probe').then((folder) => files.rmdir(folder)))
-    },
+    checks: { probe, audit },
   }
 }

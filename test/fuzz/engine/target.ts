@@ -9,6 +9,8 @@ export interface Subject<Input> {
   send(input: Input): Promise<boolean> | boolean
   /** Makes a valid request. Whatever it throws is a finding. */
   probe(): Promise<unknown> | unknown
+  /** A costlier check after the last input. Whatever it throws is a finding. */
+  audit?(): Promise<unknown>
   stop?(): Promise<unknown> | unknown
 }
 

@@ -77,6 +77,7 @@ async function run({ target, seed, from, to, files, currentFile, folder: parent 
       writeFileSync(currentFile, formatInput(input))
       const accepted = await unlessFailed(() => sendWithinBounds(running, input))
       if (files || index === to - 1 || index % PROBE_EVERY === 0) await unlessFailed(() => running.probe())
+      if (index === to - 1) await unlessFailed(() => running.audit?.())
       await report({ accepted })
     }
   } catch (error) {

@@ -47,6 +47,7 @@ export class MdsSession {
   #unsubscribe: (() => void) | undefined
   #map: FSMap | undefined
   #fscid = 0
+  #maxFileSize = Number.POSITIVE_INFINITY
   #holder: MdsInfo | undefined
   #session: Session | undefined
   #state: State = 'waiting'
@@ -107,6 +108,9 @@ export class MdsSession {
   }
   get fscid(): number {
     return this.#fscid
+  }
+  get maxFileSize(): number {
+    return this.#maxFileSize
   }
   get dataPools(): readonly number[] {
     return this.#map?.fs(this.#fscid)?.dataPools ?? []
@@ -279,6 +283,7 @@ export class MdsSession {
       return
     }
     this.#fscid = fs.fscid
+    this.#maxFileSize = fs.maxFileSize
     const holder = map.holder(fs.fscid)
     if (this.#session && (!holder || holder.gid !== this.#holder?.gid)) this.#leave()
     this.#holder = holder
