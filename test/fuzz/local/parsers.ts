@@ -1,4 +1,5 @@
 // Parsers of short texts: capabilities, keyrings, ceph.conf, options, names and join tokens.
+
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import {
@@ -9,11 +10,13 @@ import {
   osdCapsProblem,
   parseConf,
   parseEntity,
+  parseJsonFile,
   parseMonHosts,
   parseNetwork,
   parsePgId,
   textOf,
 } from '../../../src/base/mod.ts'
+import { parseAuthorizedKeys } from '../../../src/cephfs/sftp/keys.ts'
 import { mayRun, monCapsProblem, parseMonCaps } from '../../../src/mon/core/auth/caps.ts'
 import { formatToken, parseToken } from '../../../src/mon/core/machines/token-text.ts'
 import { cephKeyOf, formatKey, formatKeyring, parseKeyring } from '../../../src/msg/mod.ts'
@@ -111,6 +114,11 @@ export const settings = textTarget({
   image: [parseImageSpec, 'pool/namespace/image@snapshot'],
   preSharedKeys: [parsePskFile, `someone:${'0a'.repeat(16)}\n`],
   traceparent: [parseTraceparent, `00-${'1'.repeat(32)}-${'1'.repeat(16)}-01`],
+  authorizedKeys: [
+    (text) => parseAuthorizedKeys(text, 'keys').length,
+    `# keys\nssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)} someone\n`,
+  ],
+  jsonFile: [(text) => parseJsonFile(text, 'the file'), '{ "a": [1, -2.5e3, "b\\n\\u00e9", null],\r\n "c": { "d": true } }'],
   textFile: [(text) => textOf(Buffer.from(text, 'latin1')), '\xff\xfea\0=\x001\0', '\xef\xbb\xbfa = 1\r'],
 })
 

@@ -41,7 +41,7 @@ export function oddText(draw: Draw, { words = WORDS, max = 16_000 }: TextOptions
     word,
     () => word() + word(),
     () => draw.from(anyText),
-    () => repeated(draw.pick(['a', '9', '0', ' ', word()])) + draw.pick(['', word()]),
+    () => draw.pick(['', word()]) + repeated(draw.pick(['a', '9', '0', ' ', word()])) + draw.pick(['', word()]),
   )
 }
 

@@ -159,6 +159,17 @@ const documents: [line: string, document: object][] = [
       },
     },
   ],
+  [
+    'POST /BUCKET/key?select&select-type=2',
+    {
+      SelectRequest: {
+        Expression: 'SELECT * FROM S3Object',
+        ExpressionType: 'SQL',
+        InputSerialization: { CSV: {} },
+        OutputSerialization: { JSON: { RecordDelimiter: ',' } },
+      },
+    },
+  ],
   ['PUT /BUCKET?accelerate', { AccelerateConfiguration: { Status: 'Enabled' } }],
   ['PUT /BUCKET?requestPayment', { RequestPaymentConfiguration: { Payer: 'Requester' } }],
   ['PUT /BUCKET?analytics&id=a', { AnalyticsConfiguration: { Id: 'a', Filter, StorageClassAnalysis: {} } }],
