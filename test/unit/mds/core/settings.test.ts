@@ -19,9 +19,9 @@ test('a largest size of files and a further data pool are obeyed at once', async
     rados.monCommand({ prefix: 'fs set', fs_name: 'cephfs', var: 'max_file_size', val: String(val) })
   await set(1_000_000)
   await expect.poll(grow).toBe('EFBIG')
-  await using file = await fs.open('/f', 'r+')
-  await expect.poll(() => outcome(() => file.write('x', 2 ** 40))).toBe('EFBIG')
-  expect(await outcome(() => file.write('x', 1_500_000))).toBe('done')
+  await using opened = await fs.open('/f', 'r+')
+  await expect.poll(() => outcome(() => opened.write('x', 2 ** 40))).toBe('EFBIG')
+  expect(await outcome(() => opened.write('x', 1_500_000))).toBe('done')
   await set(3_000_000)
   await expect.poll(grow).toBe('done')
 
