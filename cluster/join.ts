@@ -1,7 +1,7 @@
 // `joinCluster`: makes this machine part of a cluster that runs elsewhere, or starts it again. A join that fails has either left nothing, here and at the
 // monitors, or, once data may have come to its OSDs, a whole machine that is stopped.
 import { resolve } from 'node:path'
-import { hostPort, SepiolaError } from '../src/base/mod.ts'
+import { checkOptions, hostPort, SepiolaError } from '../src/base/mod.ts'
 import { assertRunsDaemons, commandWord, createNodeEnv } from '../src/env/node/mod.ts'
 import type { Admission } from '../src/mon/types.ts'
 import { MON_KEY, parseKeyring } from '../src/msg/mod.ts'
@@ -16,7 +16,7 @@ import { applicationFor, portChooser } from './machines/membership.ts'
 import { openSession, ownCaller } from './machines/session.ts'
 import { checkJoined, checkMachineName } from './setup/machine.ts'
 import { assertMonitorMayJoin, awaitMonitor, fetchMonMap, prepareMonitor } from './setup/monitors.ts'
-import { type ClusterOptions, checkRange, invalid } from './setup/options.ts'
+import { CLUSTER_OPTIONS, type ClusterOptions, checkRange, invalid } from './setup/options.ts'
 import { whileClaimed } from './setup/osds.ts'
 import { assertPorts } from './setup/ports.ts'
 import { checkS3 } from './setup/s3-settings.ts'
@@ -108,6 +108,7 @@ async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: Adm
  * @throws SepiolaError EINVAL, ECONNREFUSED (no monitor is reached), EACCES (the token or key), EEXIST (the directory, the name), and as `Cluster.start`.
  */
 export async function joinCluster(options: JoinOptions): Promise<Cluster> {
+  checkOptions<JoinOptions & ClusterOptions>(options, { ...CLUSTER_OPTIONS, invitation: 'function', token: 'string' })
   const startedAt = performance.now()
   const dir = resolve(options.dir)
   const { mons, machine, invitation: _, token, ...rest } = options

@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
-import { hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { checkOptions, hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { type ClusterLayout, paths } from '../directory/layout.ts'
-import { checkRange, type DashboardOptions, invalid } from '../setup/options.ts'
+import { checkRange, DASHBOARD_OPTIONS, type DashboardOptions, invalid } from '../setup/options.ts'
 import { freePorts, isFree, portsOf } from '../setup/ports.ts'
 
 export type DashboardSettings = Required<DashboardOptions>
@@ -23,13 +23,13 @@ export function checkDashboard(options: boolean | DashboardOptions | undefined):
   if (options === undefined || typeof options === 'boolean') return
   if (typeof options !== 'object' || options === null)
     throw invalid(`dashboard is true, false or its settings, not ${JSON.stringify(options)}`)
+  checkOptions(options, DASHBOARD_OPTIONS, 'dashboard option')
   const { host, port, password, origins = [] } = options
   checkRange("the dashboard's port", port, 0, 65_535)
   if (host !== undefined && (typeof host !== 'string' || !(isIP(host) || /^[\w.-]+$/.test(host))))
     throw invalid("the dashboard's host is an address without a port, such as 127.0.0.1")
   if (password !== undefined && (typeof password !== 'string' || password.trim().length < PASSWORD_MIN))
     throw invalid(`the dashboard's password has ${PASSWORD_MIN} characters at least`)
-  if (!Array.isArray(origins)) throw invalid("the dashboard's origins are a list")
   const wrong = origins.find((origin) => !/^https?:$/.test(URL.parse(origin)?.protocol ?? ''))
   if (wrong !== undefined) throw invalid(`an origin of the dashboard is written as https://NAME[:PORT], not '${wrong}'`)
 }

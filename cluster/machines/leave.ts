@@ -1,6 +1,6 @@
 // A machine leaves its cluster for good: data moves away while its daemons run, then they stop, the monitors forget it, and its files go.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { stopAll } from '../daemons/runner.ts'
 import { abandonCreation, clearDirectory } from '../directory/creation.ts'
@@ -52,7 +52,8 @@ async function untilForgotten({ command }: Session, name: string, signal: AbortS
  * Interrupted, it goes on when it is called again. The keyring of client.admin stays: it may be the only one. So does every file that Sepiola did not create.
  * @returns the machine's name. @throws SepiolaError EBUSY (the cluster cannot do without it), EEXIST (a daemon's folder holds foreign files), ETIMEDOUT, EINVAL.
  */
-export function leave(dir: string, leaving: Leaving = {}): Promise<string> {
+export async function leave(dir: string, leaving: Leaving = {}): Promise<string> {
+  checkOptions(leaving, { signal: 'signal', onProgress: 'function' })
   const layout = readLayout(dir)
   if (!isAmongOthers(dir, layout))
     throw new SepiolaError('EINVAL', `no other machine is part of the cluster in ${dir}: 'sepiola down' stops it`)

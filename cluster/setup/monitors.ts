@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pb } from '../../proto/mod.ts'
-import { hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { checkOptions, hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, MON_KEY, parseKeyring } from '../../src/msg/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
@@ -89,7 +89,9 @@ const quorumOf = async (command: AdminCommand): Promise<string[]> =>
   (await askMonitors<{ quorum_names: string[] }>(command, { prefix: 'quorum_status' })).quorum_names
 
 /** Resolves when the monitor is in the quorum. @throws SepiolaError ETIMEDOUT. */
-export async function awaitMonitor(command: AdminCommand, id: string, { timeoutMs = 60_000 }: { timeoutMs?: number } = {}): Promise<void> {
+export async function awaitMonitor(command: AdminCommand, id: string, options: { timeoutMs?: number } = {}): Promise<void> {
+  checkOptions(options, { timeoutMs: 'number' })
+  const { timeoutMs = 60_000 } = options
   const deadline = performance.now() + timeoutMs
   for (; performance.now() < deadline; await sleep(LOOK_EVERY_MS)) if ((await quorumOf(command)).includes(id)) return
   throw new SepiolaError('ETIMEDOUT', `mon.${id} has not come to the quorum in ${timeoutMs / 1000} s: its log says what it waits for`)

@@ -1,6 +1,6 @@
 // Adds and forgets OSDs while a cluster lives: a new one gets its id and key from the monitors; those that have been purged are forgotten.
 import { randomUUID } from 'node:crypto'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import { claimDirectory } from '../directory/claim.ts'
@@ -11,7 +11,7 @@ import { type ClusterLayout, hostOf, readLayout, writeLayout } from '../director
 import { assertReplaceable, emptyDaemonFolder, writeDaemonKeyring } from '../directory/ownership.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import { freePorts, portsOf } from './ports.ts'
-import { locationFrom } from './topology.ts'
+import { LEVELS, locationFrom } from './topology.ts'
 
 /** Where a new OSD is to stand; a host that has OSDs already stands where they say. */
 export interface OsdPlace {
@@ -24,7 +24,9 @@ export interface OsdPlace {
 const OSDS_MAX = 1000
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
-function locationOf(layout: ClusterLayout, { host, ...above }: OsdPlace): Readonly<Record<string, string>> {
+function locationOf(layout: ClusterLayout, place: OsdPlace): Readonly<Record<string, string>> {
+  checkOptions<Record<string, string | undefined>>(place, Object.fromEntries(['host', ...LEVELS].map((level) => [level, 'string'])))
+  const { host, ...above } = place
   const own = layout.machine ? { root: 'default', host: layout.machine.name } : crushLocation()
   const name = host ?? (Object.keys(above).length === 0 ? (own['host'] as string) : undefined)
   if (name === undefined) throw new SepiolaError('EINVAL', 'an OSD in a rack needs a host there: name it with --host')

@@ -3,10 +3,10 @@
 //     "hosts": [ { "name": "a1", "rack": "a", "osds": 2, "mons": 1 }, { "name": "b1", "rack": "b", "osds": 2, "mons": 1, "mds": 1, "rgw": 1 }, ... ] }
 // A host may name a bucket of every CRUSH type above it (chassis, rack, row, pdu, pod, room, datacenter, zone, region).
 import { readFileSync } from 'node:fs'
-import { parseJsonFile, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { parseJsonFile, SepiolaError, textOf, unknownName } from '../../src/base/mod.ts'
 import { DEFAULT_TYPES, isValidCrushName } from '../../src/crush/mod.ts'
 
-const LEVELS = DEFAULT_TYPES.slice(2, -1)
+export const LEVELS = DEFAULT_TYPES.slice(2, -1)
 type Level = (typeof LEVELS)[number]
 const COUNTS = ['osds', 'mons', 'mds', 'rgw'] as const
 
@@ -39,7 +39,7 @@ export function placeByTopology(topology: Topology): Placement {
   const value: unknown = topology
   if (typeof value !== 'object' || value === null || Array.isArray(value)) throw wrong("is no object with 'hosts'")
   const unknown = Object.keys(value).find((key) => key !== 'failureDomain' && key !== 'hosts')
-  if (unknown !== undefined) throw wrong(`has '${unknown}', which is none of failureDomain, hosts`)
+  if (unknown !== undefined) throw wrong(`has an ${unknownName('key', unknown, ['failureDomain', 'hosts'])}`)
   const { hosts, failureDomain = 'host' } = topology
   if (!Array.isArray(hosts) || hosts.length === 0) throw wrong("needs a list 'hosts' with at least one host")
   const chooseleafType = DEFAULT_TYPES.indexOf(failureDomain as (typeof DEFAULT_TYPES)[number])
@@ -86,8 +86,7 @@ function locationOf(host: TopologyHost): Location {
   const value: unknown = host
   if (typeof value !== 'object' || value === null) throw wrong('has a host that is no object')
   const allowed: readonly string[] = ['name', ...COUNTS, ...LEVELS]
-  for (const key of Object.keys(host))
-    if (!allowed.includes(key)) throw wrong(`has a host with '${key}', which is none of ${allowed.join(', ')}`)
+  for (const key of Object.keys(host)) if (!allowed.includes(key)) throw wrong(`has a host with an ${unknownName('key', key, allowed)}`)
   return locationFrom(host.name, host)
 }
 

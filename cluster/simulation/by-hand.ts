@@ -1,6 +1,8 @@
 // The faults that a test makes itself in a simulation, by the names that they have on a Cluster.
+
 import { SepiolaError } from '../../src/base/mod.ts'
 import { checkFault } from '../../src/rgw/mod.ts'
+import { checkFaults } from '../faults/injected.ts'
 import { s3FaultText } from '../faults/s3-faults.ts'
 import type { Driver } from './driver.ts'
 import { NETWORK } from './faults/context.ts'
@@ -50,7 +52,9 @@ export function byHand(cluster: SimCluster, gateway: GatewayProcess, weather: We
       for (const name of groups.flat()) check(name, cluster.clients)
       await onNetwork(`partition ${groups.map((group) => group.join(' ')).join(' | ')}`, () => world.partition(groups))
     },
-    async inject(daemon, { s3 = [], ...others }) {
+    async inject(daemon, faults) {
+      checkFaults(faults)
+      const { s3 = [], ...others } = faults
       check(daemon)
       const [other] = Object.keys(others)
       if (other)

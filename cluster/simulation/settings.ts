@@ -1,4 +1,5 @@
 // The settings of a simulation: checked, with their defaults, and with the seeds that the environment asks for.
+import { checkOptions, type OptionTypes, unknownName } from '../../src/base/mod.ts'
 import { isBucketName } from '../../src/rgw/mod.ts'
 import { checkChoices, checkRange, daemonOptions, invalid } from '../setup/options.ts'
 import type { FaultKind, SeedsOptions } from './types.ts'
@@ -7,14 +8,31 @@ const USUAL: readonly FaultKind[] = ['lost-request', 'lost-answer', 'slow-down',
 const ALL: readonly FaultKind[] = [...USUAL, 'half-answer', 'late-request']
 const SEEDS_MAX = 1_000_000
 const YEAR_MS = 365 * 86_400_000
+const SIMULATION_OPTIONS: OptionTypes<SeedsOptions> = {
+  mons: 'number',
+  osds: 'number',
+  mds: 'number',
+  rgw: 'number',
+  size: 'number',
+  store: 'string',
+  buckets: 'string[]',
+  options: 'object',
+  onS3Event: 'function',
+  seed: 'number',
+  seeds: 'number|number[]',
+  faults: 'string|string[]',
+  intensity: 'number',
+  timeoutMs: 'number',
+  stallMs: 'number',
+  signal: 'signal',
+}
 
 /** @throws SepiolaError EINVAL. */
 export function settingsOf(asked: SeedsOptions, hasBody: boolean) {
   if (typeof asked !== 'object' || asked === null) throw invalid('Cluster.simulate takes options first: ({ seeds: 20 }, async (sim) => {})')
+  checkOptions(asked, SIMULATION_OPTIONS)
   const { seed = 1, seeds = 1, faults, intensity = 1, timeoutMs = 300_000, stallMs = 3000, signal, onS3Event, ...ofCluster } = asked
-  const { mons = 3, osds = 3, mds = 0, rgw = 1, size = Math.min(3, osds), store = 'block', buckets = [], options, ...unknown } = ofCluster
-  const [stranger] = Object.keys(unknown)
-  if (stranger !== undefined) throw invalid(`a simulation has no option '${stranger}'`)
+  const { mons = 3, osds = 3, mds = 0, rgw = 1, size = Math.min(3, osds), store = 'block', buckets = [], options } = ofCluster
   const forBody = (['seeds', 'stallMs'] as const).find((name) => asked[name] !== undefined)
   if (forBody && !hasBody) throw invalid(`'${forBody}' is for a body: Cluster.simulate({ seeds: 20 }, async (sim) => {})`)
   checkRange('the number of monitors', mons, 1, 7)
@@ -26,7 +44,6 @@ export function settingsOf(asked: SeedsOptions, hasBody: boolean) {
   checkRange('stallMs', stallMs, 1, 86_400_000)
   checkChoices({ store })
   if (typeof intensity !== 'number' || !(intensity >= 0 && intensity <= 10)) throw invalid(`intensity is from 0 to 10, not ${intensity}`)
-  if (!Array.isArray(buckets)) throw invalid('buckets is a list of names')
   for (const name of buckets) {
     if (!isBucketName(name)) throw invalid(`'${name}' is no name for a bucket: 3 to 63 of a-z, 0-9, '.' and '-', as S3 has it`)
   }
@@ -44,8 +61,9 @@ export type Settings = ReturnType<typeof settingsOf>
 function kindsOf(faults: SeedsOptions['faults']): readonly FaultKind[] {
   if (faults === undefined) return USUAL
   if (faults === 'none' || faults === 'all') return faults === 'all' ? ALL : []
-  const wrong = Array.isArray(faults) ? faults.filter((kind) => !ALL.includes(kind)) : [faults]
-  if (wrong.length > 0) throw invalid(`faults is 'none', 'all' or a list of ${ALL.join(', ')}; not ${JSON.stringify(wrong[0])}`)
+  if (!Array.isArray(faults)) throw invalid(`faults is 'none', 'all' or a list of ${ALL.join(', ')}; not ${JSON.stringify(faults)}`)
+  const unknown = faults.find((kind) => !ALL.includes(kind))
+  if (unknown !== undefined) throw invalid(unknownName('fault', unknown, ALL))
   return ALL.filter((kind) => faults.includes(kind))
 }
 

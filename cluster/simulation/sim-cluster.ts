@@ -238,19 +238,20 @@ export class SimCluster {
       world.scheduler.soon(undefined, () => world.kill(process, { powerLoss: false }))
     }
     const restored = this.restoredMs > 0 ? { mon_restored_ms: this.restoredMs } : {}
-    const common = { env, dataDir: DATA, options: new Options({ ...this.#options.options, ...restored }), log: env.log, onFatal }
+    const common = { env, options: new Options({ ...this.#options.options, ...restored }), log: env.log, onFatal }
     const monHosts = this.monEndpoints
     const secret = (this.keyring.get(process as EntityName) as KeyringEntry | undefined)?.key as Uint8Array
     const commitDelayMs = (): number => this.#options.commitMs * Math.min(world.machine(process).slowness, SLOWNESS_MAX)
     const starting =
       kind === 'mon'
-        ? startMonitor({ ...common, name: id }).then((monitor) => void this.monitors.set(id, monitor))
+        ? startMonitor({ ...common, dataDir: DATA, name: id }).then((monitor) => void this.monitors.set(id, monitor))
         : kind === 'mds'
           ? startMds({ ...common, name: id, monHosts, secret, host: mdsHost(this.mdsNames.indexOf(id)), port: MDS_PORT }).then(
               (mds) => void this.mdss.set(id, mds),
             )
           : startOsd({
               ...common,
+              dataDir: DATA,
               id: Number(id),
               store: this.#options.store,
               memory: { disk: this.#disks[Number(id)] as MemoryDisk, commitDelayMs },

@@ -1,6 +1,6 @@
 // `sepiola thrash` (the role of teuthology's thrashosds): real daemons are killed, paused, separated, filled, slowed and their disks damaged while
 // clients whose every answer is checked go on; then all is healed, becomes clean, is deep-scrubbed and read back, and there is a verdict.
-import { SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { type ClusterLayout, isAmongOthers } from '../directory/layout.ts'
@@ -50,6 +50,7 @@ const SETTLE_MS = 300_000
 
 /** Leaves the cluster healed, whatever happens; its pool and bucket go. */
 export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
+  checkOptions(options, { dir: 'string', layout: 'object', seconds: 'number', seed: 'number', onProgress: 'function', signal: 'signal' })
   const { dir, layout, seconds, seed, onProgress, signal } = options
   if (isAmongOthers(dir, layout))
     throw new SepiolaError('EINVAL', 'this cluster has daemons on other machines, which cannot be thrashed from here')

@@ -35,10 +35,10 @@ type KindOf<V> = V extends boolean
             ? 'signal'
             : V extends readonly (infer Item)[]
               ? ArrayKindOf<Item>
-              : Iterable<never> extends V
-                ? 'iterable'
-                : 'object'
+              : ObjectKindOf<V>
 type ArrayKindOf<Item> = [Item] extends [number] ? 'number[]' : [Item] extends [string] ? 'string[]' : 'array'
+/** Iterable and ArrayLike accept arrays, and other object types do not. */
+type ObjectKindOf<V> = V extends Iterable<unknown> | ArrayLike<unknown> ? (never[] extends V ? 'iterable' : 'object') : 'object'
 type KindOrder = ['boolean', 'number', 'bigint', 'string', 'function', 'signal', 'number[]', 'string[]', 'array', 'iterable', 'object']
 /** The members of the union `Kinds` as one string, in the order of `KindOrder`: 'boolean|string[]'. */
 type Joined<Kinds, Order = KindOrder, Text extends string = ''> = Order extends [infer First extends string, ...infer Rest]

@@ -1,4 +1,5 @@
 // Makes buckets of each algorithm from items and weights, with what their choice needs precomputed.
+import { checkOptions } from '../base/mod.ts'
 import { powDouble } from './pow.ts'
 import { type Bucket, BucketAlg, CrushError } from './types.ts'
 
@@ -15,6 +16,7 @@ const EMPTY = new Float64Array(0)
 
 /** @throws CrushError for a wrong algorithm, unequal weights in a uniform bucket, or a weight sum beyond 32 bits. */
 export function makeBucket(spec: BucketSpec, strawCalcVersion: number): Bucket {
+  checkOptions(spec, { id: 'number', type: 'number', alg: 'number', hash: 'number', items: 'iterable', weights: 'iterable' })
   const { id, type, alg } = spec
   const hash = spec.hash ?? 0
   if (hash !== 0) throw new CrushError(`bucket ${id}: unknown hash ${hash}`)

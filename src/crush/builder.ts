@@ -1,5 +1,6 @@
 // Edits of a CRUSH map, as `ceph osd crush ...` makes them. Each changes the map it is given (clone it first), keeps weights true up to
 // the roots, rebuilds shadow trees, and leaves the map as it was when it throws before its first change.
+import { checkOptions } from '../base/mod.ts'
 import { makeBucket } from './bucket.ts'
 import { populateClasses, rebuildClasses } from './classes.ts'
 import { CrushMap, isValidCrushName } from './map.ts'
@@ -41,6 +42,7 @@ export const toFixedWeight = (weight: number): number => Math.round(weight * WEI
 
 /** A map as a new cluster has it: default types, an empty root "default", and (unless `rule` is false) "replicated_rule" across hosts. */
 export function createDefaultMap(options: { rule?: boolean; failureDomain?: string } = {}): CrushMap {
+  checkOptions(options, { rule: 'boolean', failureDomain: 'string' })
   const map = new CrushMap()
   DEFAULT_TYPES.forEach((name, type) => {
     map.typeNames.set(type, name)
@@ -77,6 +79,7 @@ function checkWeight(id: number, weight: number): void {
 
 /** Adds an empty bucket and returns its id. @throws CrushError EEXIST, EINVAL. */
 export function addBucket(map: CrushMap, name: string, type: string, options: { id?: number; alg?: number } = {}): number {
+  checkOptions(options, { id: 'number', alg: 'number' })
   requireName(name)
   const typeId = requireType(map, type)
   if (typeId === 0) throw new CrushError(`type '${type}' is for devices`)
@@ -189,6 +192,7 @@ export function insertItem(
   location: CrushLocation,
   options: { name?: string; deviceClass?: string } = {},
 ): void {
+  checkOptions(options, { name: 'string', deviceClass: 'string' })
   if (!Number.isInteger(device) || device < 0 || device >= MAX_DEVICES) throw new CrushError(`device id ${device} is out of range`)
   checkWeight(device, weight)
   const name = options.name ?? `osd.${device}`
@@ -222,6 +226,7 @@ export function createOrMove(
   location: CrushLocation,
   options: { name?: string; deviceClass?: string } = {},
 ): boolean {
+  checkOptions(options, { name: 'string', deviceClass: 'string' })
   if (isWhereItBelongs(map, device, location, options.deviceClass)) return false
   const placed = map.parentOf(device) !== undefined
   if (placed && isInside(map, device, location)) {
@@ -364,6 +369,7 @@ export interface SimpleRule {
 
 /** Adds a rule that takes a root and chooses across a failure domain; returns its id. @throws CrushError EEXIST, ENOENT. */
 export function addSimpleRule(map: CrushMap, rule: SimpleRule): number {
+  checkOptions(rule, { name: 'string', root: 'string', failureDomain: 'string', deviceClass: 'string', mode: 'string', id: 'number' })
   requireName(rule.name)
   if (map.ruleId(rule.name) !== undefined) throw new CrushError(`rule '${rule.name}' already exists`, { code: 'EEXIST' })
   const root = map.itemId(rule.root)

@@ -1,5 +1,6 @@
 // CrushMap: the hierarchy, its rules and names. What a map means is here; how it is edited is in builder.ts.
 // A map that an OSDMap holds is never changed: `clone` it, edit the clone. Buckets and rules are shared between clones.
+import { checkOptions } from '../base/mod.ts'
 import {
   type Bucket,
   type ChooseArg,
@@ -154,6 +155,7 @@ export class CrushMap {
   }
   /** Buckets that no bucket holds, by rising id. */
   roots(options: { shadow?: boolean } = {}): number[] {
+    checkOptions(options, { shadow: 'boolean' })
     const held = this.placedItems()
     const roots: number[] = []
     for (const { id } of this.buckets()) if (!held.has(id) && (options.shadow || !this.isShadow(id))) roots.push(id)

@@ -1,4 +1,5 @@
 // `crushtool --test`: works out mappings and prints them, line by line as crushtool does.
+import { checkOptions } from '../base/mod.ts'
 import type { CrushMap } from './map.ts'
 import { doRule } from './mapper.ts'
 import { CrushError, ITEM_NONE, RuleOp, WEIGHT_ONE } from './types.ts'
@@ -33,6 +34,15 @@ export interface Mapping {
 
 /** Each input's placement; none at all, as with crushtool, when no device has weight. @throws CrushError when there is no such rule. */
 export function* mappings(options: TestOptions): Generator<Mapping> {
+  checkOptions(options, {
+    map: 'object',
+    rule: 'number',
+    numRep: 'number',
+    minX: 'number',
+    maxX: 'number',
+    weights: 'object',
+    chooseArgs: 'number',
+  })
   const { map, rule, numRep, minX, maxX } = options
   if (!map.rules[rule]) throw new CrushError(`rule ${rule} does not exist`, { code: 'ENOENT' })
   const weights = testWeights(map, options.weights)
@@ -46,6 +56,15 @@ export const isBadMapping = (osds: readonly number[], numRep: number): boolean =
 
 /** The lines of `crushtool --test --show-mappings`. */
 export function* showMappings(options: TestOptions): Generator<string> {
+  checkOptions(options, {
+    map: 'object',
+    rule: 'number',
+    numRep: 'number',
+    minX: 'number',
+    maxX: 'number',
+    weights: 'object',
+    chooseArgs: 'number',
+  })
   for (const mapping of mappings(options)) yield mappingLine(options.rule, mapping)
 }
 
@@ -64,6 +83,15 @@ export class StatisticsCollector {
   readonly #stored: Uint32Array
   #mappings = 0
   constructor(options: TestOptions) {
+    checkOptions(options, {
+      map: 'object',
+      rule: 'number',
+      numRep: 'number',
+      minX: 'number',
+      maxX: 'number',
+      weights: 'object',
+      chooseArgs: 'number',
+    })
     this.#options = options
     this.#stored = new Uint32Array(options.map.maxDevices)
   }

@@ -2,11 +2,9 @@
 
 import type { MessageBody } from '../../proto/mod.ts'
 import {
+  checkOptions,
   entity,
-  errno,
   errorCodeOf,
-  errorText,
-  eversionString,
   fromUtf8,
   type Logger,
   Options,
@@ -16,12 +14,12 @@ import {
   SepiolaError,
   silentLogger,
 } from '../base/mod.ts'
-import { ITEM_NONE } from '../crush/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
 import { ANY_HOST, FSMap, instanceString, OSDMap, parseInstance } from '../maps/mod.ts'
 import { createMessenger, type Message, type Messenger, MonClient, type MonClientApi, parseKey } from '../msg/mod.ts'
 import { Tracer } from '../trace/mod.ts'
 import { type ConnectOptions, type Surroundings, surroundings } from './connect.ts'
+import { type DescribeOptions, describeObject } from './describe-object.ts'
 import { ClusterLog, type LogLine } from './monitors/cluster-log.ts'
 import { Registration } from './monitors/registration.ts'
 import { clusterStats } from './monitors/stats.ts'
@@ -30,12 +28,12 @@ import { type Anchor, Awaited } from './objecter/keep-alive.ts'
 import { Objecter, type ObjectTarget } from './objecter/objecter.ts'
 import { RadosPoolIoCtx } from './pool/rados-ioctx.ts'
 import {
+  CALL_OPTIONS,
   type CallOptions,
   type ClientCache,
   type ClusterStats,
   type CommandResult,
   type CreatePoolOptions,
-  type ObjectCopy,
   type ObjectLocation,
   type ObjectPlacement,
   type PoolSummary,
@@ -57,22 +55,6 @@ function told({ body, data }: Message): TellResult {
 }
 
 export type PoolVariable = 'size' | 'min_size' | 'pg_num' | 'pgp_num' | 'crush_rule'
-
-const versionText = (v: { epoch?: number | null; version?: number | null } | null | undefined): string =>
-  eversionString({ epoch: v?.epoch ?? 0, version: Number(v?.version ?? 0) })
-
-/** @throws RadosError as the OSD refused. */
-function copyFrom(reply: MessageBody<'CopyReply'>): Omit<ObjectCopy, 'osd' | 'role'> {
-  if (reply.result === -errno.ENOENT) return { state: 'no pg' }
-  if (reply.result < 0) throw RadosError.of(reply.result, `an OSD does not tell of its copy: ${errorText(reply.result)}`)
-  const seen = reply.exists
-    ? { version: versionText(reply.version), size: reply.size, mtime: new Date(reply.mtimeMs), clone: reply.clone }
-    : {}
-  const pgState = reply.primary ? { pgState: reply.pgState.join('+') } : {}
-  const state = reply.missing ? 'missing' : reply.notBackfilled ? 'backfill' : reply.exists ? 'ok' : 'absent'
-  const place = reply.diskOffset == null ? {} : { diskOffset: reply.diskOffset }
-  return { state, ...seen, ...place, ...pgState, ...(reply.missing ? { need: versionText(reply.need) } : {}) }
-}
 
 /** What the link to the monitors throws, as librados' callers expect it. */
 function rethrow(error: unknown): never {
@@ -172,6 +154,19 @@ export class Rados implements RadosClient, AsyncDisposable {
    * wrong arguments.
    */
   static async connect(connect: ConnectOptions, inject: { env?: Env; tracer?: Tracer; anchor?: Anchor } = {}): Promise<Rados> {
+    checkOptions(connect, {
+      monHosts: 'string[]',
+      name: 'string',
+      key: 'string|object',
+      dir: 'string',
+      tls: 'object',
+      options: 'object',
+      log: 'object',
+      onWait: 'function',
+      signal: 'signal',
+      timeoutMs: 'number',
+    })
+    checkOptions(inject, { env: 'object', tracer: 'object', anchor: 'object' })
     const asked = connect.name ?? 'client.admin'
     const around = await surroundings(connect, asked, inject)
     const { found, explain, over } = around
@@ -266,7 +261,9 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
 
   /** By its name, or its id (rados_ioctx_create2). @throws RadosError ENOENT. */
-  async openPool(which: string | number, { namespace = '' }: { namespace?: string } = {}): Promise<RadosIoCtx> {
+  async openPool(which: string | number, options: { namespace?: string } = {}): Promise<RadosIoCtx> {
+    checkOptions(options, { namespace: 'string' })
+    const { namespace = '' } = options
     const find = (map: OSDMap) => (typeof which === 'number' ? map.pools.get(which) : map.poolByName(which))
     const pool = find(this.osdMap) ?? find(await this.#newestMap())
     if (!pool) throw new RadosError('ENOENT', `pool '${which}' does not exist`)
@@ -314,7 +311,9 @@ export class Rados implements RadosClient, AsyncDisposable {
     return [...this.osdMap.pools.values()].map(({ id, name }) => ({ id, name })).sort((a, b) => a.id - b.id)
   }
   /** Resolves once it is in the map that this connection follows. @throws RadosError EEXIST is not one: an existing pool is fine, as `ceph osd pool create`. */
-  async createPool(name: string, { pgNum, size, minSize, rule, application, ...call }: CreatePoolOptions = {}): Promise<void> {
+  async createPool(name: string, options: CreatePoolOptions = {}): Promise<void> {
+    checkOptions(options, { ...CALL_OPTIONS, pgNum: 'number', size: 'number', minSize: 'number', rule: 'string', application: 'string' })
+    const { pgNum, size, minSize, rule, application, ...call } = options
     const args: Record<string, unknown> = { prefix: 'osd pool create', pool: name }
     if (pgNum !== undefined) args['pg_num'] = pgNum
     if (rule !== undefined) args['rule'] = rule
@@ -339,6 +338,7 @@ export class Rados implements RadosClient, AsyncDisposable {
 
   /** Any command of the monitors, with Ceph's argument names. A refusal is in `rc`; only a missing answer throws. */
   async monCommand(args: Readonly<Record<string, unknown>>, data?: Uint8Array, call: CallOptions = {}): Promise<CommandResult> {
+    checkOptions(call, CALL_OPTIONS)
     return this.awaited.during(this.#monitors.command(args, data, call).catch(rethrow))
   }
   async #mustCommand(args: Readonly<Record<string, unknown>>, call: CallOptions): Promise<CommandResult> {
@@ -386,17 +386,20 @@ export class Rados implements RadosClient, AsyncDisposable {
    * @throws RadosError ENOENT (no such OSD), EINVAL (no such command), EACCES, ETIMEDOUT (it is down, or does not answer).
    */
   async tellOsd(osd: number, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
+    checkOptions(options, CALL_OPTIONS)
     const map = this.osdMap
     if (!map.exists(osd)) throw new RadosError('ENOENT', `there is no osd.${osd}`)
     return told(await this.#objecter.command({ osd }, JSON.stringify(command), { timeoutMs: TELL_TIMEOUT_MS, ...options }))
   }
   /** The same to a monitor, by name (`ceph tell mon.a`). @throws RadosError ENOENT, EINVAL, EACCES; SepiolaError ECONNRESET, ETIMEDOUT. */
-  tellMon(name: string, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
+  async tellMon(name: string, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
+    checkOptions(options, CALL_OPTIONS)
     const connection = { env: this.#env, monitors: this.#monitors, options: this.#options, timeoutMs: TELL_TIMEOUT_MS }
     return tellMon(connection, name, command, options)
   }
   /** The same to a PG's primary, whoever that is by then (`ceph pg PGID COMMAND`). @param pgid "1.0" */
   async tellPg(pgid: string, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
+    checkOptions(options, CALL_OPTIONS)
     const pg = parsePgId(pgid)
     const pool = pg && this.osdMap.pools.get(pg.pool)
     if (!pg || !pool || pg.seed >= pool.pgNum) throw new RadosError('ENOENT', `there is no PG ${pgid}`)
@@ -413,36 +416,15 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
 
   /** Where an object is, and what every OSD that should have it has of it. An OSD that does not answer in `timeoutMs` (default 2 s) is shown so. @throws RadosError ENOENT. */
-  async describeObject(
-    pool: string,
-    oid: string,
-    {
-      namespace = '',
-      snap = 0,
-      byte,
-      timeoutMs = 2000,
-      signal,
-    }: { namespace?: string; snap?: number; byte?: number; timeoutMs?: number; signal?: AbortSignal } = {},
-  ): Promise<ObjectPlacement> {
-    const location = this.locate(pool, oid, namespace)
-    const map = this.osdMap
-    const target = { pool: location.pg.pool, name: oid, namespace, snap }
-    const osds = [...new Set([...location.acting, ...location.up])].filter((osd) => osd !== ITEM_NONE)
-    const copies = osds.map(async (osd): Promise<ObjectCopy> => {
-      const role = osd === location.actingPrimary ? 'primary' : location.acting.includes(osd) ? 'replica' : 'stray'
-      if (!map.isUp(osd)) return { osd, role, state: 'down' }
-      try {
-        return { osd, role, ...copyFrom(await this.#objecter.copy(osd, target, { timeoutMs, signal }, byte)) }
-      } catch (error) {
-        if (error instanceof RadosError && error.code === 'ETIMEDOUT') return { osd, role, state: 'no answer' }
-        throw error
-      }
-    })
-    return { ...location, pool, oid, namespace, snap, hash: map.objectHash(oid, namespace), copies: await Promise.all(copies) }
+  async describeObject(pool: string, oid: string, options: DescribeOptions = {}): Promise<ObjectPlacement> {
+    checkOptions(options, { namespace: 'string', snap: 'number', byte: 'number', timeoutMs: 'number', signal: 'signal' })
+    return describeObject(this.#objecter, { ...this.locate(pool, oid, options.namespace), pool, oid }, options)
   }
 
   /** The cluster log as it grows, until the signal aborts or the connection is closed. A reader that falls more than a thousand lines behind loses the oldest. */
-  watchClusterLog({ signal }: { signal?: AbortSignal } = {}): AsyncIterable<LogLine> {
+  watchClusterLog(options: { signal?: AbortSignal } = {}): AsyncIterable<LogLine> {
+    checkOptions(options, { signal: 'signal' })
+    const { signal } = options
     return this.#clusterLog.watch(signal)
   }
 

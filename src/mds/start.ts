@@ -1,5 +1,5 @@
 // Runs a metadata server: a standby until the monitors give it a file system's rank. One that they have replaced begins a new life on the same port.
-import { type EntityName, entity, hostPort, type Logger, type Options, SepiolaError } from '../base/mod.ts'
+import { checkOptions, type EntityName, entity, hostPort, type Logger, type Options, SepiolaError } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
 import { Rados } from '../librados/mod.ts'
 import { type Addr, createMessenger, type Messenger, MonClient, randomNonce } from '../msg/mod.ts'
@@ -52,6 +52,17 @@ interface Life {
  * standby on the same port. @throws SepiolaError EBUSY (port).
  */
 export async function startMds(start: StartMdsOptions): Promise<Mds> {
+  checkOptions(start, {
+    env: 'object',
+    name: 'string',
+    monHosts: 'array',
+    secret: 'object',
+    host: 'string',
+    port: 'number',
+    options: 'object',
+    log: 'object',
+    onFatal: 'function',
+  })
   const id = start.name.replace(/^mds\./, '')
   const runner = new Runner(start, id, entity(`mds.${id}`))
   await runner.listen()

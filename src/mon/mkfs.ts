@@ -1,6 +1,6 @@
 // Makes a monitor's data directory (mkfs), and opens it at every start.
 import { pb } from '../../proto/mod.ts'
-import { assert, fromUtf8, type Logger, type Options, SepiolaError, utf8 } from '../base/mod.ts'
+import { assert, checkOptions, fromUtf8, type Logger, type Options, SepiolaError, utf8 } from '../base/mod.ts'
 import { shellWord } from '../base/shell-word.ts'
 import type { Env } from '../env/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseKeyring } from '../msg/mod.ts'
@@ -46,15 +46,17 @@ export interface MkfsMonitorOptions {
 }
 
 /** Makes an empty monitor store. All monitors of a cluster get the same monmap and keyring. @throws SepiolaError EEXIST, EINVAL. */
-export async function mkfsMonitor({
-  env,
-  dataDir,
-  name,
-  monmap,
-  keyring,
-  initialConfig = {},
-  hasForgotten,
-}: MkfsMonitorOptions): Promise<void> {
+export async function mkfsMonitor(options: MkfsMonitorOptions): Promise<void> {
+  checkOptions(options, {
+    env: 'object',
+    dataDir: 'string',
+    name: 'string',
+    monmap: 'object',
+    keyring: 'object',
+    initialConfig: 'object',
+    hasForgotten: 'boolean',
+  })
+  const { env, dataDir, name, monmap, keyring, initialConfig = {}, hasForgotten } = options
   if (monmap.mons.length === 0) throw new SepiolaError('EINVAL', 'the monmap has no monitor')
   if (new Set(monmap.mons.map((m) => m.name)).size !== monmap.mons.length) throw new SepiolaError('EINVAL', 'two monitors have one name')
   if (!keyring.has(MON_KEY)) throw new SepiolaError('EINVAL', "the keyring lacks [mon.], the monitors' key")

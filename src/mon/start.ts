@@ -1,6 +1,6 @@
 // Starts a monitor: opens its store, joins the others, and serves the gRPC API where that is wanted.
 import type { EntityName, Logger, Options } from '../base/mod.ts'
-import { EMPTY_BYTES } from '../base/mod.ts'
+import { checkOptions, EMPTY_BYTES } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
 import type { MonPlace } from './core/cluster/places.ts'
 import type { Certify } from './core/machines/types.ts'
@@ -48,6 +48,18 @@ export interface Monitor {
 
 /** Listens and joins the others; resolves before there is a quorum. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY (store or port in use). */
 export async function startMonitor(options: StartMonitorOptions): Promise<Monitor> {
+  checkOptions(options, {
+    env: 'object',
+    name: 'string',
+    dataDir: 'string',
+    places: 'array',
+    options: 'object',
+    log: 'object',
+    grpc: 'boolean',
+    tls: 'object',
+    certify: 'function',
+    onFatal: 'function',
+  })
   const { env, name, log } = options
   let daemon: MonitorDaemon | undefined
   let grpc: GrpcServer | undefined

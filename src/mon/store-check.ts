@@ -1,6 +1,6 @@
 // Checks the store of a monitor that is not running, and lets a damaged one go on.
 import { pb } from '../../proto/mod.ts'
-import { SepiolaError } from '../base/mod.ts'
+import { checkOptions, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { MON_PREFIX, MonStore, storePath } from './store.ts'
 
@@ -14,11 +14,9 @@ export const isMonitorFolder = async (env: Pick<Env, 'disk'>, dataDir: string): 
   (await env.disk.stat(storePath(dataDir))) !== undefined
 
 /** @throws SepiolaError EIO when it lacks what only this monitor knows, EBUSY when the monitor runs. */
-export async function checkMonitorStore(
-  env: Pick<Env, 'kv'>,
-  dataDir: string,
-  { repair = false }: { repair?: boolean } = {},
-): Promise<MonitorCheck> {
+export async function checkMonitorStore(env: Pick<Env, 'kv'>, dataDir: string, given: { repair?: boolean } = {}): Promise<MonitorCheck> {
+  checkOptions(given, { repair: 'boolean' })
+  const { repair = false } = given
   const lost: string[] = []
   let failed: Error | undefined
   const options = { onDamage: (what: string) => void lost.push(what), acceptDamage: repair }

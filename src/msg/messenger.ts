@@ -3,7 +3,7 @@
 // A session belongs to the side that opened it and is named by (initiator's entity, initiator's nonce, session id); replies travel on it.
 // Two daemons that connect to one another have two sessions, each ordered in itself, so simultaneous connects never race for one.
 // Only the initiator reconnects; the acceptor keeps its end and waits.
-import { type EntityName, type Logger, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
+import { checkOptions, type EntityName, type Logger, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
 import type { Connection, Endpoint, Env, Listener, TimerHandle } from '../env/mod.ts'
 import { type Accepted, acceptHandshake } from './acceptor.ts'
 import { SESSION_ID_BYTES } from './handshake.ts'
@@ -38,7 +38,20 @@ const STALL_CHECK_MS = 3000
 const ORPHAN_MS = 300_000
 const TICKET_CHECK_MS = 1000
 
-export const createMessenger = (options: MessengerOptions): Messenger => new MessengerImpl(options)
+export const createMessenger = (options: MessengerOptions): Messenger => {
+  checkOptions(options, {
+    env: 'object',
+    self: 'string',
+    nonce: 'number',
+    auth: 'object',
+    dispatcher: 'object',
+    options: 'object',
+    log: 'object',
+    dataStays: 'boolean',
+    other: 'object',
+  })
+  return new MessengerImpl(options)
+}
 
 /** What the initiator of a session knows beyond the session itself. */
 interface Outgoing {

@@ -1,7 +1,7 @@
 // MonClient: the link of a daemon or client to the monitors. It hunts for one that is in quorum, stays with it while it answers, and when it
 // falls silent or is lost carries on with another: subscriptions from where they were, kept reports, unanswered commands under the same tid.
 import type { MessageBody, MessageName } from '../../proto/mod.ts'
-import { EMPTY_BYTES, type EntityName, errno, type Logger, type Options, SepiolaError } from '../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, type EntityName, errno, type Logger, type Options, SepiolaError } from '../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
 import { Hunt, hostKey } from './hunt.ts'
 import { createMessenger, randomNonce } from './messenger.ts'
@@ -65,6 +65,24 @@ export class MonClient implements MonClientApi {
   #lastFetch = Number.NEGATIVE_INFINITY
 
   constructor(options: MonClientOptions) {
+    checkOptions(options, {
+      env: 'object',
+      monHosts: 'array',
+      name: 'string',
+      secret: 'object',
+      options: 'object',
+      log: 'object',
+      nonce: 'number',
+      services: 'string[]',
+      onOsdMaps: 'function',
+      onMonMap: 'function',
+      onConfig: 'function',
+      onFsMap: 'function',
+      isChatty: 'boolean',
+      onMessage: 'function',
+      onRestored: 'function',
+      onConnected: 'function',
+    })
     this.name = options.name
     this.onOsdMaps = options.onOsdMaps
     this.onMonMap = options.onMonMap

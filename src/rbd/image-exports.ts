@@ -1,4 +1,5 @@
 // Images as exports: named POOL/[NAMESPACE/]IMAGE[@SNAP]; a fixed set of them, or all that there are whenever somebody asks.
+import { checkOptions } from '../base/mod.ts'
 import { isCode } from '../librados/mod.ts'
 import { type IoCtx, RadosError } from '../librados/types.ts'
 import { Image } from './image/image.ts'
@@ -41,7 +42,9 @@ export class ImageExports implements ExportProvider {
   readonly #specs: readonly ImageSpec[] | undefined
   readonly #readOnly: boolean
 
-  constructor(pools: Pools, { specs, readOnly = false }: ImageExportsOptions = {}) {
+  constructor(pools: Pools, options: ImageExportsOptions = {}) {
+    checkOptions(options, { specs: 'array', readOnly: 'boolean' })
+    const { specs, readOnly = false } = options
     this.#pools = pools
     this.#specs = specs
     this.#readOnly = readOnly

@@ -1,5 +1,5 @@
 // Errors on demand: requests that a fault is for are answered otherwise than they would be, as AWS would answer on a bad day.
-import { isBytes, SepiolaError } from '../base/mod.ts'
+import { checkOptions, isBytes, misspelledKey, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { sleep } from './bucket/context.ts'
 import { messageOf } from './errors.ts'
@@ -76,13 +76,35 @@ function patternsOf({ on }: S3Fault): { operation: Matcher; target: Matcher } {
   return { operation: patternOf(operation), target: patternOf(target.includes('/') || target === '*' ? target : `${target}/*`) }
 }
 
+function unknownOperation(name: string): SepiolaError {
+  const intended = misspelledKey(name, [...operationNames])
+  return invalid(
+    `'${name}' is no operation of S3${intended ? `; did you mean '${intended}'?` : ': PutObject, GetObject, List* and the like are'}`,
+  )
+}
+
 /** @throws SepiolaError EINVAL for what would never happen, or is not to be had. */
 export function checkFault(fault: S3Fault): S3Fault {
-  const { on, status, code, cut, half, after, delayMs, times } = fault
+  // A fault that `Cluster.faults` returns has an id.
+  checkOptions<S3Fault & { id?: string }>(
+    fault,
+    {
+      on: 'string',
+      status: 'number',
+      code: 'string',
+      cut: 'boolean',
+      half: 'boolean',
+      after: 'boolean',
+      delayMs: 'number',
+      times: 'number',
+      id: 'string',
+    },
+    'S3 fault option',
+  )
+  const { on, status, code, cut, half, after, delayMs, times } = fault ?? {}
   if (typeof on !== 'string' || on.trim() === '') throw invalid("an S3 fault is for an operation, a bucket and a key: 'PutObject photos/*'")
   const { operation } = patternsOf(fault)
-  if (![...operationNames].some((name) => operation(name)))
-    throw invalid(`'${on.trim().split(' ')[0]}' is no operation of S3: PutObject, GetObject, List* and the like are`)
+  if (![...operationNames].some((name) => operation(name))) throw unknownOperation(on.trim().split(' ')[0] as string)
   if (status !== undefined && status !== 200 && !isWhole(status, 400, 599))
     throw invalid(`an S3 fault has a status from 400 to 599, or 200 with an error in the document, not ${status}`)
   if (code !== undefined && !/^[A-Za-z][\w.]{0,99}$/.test(code)) throw invalid(`'${code}' is no error code of S3, such as SlowDown`)

@@ -1,6 +1,6 @@
 // Starts the S3 gateway: pools, zone record, first user, HTTP.
 
-import { type Logger, Options, SepiolaError } from '../base/mod.ts'
+import { checkOptions, type Logger, Options, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import type { Tracer } from '../trace/mod.ts'
 import { defaultLimits, type StoreContext, type StoreLimits, sleep } from './bucket/context.ts'
@@ -93,6 +93,26 @@ const STOP_GRACE_MS = 5000
  * requests wait for that. @throws SepiolaError EBUSY for a port that is taken, EIO for pools that a newer version wrote.
  */
 export async function startRgw(given: RgwOptions): Promise<Rgw> {
+  checkOptions(given, {
+    env: 'object',
+    rados: 'object',
+    host: 'string',
+    port: 'number|string',
+    tls: 'object',
+    region: 'string',
+    domains: 'string[]',
+    options: 'object',
+    log: 'object',
+    givenUp: 'signal',
+    tracer: 'object',
+    initialUser: 'object',
+    unsignedIsInitialUser: 'boolean|string[]',
+    users: 'array',
+    buckets: 'string[]',
+    onEvent: 'function',
+    beforeRequest: 'function',
+    limits: 'object',
+  })
   const { env, rados, host, region = 'us-east-1', log, tls, tracer } = given
   const options = given.options ?? new Options()
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }

@@ -1,7 +1,7 @@
 // The gateway's users, as radosgw-admin shows them: uid -> record in default.rgw.meta, access key -> uid beside it.
 
 import { pb } from '../../proto/mod.ts'
-import { forEachLimit, fromUtf8, SepiolaError } from '../base/mod.ts'
+import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { identityPolicies } from './access/identity.ts'
 import type { Requester } from './access/principals.ts'
@@ -175,6 +175,18 @@ export class UserStore {
     path?: string | undefined
     tags?: readonly Named[] | undefined
   }): Promise<User> {
+    checkOptions(options, {
+      uid: 'string',
+      displayName: 'string',
+      email: 'string',
+      accessKey: 'string',
+      secretKey: 'string',
+      admin: 'boolean',
+      maxBuckets: 'number',
+      keyless: 'boolean',
+      path: 'string',
+      tags: 'array',
+    })
     const uid = checkUid(options.uid)
     if (options.displayName === '' || options.displayName.length > 256) throw invalid('a display name has 1 to 256 characters')
     if ((options.email ?? '').length > EMAIL_MAX) throw invalid('that e-mail address is too long')
@@ -296,7 +308,8 @@ export class UserStore {
   }
 
   /** @throws SepiolaError ENOENT, EINVAL. */
-  modify(uid: string, change: UserChange): Promise<User> {
+  async modify(uid: string, change: UserChange): Promise<User> {
+    checkOptions(change, { displayName: 'string', email: 'string', suspended: 'boolean', maxBuckets: 'number', admin: 'boolean' })
     const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined))
     if (change.displayName === '') throw invalid('a display name must not be empty')
     return this.update(uid, (user) => ({ ...user, ...given }))
@@ -304,6 +317,7 @@ export class UserStore {
 
   /** Adds a key, or gives an existing one a new secret. @throws SepiolaError ENOENT, EEXIST (another user's), EINVAL. */
   async addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
+    checkOptions(given, { accessKey: 'string', secretKey: 'string', subuser: 'string', inactive: 'boolean' })
     const made = this.#newKey()
     const named = checkKey({ accessKey: given.accessKey ?? made.accessKey, secretKey: given.secretKey ?? made.secretKey })
     const key = given.subuser ? { ...named, subuser: given.subuser } : named

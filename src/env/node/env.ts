@@ -16,7 +16,7 @@ import {
 import { performance } from 'node:perf_hooks'
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
 import type { Logger } from '../../base/mod.ts'
-import { silentLogger } from '../../base/mod.ts'
+import { checkOptions, silentLogger } from '../../base/mod.ts'
 import type { Clock, Env, LoadPerCpu, Random, Timers } from '../types.ts'
 import { DigestThreads } from './digests/threads.ts'
 import { nodeDisk } from './disk/disk.ts'
@@ -120,7 +120,9 @@ interface NodeEnvOptions {
 }
 
 /** @throws SepiolaError EINVAL when it cannot be set up. */
-export function createNodeEnv({ logger = silentLogger, tls, isBackground = false }: NodeEnvOptions = {}): Env {
+export function createNodeEnv(options: NodeEnvOptions = {}): Env {
+  checkOptions(options, { logger: 'object', tls: 'object', isBackground: 'boolean' })
+  const { logger = silentLogger, tls, isBackground = false } = options
   const network = tls ? tlsNetwork(tls) : nodeNetwork
   return {
     clock,

@@ -1,6 +1,6 @@
 // The logger of real daemons: pino, one JSON line per entry. A log that cannot be written, on a full disk for example, never ends a daemon.
 import { openSync, writeSync } from 'node:fs'
-import type { Logger } from '../../base/mod.ts'
+import { checkOptions, type Logger } from '../../base/mod.ts'
 import { loadPino } from './pino.ts'
 import { block, codeOf } from './system.ts'
 
@@ -8,7 +8,9 @@ import { block, codeOf } from './system.ts'
 const PIPE_RETRY_MS = 10
 
 /** To a file, or to standard output. Lines are written at once: the last ones before a crash are those that matter. */
-export function createPinoLogger({ level = 'info', file }: { level?: string; file?: string } = {}): Logger {
+export function createPinoLogger(options: { level?: string; file?: string } = {}): Logger {
+  checkOptions(options, { level: 'string', file: 'string' })
+  const { level = 'info', file } = options
   const { pino } = loadPino()
   const known = Object.hasOwn(pino.levels.values, level) || level === 'silent' ? level : 'info'
   const fd = file === undefined ? 1 : openSync(file, 'a')

@@ -7,6 +7,7 @@
 //     async workload(env, note) { ...; note({ key, value }) },          // note what has been acknowledged, as soon as it is
 //     async check(env, noted, point) { ...open again, compare... },     // the new life
 //   })
+import { checkOptions } from '../../base/mod.ts'
 import type { Env } from '../types.ts'
 import type { SimStorage } from './storage.ts'
 import { type KillOptions, SimWorld, type SimWorldOptions } from './world.ts'
@@ -26,7 +27,17 @@ export interface PowerLossOptions<Note> extends KillOptions {
 
 /** Returns the number of write points. A failed check names its point in the error's message. */
 export async function atEveryWritePoint<Note>(options: PowerLossOptions<Note>): Promise<number> {
-  const { seed, prepare, workload, check, step = 1 } = options
+  checkOptions(options, {
+    seed: 'number',
+    prepare: 'function',
+    workload: 'function',
+    check: 'function',
+    step: 'number',
+    world: 'object',
+    powerLoss: 'boolean',
+    tear: 'boolean',
+  })
+  const { seed, prepare, workload, check, step = 1, powerLoss, tear } = options
   let prepared: SimStorage | undefined
   if (prepare) {
     const world = new SimWorld({ ...options.world, seed })
@@ -41,7 +52,7 @@ export async function atEveryWritePoint<Note>(options: PowerLossOptions<Note>): 
     const machine = world.machine(MACHINE)
     const noted: Note[] = []
     const env = world.process(MACHINE)
-    if (point > 0) machine.crashAt(point, options)
+    if (point > 0) machine.crashAt(point, { powerLoss, tear })
     let over = false
     let failure: unknown
     workload(env, (what) => world.alive(MACHINE) && noted.push(what)).then(
@@ -57,7 +68,7 @@ export async function atEveryWritePoint<Note>(options: PowerLossOptions<Note>): 
     if (failure !== undefined && world.alive(MACHINE)) throw failure
     const points = machine.writePoints
     machine.crashAtPoint = undefined
-    world.kill(MACHINE, options)
+    world.kill(MACHINE, { powerLoss, tear })
     try {
       await world.run(check(world.process(MACHINE), noted, point))
     } catch (cause) {

@@ -2,7 +2,7 @@
 // The same seed and the same code make the same run, event for event; `traceHash` shows it.
 //
 // Code under simulation must wait for nothing but its Env: real I/O or timers would come back at another event in each run.
-import { assert, isError, type Logger, SepiolaError, silentLogger } from '../../base/mod.ts'
+import { assert, checkOptions, isError, type Logger, SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Env, LoadPerCpu, Network, TimerHandle } from '../types.ts'
 import { createSimDisk, isWritePoint, type StorageDriver, type StorageOp } from './disk.ts'
 import { createSimKv } from './kv.ts'
@@ -80,6 +80,7 @@ export class SimMachine {
 
   /** Cuts power (or kills) in the middle of the n-th operation from now that changes the medium: it has begun and will not complete. */
   crashAt(n: number, options: KillOptions = {}): void {
+    checkOptions(options, { powerLoss: 'boolean', tear: 'boolean' })
     this.crashAtPoint = this.writePoints + n
     this.crashOptions = options
   }
@@ -127,6 +128,7 @@ export class SimWorld {
   readonly #deathWatchers = new Set<(process: string) => void>()
 
   constructor(options: SimWorldOptions) {
+    checkOptions(options, { seed: 'number', epochMs: 'number', network: 'object', disk: 'object', log: 'function', rareSites: 'number' })
     this.seed = options.seed
     this.#epochMs = options.epochMs ?? Date.UTC(2026, 0, 1)
     this.#diskConfig = { ...defaultDisk, ...options.disk }
@@ -188,6 +190,7 @@ export class SimWorld {
 
   /** Starts a life of a process on the machine of its name. The disk is what the last life left. */
   process(name: string, options: ProcessOptions = {}): Env {
+    checkOptions(options, { clockSkewMs: 'number', clockDriftPpm: 'number' })
     assert(!this.#lives.has(name), `${name} lives already`)
     const count = (this.#lifeCount.get(name) ?? 0) + 1
     this.#lifeCount.set(name, count)
@@ -235,7 +238,9 @@ export class SimWorld {
   }
 
   /** Ends a life between two of its steps. Nothing of it runs again: no promise of its Env settles any more. */
-  kill(name: string, { powerLoss = true, tear = true }: KillOptions = {}): void {
+  kill(name: string, options: KillOptions = {}): void {
+    checkOptions(options, { powerLoss: 'boolean', tear: 'boolean' })
+    const { powerLoss = true, tear = true } = options
     const life = this.#lives.get(name)
     if (!life) return
     this.#lives.delete(name)

@@ -1,5 +1,5 @@
 // CallOptions, which every call takes, and RadosError, which it rejects with.
-import { type ErrorCode, errorCodeOf, MAX_ERRNO, SepiolaError } from '../../base/mod.ts'
+import { type ErrorCode, errorCodeOf, MAX_ERRNO, type OptionTypes, SepiolaError } from '../../base/mod.ts'
 
 /** A failed operation: `code` is librados' errno name, `retriable` says whether the same call may succeed later unchanged. */
 export class RadosError extends SepiolaError {
@@ -28,6 +28,8 @@ export interface CallOptions {
   /** Hints about the whole operation. */
   flags?: readonly OperationFlag[] | undefined
 }
+/** @internal */
+export const CALL_OPTIONS: OptionTypes<CallOptions> = { signal: 'signal', timeoutMs: 'number', flags: 'string[]', unordered: 'boolean' }
 /**
  * librados' LIBRADOS_OPERATION_*. `full_try` and `full_force` are both as `IoCtx.withFullTry`: an OSD without any room takes what frees some, forced or
  * not. Reads are served by the primary alone and there is no cache tier, so that the others are accepted and change nothing.

@@ -1,6 +1,6 @@
 // The builders behind `operate` and `operateRead`: steps in wire form, their payloads, and the readers of each step's result.
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, EMPTY_BYTES, isBytes, utf8 } from '../../base/mod.ts'
+import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, utf8 } from '../../base/mod.ts'
 import type {
   AllocHint,
   ChecksumOptions,
@@ -123,7 +123,9 @@ export class WriteSteps extends Steps implements WriteOp {
   flags(...flags: StepFlag[]): this {
     return this.flagLast(flags)
   }
-  create({ exclusive = false }: { exclusive?: boolean } = {}): this {
+  create(options: { exclusive?: boolean } = {}): this {
+    checkOptions(options, { exclusive: 'boolean' })
+    const { exclusive = false } = options
     return this.add({ code: OpCode.create, exclusive })
   }
   write(data: Payload, offset = 0): this {
@@ -168,11 +170,15 @@ export class WriteSteps extends Steps implements WriteOp {
   writeSame(data: Uint8Array, offset: number, length: number): this {
     return this.addData({ code: OpCode.writeSame, offset: byteCount('offset', offset), length: byteCount('length', length) }, data)
   }
-  copyFrom(io: IoCtx, oid: string, { version = 0 }: CopyOptions = {}): this {
+  copyFrom(io: IoCtx, oid: string, options: CopyOptions = {}): this {
+    checkOptions(options, { version: 'number' })
+    const { version = 0 } = options
     const src = { name: oid, namespace: io.namespace, key: io.locatorKey ?? '', snap: io.snap }
     return this.add({ code: OpCode.copyFrom, src, srcPool: io.poolId, version: byteCount('a version', version) })
   }
-  setAllocHint({ expectedObjectSize, expectedWriteSize, flags = 0 }: AllocHint): this {
+  setAllocHint(options: AllocHint): this {
+    checkOptions(options, { expectedObjectSize: 'number', expectedWriteSize: 'number', flags: 'number' })
+    const { expectedObjectSize, expectedWriteSize, flags = 0 } = options
     const sizes = { offset: byteCount('a size', expectedObjectSize), length: byteCount('a size', expectedWriteSize) }
     return this.add({ code: OpCode.setAllocHint, ...sizes, max: flags >>> 0 })
   }
@@ -260,10 +266,14 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
   getXattrs(): ReadSteps<[...R, Map<string, Uint8Array>]> {
     return this.#yielding({ code: OpCode.getXattrs }, ({ pairs }) => asMap(pairs))
   }
-  omapGet({ after, max = 0, prefix = '' }: OmapRange = {}): ReadSteps<[...R, OmapPage]> {
+  omapGet(options: OmapRange = {}): ReadSteps<[...R, OmapPage]> {
+    checkOptions(options, { after: 'string', max: 'number', prefix: 'string' })
+    const { after, max = 0, prefix = '' } = options
     return this.#yielding({ code: OpCode.omapGet, ...(after === undefined ? {} : { after }), max, prefix }, decodeOmapPage)
   }
-  omapGetKeys({ after, max = 0, prefix = '' }: OmapRange = {}): ReadSteps<[...R, OmapKeys]> {
+  omapGetKeys(options: OmapRange = {}): ReadSteps<[...R, OmapKeys]> {
+    checkOptions(options, { after: 'string', max: 'number', prefix: 'string' })
+    const { after, max = 0, prefix = '' } = options
     const decode = ({ pairs, more }: WireResult): OmapKeys => ({ keys: pairs.map(({ key }) => key ?? ''), more })
     return this.#yielding({ code: OpCode.omapGetKeys, ...(after === undefined ? {} : { after }), max, prefix }, decode)
   }
@@ -278,7 +288,9 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
     const op = { code: OpCode.sparseRead, offset: byteCount('offset', offset), length: wanted === 0 ? 1 : (wanted ?? 0) }
     return this.#yielding(op, (result, data) => (wanted === 0 ? { extents: [], data: EMPTY_BYTES } : decodeSparse(result, data)))
   }
-  checksum(type: ChecksumType, { offset = 0, length = 0, chunkSize = 0, init }: ChecksumOptions = {}): ReadSteps<[...R, bigint[]]> {
+  checksum(type: ChecksumType, options: ChecksumOptions = {}): ReadSteps<[...R, bigint[]]> {
+    checkOptions(options, { chunkSize: 'number', init: 'number|bigint', offset: 'number', length: 'number' })
+    const { offset = 0, length = 0, chunkSize = 0, init } = options
     if (!Object.hasOwn(checksumTypes, type)) throw new TypeError(`no type of checksum: ${type}`)
     const { code, bytes, init: begin } = checksumTypes[type]
     const range = { offset: byteCount('offset', offset), length: byteCount('length', length), max: byteCount('a chunk', chunkSize) }

@@ -1,8 +1,17 @@
 // All objects of a pool as one stream of bytes (`rados export`), and back (`rados import`): data without its holes, xattrs, omap, locator keys,
 // modification times. Format: FORMATS.md. Each object is as it was at one moment; the pool as a whole only at a snapshot.
 import { pb } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, utf8, xxh64 } from '../../base/mod.ts'
-import { type CallOptions, type ListedObject, type OmapPage, RadosError, type RadosIoCtx, type SparseData, type WriteOp } from '../types.ts'
+import { type Chunks, checkOptions, chunksLength, utf8, xxh64 } from '../../base/mod.ts'
+import {
+  CALL_OPTIONS,
+  type CallOptions,
+  type ListedObject,
+  type OmapPage,
+  RadosError,
+  type RadosIoCtx,
+  type SparseData,
+  type WriteOp,
+} from '../types.ts'
 import { absent, isCode } from './errors.ts'
 import { type ByteStream, PIECE_BYTES, StreamReader } from './stream-reader.ts'
 
@@ -50,7 +59,9 @@ const dataOf = ({ extents, data }: SparseData): { extents: number[]; data: Chunk
 })
 
 /** Every object of the pool, of all namespaces, at the IoCtx' snapshot if it has one. @throws RadosError EAGAIN for an object that never holds still. */
-export async function* exportObjects(io: RadosIoCtx, { signal }: CallOptions = {}): AsyncGenerator<Uint8Array, void> {
+export async function* exportObjects(io: RadosIoCtx, options: CallOptions = {}): AsyncGenerator<Uint8Array, void> {
+  checkOptions(options, CALL_OPTIONS)
+  const { signal } = options
   const writer = new FrameWriter()
   yield utf8(BANNER)
   let objects = 0
@@ -116,6 +127,7 @@ export interface ImportOptions extends CallOptions {
  * @returns how many. @throws RadosError EINVAL for what is no export, or a damaged or incomplete one: what came before that is imported.
  */
 export async function importObjects(io: RadosIoCtx, source: ByteStream, options: ImportOptions = {}): Promise<number> {
+  checkOptions(options, { ...CALL_OPTIONS, noOverwrite: 'boolean', dryRun: 'boolean', onObject: 'function' })
   const reader = new StreamReader(source, 'the export')
   try {
     await reader.banner(BANNER)

@@ -1,10 +1,11 @@
 // IoCtx: the operations on the objects of one pool and namespace that gateways are built on. The rest of librados is in rados-ioctx.ts.
 import { OpFlag } from '../../../proto/mod.ts'
 import type { Options } from '../../base/mod.ts'
-import { EMPTY_BYTES, errorText } from '../../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, errorText } from '../../base/mod.ts'
 import type { Objecter, ObjectTarget, OpReply } from '../objecter/objecter.ts'
 import { asChunks, ReadSteps, readStep, type WireOp, WriteSteps } from '../objecter/ops.ts'
 import {
+  CALL_OPTIONS,
   type CallOptions,
   type ClusterStats,
   type CommandResult,
@@ -147,6 +148,7 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async operate(oid: string, build: (op: WriteOp) => unknown, options: CallOptions & WriteOptions = {}): Promise<WriteResult> {
+    checkOptions(options, { ...CALL_OPTIONS, mtime: 'object' })
     const steps = new WriteSteps()
     mustBeDone(build(steps))
     const reply = this.#checked(oid, await this.#submit(oid, steps, OpFlag.write, options))
@@ -158,6 +160,7 @@ export class PoolIoCtx implements IoCtx {
     build: (op: ReadOp<[]>) => ReadOp<R>,
     options: CallOptions = {},
   ): Promise<R> {
+    checkOptions(options, CALL_OPTIONS)
     const steps = new ReadSteps()
     mustBeDone(build(steps))
     return (await this.#read(oid, steps, options)) as unknown as R
@@ -211,6 +214,7 @@ export class PoolIoCtx implements IoCtx {
 
   /** Without the builder: what is asked most costs least. */
   async read(oid: string, options: ReadRange & CallOptions = {}): Promise<Uint8Array> {
+    checkOptions(options, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
     const { offset, length } = options
     const { results, data } = this.#checked(
       oid,
@@ -220,6 +224,7 @@ export class PoolIoCtx implements IoCtx {
     return length === 0 ? EMPTY_BYTES : (data[0] as Uint8Array)
   }
   async stat(oid: string, options: CallOptions = {}): Promise<ObjectStat> {
+    checkOptions(options, CALL_OPTIONS)
     const [stat] = await this.#read(oid, new ReadSteps().stat() as never, options)
     return stat as ObjectStat
   }
@@ -257,7 +262,9 @@ export class PoolIoCtx implements IoCtx {
     return this.operate(oid, (op) => op.rmXattr(name), options)
   }
 
-  async omapGet(oid: string, { after, max, prefix, ...options }: OmapRange & CallOptions = {}): Promise<OmapPage> {
+  async omapGet(oid: string, given: OmapRange & CallOptions = {}): Promise<OmapPage> {
+    checkOptions(given, { ...CALL_OPTIONS, after: 'string', max: 'number', prefix: 'string' })
+    const { after, max, prefix, ...options } = given
     const [page] = await this.operateRead(oid, (op) => op.omapGet({ after, max, prefix }), options)
     return page
   }
@@ -269,7 +276,9 @@ export class PoolIoCtx implements IoCtx {
     }
     return found
   }
-  async omapGetKeys(oid: string, { after, max, prefix, ...options }: OmapRange & CallOptions = {}): Promise<OmapKeys> {
+  async omapGetKeys(oid: string, given: OmapRange & CallOptions = {}): Promise<OmapKeys> {
+    checkOptions(given, { ...CALL_OPTIONS, after: 'string', max: 'number', prefix: 'string' })
+    const { after, max, prefix, ...options } = given
     const [page] = await this.operateRead(oid, (op) => op.omapGetKeys({ after, max, prefix }), options)
     return page
   }
@@ -300,8 +309,10 @@ export class PoolIoCtx implements IoCtx {
   }
   async *omapEntries(
     oid: string,
-    { after, prefix, pageSize = 0, ...options }: { after?: string; prefix?: string; pageSize?: number } & CallOptions = {},
+    given: { after?: string; prefix?: string; pageSize?: number } & CallOptions = {},
   ): AsyncIterable<[string, Uint8Array]> {
+    checkOptions(given, { ...CALL_OPTIONS, after: 'string', prefix: 'string', pageSize: 'number' })
+    const { after, prefix, pageSize = 0, ...options } = given
     for (let from = after; ; ) {
       const page = await this.omapGet(oid, { after: from, prefix, max: pageSize, ...options })
       yield* page.entries
@@ -311,7 +322,9 @@ export class PoolIoCtx implements IoCtx {
     }
   }
 
-  async sparseRead(oid: string, { offset = 0, length, ...options }: ReadRange & CallOptions = {}): Promise<SparseData> {
+  async sparseRead(oid: string, given: ReadRange & CallOptions = {}): Promise<SparseData> {
+    checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
+    const { offset = 0, length, ...options } = given
     const [sparse] = await this.operateRead(oid, (op) => op.sparseRead(offset, length), options)
     return sparse
   }
@@ -333,14 +346,18 @@ export class PoolIoCtx implements IoCtx {
     if (oid === '') throw new RadosError('EINVAL', 'an object has a name')
     return { pool: this.poolId, name: oid, namespace: this.namespace, snap: 0, key: this.locatorKey }
   }
-  async watch(oid: string, handlers: WatchHandlers, { timeoutMs, signal }: { timeoutMs?: number } & CallOptions = {}): Promise<Watch> {
+  async watch(oid: string, handlers: WatchHandlers, options: { timeoutMs?: number } & CallOptions = {}): Promise<Watch> {
+    checkOptions(options, CALL_OPTIONS)
+    const { timeoutMs, signal } = options
     return this.objecter.watches.watch(this.#head(oid), handlers, timeoutMs, signal)
   }
   async notify(
     oid: string,
     payload: Uint8Array = EMPTY_BYTES,
-    { timeoutMs, signal }: { timeoutMs?: number; signal?: AbortSignal } = {},
+    options: { timeoutMs?: number; signal?: AbortSignal } = {},
   ): Promise<NotifyResult> {
+    checkOptions(options, { timeoutMs: 'number', signal: 'signal' })
+    const { timeoutMs, signal } = options
     const limitMs = this.#options.get('rados_osd_op_timeout_ms')
     const call = { signal, timeoutMs: limitMs === 0 ? 0 : limitMs + (timeoutMs ?? 0) }
     return this.objecter.watches.notify(this.#head(oid), asChunks(payload), timeoutMs, call)
@@ -368,10 +385,26 @@ export class PoolIoCtx implements IoCtx {
     // under the lock comes after the last that the earlier holder did.
     await this.objecter.mapAtLeast(epoch, options.signal)
   }
-  lockExclusive(oid: string, name: string, options: LockOptions & CallOptions = {}): Promise<void> {
+  async lockExclusive(oid: string, name: string, options: LockOptions & CallOptions = {}): Promise<void> {
+    checkOptions(options, {
+      ...CALL_OPTIONS,
+      cookie: 'string',
+      tag: 'string',
+      description: 'string',
+      durationMs: 'number',
+      renew: 'boolean|string',
+    })
     return this.#lock('exclusive', oid, name, options)
   }
-  lockShared(oid: string, name: string, options: LockOptions & CallOptions = {}): Promise<void> {
+  async lockShared(oid: string, name: string, options: LockOptions & CallOptions = {}): Promise<void> {
+    checkOptions(options, {
+      ...CALL_OPTIONS,
+      cookie: 'string',
+      tag: 'string',
+      description: 'string',
+      durationMs: 'number',
+      renew: 'boolean|string',
+    })
     return this.#lock('shared', oid, name, options)
   }
   async unlock(oid: string, name: string, cookie = '', options: CallOptions = {}): Promise<void> {
@@ -391,12 +424,14 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async exec(oid: string, cls: string, method: string, input: Uint8Array = EMPTY_BYTES, options: CallOptions = {}): Promise<Uint8Array> {
+    checkOptions(options, CALL_OPTIONS)
     const steps = new WriteSteps().exec(cls, method, input)
     const { data } = this.#checked(oid, await this.#submit(oid, steps, OpFlag.write | OpFlag.read, options))
     return data[0] ?? EMPTY_BYTES
   }
 
   async *list(options: ListOptions = {}): AsyncIterable<ListedObject> {
+    checkOptions(options, { ...CALL_OPTIONS, allNamespaces: 'boolean', cursor: 'string', end: 'string', pageSize: 'number' })
     for (let cursor = options.cursor; ; ) {
       const page = await this.listPage({ ...options, cursor })
       yield* page.objects
@@ -407,6 +442,7 @@ export class PoolIoCtx implements IoCtx {
 
   /** Cursors: listing.ts. */
   async listPage(list: ListOptions = {}): Promise<ListPage> {
+    checkOptions(list, { ...CALL_OPTIONS, allNamespaces: 'boolean', cursor: 'string', end: 'string', pageSize: 'number' })
     const { allNamespaces = false, cursor = LIST_BEGIN, end = LIST_END, pageSize = 1000, ...options } = list
     const pool = this.objecter.map?.pools.get(this.poolId)
     if (!pool) throw new RadosError('ENOENT', `pool ${this.poolName} does not exist`)

@@ -1,8 +1,9 @@
 // RadosIoCtx: the operations of librados that applications use and gateways do not, such as pool snapshots, listings in parts and statistics.
 
-import { applicationMetadata, fromUtf8 } from '../../base/mod.ts'
+import { applicationMetadata, checkOptions, fromUtf8 } from '../../base/mod.ts'
 import {
   type AllocHint,
+  CALL_OPTIONS,
   type CallOptions,
   type ChecksumOptions,
   type ChecksumType,
@@ -41,11 +42,15 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
     await this.operateRead(oid, (op) => op.cmpExt(data, offset), options)
   }
   async checksum(oid: string, type: ChecksumType, options: ChecksumOptions & CallOptions = {}): Promise<bigint[]> {
-    const [sums] = await this.operateRead(oid, (op) => op.checksum(type, options), options)
+    checkOptions(options, { ...CALL_OPTIONS, chunkSize: 'number', init: 'number|bigint', offset: 'number', length: 'number' })
+    const { offset, length, chunkSize, init, ...call } = options
+    const [sums] = await this.operateRead(oid, (op) => op.checksum(type, { offset, length, chunkSize, init }), call)
     return sums
   }
-  copyFrom(oid: string, source: IoCtx, sourceOid: string, options: CopyOptions & CallOptions = {}): Promise<WriteResult> {
-    return this.operate(oid, (op) => op.copyFrom(source, sourceOid, options), options)
+  async copyFrom(oid: string, source: IoCtx, sourceOid: string, options: CopyOptions & CallOptions = {}): Promise<WriteResult> {
+    checkOptions(options, { ...CALL_OPTIONS, version: 'number' })
+    const { version, ...call } = options
+    return this.operate(oid, (op) => op.copyFrom(source, sourceOid, { version }), call)
   }
   setAllocHint(oid: string, hint: AllocHint, options: CallOptions = {}): Promise<WriteResult> {
     return this.operate(oid, (op) => op.setAllocHint(hint), options)

@@ -4,9 +4,9 @@
 // Growing writes set the size first, so that nobody's growth is lost; what is not written yet reads as zeros. A truncation removes data first and
 // sets the size last, so that data that was cut off never shows again.
 import { ReadableStream as NodeReadableStream, WritableStream as NodeWritableStream } from 'node:stream/web'
-import { EMPTY_BYTES, forEachLimit, fromUtf8, giveBack, joinChunks } from '../../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, giveBack, joinChunks } from '../../base/mod.ts'
 import { asChunks, byteCount } from '../objecter/ops.ts'
-import { type CallOptions, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
+import { CALL_OPTIONS, type CallOptions, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
 import { absent, isCode } from './errors.ts'
 import { lockInput, unlockInput } from './locks.ts'
 import { mapExtent, objectBytes, objectCount, type Striping } from './striper.ts'
@@ -55,6 +55,7 @@ const isStriping = ({ objectSize, stripeUnit, stripeCount }: Striping): boolean 
 
 /** @throws RadosError EINVAL for a layout that is none: whole positive numbers, the stripe unit a divisor of the object size. */
 export function striped(io: IoCtx, striping: Partial<Striping> = {}): StripedObjects {
+  checkOptions(striping, { objectSize: 'number', stripeUnit: 'number', stripeCount: 'number' })
   return new StripedObjects(io, { ...STRIPER_DEFAULTS, ...striping })
 }
 
@@ -139,7 +140,9 @@ export class StripedObjects {
     return { ...opened, mtime }
   }
   /** A read past the end is short. @throws RadosError ENOENT. */
-  async read(name: string, { offset = 0, length, ...options }: ReadRange & CallOptions = {}): Promise<Uint8Array> {
+  async read(name: string, given: ReadRange & CallOptions = {}): Promise<Uint8Array> {
+    checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
+    const { offset = 0, length, ...options } = given
     byteCount('offset', offset)
     if (length !== undefined) byteCount('length', length)
     return this.#locked(name, 'shared', options, async () => {
@@ -250,6 +253,7 @@ export class StripedObjects {
   }
   /** Names of the striped objects of the pool and namespace. */
   async *list(options: CallOptions = {}): AsyncGenerator<string> {
+    checkOptions(options, CALL_OPTIONS)
     for await (const { oid } of this.io.list(options)) if (oid.endsWith('.0000000000000000')) yield oid.slice(0, -17)
   }
 
@@ -272,7 +276,9 @@ export class StripedObjects {
 
   // --- web streams ---
   /** From `offset` on, `length` bytes or to the end as it is when that is reached; a piece is read when it is wanted. */
-  readable(name: string, { offset = 0, length, ...options }: ReadRange & CallOptions = {}): ReadableStream<Uint8Array> {
+  readable(name: string, given: ReadRange & CallOptions = {}): ReadableStream<Uint8Array> {
+    checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
+    const { offset = 0, length, ...options } = given
     let at = offset
     const end = length === undefined ? Number.POSITIVE_INFINITY : offset + length
     return new NodeReadableStream<Uint8Array>({
@@ -286,7 +292,9 @@ export class StripedObjects {
     })
   }
   /** What is written replaces the object from `offset` on: its end is where the stream ended. An aborted stream leaves what it wrote. */
-  writable(name: string, { offset = 0, ...options }: { offset?: number } & CallOptions = {}): WritableStream<Uint8Array> {
+  writable(name: string, given: { offset?: number } & CallOptions = {}): WritableStream<Uint8Array> {
+    checkOptions(given, { ...CALL_OPTIONS, offset: 'number' })
+    const { offset = 0, ...options } = given
     let at = offset
     let waiting: Uint8Array[] = []
     let bytes = 0

@@ -1,5 +1,5 @@
 // An OSD's data directory: made once by mkfsOsd, with a file that says whose it is.
-import { SepiolaError } from '../../base/mod.ts'
+import { checkOptions, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { mkfsBlockStore, type OwnObjectStore, openBlockStore } from '../../store/mod.ts'
 import { mkfsMetaOps } from '../disk/map-store.ts'
@@ -22,7 +22,18 @@ export interface MkfsOsdOptions {
 const IDENTITY = 'osd.json'
 
 /** Makes the data directory of a new OSD. @throws SepiolaError EEXIST when one is there, ENOSPC, EIO. */
-export async function mkfsOsd({ env, dataDir, id, fsid, uuid, store, sizeBytes = 0, logBytes }: MkfsOsdOptions): Promise<void> {
+export async function mkfsOsd(options: MkfsOsdOptions): Promise<void> {
+  checkOptions(options, {
+    env: 'object',
+    dataDir: 'string',
+    id: 'number',
+    fsid: 'string',
+    uuid: 'string',
+    store: 'string',
+    sizeBytes: 'number',
+    logBytes: 'number',
+  })
+  const { env, dataDir, id, fsid, uuid, store, sizeBytes = 0, logBytes } = options
   await env.disk.mkdir(dataDir)
   if (store === 'block') {
     await mkfsBlockStore(env, dataDir, { ...(sizeBytes > 0 ? { sizeBytes } : {}), ...(logBytes ? { logBytes } : {}) })

@@ -1,6 +1,6 @@
 // Starts an OSD on its data directory: opens the store, loads the PGs, listens, and begins to follow the monitors.
 
-import { type EntityName, SepiolaError } from '../../base/mod.ts'
+import { checkOptions, type EntityName, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
 import { isOutOfSpace, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
 import { cephDoor } from '../ceph/door.ts'
@@ -13,7 +13,22 @@ import type { OsdIdentity } from './types.ts'
 export type { Osd, StartOsdOptions }
 
 /** Resolves once it listens; it boots into the cluster behind that. @throws SepiolaError EIO, EINVAL (data), EBUSY (port, data in use). */
-export function startOsd(options: StartOsdOptions): Promise<Osd> {
+export async function startOsd(options: StartOsdOptions): Promise<Osd> {
+  checkOptions(options, {
+    env: 'object',
+    id: 'number',
+    dataDir: 'string',
+    store: 'string',
+    memory: 'object',
+    monHosts: 'array',
+    secret: 'object',
+    host: 'string',
+    port: 'number',
+    crushLocation: 'object',
+    options: 'object',
+    log: 'object',
+    onFatal: 'function',
+  })
   return options.store === 'block' ? startSurvivingFullDisk(options, startOnce) : startOnce(options)
 }
 

@@ -1,7 +1,7 @@
 // `Image`: one RBD image, or a snapshot of it, as its users see it: bytes at offsets, durable once acknowledged.
 
-import { forEachLimit, isBytes, joinChunks } from '../../base/mod.ts'
-import { checkText, mapExtent, objectBytes, type Striping } from '../../librados/mod.ts'
+import { checkOptions, forEachLimit, isBytes, joinChunks } from '../../base/mod.ts'
+import { CALL_OPTIONS, checkText, mapExtent, objectBytes, type Striping } from '../../librados/mod.ts'
 import { type CallOptions, type IoCtx, type Payload, RadosError } from '../../librados/types.ts'
 import { type ChildImage, childrenOf } from '../records/children.ts'
 import { idOf } from '../records/directory.ts'
@@ -13,7 +13,7 @@ import { flattenImage } from './flatten.ts'
 import { asParent } from './lineage.ts'
 import { checkObjectMap, disableFeatures, enableFeatures, rebuildObjectMap } from './maintenance.ts'
 import { OwnerRequests } from './requests.ts'
-import { type LongCallOptions, resizeImage } from './resize.ts'
+import { LONG_CALL_OPTIONS, type LongCallOptions, resizeImage } from './resize.ts'
 import { ImageSession } from './session.ts'
 import {
   createSnapshot,
@@ -57,6 +57,7 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** @throws RadosError ENOENT (image or snapshot), EIO (a corrupt header: names the object and key), EOPNOTSUPP (a feature forbids it: the message says which). */
   static async open(io: IoCtx, name: string, options: OpenOptions = {}): Promise<Image> {
+    checkOptions(options, { ...CALL_OPTIONS, watchTimeoutMs: 'number', snapshot: 'number|string', readOnly: 'boolean', id: 'string' })
     const id = options.id ?? (await idOf(io, name, options.signal))
     const session = await ImageSession.open(io, name, id, options)
     session.requests = new OwnerRequests(session)
@@ -97,13 +98,17 @@ export class Image implements BlockDevice, AsyncDisposable {
     }
   }
 
-  async read(offset: number, length: number, { signal }: BlockIoOptions = {}): Promise<Uint8Array> {
+  async read(offset: number, length: number, options: BlockIoOptions = {}): Promise<Uint8Array> {
+    checkOptions(options, { signal: 'signal' })
+    const { signal } = options
     const view = await this.session.current()
     this.#check(view, offset, length)
     return view.read(offset, length, { signal })
   }
 
-  async write(offset: number, data: Payload, { signal }: BlockIoOptions & { fua?: boolean } = {}): Promise<void> {
+  async write(offset: number, data: Payload, options: BlockIoOptions & { fua?: boolean } = {}): Promise<void> {
+    checkOptions(options, { signal: 'signal', fua: 'boolean' })
+    const { signal } = options
     const { session } = this
     const length = payloadLength(data)
     await session.write(async (view) => {
@@ -116,7 +121,9 @@ export class Image implements BlockDevice, AsyncDisposable {
     })
   }
 
-  async discard(offset: number, length: number, { signal }: BlockIoOptions & { fua?: boolean } = {}): Promise<void> {
+  async discard(offset: number, length: number, options: BlockIoOptions & { fua?: boolean } = {}): Promise<void> {
+    checkOptions(options, { signal: 'signal', fua: 'boolean' })
+    const { signal } = options
     const { session } = this
     this.#check(session.view, offset, length)
     // However long it is, neither memory nor those who wait at the gate notice.
@@ -130,11 +137,9 @@ export class Image implements BlockDevice, AsyncDisposable {
     }
   }
 
-  async writeZeroes(
-    offset: number,
-    length: number,
-    { noHole = false, signal }: BlockIoOptions & { fua?: boolean; noHole?: boolean } = {},
-  ): Promise<void> {
+  async writeZeroes(offset: number, length: number, options: BlockIoOptions & { fua?: boolean; noHole?: boolean } = {}): Promise<void> {
+    checkOptions(options, { signal: 'signal', fua: 'boolean', noHole: 'boolean' })
+    const { noHole = false, signal } = options
     if (!noHole) return this.discard(offset, length, { signal })
     for (let at = 0; at < length; ) {
       const take = Math.min(length - at, REQUEST_BYTES_MAX)
@@ -146,6 +151,7 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** Every acknowledged write is durable on all acting OSDs already: what is left is to wait for those under way. */
   async flush(_options: BlockIoOptions = {}): Promise<void> {
+    checkOptions(_options, { signal: 'signal' })
     this.session.checkAlive()
     if (!this.readOnly) await this.session.gate.drained()
   }
@@ -154,7 +160,9 @@ export class Image implements BlockDevice, AsyncDisposable {
    * Writes only if the bytes there are `expected`, in one step; the range must lie within one stripe unit.
    * @throws RadosError ECANCELED when they are not, EINVAL.
    */
-  async compareAndWrite(offset: number, expected: Payload, data: Payload, { signal }: BlockIoOptions = {}): Promise<void> {
+  async compareAndWrite(offset: number, expected: Payload, data: Payload, options: BlockIoOptions = {}): Promise<void> {
+    checkOptions(options, { signal: 'signal' })
+    const { signal } = options
     const { session } = this
     const [old, fresh] = [expected, data].map((payload) => (isBytes(payload) ? payload : joinChunks(payload)))
     if (!old || !fresh || old.byteLength !== fresh.byteLength || old.byteLength === 0) {
@@ -171,7 +179,9 @@ export class Image implements BlockDevice, AsyncDisposable {
     })
   }
 
-  async blockStatus(offset: number, length: number, { signal }: BlockIoOptions = {}): Promise<BlockExtent[]> {
+  async blockStatus(offset: number, length: number, options: BlockIoOptions = {}): Promise<BlockExtent[]> {
+    checkOptions(options, { signal: 'signal' })
+    const { signal } = options
     const view = await this.session.current()
     this.#check(view, offset, length)
     const extents: BlockExtent[] = []
@@ -188,11 +198,14 @@ export class Image implements BlockDevice, AsyncDisposable {
   // --- snapshots ---
 
   /** Oldest first. `all`: also those of groups and mirrors, and removed ones that stay for their clones. */
-  snapshots({ all = false }: { all?: boolean | undefined } = {}): SnapshotInfo[] {
+  snapshots(options: { all?: boolean | undefined } = {}): SnapshotInfo[] {
+    checkOptions(options, { all: 'boolean' })
+    const { all = false } = options
     return [...(all ? this.session.header : this.session).snaps].reverse().map(snapshotInfo)
   }
   /** Every write acknowledged before is in it. @returns its id. @throws RadosError EEXIST, EDQUOT (the image's limit). */
-  createSnapshot(name: string, options?: SnapshotOptions): Promise<number> {
+  async createSnapshot(name: string, options?: SnapshotOptions): Promise<number> {
+    checkOptions(options, { ...CALL_OPTIONS, skipQuiesce: 'boolean', ignoreQuiesceError: 'boolean' })
     return createSnapshot(this.session, name, options)
   }
   /** One with clones of format 2 loses its name now, and its data with the last clone. @throws RadosError ENOENT, EBUSY (protected). */
@@ -211,7 +224,8 @@ export class Image implements BlockDevice, AsyncDisposable {
     return unprotectSnapshot(this.session, name)
   }
   /** The image becomes what it was. */
-  rollback(name: string, options?: LongCallOptions): Promise<void> {
+  async rollback(name: string, options?: LongCallOptions): Promise<void> {
+    checkOptions(options, LONG_CALL_OPTIONS)
     return rollbackTo(this.session, name, options)
   }
   /** Clones of one snapshot, or of all. */
@@ -226,24 +240,29 @@ export class Image implements BlockDevice, AsyncDisposable {
   // --- the image itself ---
 
   /** Shrinking trims what lies beyond. */
-  resize(size: number, options?: LongCallOptions & { allowShrink?: boolean }): Promise<void> {
+  async resize(size: number, options?: LongCallOptions & { allowShrink?: boolean }): Promise<void> {
+    checkOptions(options, { ...LONG_CALL_OPTIONS, allowShrink: 'boolean' })
     return resizeImage(this.session, size, options)
   }
   /** A clone gets all that its parent shows, and lets go of it. */
-  flatten(options?: LongCallOptions): Promise<void> {
+  async flatten(options?: LongCallOptions): Promise<void> {
+    checkOptions(options, LONG_CALL_OPTIONS)
     return flattenImage(this.session, options)
   }
-  enableFeatures(features: readonly FeatureName[], options?: LongCallOptions): Promise<void> {
+  async enableFeatures(features: readonly FeatureName[], options?: LongCallOptions): Promise<void> {
+    checkOptions(options, LONG_CALL_OPTIONS)
     return enableFeatures(this.session, features, options)
   }
   disableFeatures(features: readonly FeatureName[]): Promise<void> {
     return disableFeatures(this.session, features)
   }
-  rebuildObjectMap(options?: LongCallOptions): Promise<void> {
+  async rebuildObjectMap(options?: LongCallOptions): Promise<void> {
+    checkOptions(options, LONG_CALL_OPTIONS)
     return rebuildObjectMap(this.session, options)
   }
   /** @returns how many objects the map had left out; it is invalid then. */
-  checkObjectMap(options?: LongCallOptions): Promise<number> {
+  async checkObjectMap(options?: LongCallOptions): Promise<number> {
+    checkOptions(options, LONG_CALL_OPTIONS)
     return checkObjectMap(this.session, options)
   }
   get metadata(): ReadonlyMap<string, string> {
@@ -262,26 +281,40 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** What differs from an older snapshot, or from nothing, in the order of the image. */
   diffIterate(options?: DiffOptions): AsyncGenerator<DiffExtent> {
+    checkOptions(options, {
+      ...LONG_CALL_OPTIONS,
+      fromSnapshot: 'string',
+      offset: 'number',
+      length: 'number',
+      wholeObject: 'boolean',
+      includeParent: 'boolean',
+    })
     return diffImage(this.session, options)
   }
   /** The image as data and holes. */
   async *sparse(options?: StreamOptions): AsyncGenerator<SparsePiece> {
+    checkOptions(options, LONG_CALL_OPTIONS)
     yield* exportSparse(this.session, options)
   }
   /** All bytes: export format 1. */
   readable(options?: StreamOptions): ReadableStream<Uint8Array> {
+    checkOptions(options, LONG_CALL_OPTIONS)
     return toReadable(exportRaw(this.session, options))
   }
   /** Export format 2: with snapshots and metadata. */
   exportReadable(options?: StreamOptions): ReadableStream<Uint8Array> {
+    checkOptions(options, LONG_CALL_OPTIONS)
     return toReadable(exportImage(this.session, options))
   }
   /** A diff as `rbd export-diff` writes it. */
   diffReadable(options?: ExportDiffOptions): ReadableStream<Uint8Array> {
+    checkOptions(options, { ...LONG_CALL_OPTIONS, fromSnapshot: 'string', wholeObject: 'boolean', version: 'number' })
     return toReadable(exportDiff(this.session, options))
   }
   /** Writes one byte after another from `offset` on. */
-  writable({ offset = 0 }: { offset?: number } = {}): WritableStream<Uint8Array> {
+  writable(options: { offset?: number } = {}): WritableStream<Uint8Array> {
+    checkOptions(options, { offset: 'number' })
+    const { offset = 0 } = options
     let at = offset
     return new WritableStream<Uint8Array>({
       write: async (chunk) => {

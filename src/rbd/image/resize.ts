@@ -1,9 +1,9 @@
 // Resizes images. Growing: the object map first, then the header. Shrinking: what lies beyond is trimmed, then the header, then what only hid the parent
 // is removed and the object map cut: wherever it stops, nothing beyond the size holds data that a later growth would show.
 
-import { forEachLimit } from '../../base/mod.ts'
+import { forEachLimit, type OptionTypes } from '../../base/mod.ts'
 import { OBJECT_MAP_OBJECTS_MAX } from '../../ceph/encoding/mod.ts'
-import { absent, firstPartialObject, objectBytes, objectCount } from '../../librados/mod.ts'
+import { absent, CALL_OPTIONS, firstPartialObject, objectBytes, objectCount } from '../../librados/mod.ts'
 import { type CallOptions, RadosError } from '../../librados/types.ts'
 import { encodeU64 } from '../records/encoding.ts'
 import { changeLineage } from './lineage.ts'
@@ -16,6 +16,7 @@ export interface LongCallOptions extends CallOptions {
   /** Called now and then with how much is done of how much. */
   onProgress?: Progress | undefined
 }
+export const LONG_CALL_OPTIONS: OptionTypes<LongCallOptions> = { ...CALL_OPTIONS, onProgress: 'function' }
 
 /** Runs over objects with progress. */
 export async function overObjects(
@@ -67,6 +68,7 @@ async function grow(session: ImageSession, size: number): Promise<void> {
 
 /** With the gate closed. */
 export async function shrink(session: ImageSession, size: number, options: LongCallOptions = {}): Promise<void> {
+  const { signal, timeoutMs } = options
   const { view, layout } = session
   const first = firstPartialObject(layout, size)
   const end = objectCount(layout, view.size)
@@ -77,7 +79,7 @@ export async function shrink(session: ImageSession, size: number, options: LongC
     const covered = function* (): Generator<number> {
       for (let n = first; n < overlapEnd; n++) if (beyond(n)) yield n
     }
-    await overObjects(covered(), 0, { signal: options.signal }, (objectNo) => copyUpAbsent(session, view, objectNo, options))
+    await overObjects(covered(), 0, { signal }, (objectNo) => copyUpAbsent(session, view, objectNo, { signal, timeoutMs }))
   }
   const trim = function* (): Generator<number> {
     for (let n = first; n < Math.min(end, overlapEnd); n++) if (beyond(n)) yield n

@@ -2,7 +2,7 @@
 
 import { lstatSync, unlinkSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { isError, type Logger, SepiolaError } from '../../base/mod.ts'
+import { checkOptions, isError, type Logger, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
 import type { ExportProvider } from '../types.ts'
@@ -64,6 +64,16 @@ const KEEP_ALIVE_MS = 30_000
 
 /** @throws SepiolaError EBUSY for an address that is taken, EINVAL for one that cannot be used or for unusable TLS files. */
 export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
+  checkOptions(options, {
+    env: 'object',
+    exports: 'object',
+    defaultExport: 'string',
+    listen: 'array',
+    tls: 'object',
+    log: 'object',
+    onShutOut: 'function',
+    limits: 'object',
+  })
   const { env, log } = options
   const limits = { ...defaultNbdLimits, ...options.limits }
   const exports = new Exports(options.exports, {

@@ -1,9 +1,11 @@
 // `RBD`: operations on the images of a pool by name.
 
-import { forEachLimit } from '../../base/mod.ts'
+import { checkOptions, forEachLimit } from '../../base/mod.ts'
+import { CALL_OPTIONS } from '../../librados/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
 import { exportImage, exportSparse, type StreamOptions } from '../image/export.ts'
 import { Image } from '../image/image.ts'
+import { LONG_CALL_OPTIONS } from '../image/resize.ts'
 import type { SparsePiece } from '../image/view.ts'
 import { childrenOf } from '../records/children.ts'
 import { type DirectoryEntry, idOf, listImages } from '../records/directory.ts'
@@ -12,7 +14,7 @@ import { createNamespace, listNamespaces, removeNamespace } from '../records/nam
 import { listTrash } from '../records/trash.ts'
 import { mergeDiffs } from '../streams/merge.ts'
 import { cloneImage } from './clone.ts'
-import { type CreateOptions, createImage } from './create.ts'
+import { CREATE_OPTIONS, type CreateOptions, createImage } from './create.ts'
 import { imageUsage, type Usage, type UsageOptions } from './disk-usage.ts'
 import { importDiff, importImage, importRaw } from './import.ts'
 import { removeImage } from './remove.ts'
@@ -39,13 +41,9 @@ function createLike(source: Image, options: CreateOptions): CreateOptions {
 }
 
 /** The bytes of an image or snapshot as a new image, without snapshots and without a parent. */
-async function copy(
-  io: IoCtx,
-  name: string,
-  toIo: IoCtx,
-  toName: string,
-  { snapshot, onProgress, signal, ...create }: CopyOptions = {},
-): Promise<void> {
+async function copy(io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> {
+  checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, snapshot: 'string' })
+  const { snapshot, onProgress, signal, ...create } = options
   const source = await Image.open(io, name, { snapshot, readOnly: true, signal })
   try {
     await createImage(toIo, toName, source.size, createLike(source, create), { metadata: source.metadata })
@@ -70,13 +68,9 @@ async function copy(
 }
 
 /** With all snapshots. A clone's copy has what its parent shows for its own. */
-async function deepCopy(
-  io: IoCtx,
-  name: string,
-  toIo: IoCtx,
-  toName: string,
-  { snapshot, onProgress, signal, ...create }: CopyOptions = {},
-): Promise<void> {
+async function deepCopy(io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> {
+  checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, snapshot: 'string' })
+  const { snapshot, onProgress, signal, ...create } = options
   const source = await Image.open(io, name, { snapshot, readOnly: true, signal })
   try {
     await importImage(toIo, toName, exportImage(source.session, { onProgress, signal }), { ...createLike(source, create), signal })
@@ -95,7 +89,10 @@ export const RBD = {
   copy,
   deepCopy,
   list: (io: IoCtx, signal?: AbortSignal): Promise<DirectoryEntry[]> => listImages(io, signal),
-  usage: async (io: IoCtx, name: string, options?: UsageOptions): Promise<Usage[]> => imageUsage(io, name, await idOf(io, name), options),
+  usage: async (io: IoCtx, name: string, options?: UsageOptions): Promise<Usage[]> => {
+    checkOptions(options, { ...CALL_OPTIONS, snapshot: 'string', fromSnapshot: 'string', exact: 'boolean' })
+    return imageUsage(io, name, await idOf(io, name), options)
+  },
   childrenOf,
   importRaw,
   importImage,

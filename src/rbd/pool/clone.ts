@@ -1,4 +1,5 @@
 // Clones an image: the new one shows a snapshot until it is written to.
+import { checkOptions } from '../../base/mod.ts'
 import { ImageFeature, OpFeature } from '../../ceph/encoding/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { findSnap } from '../image/session.ts'
@@ -6,7 +7,7 @@ import { type CloneFormat, joinParent, leaveParent } from '../records/children.t
 import { idOf } from '../records/directory.ts'
 import { DEFAULT_FEATURES, type FeatureName, featureNames } from '../records/features.ts'
 import { readHeader } from '../records/header.ts'
-import { type CreateOptions, createImage } from './create.ts'
+import { CREATE_OPTIONS, type CreateOptions, createImage } from './create.ts'
 
 export interface CloneOptions extends CreateOptions {
   /** 1, the default within a namespace: the snapshot must be protected. 2: it need not be, and may be removed before its clones. */
@@ -20,8 +21,10 @@ export async function cloneImage(
   snapshot: string,
   io: IoCtx,
   name: string,
-  { cloneFormat, ...options }: CloneOptions = {},
+  given: CloneOptions = {},
 ): Promise<string> {
+  checkOptions(given, { ...CREATE_OPTIONS, cloneFormat: 'number' })
+  const { cloneFormat, ...options } = given
   const spec = `${parentIo.poolName}/${parentName}`
   const imageId = await idOf(parentIo, parentName)
   const crosses = parentIo.namespace !== io.namespace

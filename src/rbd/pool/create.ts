@@ -1,7 +1,7 @@
 // Creates images. Order: the name is taken, the directory lists it, a clone's parent learns of it, and the header comes last: a crash on the way leaves
 // a name without a header, which `rbd rm NAME` clears.
 
-import { nameBytes, utf8 } from '../../base/mod.ts'
+import { checkOptions, nameBytes, type OptionTypes, utf8 } from '../../base/mod.ts'
 import { ImageFeature, OBJECT_MAP_OBJECTS_MAX, ObjectStates } from '../../ceph/encoding/mod.ts'
 import { absent, objectCount } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
@@ -22,6 +22,13 @@ export interface CreateOptions {
   /** The pool that holds the data objects, by name. */
   dataPool?: string | undefined
 }
+export const CREATE_OPTIONS: OptionTypes<CreateOptions> = {
+  order: 'number',
+  stripeUnit: 'number',
+  stripeCount: 'number',
+  features: 'string[]',
+  dataPool: 'string',
+}
 export interface CreateHooks {
   readonly parent?: ParentRecord
   readonly opFeatures?: number
@@ -41,6 +48,8 @@ export async function createImage(
   options: CreateOptions = {},
   hooks: CreateHooks = {},
 ): Promise<string> {
+  checkOptions(options, CREATE_OPTIONS)
+  checkOptions(hooks, { parent: 'object', opFeatures: 'number', metadata: 'object', register: 'function', unregister: 'function' })
   checkImageName(name)
   const spec = `${io.poolName}/${name}`
   const { order = 22, stripeCount = 1 } = options

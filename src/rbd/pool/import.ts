@@ -1,13 +1,14 @@
 // Imports images from streams: raw bytes, export format 2, and diffs onto an image that has their beginning.
+import { checkOptions } from '../../base/mod.ts'
 import { isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { type StreamOptions, splitZeros } from '../image/export.ts'
 import { Image } from '../image/image.ts'
-import { resizeImage } from '../image/resize.ts'
+import { LONG_CALL_OPTIONS, resizeImage } from '../image/resize.ts'
 import { createSnapshot, protectSnapshot } from '../image/snapshots.ts'
 import { type FeatureName, featureNames } from '../records/features.ts'
 import { type ByteStream, PIECE_BYTES, readDiff, readImageHeader, StreamReader } from '../streams/format.ts'
-import { type CreateOptions, createImage } from './create.ts'
+import { CREATE_OPTIONS, type CreateOptions, createImage } from './create.ts'
 import { removeImage } from './remove.ts'
 
 const WRITES_IN_FLIGHT = 4
@@ -46,7 +47,9 @@ async function intoNewImage(
   fill: (image: Image) => Promise<void>,
   metadata?: ReadonlyMap<string, string>,
 ): Promise<void> {
-  await createImage(io, name, size, options, metadata ? { metadata } : {})
+  // The callers' options also have those of the import itself.
+  const { order, stripeUnit, stripeCount, features, dataPool } = options
+  await createImage(io, name, size, { order, stripeUnit, stripeCount, features, dataPool }, metadata ? { metadata } : {})
   let image: Image | undefined
   try {
     image = await Image.open(io, name)
@@ -70,12 +73,9 @@ async function discardImage(io: IoCtx, name: string): Promise<void> {
 }
 
 /** Raw bytes become an image (export format 1); runs of zeros take no space. */
-export async function importRaw(
-  io: IoCtx,
-  name: string,
-  source: ByteStream,
-  { size, onProgress, signal, ...create }: ImportOptions = {},
-): Promise<void> {
+export async function importRaw(io: IoCtx, name: string, source: ByteStream, options: ImportOptions = {}): Promise<void> {
+  checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, size: 'number' })
+  const { size, onProgress, signal, ...create } = options
   await intoNewImage(io, name, size ?? 0, create, async (image) => {
     const reader = new StreamReader(source, 'the import')
     const writes = new Writes()
@@ -116,12 +116,9 @@ async function fill(reader: StreamReader, length: number): Promise<Uint8Array> {
 }
 
 /** Export format 2: the image with its snapshots and metadata. What `create` names goes before what the stream says. */
-export async function importImage(
-  io: IoCtx,
-  name: string,
-  source: ByteStream,
-  { onProgress, signal, ...create }: ImportOptions = {},
-): Promise<void> {
+export async function importImage(io: IoCtx, name: string, source: ByteStream, given: ImportOptions = {}): Promise<void> {
+  checkOptions(given, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, size: 'number' })
+  const { onProgress, signal, ...create } = given
   const reader = new StreamReader(source, 'the import')
   try {
     const { image: found, diffs } = await readImageHeader(reader)
@@ -155,6 +152,7 @@ export async function importImage(
 
 /** @throws RadosError ENOENT (the image lacks the diff's beginning), EEXIST (it has its end already), EINVAL (malformed). */
 export async function importDiff(image: Image, source: ByteStream, options: StreamOptions = {}): Promise<void> {
+  checkOptions(options, LONG_CALL_OPTIONS)
   const reader = new StreamReader(source, 'the diff')
   try {
     await applyDiff(image, reader, options)

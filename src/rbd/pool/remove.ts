@@ -1,9 +1,10 @@
 // Removes images: data, object map, header, then the name. Stopped in between, the same call goes on where it ended.
 
+import { checkOptions } from '../../base/mod.ts'
 import { absent, objectCount } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { finishRemovals, tidyParent } from '../image/lineage.ts'
-import { type LongCallOptions, objectsToVisit, overObjects } from '../image/resize.ts'
+import { LONG_CALL_OPTIONS, type LongCallOptions, objectsToVisit, overObjects } from '../image/resize.ts'
 import { ImageSession } from '../image/session.ts'
 import { cloneFormatOf, leaveAllParents, leaveParent } from '../records/children.ts'
 import { listImages, lookUpId, lookUpName, releaseName, removeFromDirectory } from '../records/directory.ts'
@@ -14,6 +15,7 @@ import { forgetTrashed, listTrash, lookUpTrashed, setTrashed, type TrashEntry } 
 
 /** @throws RadosError ENOENT, ENOTEMPTY (it has snapshots), EBUSY (it is open elsewhere), EMLINK (it is in a group). */
 export async function removeImage(io: IoCtx, name: string, options: LongCallOptions = {}): Promise<void> {
+  checkOptions(options, LONG_CALL_OPTIONS)
   const listed = async (): Promise<string | undefined> => (await listImages(io)).find((image) => image.name === name)?.id
   const id = (await lookUpId(io, name)) ?? (await listed())
   if (id === undefined) {

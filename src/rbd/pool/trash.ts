@@ -1,7 +1,10 @@
 // Moves images to the trash, where they have no name, and brings them back or removes them.
+
+import { checkOptions } from '../../base/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import type { LongCallOptions } from '../image/resize.ts'
+import { LONG_CALL_OPTIONS } from '../image/resize.ts'
 import { addToDirectory, checkImageName, idOf, lookUpId, releaseName, removeFromDirectory, takeName } from '../records/directory.ts'
 import { checkChangeable } from '../records/features.ts'
 import { readHeader } from '../records/header.ts'
@@ -51,11 +54,9 @@ export async function restoreFromTrash(io: IoCtx, id: string, asName?: string): 
 }
 
 /** @throws RadosError ENOENT, EPERM (kept until later), ENOTEMPTY, EBUSY. */
-export async function removeFromTrash(
-  io: IoCtx,
-  id: string,
-  { force = false, ...options }: LongCallOptions & { force?: boolean } = {},
-): Promise<void> {
+export async function removeFromTrash(io: IoCtx, id: string, given: LongCallOptions & { force?: boolean } = {}): Promise<void> {
+  checkOptions(given, { ...LONG_CALL_OPTIONS, force: 'boolean' })
+  const { force = false, ...options } = given
   const entry = await lookUpTrashed(io, id)
   if (!force && entry.deferredUntil.getTime() > io.client.env.clock.now()) {
     throw new RadosError('EPERM', `image ${id} ('${entry.name}') is kept in the trash until ${entry.deferredUntil.toISOString()}`)
@@ -66,6 +67,7 @@ export async function removeFromTrash(
 
 /** Removes what users have put there and need not be kept any longer. @returns the ids removed. @throws why one stays, after all others are gone. */
 export async function purgeTrash(io: IoCtx, options: LongCallOptions & { expiredBefore?: Date } = {}): Promise<string[]> {
+  checkOptions(options, { ...LONG_CALL_OPTIONS, expiredBefore: 'object' })
   const until = options.expiredBefore?.getTime() ?? io.client.env.clock.now()
   const due = (await listTrash(io)).filter(
     ({ source, deferredUntil }) => (source === 'user' || source === 'user_parent') && deferredUntil.getTime() <= until,

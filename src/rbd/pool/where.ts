@@ -1,4 +1,5 @@
 // Finds the objects that hold an image's bytes: name -> id -> header -> data objects, and on through the parents of a clone where objects are absent.
+import { checkOptions } from '../../base/mod.ts'
 import { ImageFeature } from '../../ceph/encoding/mod.ts'
 import { absent, mapExtent, objectCount } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
@@ -49,13 +50,10 @@ export interface WhereImage {
 export async function whereInImage(
   io: IoCtx,
   name: string,
-  {
-    snapshot,
-    offset = 0,
-    length,
-    objectsMax = Number.MAX_SAFE_INTEGER,
-  }: { snapshot?: string | undefined; offset?: number; length?: number; objectsMax?: number },
+  options: { snapshot?: string | undefined; offset?: number; length?: number; objectsMax?: number },
 ): Promise<WhereImage> {
+  checkOptions(options, { snapshot: 'string', offset: 'number', length: 'number', objectsMax: 'number' })
+  const { snapshot, offset = 0, length, objectsMax = Number.MAX_SAFE_INTEGER } = options
   const id = await lookUpId(io, name)
   if (id === undefined) throw new RadosError('ENOENT', `image ${io.poolName}/${name} does not exist`)
   const header = await readHeader(io, id)

@@ -1,6 +1,6 @@
 // Access explained to administrators: ACLs as radosgw-admin shows them, and a decision with its reasons.
 
-import { parseJsonFile, SepiolaError, textOf } from '../../base/mod.ts'
+import { checkOptions, parseJsonFile, SepiolaError, textOf } from '../../base/mod.ts'
 import { type Grant, ofOwner, type Permission } from '../access/acl.ts'
 import { decide, type ObjectAccess } from '../access/decide.ts'
 import { globalKey, type RequestContext, tagValues } from '../access/global-keys.ts'
@@ -114,7 +114,16 @@ async function requesterFor(store: Store, { uid, role: name }: AccessTest): Prom
 }
 
 /** What the gateway would decide, and why. @throws SepiolaError ENOENT (bucket or user), EINVAL. */
-export function testAccess(store: Store, test: AccessTest): Promise<object> {
+export async function testAccess(store: Store, test: AccessTest): Promise<object> {
+  checkOptions(test, {
+    bucket: 'string',
+    key: 'string',
+    action: 'string',
+    uid: 'string',
+    role: 'string',
+    conditions: 'string[]',
+    document: 'object',
+  })
   return inBucket(test.bucket, async () => {
     const bucket = await store.buckets.get(test.bucket)
     const action = test.action.includes(':') ? test.action : `s3:${test.action}`

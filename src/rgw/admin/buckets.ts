@@ -1,5 +1,5 @@
 // Buckets as a whole: removed with all that is in them, given to other users, renamed, listed.
-import { forEachLimit, SepiolaError } from '../../base/mod.ts'
+import { checkOptions, forEachLimit, SepiolaError } from '../../base/mod.ts'
 import type { Version } from '../bucket/history.ts'
 import { type Bucket, ownedBy } from '../bucket/layout.ts'
 import type { ListedVersion } from '../bucket/list-versions.ts'
@@ -40,7 +40,9 @@ async function forEachObject(
 }
 
 /** Its unfinished uploads go with it. @returns its id. @throws SepiolaError ENOENT, ENOTEMPTY. */
-export function removeBucket(store: Store, name: string, { purge, ...work }: Work & { readonly purge: boolean }): Promise<string> {
+export async function removeBucket(store: Store, name: string, options: Work & { readonly purge: boolean }): Promise<string> {
+  checkOptions(options, { atOnce: 'number', signal: 'signal', onProgress: 'function', purge: 'boolean' })
+  const { purge, ...work } = options
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
     const abort = async (key: string, uploadId: string): Promise<void> => {
@@ -95,7 +97,8 @@ export function unlinkBucket(store: Store, name: string, uid: string): Promise<v
 }
 
 /** Links a bucket and makes its objects the user's; those after `marker`. @returns how many objects it has looked at. @throws as linkBucket. */
-export function chownBucket(store: Store, name: string, uid: string, marker: string, work: Work): Promise<number> {
+export async function chownBucket(store: Store, name: string, uid: string, marker: string, work: Work): Promise<number> {
+  checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return inBucket(name, async () => {
     const bucket = await linkBucket(store, name, uid)
     return forEachObject(store, bucket, marker, work, async ({ key, id, marker, entry }) => {
@@ -114,7 +117,8 @@ const givenTo = (version: Version, owner: string): Version => ({ ...version, ent
 const isGone = (error: unknown): boolean => error instanceof S3Error && (error.code === 'NoSuchKey' || error.code === 'NoSuchVersion')
 
 /** Gives a user another id, with its keys, buckets and objects; requests may be refused meanwhile. @throws SepiolaError ENOENT, EEXIST, EINVAL. */
-export function renameUser(store: Store, uid: string, newUid: string, work: Work): Promise<User> {
+export async function renameUser(store: Store, uid: string, newUid: string, work: Work): Promise<User> {
+  checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return store.users.rename(uid, newUid, async () => {
     await store.events.topics.rename(await store.users.info(uid), newUid)
     // Also what the new id has: an earlier attempt may have come no further than the bucket itself.

@@ -1,7 +1,7 @@
 // Compares a bucket's index with its heads, and mends it after them.
 
 import { pb } from '../../../proto/mod.ts'
-import { forEachLimit } from '../../base/mod.ts'
+import { checkOptions, forEachLimit } from '../../base/mod.ts'
 import { newTag } from '../bucket/context.ts'
 import { olderVersions, readHistory } from '../bucket/history.ts'
 import { readEntry } from '../bucket/index.ts'
@@ -21,7 +21,8 @@ export interface CheckOptions extends Work {
 }
 
 /** As radosgw-admin bucket check prints it: what the index counts, and what there is. @throws SepiolaError ENOENT. */
-export function checkBucket(store: Store, name: string, options: CheckOptions): Promise<object> {
+export async function checkBucket(store: Store, name: string, options: CheckOptions): Promise<object> {
+  checkOptions(options, { fix: 'boolean', heads: 'boolean', atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
     const invalid = await danglingUploads(store, bucket, options.fix)

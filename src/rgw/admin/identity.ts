@@ -1,5 +1,5 @@
 // Subusers and capabilities of users, as radosgw-admin gives and takes them.
-import { SepiolaError } from '../../base/mod.ts'
+import { checkOptions, SepiolaError } from '../../base/mod.ts'
 import { managedPolicy, subuserPermissions } from '../access/identity.ts'
 import type { Store } from '../store.ts'
 import type { AccessKey, Named, User } from '../users.ts'
@@ -58,13 +58,9 @@ export interface SubuserChange {
   readonly swiftKey?: Pick<Partial<AccessKey>, 'secretKey'> | undefined
 }
 /** Makes a subuser, or changes it. @throws SepiolaError ENOENT, EINVAL. */
-export async function setSubuser(
-  store: Store,
-  uid: string,
-  name: string,
-  { access, key, swiftKey }: SubuserChange,
-  mustBeThere = false,
-): Promise<User> {
+export async function setSubuser(store: Store, uid: string, name: string, options: SubuserChange, mustBeThere = false): Promise<User> {
+  checkOptions(options, { access: 'string', key: 'object', swiftKey: 'object' })
+  const { access, key, swiftKey } = options
   if (access !== undefined && !subuserPermissions.includes(access)) throw invalid(`--access is ${subuserPermissions.join(', ')}`)
   const user = await store.users.update(uid, (current) => {
     const before = current.subusers.find((one) => one.name === name)

@@ -2,7 +2,7 @@
 // What the log holds and the KV does not is laid over it in memory, as a mount would apply it.
 
 import { pb } from '../../../proto/mod.ts'
-import { type Logger, SepiolaError, silentLogger, xxh32 } from '../../base/mod.ts'
+import { checkOptions, type Logger, SepiolaError, silentLogger, xxh32 } from '../../base/mod.ts'
 import type { Disk, Env } from '../../env/mod.ts'
 import { describeObject, reverseBits } from '../order.ts'
 import type { ObjectKey } from '../types.ts'
@@ -79,6 +79,7 @@ export async function fsckBlockStore(
   path: string,
   options: { repair?: boolean; log?: Logger } = {},
 ): Promise<FsckReport> {
+  checkOptions(options, { repair: 'boolean', log: 'object' })
   let opened: StoreFiles
   const repair = options.repair ?? false
   const lost: string[] = []

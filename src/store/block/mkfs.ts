@@ -1,7 +1,7 @@
 // Makes an empty block store. The superblock is written last: a directory without one holds no store, whatever else lies there.
 
 import { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import { checkOptions, SepiolaError } from '../../base/mod.ts'
 import { type DiskFile, type Env, KV_FILE, type KvProvider } from '../../env/mod.ts'
 import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
 import { blockBytes, defaultLogBytes, files, firstLogBlock, maxLogBytes, maxStoreBytes, minLogBytes, minStoreBytes } from './layout.ts'
@@ -26,6 +26,7 @@ const roundDown = (bytes: number, unit: number): number => Math.floor(bytes / un
  * @throws SepiolaError EEXIST when a store or a foreign `db` folder is there, EINVAL for impossible sizes, ENOSPC, EBUSY.
  */
 export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, path: string, options: MkfsOptions = {}): Promise<void> {
+  checkOptions(options, { sizeBytes: 'number', logBytes: 'number' })
   const { disk } = env
   await disk.mkdir(path)
   const logBytes = options.logBytes ?? defaultLogBytes

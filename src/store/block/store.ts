@@ -1,6 +1,16 @@
 // BlockStore: the ObjectStore on a disk. One block file for data and the write-ahead log, LevelDB for metadata. Transactions go to the log
 // (transactions.ts), and reads see them from then on.
-import { type Chunks, chunksLength, isPromise, type Later, type Logger, type Options, SepiolaError, whenThere } from '../../base/mod.ts'
+import {
+  type Chunks,
+  checkOptions,
+  chunksLength,
+  isPromise,
+  type Later,
+  type Logger,
+  type Options,
+  SepiolaError,
+  whenThere,
+} from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { checkTransaction, describeObject, reverseBits } from '../order.ts'
 import { ReadErrors } from '../read-errors.ts'
@@ -44,7 +54,8 @@ export interface BlockStoreOptions {
 const readTries = 8
 
 /** Opens the store in the directory `path`, replaying what its log holds. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY, ENOSPC. */
-export function openBlockStore(env: Env, path: string, options: BlockStoreOptions = {}): Promise<BlockStore> {
+export async function openBlockStore(env: Env, path: string, options: BlockStoreOptions = {}): Promise<BlockStore> {
+  checkOptions(options, { log: 'object', tunables: 'object', options: 'object', onFailure: 'function', failStop: 'boolean' })
   return openWithReserve(env.disk, path, () => openOnce(env, path, options))
 }
 async function openOnce(env: Env, path: string, options: BlockStoreOptions): Promise<BlockStore> {

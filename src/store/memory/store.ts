@@ -1,6 +1,6 @@
 // MemoryStore: the ObjectStore for simulation and ephemeral clusters. Fast, deterministic, and honest about crashes: reads see
 // queued transactions at once, a crash keeps only those that were committed. Data handed in is kept by reference and must not change.
-import { compareUtf8, INJECTED, nameStartsWith, SepiolaError } from '../../base/mod.ts'
+import { checkOptions, compareUtf8, INJECTED, nameStartsWith, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { Damage } from '../damage.ts'
 import { checkTransaction, describeObject, omapBounds } from '../order.ts'
@@ -34,6 +34,7 @@ export class MemoryStore implements ObjectStore {
   #refused: unknown
 
   constructor(options: MemoryStoreOptions = {}) {
+    checkOptions(options, { env: 'object', commitDelayMs: 'number|function', disk: 'object', totalBytes: 'number', failStop: 'boolean' })
     this.#options = options
     this.#totalBytes = options.totalBytes ?? 1 << 30
     this.disk = options.disk ?? new MemoryDisk()

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process'
 import { statSync } from 'node:fs'
 import { win32 } from 'node:path'
-import { SepiolaError, trimTrailing } from '../../../base/mod.ts'
+import { checkOptions, SepiolaError, trimTrailing } from '../../../base/mod.ts'
 import { INTERRUPTS } from '../program.ts'
 import { codeOf, thisSystem } from '../system.ts'
 import { statusOf } from './background.ts'
@@ -53,7 +53,9 @@ export function windowsLaunch([name = '', ...args]: readonly string[], env: Node
  * Signals that would end this process go to the command while it runs.
  * @returns its status; 128 and the number of a signal that ended it. @throws SepiolaError ENOENT (no such program), EACCES (it cannot be run), EINVAL.
  */
-export async function runCommand(command: readonly string[], { env = process.env, cwd = '.' }: CommandOptions = {}): Promise<number> {
+export async function runCommand(command: readonly string[], options: CommandOptions = {}): Promise<number> {
+  checkOptions(options, { env: 'object', cwd: 'string' })
+  const { env = process.env, cwd = '.' } = options
   const [name = '', ...rest] = command
   if (name === '') throw new SepiolaError('ENOENT', 'the name of the program is empty')
   const isWindows = thisSystem === 'windows'

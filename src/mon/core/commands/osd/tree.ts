@@ -31,7 +31,7 @@ export function treeItems(map: OSDMap, options: { shadow?: boolean; top?: number
     items.push({ id, depth, weight, children: children.map(({ item }) => item) })
     for (const child of children) visit(child.item, depth + 1, child.weight)
   }
-  const roots = options.top === undefined ? crush.roots(options).sort((a, b) => (a < b ? 1 : -1)) : [options.top]
+  const roots = options.top === undefined ? crush.roots({ shadow: options.shadow }).sort((a, b) => (a < b ? 1 : -1)) : [options.top]
   for (const root of roots) visit(root, 0, crush.itemWeight(root))
   return items
 }

@@ -1,0 +1,164 @@
+// Every public function that takes options refuses a misspelled key and suggests the right one, and names a value of the wrong type. The functions
+// come from the built declarations, so a new function is tested as soon as it is exported.
+import { pathToFileURL } from 'node:url'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { createProgram, entriesOf } from '../api/compiler.ts'
+import { type OptionParameter, optionParameters } from '../api/option-parameters.ts'
+import { root } from '../support/program.ts'
+
+/** Types whose methods are not called here, and why. */
+const SKIPPED_TYPES: Readonly<Record<string, string>> = {
+  IoCtx: 'RadosIoCtx has the same methods',
+  RadosClient: 'Rados has the same methods',
+  BlockDevice: 'Image has the same methods',
+  SharedCluster: 'it forwards to Cluster',
+  ...Object.fromEntries(
+    ['Runner', 'ObjectStore', 'BlockStore', 'MemoryStore', 'MonClient', 'MonClientApi', 'MonLink', 'OsdDaemon', 'MdsDaemon'].map((name) => [
+      name,
+      'only daemons call its methods',
+    ]),
+  ),
+}
+/** Functions that are not called here, most because their parameter only looks like options. */
+const SKIPPED_FUNCTIONS: Readonly<Record<string, string>> = {
+  clientTls: 'a ClusterLayout',
+  s3Access: 'a ClusterLayout',
+  checkKey: 'a stored key',
+  faultTexts: 'faults that were checked when they were injected',
+  withFault: 'the same',
+  withoutFault: 'the same',
+  checkS3Faults: 'one step of the check of Cluster#inject',
+  checkWords: 'one step of the check of Cluster.start',
+  mountVfs: 'it needs node:vfs, and hands its options to FileSystem.mount',
+  'new RadosError': "as Error's constructor",
+  'new CrushError': "as Error's constructor",
+  'new Store': 'exported as a type; openStore creates it',
+  'new OsdDaemon': 'startOsd creates it',
+}
+/** These keep Node's messages for values. */
+const IMITATES_NODE = /^(File(System|Handle)#|new (Read|Write)Stream)/
+
+const parameters = optionParameters(
+  createProgram(entriesOf(root).map(({ declarations }) => declarations)),
+  root,
+  (type) => type in SKIPPED_TYPES,
+)
+const tested = parameters.filter(({ callee }) => !(callee in SKIPPED_FUNCTIONS))
+
+// biome-ignore lint/suspicious/noExplicitAny: the calls are deliberately ill-typed.
+type Untyped = any
+const api: Untyped = {}
+const receivers: Untyped = {}
+/** The arguments before the options, where a function looks at them first. The default is a name. */
+let leadingArguments: Record<string, unknown[]>
+
+beforeAll(async () => {
+  for (const { module } of entriesOf(root).toReversed()) Object.assign(api, await import(pathToFileURL(module).href))
+  const cluster = await api.Cluster.start({ osds: 1, mds: 1, rgw: 0 })
+  receivers.Cluster = cluster
+  const rados = await cluster.connect()
+  await rados.createPool('rbd', { pgNum: 1 })
+  const io = await rados.openPool('rbd')
+  await api.RBD.create(io, 'disk', 1 << 20)
+  const fs = await api.FileSystem.mount(rados)
+  const world = new api.SimWorld({ seed: 1 })
+  Object.assign(receivers, {
+    Rados: rados,
+    RadosIoCtx: io,
+    StripedObjects: api.striped(io),
+    Image: await api.Image.open(io, 'disk'),
+    FileSystem: fs,
+    FileHandle: await fs.open('/file', 'w+'),
+    Simulation: await api.Cluster.simulate({ mons: 1, osds: 1, mds: 1, faults: 'none' }),
+    UserStore: new api.UserStore(api.createNodeEnv(), { users: io, keys: io }),
+    CrushMap: api.createDefaultMap(),
+    SimWorld: world,
+    SimMachine: world.machine('a'),
+  })
+  await io.operate('name', (op: Untyped) => (receivers.WriteOp = op.create()))
+  await io.operateRead('name', (op: Untyped) => (receivers.ReadOp = op.stat()))
+  await io.snapCreate('name')
+  const bytes = Buffer.from('x')
+  const writes = Object.fromEntries(
+    ['RadosIoCtx', 'StripedObjects'].flatMap((type) =>
+      ['write', 'writeFull', 'append'].map((name) => [`${type}#${name}`, ['name', bytes, 0]]),
+    ),
+  )
+  leadingArguments = {
+    ...writes,
+    'RadosIoCtx#breakLock': ['name', 'lock', { client: 'client.1', addr: '', cookie: '' }],
+    'RadosIoCtx#omapSet': ['name', [['key', bytes]]],
+    'RadosIoCtx#omapRmKeys': ['name', ['key']],
+    'RadosIoCtx#omapGetByKeys': ['name', ['key']],
+    'RadosIoCtx#removeSelfManagedSnap': [1],
+    'RadosIoCtx#setAllocHint': ['name', { expectedObjectSize: 1, expectedWriteSize: 1 }],
+    'Rados#blocklistAdd': [rados.addr, 1],
+    'FileHandle#read': [bytes],
+    'FileHandle#write': [bytes],
+    'FileSystem.mount': [rados],
+    'StripedObjects#truncate': ['name', 1],
+    'RBD.create': [io, 'name', 1, {}],
+    createImage: [io, 'name', 1, {}],
+    'Cluster#inject': ['osd.0'],
+    'Rados.connect': [{ dir: cluster.dir }],
+  }
+})
+afterAll(async () => {
+  await receivers.Simulation?.stop()
+  await receivers.Image?.close()
+  await receivers.FileSystem?.unmount()
+  await receivers.Rados?.close()
+  await receivers.Cluster?.stop()
+})
+
+/** The message that the call fails with. */
+async function failureOf({ callee, index }: OptionParameter, options: object): Promise<string> {
+  const args = [...Array.from({ length: index }, (_, i) => leadingArguments[callee]?.[i] ?? 'name'), options]
+  const [type = '', method] = callee.split('#')
+  const path = callee.replace('new ', '').split('.')
+  const receiver = method ? receivers[type] : path.slice(0, -1).reduce((at, name) => at[name], api)
+  try {
+    const target = receiver[method ?? (path.at(-1) as string)]
+    const result = await (callee.startsWith('new ') ? new target(...args) : target.apply(receiver, args))
+    await result?.next?.()
+    return 'no error'
+  } catch (error) {
+    return (error as Error).message
+  }
+}
+
+test('the declarations yield the functions, and every exception is still needed', () => {
+  expect(tested.length).toBeGreaterThan(200)
+  expect(Object.keys(SKIPPED_FUNCTIONS).filter((name) => !parameters.some(({ callee }) => callee === name))).toEqual([])
+})
+
+test('every function suggests the key that was misspelled', async () => {
+  const wrong: string[] = []
+  for (const parameter of tested) {
+    for (const key of parameter.keys) {
+      const typed = `${key[0]}${key}`
+      const message = await failureOf(parameter, { [typed]: true })
+      if (!message.includes(`'${typed}'; did you mean '${key}'?`)) wrong.push(`${parameter.callee} with ${typed}: ${message}`)
+    }
+  }
+  expect(wrong).toEqual([])
+})
+
+test('every function names an option whose value has the wrong type', async () => {
+  const wrong: string[] = []
+  for (const parameter of tested.filter(({ callee }) => !IMITATES_NODE.test(callee))) {
+    for (const key of parameter.keys) {
+      const message = await failureOf(parameter, { [key]: Symbol('wrong') })
+      if (!message.includes(key) || !message.includes('symbol')) wrong.push(`${parameter.callee} with ${key}: ${message}`)
+    }
+  }
+  expect(wrong).toEqual([])
+})
+
+test("calls that imitate node:fs accept Node's other options, and those that libraries pass along", async () => {
+  const { FileSystem: fs } = receivers
+  await fs.writeFile('/text', 'hello', { mode: 0o600, flag: 'w', flush: true })
+  expect(await fs.readFile('/text', { encoding: 'utf8', autocrlf: 'true' })).toBe('hello')
+  const stream = fs.createReadStream('/text', { fd: null, fs: null, objectMode: false, encoding: 'utf8' })
+  expect(await stream.toArray()).toEqual(['hello'])
+})
