@@ -42,10 +42,16 @@ export class StreamReader {
   async take(length: number): Promise<Uint8Array> {
     const first = await this.some(length)
     if (first?.byteLength === length || length === 0) return first ?? new Uint8Array(0)
-    const all = new Uint8Array(length)
+    // The length comes from the stream, so the buffer grows only as the bytes arrive.
+    let all = new Uint8Array(Math.min(length, PIECE_BYTES))
     let at = 0
     for (let piece = first; ; piece = await this.some(length - at)) {
       if (!piece) this.malformed('it ends in the middle')
+      if (at + piece.byteLength > all.length) {
+        const larger = new Uint8Array(Math.min(length, 2 * (at + piece.byteLength)))
+        larger.set(all)
+        all = larger
+      }
       all.set(piece, at)
       at += piece.byteLength
       if (at === length) return all

@@ -24,6 +24,8 @@ export interface SizeRange {
 
 function conditionOf(given: unknown): Condition[] {
   if (Array.isArray(given)) {
+    if (given.some((item) => typeof item === 'object' && item !== null))
+      throw invalid('Invalid Condition: arguments must be strings or numbers.')
     const [operator, field, value] = given as unknown[]
     const kind = String(operator).toLowerCase()
     if (given.length !== 3) throw invalid('Invalid Condition: wrong number of arguments.')
