@@ -57,7 +57,8 @@ export class Supervisor {
   }
 
   async #runJob(job: Job, counts: RoundResult): Promise<string | undefined> {
-    const worker = (this.#worker ??= this.#startWorker())
+    if (!this.#worker?.connected) this.#worker = this.#startWorker()
+    const worker = this.#worker
     let problem: string | undefined
     let isHung = false
     const watchdog = setTimeout(() => {
@@ -77,7 +78,8 @@ export class Supervisor {
         problem ??= `${isHung ? 'no outcome before the watchdog expired' : `the process exited with ${signal ?? code}`}\n${this.#stderr}`
         resolve(false)
       })
-      worker.send(job)
+      // A worker that cannot take the job has exited, which is reported above.
+      worker.send(job, () => {})
     })
     clearTimeout(watchdog)
     worker.removeAllListeners('message').removeAllListeners('close')
