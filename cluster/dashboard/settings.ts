@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
-import { checkOptions, hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { checkOptions, hostPort, parseJsonFile, SepiolaError } from '../../src/base/mod.ts'
 import { type ClusterLayout, paths } from '../directory/layout.ts'
 import { checkRange, DASHBOARD_OPTIONS, type DashboardOptions, invalid } from '../setup/options.ts'
 import { freePorts, isFree, portsOf } from '../setup/ports.ts'
@@ -38,7 +38,7 @@ export function checkDashboard(options: boolean | DashboardOptions | undefined):
 export function readSettings(dir: string): DashboardSettings {
   const path = paths.dashboard(dir)
   try {
-    const { host = '', port = -1, password = '', origins = [] } = JSON.parse(textOf(readFileSync(path))) as DashboardOptions
+    const { host = '', port = -1, password = '', origins = [] } = parseJsonFile(readFileSync(path), 'it') as DashboardOptions
     const settings = { host, port, password, origins }
     checkDashboard(settings)
     return settings

@@ -16,7 +16,7 @@
 // A new name must also be listed in contents.ts, or it is never removed.
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { hostPort, parseJsonFile, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { commandWord, removeFile } from '../../src/env/node/mod.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
 import { hasOthers, heardMonHosts } from './others.ts'
@@ -199,7 +199,7 @@ export function readLayout(dir: string): ClusterLayout {
   }
   try {
     // Clusters made before there were metadata servers have none.
-    const layout = { mdss: [], ...JSON.parse(text) } as ClusterLayout
+    const layout = { mdss: [], ...(parseJsonFile(text, 'it') as object) } as ClusterLayout
     if (layout.formatVersion !== 1) throw new Error(`format version ${String(layout.formatVersion)}, this program knows 1`)
     for (const list of ['monHosts', 'mons', 'osds', 'mdss', 'rgws'] as const) {
       if (!Array.isArray(layout[list])) throw new Error(`'${list}' is missing`)

@@ -35,7 +35,7 @@ const LOOK_MS = 5000
 /** A secret kept in a file of mode 0600, made at the first call. */
 async function keptSecret(file: string, make: () => string): Promise<string> {
   try {
-    return await readFile(file, 'utf8')
+    return textOf(await readFile(file))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw cannotRead(file, error)
   }

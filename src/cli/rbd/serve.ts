@@ -1,6 +1,6 @@
 // `sepiola rbd serve`: exports images over NBD until Ctrl-C.
 
-import { type Logger, SepiolaError, textOf } from '../../base/mod.ts'
+import { type Logger, SepiolaError, textOf, utf8 } from '../../base/mod.ts'
 import { socketPath } from '../../env/node/mod.ts'
 import { ImageExports, imageSpecName, type NbdAddress, type NbdTls, parseImageSpec, parsePskFile, startNbd } from '../../rbd/mod.ts'
 import { parseFlags, wholeNumber } from '../common/globals.ts'
@@ -102,8 +102,9 @@ async function tlsOf(values: Flags, io: CliIo): Promise<NbdTls | undefined> {
       throw new SepiolaError('ENOENT', `cannot read ${path}: ${cause.message}`, { cause })
     })
   if (psk !== undefined) return { mode, psk: parsePskFile(textOf(await read(psk))) }
-  const clientCa = ca === undefined ? {} : { clientCa: await read(ca) }
-  return { mode, certificate: { cert: await read(cert as string), key: await read(key as string), ...clientCa } }
+  const readPem = async (path: string): Promise<Uint8Array> => utf8(textOf(await read(path)))
+  const clientCa = ca === undefined ? {} : { clientCa: await readPem(ca) }
+  return { mode, certificate: { cert: await readPem(cert as string), key: await readPem(key as string), ...clientCa } }
 }
 
 /** Images that are named are all opened once, and must open. Of all that there are the first are looked at; one that does not open keeps no other away. */

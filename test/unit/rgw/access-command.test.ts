@@ -86,3 +86,16 @@ test('an ACL goes along when a bucket changes hands', async () => {
     owner: { id: 'bob', display_name: 'Bob' },
   })
 })
+
+test('a policy file is read in UTF-16, and a syntax error names its line and cause', async () => {
+  const { run, rados, files } = commandLine()
+  await run('user create --uid alice --display-name Alice')
+  const store = await openTestStore(rados)
+  await store.buckets.create('photos', 'alice', 0)
+  await store.stop()
+  const ask = () => run('bucket policy test --bucket photos --action s3:GetObject --object a --infile policy.json')
+  files.set('policy.json', Buffer.from(`\ufeff${bytes({})}\r\n`, 'utf16le'))
+  expect(await ask()).toMatchObject({ allowed: true })
+  files.set('policy.json', Buffer.from('{\n"Statement": [],\n}'))
+  await expect(ask()).rejects.toThrow('line 2, column 16: JSON does not allow a trailing comma')
+})

@@ -1,13 +1,14 @@
 // Reads CSV. It passes over a byte order mark, empty lines, comments, and the CR before a record delimiter that is LF.
+// With that delimiter, an object that has no LF may end its lines with CR alone, as older spreadsheets on a Mac do.
 import { S3Error } from '../../errors.ts'
 import { RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
 import { Struct } from '../values/value.ts'
 import type { CsvInput, RecordReader } from './types.ts'
-import { BYTE_ORDER_MARK, decode } from './utf8.ts'
+import { BYTE_ORDER_MARK, decode, refuseUtf16 } from './utf8.ts'
 
 export class CsvReader implements RecordReader {
   readonly #input: CsvInput
-  readonly #delimiter: Buffer
+  #delimiter: Buffer
   /** Undefined until the header has been read. */
   #names: readonly string[] | undefined
   /** The beginning of a line whose end has not come. */
@@ -61,6 +62,7 @@ export class CsvReader implements RecordReader {
 
   *#records(more: Buffer, isLast: boolean): Generator<string[]> {
     const bytes = Buffer.concat([this.#rest, more])
+    if (this.#lineStart === 0) this.#inspectStart(bytes, isLast)
     const delimiter = this.#delimiter
     let from = 0
     while (from < bytes.length) {
@@ -83,6 +85,15 @@ export class CsvReader implements RecordReader {
     this.#rest = bytes.subarray(from)
   }
 
+  #inspectStart(bytes: Buffer, isLast: boolean): void {
+    refuseUtf16(bytes)
+    const { recordDelimiter, quote } = this.#input
+    if (recordDelimiter !== '\n' || (!isLast && bytes.length <= RECORD_MAX_BYTES) || bytes.includes('\n')) return
+    const firstReturn = bytes.indexOf('\r')
+    const isQuoted = quote !== '' && bytes.toString('utf8', 0, firstReturn).split(quote).length % 2 === 0
+    if (firstReturn >= 0 && !isQuoted) this.#delimiter = Buffer.from('\r')
+  }
+
   /** @returns the fields of the record that this line ends, if it ends one. */
   #line(text: string): string[] | undefined {
     const { recordDelimiter, fieldDelimiter, quote, comment } = this.#input
@@ -95,7 +106,7 @@ export class CsvReader implements RecordReader {
     }
     this.#splitQuoted(line)
     if (this.#open === undefined) return this.#fields
-    this.#open += hasReturn ? '\r\n' : recordDelimiter
+    this.#open += hasReturn ? '\r\n' : this.#delimiter.toString()
     return undefined
   }
 

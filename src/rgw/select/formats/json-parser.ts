@@ -4,7 +4,7 @@ import { S3Error } from '../../errors.ts'
 import { DEPTH_MAX, excerpt, RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
 import { parseNumber } from '../values/numbers.ts'
 import type { Value } from '../values/value.ts'
-import { BYTE_ORDER_MARK, decode } from './utf8.ts'
+import { BYTE_ORDER_MARK, decode, refuseUtf16 } from './utf8.ts'
 
 export interface JsonListener {
   /** Before each token: the offsets in the object of its first byte and of the one behind its last. */
@@ -47,10 +47,15 @@ export class JsonParser {
   #rest: Buffer = Buffer.alloc(0)
   /** Of the current token in the object. */
   #offset: number
+  /** Of the current token; undefined when reading began in the middle of the object. */
+  #line: number | undefined
+  /** The offset behind the last CR, where an LF begins no further line. */
+  #afterReturn = -1
 
   constructor(listener: JsonListener, offset: number) {
     this.#listener = listener
     this.#offset = offset
+    this.#line = offset === 0 ? 1 : undefined
   }
 
   /** @throws S3Error JSONParsingError, InvalidTextEncoding, OverMaxRecordSize. */
@@ -59,9 +64,10 @@ export class JsonParser {
     // One character for each byte, so that places in the two are the same.
     const text = bytes.toString('latin1')
     const base = this.#offset
+    if (base === 0) refuseUtf16(bytes)
     let at = base === 0 && text.startsWith(MARK_BYTES) ? MARK_BYTES.length : 0
     for (;;) {
-      if (text.charCodeAt(at) <= 0x20) at = endOf(BLANKS, text, at)
+      if (text.charCodeAt(at) <= 0x20) at = this.#skipBlanks(text, at, base)
       this.#offset = base + at
       const length = at < text.length ? this.#token(bytes, text, at, isLast) : 0
       if (length === 0) break
@@ -69,6 +75,15 @@ export class JsonParser {
     }
     this.#rest = bytes.subarray(at)
     if (isLast && (this.#closers.length > 0 || at < text.length)) this.#fail('the object ends inside a value')
+  }
+
+  #skipBlanks(text: string, start: number, base: number): number {
+    const end = endOf(BLANKS, text, start)
+    for (let at = start; at < end && this.#line !== undefined; at++) {
+      if (text[at] === '\r') this.#afterReturn = base + at + 1
+      if (text[at] === '\r' || (text[at] === '\n' && base + at !== this.#afterReturn)) this.#line++
+    }
+    return end
   }
 
   /** @returns its length; 0 when it may go on in the next bytes. */
@@ -98,6 +113,7 @@ export class JsonParser {
   #word(word: string): Value {
     if (word === 'null') return null
     if (word === 'true' || word === 'false') return word === 'true'
+    if (word[0] === '/' || word[0] === '#') this.#fail('JSON does not allow comments')
     if (!NUMBER.test(word)) this.#fail(`${excerpt(word)} is not a value`)
     return parseNumber(word) ?? this.#fail('a number is too large')
   }
@@ -127,7 +143,10 @@ export class JsonParser {
     } else if ((mark === ':' && this.#expected === "':'") || (mark === ',' && this.#expected === "','")) {
       this.#expected = mark === ',' && closers.at(-1) === '}' ? 'a name' : 'a value'
       this.#mayClose = false
-    } else this.#fail(`expected ${this.#expected}`)
+    } else {
+      const isAfterComma = this.#expected === (mark === '}' ? 'a name' : 'a value')
+      this.#fail(mark === closers.at(-1) && isAfterComma ? 'JSON does not allow a trailing comma' : `expected ${this.#expected}`)
+    }
   }
 
   #afterValue(): void {
@@ -136,6 +155,7 @@ export class JsonParser {
   }
 
   #fail(reason: string): never {
-    throw new S3Error('JSONParsingError', `The JSON cannot be read at byte ${this.#offset}: ${reason}.`)
+    const line = this.#line === undefined ? '' : ` (line ${this.#line})`
+    throw new S3Error('JSONParsingError', `The JSON cannot be read at byte ${this.#offset}${line}: ${reason}.`)
   }
 }

@@ -13,3 +13,11 @@ export function decode(bytes: Buffer, from: number, to: number): string {
   }
   return text
 }
+
+/** Names UTF-16, which spreadsheets and PowerShell write, by the first two bytes of an object. @throws S3Error InvalidTextEncoding. */
+export function refuseUtf16([first, second]: Buffer): void {
+  const hasMark = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff)
+  if (hasMark || (second !== undefined && (first === 0) !== (second === 0))) {
+    throw new S3Error('InvalidTextEncoding', 'The object is UTF-16, but S3 Select reads only UTF-8. Save it as UTF-8.')
+  }
+}

@@ -27,6 +27,8 @@ describe('CSV', () => {
     ["'a!'b!!!c'\td", { QuoteCharacter: "'", QuoteEscapeCharacter: '!', FieldDelimiter: '\t' }, `{"_1":"a'b!!c","_2":"d"}\n`],
     ['a§§b\rc', { FieldDelimiter: '§§', RecordDelimiter: '\r' }, '{"_1":"a","_2":"b"}\n{"_1":"c"}\n'],
     ['"a\r\n\n#b",c\r\n', { AllowQuotedRecordDelimiter: true }, '{"_1":"a\\r\\n\\n#b","_2":"c"}\n'],
+    ['a,b\r1,2\r', { FileHeaderInfo: 'USE' }, '{"a":"1","b":"2"}\n'],
+    ['"a\rb",c', {}, '{"_1":"a\\rb","_2":"c"}\n'],
     ['', { FileHeaderInfo: 'USE' }, ''],
     ['"a\nb"', {}, '400 CSVEscapingRecordDelimiter'],
     ['"a\nb', { AllowQuotedRecordDelimiter: true }, '400 CSVParsingError'],
@@ -145,4 +147,15 @@ test.each<[object, string]>([
   [{ ScanRange: { Start: 1 }, ...json }, '400 UnsupportedScanRangeInput'],
 ])('a request with %j is answered %s', async (asked, answer) => {
   expect(await tables.askOf('a', ALL, asked)).toBe(answer)
+})
+
+test.each([
+  ['{\r\n"a": 1,\r\n}', 'utf8', '(line 3): JSON does not allow a trailing comma'],
+  ['[1,\r]', 'utf8', '(line 2): JSON does not allow a trailing comma'],
+  ['{}\n// note\n', 'utf8', '(line 2): JSON does not allow comments'],
+  ['\ufeff{}', 'utf16le', 'is UTF-16'],
+  ['{}', 'utf16le', 'is UTF-16'],
+] as const)('the error for %j in %s names the cause', (text, encoding, cause) => {
+  const reader = jsonReader([], 0)
+  expect(() => [...reader.read(Buffer.from(text, encoding)), ...reader.end()]).toThrow(cause)
 })
