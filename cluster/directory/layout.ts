@@ -199,7 +199,7 @@ export function readLayout(dir: string): ClusterLayout {
   }
   try {
     // Clusters made before there were metadata servers have none.
-    const layout = { mdss: [], ...(parseJsonFile(text, 'it') as object) } as ClusterLayout
+    const layout = { mdss: [], ...(parseJsonFile(text, 'it') as Partial<ClusterLayout>) } as ClusterLayout
     if (layout.formatVersion !== 1) throw new Error(`format version ${String(layout.formatVersion)}, this program knows 1`)
     for (const list of ['monHosts', 'mons', 'osds', 'mdss', 'rgws'] as const) {
       if (!Array.isArray(layout[list])) throw new Error(`'${list}' is missing`)
