@@ -22,7 +22,7 @@ export interface OsdContents {
 
 interface RewindHost {
   readonly isActive: boolean
-  readonly isAlteredByCommand: boolean
+  readonly isAlteredByCommand?: boolean
   readonly pgs: ReadonlyMap<string, Pg>
   readonly clientSessions: { has(peer: string): boolean }
   /** Asks the store for its space. */
@@ -54,7 +54,7 @@ export class Rewinder {
 
   /** Only a restart brings the OSD back to an earlier state. */
   get needsRestart(): boolean {
-    return this.#osd.isAlteredByCommand
+    return this.#osd.isAlteredByCommand === true
   }
 
   /** A text that changes with every write to one of these pools. */
