@@ -187,10 +187,15 @@ export class Gateway implements Handler {
     const form = await readForm(wire.body, request.headers.get('content-type') ?? '')
     const { store } = this.#options
     const sender = await this.#senders.ofForm(request, form.fields)
-    const { key, headers, body, answer } = formUpload(request, form, store.context.env.clock.now(), protocolOf(request.headers, wire.peer))
+    const { key, headers, body, withTags, answer } = formUpload(
+      request,
+      form,
+      store.context.env.clock.now(),
+      protocolOf(request.headers, wire.peer),
+    )
     const query = new Query([])
     const { operation, ...how } = route('PUT', request.bucket, key, query, headers)
-    return { ...how, ...sender, headers, key, query, body, operation: async (call) => answer(await operation(call)) }
+    return { ...how, ...sender, headers, key, query, body, operation: async (call) => answer(await operation(await withTags(call))) }
   }
 
   /**

@@ -33,8 +33,8 @@ export interface ObjectAccess {
   readonly acl: readonly Grant[] | undefined
 }
 
-/** The requester is creating the object in question, or initiated the multipart upload in question. */
-export type Relation = 'creator' | 'initiator'
+/** The requester is creating the object in question, initiated the multipart upload in question, or writes to another user's upload. */
+export type Relation = 'creator' | 'initiator' | 'stranger'
 
 export interface Decision {
   readonly allowed: boolean
@@ -105,6 +105,7 @@ function byOwnerOrAcl(
   // In buckets of its own an admin is a user like others: what ACLs and policies do can be tried out there.
   if (who.admin && !who.role && !ownsBucket) return isAdmin
   if (relation === 'initiator') return { allowed: true, reason: 'the requester initiated the upload' }
+  if (relation === 'stranger' && !ownsBucket) return nobody(who, "an ACL grants nothing on another user's upload")
   const rule = aclRuleOf(grantedWith(action, ownsBucket, relation))
   if (!rule) return ownsBucket ? isOwner : nobody(who, 'only the owner of the bucket may do it')
   const [of, permission] = rule

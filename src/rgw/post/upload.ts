@@ -2,7 +2,8 @@
 import { trimTrailing } from '../../base/mod.ts'
 import { S3Error } from '../errors.ts'
 import { checkHeaderText, type ParsedRequest, type RawBody } from '../request.ts'
-import type { S3Response } from '../s3/operation.ts'
+import { expectedBucket, precheck } from '../s3/access.ts'
+import type { S3Call, S3Response } from '../s3/operation.ts'
 import { parseXml, xmlDocument } from '../xml.ts'
 import type { Form } from './form.ts'
 import { checkPolicy, type SizeRange } from './policy.ts'
@@ -18,6 +19,8 @@ export interface FormUpload {
   readonly key: string
   readonly headers: ReadonlyMap<string, string>
   readonly body: RawBody
+  /** Adds the tags of the `tagging` field, a document that is parsed only for a caller that may upload. @throws S3Error. */
+  withTags(call: S3Call): Promise<S3Call>
   /** What the browser is told when the object is there. */
   answer(put: S3Response): S3Response
 }
@@ -50,6 +53,7 @@ export function formUpload(request: ParsedRequest, form: Form, nowMs: number, pr
     key,
     headers: headersOf(request, fields),
     body: range ? sized(form.file, range) : form.file,
+    withTags: (call) => withTags(call, fields.get('tagging')),
     answer: answerOf(request, fields, key, protocol),
   }
 }
@@ -69,14 +73,16 @@ function headersOf(request: ParsedRequest, fields: ReadonlyMap<string, string>):
   }
   const acl = fields.get('acl')
   if (acl !== undefined) headers.set('x-amz-acl', acl)
-  const tagging = fields.get('tagging')
-  if (tagging !== undefined) {
-    const tags = parseXml(Buffer.from(tagging, 'utf8'), 'Tagging').must('TagSet').all('Tag')
-    const pairs = tags.map((tag) => [tag.must('Key').text, tag.must('Value').text].map(encodeURIComponent).join('='))
-    headers.set('x-amz-tagging', pairs.join('&'))
-  }
   for (const [name, value] of headers) checkHeaderText(name, value)
   return headers
+}
+
+async function withTags(call: S3Call, tagging: string | undefined): Promise<S3Call> {
+  if (tagging === undefined) return call
+  precheck(call, await expectedBucket(call))
+  const tags = parseXml(Buffer.from(tagging, 'utf8'), 'Tagging').must('TagSet').all('Tag')
+  const pairs = tags.map((tag) => [tag.must('Key').text, tag.must('Value').text].map(encodeURIComponent).join('='))
+  return { ...call, headers: new Map(call.headers).set('x-amz-tagging', pairs.join('&')) }
 }
 
 /** Ends with an error when the file is larger or smaller than it may be. */

@@ -123,7 +123,7 @@ export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: B
   if (!mode) throw invalid('The encryption method specified is not supported', HEADER)
   if (mode === 'AES256' && keyId !== undefined) throw invalid(`${HEADER}-aws-kms-key-id needs ${HEADER}: aws:kms.`, HEADER)
   // The default's key is also meant where the request names none.
-  const id = mode === 'AES256' ? '' : (keyId ?? ((standard?.mode === mode && standard.keyId) || DEFAULT_KEY_ID))
+  const id = mode === 'AES256' ? '' : keyId || (standard?.mode === mode && standard.keyId) || DEFAULT_KEY_ID
   const context = mode === 'AES256' ? '' : contextOf(headers)
   const { key, ...sealed } = await call.keys.create(id, context)
   const bucketKey = (headers.get(`${HEADER}-bucket-key-enabled`)?.toLowerCase() ?? String(standard?.bucketKey ?? false)) === 'true'

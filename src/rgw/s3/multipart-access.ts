@@ -1,6 +1,7 @@
 // Authorizes the calls that continue a multipart upload (S3 user guide, "Multipart upload API and permissions").
 //
 // - The initiator may list the parts of its upload and abort it, unless a policy denies that.
+// - A WRITE grant covers only the grantee's own uploads: completing another user's upload would end it, and use its ACL and lock.
 // - UploadPart and CompleteMultipartUpload cannot carry the headers that describe the object. Policy conditions see those of CreateMultipartUpload instead.
 import type { pb } from '../../../proto/mod.ts'
 import { arnOf, type Requester } from '../access/principals.ts'
@@ -23,11 +24,15 @@ const describesObject = (name: string): boolean =>
 
 /** Undefined for an anonymous requester, which cannot be recognized later. */
 const initiatorId = (who: Requester): string | undefined => (who.role ? arnOf(who) : who.uid)
-export const initiatorOf = ({ initiator, owner }: pb.RgwUpload): string => initiator || owner
+/** Recorded as the initiator of an unsigned upload. No user's id has a '$'. */
+const UNSIGNED = '$anonymous'
+export const initiatorOf = ({ initiator, owner }: pb.RgwUpload): string => (initiator === UNSIGNED ? owner : initiator || owner)
+const isOwnUpload = (who: Requester, { initiator, owner }: pb.RgwUpload): boolean =>
+  who.uid === owner || initiator === UNSIGNED || initiator === initiatorId(who)
 
 /** What a new upload records for the decisions below. */
 export const accessRecord = ({ access, headers }: S3Call): { initiator: string | undefined; policyHeaders: pb.RgwPair.$Properties[] } => ({
-  initiator: initiatorId(access.requester),
+  initiator: initiatorId(access.requester) ?? UNSIGNED,
   policyHeaders: [...headers]
     .filter(([name]) => describesObject(name) || name === CUSTOMER_ALGORITHM)
     .map(([name, value]) => ({ name, value })),
@@ -57,7 +62,7 @@ export async function uploadToWrite(call: S3Call): Promise<{ bucket: Bucket; upl
   const headers = new Map([...call.headers].filter(([name]) => !describesObject(name)))
   for (const { name, value } of upload?.policyHeaders ?? []) headers.set(name ?? '', value ?? '')
   // Without an upload nothing can be written: the answer is NoSuchUpload, or the result of an earlier completion.
-  if (upload) permit({ ...call, headers }, bucket)
+  if (upload) permit({ ...call, headers }, bucket, { relation: isOwnUpload(call.access.requester, upload) ? undefined : 'stranger' })
   else permitDespite(call, bucket, isRecordedKey)
   return { bucket, upload }
 }

@@ -71,7 +71,8 @@ const sources: Readonly<Record<string, Source>> = {
   's3:objectcreationoperation': ({ method, query }) =>
     String(query.get('uploads') === undefined && (method === 'POST' || query.get('uploadId') === undefined)),
   's3:if-match': header('if-match'),
-  's3:if-none-match': header('if-none-match'),
+  // Only `*` prevents an overwrite. AWS accepts no other value, so its policies test only that the key is present.
+  's3:if-none-match': ({ headers }) => (headers.get('if-none-match') === '*' ? '*' : undefined),
   's3:object-lock-mode': header('x-amz-object-lock-mode'),
   's3:object-lock-legal-hold': header('x-amz-object-lock-legal-hold'),
   // Digits beyond milliseconds are cut off, as the lock does.
@@ -93,7 +94,7 @@ export function requestKeys(call: S3Call, known: Known): Keys {
     const isCarried = carriesKey(known.action, name) || (!known.action.startsWith('s3:Get') && carriesKey(access.action, name))
     if (!isCarried) return undefined
     if (Object.hasOwn(sources, name)) return [sources[name]?.(call, known) ?? []].flat()
-    if (name.startsWith('s3:x-amz-')) return [headers.get(name.slice('s3:'.length)) ?? []].flat()
+    if (name.startsWith('s3:x-amz-')) return [headers.get(name.slice('s3:'.length)) || []].flat()
     if (name.startsWith('s3:existingobjecttag/')) return tagValues(known.head?.metadata?.tags, name)
     if (name === 's3:requestobjecttagkeys' || name === 'aws:tagkeys') return requestTags().map((tag) => tag.name)
     if (name.startsWith('s3:requestobjecttag/') || name.startsWith('aws:requesttag/')) return tagValues(requestTags(), name)

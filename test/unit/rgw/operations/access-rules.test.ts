@@ -49,6 +49,22 @@ async function post(fields: FormFields, signer = credentials): Promise<string> {
 }
 
 describe('a writer', () => {
+  test.each<[string, Fields, Fields]>([
+    ['s3:if-none-match', { IfNoneMatch: '"other"' }, { IfNoneMatch: '*', Key: 'new' }],
+    [
+      's3:x-amz-server-side-encryption-aws-kms-key-id',
+      { ServerSideEncryption: 'aws:kms', SSEKMSKeyId: '' },
+      { ServerSideEncryption: 'aws:kms', SSEKMSKeyId: 'a' },
+    ],
+  ])('cannot meet a demand for %s with a value that has no effect', async (key, idle, effective) => {
+    await policy({ Action: 's3:*' }, { Effect: 'Deny', Action: 's3:PutObject', Condition: { Null: { [key]: 'true' } } })
+    expect(await outcomeOf(guest('PutObject', { Body, ...idle }))).toBe('AccessDenied')
+    expect(await outcomeOf(guest('PutObject', { Body, ...effective }))).toBe('ok')
+  })
+  test("is authorized before a form's tags are parsed", async () => {
+    expect(await post({ tagging: '<' }, { accessKeyId: 'guest', secretAccessKey: 'guest' })).toBe('AccessDenied')
+    expect(await post({ tagging: '<' })).toBe('MalformedXML')
+  })
   test('cannot lock its own objects or remove versions by an ACL, signed or not', async () => {
     await owner('PutBucketAcl', { ACL: 'public-read-write' })
     for (const writer of [guest, anonymous]) {
@@ -165,6 +181,25 @@ describe('a multipart upload', () => {
       expect(await manage(anonymous, await begin(anonymous))).toEqual(['AccessDenied', 'AccessDenied'])
     },
   )
+  test("takes another user's parts by a policy, but not by an ACL", async () => {
+    await owner('PutBucketAcl', { ACL: 'public-read-write' })
+    const addPart = (caller: Call, upload: Fields) => outcomeOf(caller('UploadPart', { ...upload, PartNumber: 1, Body }))
+    for (const caller of [guest, anonymous]) {
+      const upload = await begin(caller)
+      const { ETag } = await caller('UploadPart', { ...upload, PartNumber: 1, Body })
+      await caller('CompleteMultipartUpload', { ...upload, MultipartUpload: { Parts: [{ PartNumber: 1, ETag }] } })
+    }
+    for (const upload of [await begin(owner), await begin(third)]) {
+      const { ETag } = await owner('UploadPart', { ...upload, PartNumber: 1, Body })
+      const parts = { ...upload, MultipartUpload: { Parts: [{ PartNumber: 1, ETag }] } }
+      for (const other of [guest, anonymous]) {
+        expect(await addPart(other, upload)).toBe('AccessDenied')
+        expect(await outcomeOf(other('CompleteMultipartUpload', parts))).toBe('AccessDenied')
+      }
+    }
+    await policy({ Action: 's3:PutObject' })
+    expect(await addPart(guest, await begin(owner))).toBe('ok')
+  })
   test('is not managed by an initiator that is denied, and its absence is hidden from strangers', async () => {
     await policy({ Action: 's3:PutObject' }, { Effect: 'Deny', Action: ['s3:AbortMultipartUpload', 's3:ListMultipartUploadParts'] })
     expect(await manage(guest, await begin(guest))).toEqual(['AccessDenied', 'AccessDenied'])

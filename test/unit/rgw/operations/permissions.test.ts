@@ -97,7 +97,8 @@ describe('ACL grants allow only the actions that AWS maps to them', () => {
       return run(guest)
     }
     const needed = row.requires.map((one) => grantFor(one, row))
-    if (needed.includes(undefined)) {
+    // The example's upload is the owner's. access-rules.test.ts covers the grantee's own uploads.
+    if (needed.includes(undefined) || /^(UploadPart|CompleteMultipartUpload)/.test(row.name)) {
       expect(await outcome([...all, 'bucket GrantFullControl', 'object GrantFullControl'])).toBe('AccessDenied')
       return
     }
