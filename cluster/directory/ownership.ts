@@ -21,11 +21,13 @@ import { makeFolderDurably, makePrivateFolder, replaceFile, writeFileDurably } f
 import { type ClusterLayout, type DaemonKind, daemonsOf, hasCluster, parseDaemonId, paths, readLayout } from './layout.ts'
 
 const NAMES_SHOWN = 5
+const WELL_FORMED_MARK = /^[0-9a-f-]{36}( [\w.-]{1,68})?$/
 
-/** '' if the folder has no mark. A power failure can leave a mark empty, or full of zeros. */
+/** '' if the folder has no mark, or a power failure or a failing disk has damaged it. */
 export function readMark(folder: string): string {
   try {
-    return readFileSync(join(folder, MARK), 'utf8').replaceAll('\0', '').trim()
+    const mark = readFileSync(join(folder, MARK), 'utf8').trim()
+    return WELL_FORMED_MARK.test(mark) ? mark : ''
   } catch {
     return ''
   }

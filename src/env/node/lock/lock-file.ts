@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto'
 import {
   type BigIntStats,
   closeSync,
+  existsSync,
   fstatSync,
   ftruncateSync,
   linkSync,
@@ -15,7 +16,7 @@ import {
   statSync,
   writeSync,
 } from 'node:fs'
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../../base/mod.ts'
 import { systemError } from '../errors.ts'
@@ -82,6 +83,10 @@ export function mayBeLockFile(path: string): boolean {
   }
 }
 
+/** In an OSD's folder the file is the lock whatever it holds: damage to it must not keep the store from being opened or repaired. */
+const isLockOfOsd = (path: string): boolean =>
+  existsSync(join(dirname(path), 'osd.json')) && lstatSync(path, { throwIfNoEntry: false })?.isFile() !== false
+
 /** @returns a function that releases the lock, or undefined if the lock was not free. */
 function tryLock(path: string): (() => void) | undefined {
   const fd = openLocked(path, 'exclusive')
@@ -131,7 +136,7 @@ export function describeHolder(holder: LockHolder | undefined): string {
 
 /** @throws SepiolaError EBUSY, EEXIST (another file has that name), and the errors of the file system. */
 export async function takeLock(path: string): Promise<HeldLock> {
-  if (!mayBeLockFile(path))
+  if (!mayBeLockFile(path) && !isLockOfOsd(path))
     throw new SepiolaError('EEXIST', `${path} is not a lock file of Sepiola, which needs that name. Move it away, then try again.`)
   for (let attempt = 1; ; attempt++) {
     let release: (() => void) | undefined

@@ -143,6 +143,8 @@ test('add-osd reuses the folder of a purged OSD, and a refusal leaves no OSD at 
   await expect(cluster.addOsd()).rejects.toThrow(/osd\.1 contains files that Sepiola did not create: notes\.txt/)
   expect(await cli('osd ls')).toBe('0\n')
   rmSync(join(cluster.dir, 'osd.1', 'notes.txt'))
+  // With a damaged mark, osd.json shows whose data it is.
+  writeDeep(join(cluster.dir, 'osd.1', 'directory.id'), 'garbage')
   expect(await cluster.addOsd()).toBe('osd.1')
 })
 
