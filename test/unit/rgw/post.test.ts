@@ -98,6 +98,13 @@ describe('refused is', () => {
     ['a policy that has expired', () => send(signed([{ key: 'k' }], { key: 'k' }, '2020-01-01T00:00:00Z')), 403, 'AccessDenied', /expired/],
     ['a date that is none', () => send(signed([{ key: 'k' }], { key: 'k' }, 'tomorrow')), 400, 'InvalidPolicyDocument', /expiration/],
     [
+      'a condition with an object in it',
+      () => send(signed([[{ toString: 1 } as never, '$key', 'k']], { key: 'k' })),
+      400,
+      'InvalidPolicyDocument',
+      /Invalid Condition/,
+    ],
+    [
       'a condition that nobody knows',
       () => send(signed([['ends-with', '$key', 'k']], { key: 'k' })),
       400,
