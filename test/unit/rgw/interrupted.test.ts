@@ -5,7 +5,7 @@ import { afterAll, afterEach, describe, expect, test } from 'vitest'
 import { SepiolaError } from '../../../src/base/mod.ts'
 import { isLong } from '../../support/length.ts'
 import { type Fixture, holdBefore, startFixture } from './harness.ts'
-import { csvOf, type Path, perform, prepareTransfers, RawClient, type Transfer, until, untilIdle } from './transfers.ts'
+import { csvOf, type Path, pathsToRun, perform, prepareTransfers, RawClient, type Transfer, until, untilIdle } from './transfers.ts'
 
 const STRIPE = 128 << 10
 const options = { rgw_obj_stripe_size_bytes: STRIPE }
@@ -55,7 +55,7 @@ async function expectToWork(path: Path): Promise<void> {
   await untilIdle(fixture, 'a complete request')
 }
 
-describe.each(Object.entries({ ...uploads, ...downloads }))('%s', (_name, path) => {
+describe.each(pathsToRun({ ...uploads, ...downloads }))('%s', (_name, path) => {
   test('is refused', async () => {
     expect([401, 403]).toContain((await perform(fixture, path(true))).status)
     await untilIdle(fixture, 'a refusal')

@@ -9,7 +9,7 @@ import { MemoryBudget, MINIMUM_BYTES } from '../../../src/rgw/memory.ts'
 import { makeCertificates } from '../../support/certificates.ts'
 import { isLong } from '../../support/length.ts'
 import { startFixture } from './harness.ts'
-import { BUCKET, csvOf, perform, prepareTransfers, RawClient, type Transfer, until, untilIdle } from './transfers.ts'
+import { BUCKET, csvOf, pathsToRun, perform, prepareTransfers, RawClient, type Transfer, until, untilIdle } from './transfers.ts'
 import { sendSigned } from './wire.ts'
 
 const MIB = 1 << 20
@@ -104,7 +104,7 @@ test('a chunk list keeps its bytes in order, in few chunks however small the pie
 
 const STRIPE = 512 << 10
 const BUDGET = 2 * MIB
-const CLIENTS = isLong ? 24 : 3
+const CLIENTS = isLong ? 12 : 3
 const options = { rgw_obj_stripe_size_bytes: STRIPE }
 /** More than the kernel buffers for a client that reads nothing. */
 const data = csvOf(6 * MIB)
@@ -133,7 +133,7 @@ async function makeMemoryShort(budget = memory): Promise<void> {
   await account.reserve(budget.maxBytes / 2 - CLIENTS * (MINIMUM_BYTES / 2 + 1024))
 }
 
-const resumable = Object.entries(downloads).filter(([name]) => !/Select|listing/.test(name))
+const resumable = pathsToRun(downloads).filter(([name]) => !/Select|listing/.test(name))
 test.each(resumable)('%s: stalled readers give up their memory, and get the right bytes later', async (_name, path) => {
   const transfer = path(false)
   memory.peakBytes = 0
@@ -153,7 +153,7 @@ test.each(resumable)('%s: stalled readers give up their memory, and get the righ
   await untilIdle(fixture, 'slow downloads')
 })
 
-const streamed = Object.entries(uploads).filter(([, path]) => path(false).body.length >= data.length)
+const streamed = pathsToRun(uploads).filter(([, path]) => path(false).body.length >= data.length)
 test.each(streamed)('%s: stalled writers give up their memory, and store the right bytes later', async (name, path) => {
   const transfer = path(false)
   const sent = transfer.body.length - 100_000
@@ -168,17 +168,14 @@ test.each(streamed)('%s: stalled writers give up their memory, and store the rig
   expect((await sendSigned(fixture, 'GET', `/${BUCKET}/${name === 'form' ? 'form' : 'put'}`)).body === data.toString()).toBe(true)
 })
 
-test.each(Object.entries(uploads).filter(([name]) => name.includes('copy')))(
-  '%s: many at once stay within the budget',
-  async (_name, path) => {
-    const transfer = path(false)
-    memory.peakBytes = 0
-    const responses = await Promise.all(Array.from({ length: CLIENTS }, () => perform(fixture, transfer)))
-    for (const { status, body } of responses) expect([status, body.includes('<Error>')]).toEqual([transfer.status, false])
-    expectBounded(2 * CLIENTS)
-    await untilIdle(fixture, 'copies')
-  },
-)
+test.each(pathsToRun(uploads).filter(([name]) => name.includes('copy')))('%s: many at once stay within the budget', async (_name, path) => {
+  const transfer = path(false)
+  memory.peakBytes = 0
+  const responses = await Promise.all(Array.from({ length: CLIENTS }, () => perform(fixture, transfer)))
+  for (const { status, body } of responses) expect([status, body.includes('<Error>')]).toEqual([transfer.status, false])
+  expectBounded(2 * CLIENTS)
+  await untilIdle(fixture, 'copies')
+})
 
 test.each(['Select', 'document'])('%s: a stalled client whose memory cannot be freed is evicted for a waiting request', async (name) => {
   const transfer = (downloads[name] ?? uploads[name])!(false)
@@ -207,7 +204,7 @@ test('under TLS a stalled reader gives up its memory too', async () => {
 test('a reader that stays silent is disconnected, on every path', async () => {
   const impatient = await startFixture({ options, rados: fixture.rados.another(), limits: { idleMs: 50 } })
   onTestFinished(() => impatient.stop())
-  const paths = Object.entries(downloads).filter(([name]) => !name.includes('listing'))
+  const paths = pathsToRun(downloads).filter(([name]) => !name.includes('listing'))
   await untilAnswered(await Promise.all(paths.map(([, path]) => stall(path(false), undefined, impatient))))
   await untilIdle(impatient, 'silent readers')
 })

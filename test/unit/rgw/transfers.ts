@@ -2,10 +2,12 @@
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { gzipSync } from 'node:zlib'
 import { expect } from 'vitest'
 import { setSubuser } from '../../../src/rgw/mod.ts'
+import { isLong } from '../../support/length.ts'
 import { signedForm } from '../../support/signed-form.ts'
 import { credentials, type Fixture } from './harness.ts'
 import { headersOf, type Signed, sendSigned } from './wire.ts'
@@ -198,8 +200,30 @@ export async function perform(fixture: Fixture, transfer: Transfer): ReturnType<
   return client.response()
 }
 
-export const until = (condition: () => boolean, message: string): Promise<void> =>
-  expect.poll(condition, { interval: 1, timeout: 20_000, message }).toBe(true)
+/** Much cheaper than `expect.poll`, which makes an error for each attempt. */
+export async function until(condition: () => boolean, what: string): Promise<void> {
+  for (let attempts = 0; !condition(); attempts++) {
+    if (attempts === 10_000) throw new Error(`timed out waiting until ${what}`)
+    await sleep(2)
+  }
+}
+
+/** `npm test` runs these paths, which differ most from each other. `npm run test:long` runs all. */
+const SHORT = [
+  'PUT',
+  'PUT in aws-chunked',
+  'part',
+  'copy',
+  'form',
+  'document',
+  'Swift PUT in chunks',
+  'GET',
+  'GET with SSE-S3',
+  'Select in GZIP',
+  'Swift static large object',
+]
+export const pathsToRun = (paths: Record<string, Path>): [string, Path][] =>
+  Object.entries(paths).filter(([name]) => isLong || SHORT.includes(name))
 
 /** Waits until no request is active, and the memory budget has no reservation, waiter or watched client left. */
 export const untilIdle = ({ rgw }: Fixture, what: string): Promise<void> =>
