@@ -3,7 +3,7 @@
 // The socket never holds a chunk of the body: it gets what the kernel accepts at once, or a small copy. The chunk can therefore be dropped while
 // the client is stalled, and be read again when the client continues.
 import { EMPTY_BYTES, giveBack } from '../../base/mod.ts'
-import type { MemoryAccount } from '../memory.ts'
+import type { MemoryAccount, Reclaimable } from '../memory.ts'
 import type { S3Response } from '../s3/operation.ts'
 import type { Reply } from './reply.ts'
 
@@ -11,6 +11,8 @@ import type { Reply } from './reply.ts'
 const WAITING_BYTES = 16 << 10
 /** The size of the copies for a socket that cannot be written directly, as under TLS, while memory is plentiful. */
 const COPY_BYTES = 256 << 10
+/** The time that abandoned reads get to end and release their memory. */
+const SHED_MS = 10_000
 
 export interface DownloadClient {
   readonly gone: AbortSignal
@@ -54,17 +56,31 @@ export class Download {
     const memory = this.#memory
     const size = Math.min(left, Math.max(WAITING_BYTES, direct === undefined ? memory.budget.spare(COPY_BYTES) : 0))
     const written = this.#writeCopy(reply, size)
-    const held = {
-      sinceMs: memory.budget.now(),
-      shed: this.#resume && ((): void => this.#shed()),
-      eviction: { account: memory, evict: () => client.cut() },
-    }
+    const held = this.#reclaimable(client)
     // TLS keeps an encrypted copy too.
     memory.charge(2 * size)
     memory.watch(held)
     await client.waitFor(written)
     memory.unwatch(held)
     memory.release(2 * size)
+  }
+
+  /** A download that can drop its data is evicted only if it still holds much afterwards, such as a long list of segments. */
+  #reclaimable(client: DownloadClient): Reclaimable {
+    const { budget } = this.#memory
+    const eviction = { account: this.#memory, evict: () => client.cut() }
+    if (!this.#resume) return { sinceMs: budget.now(), eviction }
+    const held: { -readonly [K in keyof Reclaimable]: Reclaimable[K] } = {
+      sinceMs: budget.now(),
+      shed: () => {
+        if (held.eviction) return
+        this.#memory.slowDown()
+        this.close()
+        held.eviction = eviction
+        held.sinceMs = budget.now() + SHED_MS
+      },
+    }
+    return held
   }
 
   #writeCopy(reply: Reply, size: number): Promise<void> {
@@ -83,11 +99,6 @@ export class Download {
   #dropChunk(): void {
     giveBack(this.#chunk)
     this.#chunk = EMPTY_BYTES
-  }
-
-  #shed(): void {
-    this.#memory.slowDown()
-    this.close()
   }
 
   /** Drops the current chunk, and stops the reads that are ahead of it. */

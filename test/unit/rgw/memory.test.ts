@@ -127,10 +127,10 @@ const untilAnswered = (clients: readonly RawClient[]): Promise<void> =>
   until(() => clients.every(({ socket }) => socket.read(0) === null && socket.bytesRead > 0), 'each response has begun')
 
 /** Reserves so much that every stalled download must drop its data. */
-async function makeMemoryShort(budget = memory): Promise<void> {
+async function makeMemoryShort(budget = memory, clients = 3): Promise<void> {
   using account = budget.open()
   await account.reserve(budget.maxBytes / 2)
-  await account.reserve(budget.maxBytes / 2 - CLIENTS * (MINIMUM_BYTES / 2 + 1024))
+  await account.reserve(budget.maxBytes / 2 - clients * (MINIMUM_BYTES / 2 + 1024))
 }
 
 const resumable = pathsToRun(downloads).filter(([name]) => !/Select|listing/.test(name))
@@ -141,15 +141,17 @@ test.each(resumable)('%s: stalled readers give up their memory, and get the righ
   await untilAnswered(clients)
   const fast = await perform(fixture, transfer)
   expectBounded(CLIENTS + 1)
-  await makeMemoryShort()
+  await makeMemoryShort(memory, CLIENTS)
   // The boundary between several ranges differs in each response.
   const bytesOf = ({ body }: typeof fast): Buffer =>
     transfer.expected ? body : Buffer.from(body.toString('latin1').replace(/--\w{16}/g, ''))
   expect(fast.body.length).toBeGreaterThan(data.length - 2001)
   expect(bytesOf(fast).equals(transfer.expected ?? bytesOf(fast))).toBe(true)
   clients.pop()?.socket.resetAndDestroy()
-  for (const response of await Promise.all(clients.map((client) => client.response())))
+  for (const response of await Promise.all(clients.map((client) => client.response()))) {
+    expect(bytesOf(response).length).toBe(bytesOf(fast).length)
     expect(bytesOf(response).equals(bytesOf(fast))).toBe(true)
+  }
   await untilIdle(fixture, 'slow downloads')
 })
 
