@@ -79,7 +79,8 @@ export function createSimDisk(storage: SimStorage, driver: StorageDriver, locks:
     list: (given) =>
       now('look', () => {
         const path = normalize(given)
-        mustHaveDirectory(path)
+        // An ordered store is a directory whose files are not simulated.
+        if (!storage.stores.has(path)) mustHaveDirectory(path)
         const inside = [...storage.files.keys(), ...storage.directories, ...storage.stores.keys()]
         return [...new Set(inside.filter((p) => p !== '/' && parentOf(p) === path).map((p) => p.slice(p.lastIndexOf('/') + 1)))].sort()
       }),

@@ -44,7 +44,7 @@ test('its user, objects, upload and garbage are there, and become versions in an
   await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })
   await s3.putBucketLifecycleConfiguration({
     Bucket,
-    LifecycleConfiguration: { Rules: [{ Status: 'Enabled', Transitions: [{ Days: 0, StorageClass: 'STANDARD_IA' }] }] },
+    LifecycleConfiguration: { Rules: [{ Status: 'Enabled', Filter: {}, Transitions: [{ Days: 0, StorageClass: 'STANDARD_IA' }] }] },
   })
   const later = Date.UTC(2200, 0)
   expect((await rgw.store.lifecycle.process(await rgw.store.buckets.get(Bucket), later)).moved).toBe(4)
