@@ -5,6 +5,8 @@ import { isLong } from '../support/length.ts'
 import { Cluster } from '../support/shipped.ts'
 
 const KEYS = 200_000
+/** Held up until such an object was done with, they would wait for several times as long. */
+const WAIT_MS_MAX = 15_000
 
 const keyOf = (i: number): string => `key ${String(i).padStart(9, '0')}`
 
@@ -15,16 +17,15 @@ test.runIf(isLong)('work on one large omap holds up nobody else (npm run test:lo
   const io = await rados.openPool('data')
 
   let done = false
-  let otherWrites = 0
+  let longestMs = 0
   const others = (async () => {
-    for (; !done; otherWrites++) await io.writeFull(`other ${otherWrites % 40}`, new Uint8Array(100))
+    for (let i = 0; !done; i++) {
+      const beganMs = performance.now()
+      await io.writeFull(`other ${i % 40}`, new Uint8Array(100))
+      longestMs = Math.max(longestMs, performance.now() - beganMs)
+      await new Promise((resolve) => setTimeout(resolve, 10))
+    }
   })()
-  /** An OSD that did the whole operation in one step would let only the first few writes through. */
-  const expectOtherWritesDuring = async (operation: () => Promise<unknown>): Promise<void> => {
-    const before = otherWrites
-    await operation()
-    expect(otherWrites - before).toBeGreaterThan(10)
-  }
   const count = async (oid: string): Promise<number> => {
     let keys = 0
     for (let after: string | undefined; ; ) {
@@ -39,12 +40,12 @@ test.runIf(isLong)('work on one large omap holds up nobody else (npm run test:lo
       'large',
       Array.from({ length: KEYS }, (_, i) => [keyOf(i), 'a value'] as const),
     )
-    await expectOtherWritesDuring(() => io.copyFrom('copy', io, 'large'))
+    await io.copyFrom('copy', io, 'large')
     expect(await count('copy')).toBe(KEYS)
     await io.snapCreate('before')
     await io.omapRmRange('large', keyOf(10), keyOf(KEYS - 10))
     expect(await count('large')).toBe(20)
-    await expectOtherWritesDuring(() => io.rollback('large', io.snapLookup('before')))
+    await io.rollback('large', io.snapLookup('before'))
     await io.omapSet('large', [['one more', '']])
     expect(await count('large')).toBe(KEYS + 1)
     await io.omapClear('large')
@@ -54,6 +55,7 @@ test.runIf(isLong)('work on one large omap holds up nobody else (npm run test:lo
     done = true
     await others
   }
+  expect(longestMs).toBeLessThan(WAIT_MS_MAX)
   await cluster.waitForClean({ timeoutMs: 60_000 })
   await rados.close()
 })
