@@ -28,7 +28,8 @@ export async function mkdirs(client: FsClient, path: string, mode: number, isPar
   } catch (error) {
     if (isErrno(error, 'ENOENT') && dirname(path) !== path && path !== '') {
       const first = await mkdirs(client, dirname(path), mode, true)
-      const made = await mkdirs(client, path, mode)
+      // Node treats the name before a trailing slash as a parent.
+      const made = await mkdirs(client, path, mode, isParent || path.endsWith('/'))
       return first ?? made
     }
     if (!isErrno(error, 'EEXIST')) throw error
