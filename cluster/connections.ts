@@ -36,7 +36,7 @@ export class Connections {
   #key(): Uint8Array {
     return clientCredentials(this.#host.dir, this.#host.layout()).key
   }
-  #connect(onClock: (env: Env) => Env, signal?: AbortSignal): Promise<Rados> {
+  async #connect(onClock: (env: Env) => Env, signal?: AbortSignal): Promise<Rados> {
     const { dir, layout, lifeline } = this.#host
     const env = onClock(createNodeEnv({ tls: clientTls(dir, layout()), isBackground: lifeline?.isForGood === false }))
     const connect = { monHosts: [...layout().monHosts], ...clientCredentials(dir, layout()), signal }
@@ -44,7 +44,10 @@ export class Connections {
   }
 
   async connect(): Promise<Rados> {
-    const rados = await this.#connect((env) => this.#host.clock?.lane(env, 'client') ?? env)
+    // The sockets of a temporary cluster's connection do not keep the program alive while it waits for the monitors.
+    anchor.hold()
+    const rados = await this.#connect((env) => this.#host.clock?.lane(env, 'client') ?? env).finally(anchor.release)
+    this.#host.lifeline?.touch()
     this.#open()
     this.#given.set(rados, this.#key())
     return rados

@@ -54,6 +54,8 @@ test.each(['inline', 'processes'])('a program that forgets its cluster, connecti
     `import { Cluster } from 'sepiola'
      import { Image, RBD } from 'sepiola/rbd'
      const cluster = await Cluster.start({ mode: '${mode}', mons: 1, osds: 1, rgw: 0 })
+     await cluster.pause('mon.a')
+     setTimeout(() => cluster.resume('mon.a'), 1200).unref()
      const rados = await cluster.connect()
      await rados.createPool('rbd', { pgNum: 1 })
      const io = await rados.openPool('rbd')
