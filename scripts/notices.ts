@@ -11,21 +11,13 @@ interface Manifest {
   readonly version: string
   readonly license?: string
   readonly licenses?: readonly { readonly type: string }[]
-  readonly author?: string | { readonly name: string }
-}
-
-/** The licence text for a package that declares the MIT licence and ships no licence file. @throws for any other licence. */
-function declaredLicence({ name, license, author }: Manifest): string {
-  if (license !== 'MIT' || !author) throw new Error(`${name} is bundled but has no licence file: add its licence text to the notices`)
-  const mitLicence = readFileSync(join(XXHASH, 'LICENSE.md'), 'utf8')
-  const terms = mitLicence.slice(mitLicence.indexOf('Permission is hereby granted')).trim()
-  return `Copyright (c) ${typeof author === 'string' ? author : author.name}\n\n${terms}`
 }
 
 function noticeOf(folder: string): string {
   const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest
   const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice)/i.test(file))
-  const texts = files.length > 0 ? files.map((file) => readFileSync(join(folder, file), 'utf8').trim()) : [declaredLicence(manifest)]
+  if (files.length === 0) throw new Error(`${manifest.name} is bundled but has no licence file: add its licence text to the notices`)
+  const texts = files.map((file) => readFileSync(join(folder, file), 'utf8').trim())
   return [`==== ${manifest.name} ${manifest.version} (${manifest.license ?? manifest.licenses?.[0]?.type})`, ...texts].join('\n\n')
 }
 

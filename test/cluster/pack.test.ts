@@ -48,7 +48,7 @@ test('every bundled library has its licence text in the notices', () => {
   const notices = readFileSync(join(app, 'node_modules/sepiola/dist/NOTICES.txt'), 'utf8')
     .split(/^==== /m)
     .slice(1)
-  expect(notices.map((notice) => notice.split(' ')[0])).toEqual(expect.arrayContaining(['xxhash-wasm', '@nodable/entities']))
+  expect(notices.map((notice) => notice.split(' ')[0])).toContain('xxhash-wasm')
   expect(notices.filter((notice) => notice.length < 500 || /^.*\(undefined\)/.test(notice))).toEqual([])
 })
 

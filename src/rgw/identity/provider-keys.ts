@@ -3,13 +3,13 @@
 // - Keys are fetched again after 10 minutes, and when a token names a key that is not known.
 // - Unknown keys and failures cause at most one fetch in 5 seconds, so unsigned requests cannot flood a provider.
 // - While a provider is unreachable, its keys stay valid for 24 hours.
-import type { JsonWebKey } from 'node:crypto'
 import type { Clock } from '../../env/mod.ts'
 import { ServiceError } from './service-error.ts'
 
 /** Reads a document of an identity provider. @param thumbprints of certificates that are trusted beside the system's authorities. */
 export type FetchJson = (url: string, thumbprints: readonly string[]) => Promise<unknown>
-export type SigningKey = JsonWebKey & { readonly kid?: unknown; readonly use?: unknown }
+/** A JSON Web Key. Node's type for it has moved between versions of its declarations, so the package's types do not name it. */
+export type SigningKey = { readonly kid?: unknown; readonly use?: unknown; readonly [member: string]: unknown }
 
 interface Issuer {
   readonly url: string
