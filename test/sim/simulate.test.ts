@@ -248,11 +248,11 @@ describe('a failure', () => {
 })
 
 test.each([
-  [{ sed: 1 }, "no option 'sed'"],
+  [{ sed: 1 }, "unknown option 'sed'; did you mean 'seed'?"],
   [{ seeds: 5 }, "'seeds' is for a body"],
   [{ seed: 1.5 }, 'a seed must be a whole number'],
-  [{ faults: ['lost-answers'] }, 'a list of lost-request, lost-answer'],
-  [{ faults: true }, 'not true'],
+  [{ faults: ['lost-answers'] }, "unknown fault 'lost-answers'; did you mean 'lost-answer'?"],
+  [{ faults: true }, 'not the boolean true'],
   [{ intensity: 11 }, 'from 0 to 10'],
   [{ osds: 2, size: 3 }, 'the pool size'],
   [{ buckets: ['A'] }, 'no name for a bucket'],

@@ -24,7 +24,7 @@ test('racks and hosts give every OSD its place, and the rule its failure domain'
 test.each<[string, unknown]>([
   ["is no object with 'hosts'", []],
   ["needs a list 'hosts'", {}],
-  ["has 'racks'", { racks: [], hosts: [{ name: 'a', osds: 1 }] }],
+  ["has an unknown key 'racks'", { racks: [], hosts: [{ name: 'a', osds: 1 }] }],
   ["has failureDomain 'shelf'", { failureDomain: 'shelf', hosts: [{ name: 'a', osds: 1 }] }],
   ["has failureDomain 'root'", { failureDomain: 'root', hosts: [{ name: 'a', osds: 1 }] }],
   [
@@ -36,7 +36,7 @@ test.each<[string, unknown]>([
       ],
     },
   ],
-  ["has a host with 'disks'", { hosts: [{ name: 'a', disks: 1 }] }],
+  ["has a host with an unknown key 'disks'", { hosts: [{ name: 'a', disks: 1 }] }],
   ['gives host', { hosts: [{ name: 'a', osds: 1.5 }] }],
   ['has no OSDs', { hosts: [{ name: 'a', mons: 1 }] }],
   [
