@@ -14,8 +14,6 @@ interface FragilePattern {
   readonly advice: string
   /** Code that the pattern must find. */
   readonly sample: string
-  /** Files that still have the pattern. */
-  readonly exceptions?: readonly string[]
 }
 const fragilePatterns: Readonly<Record<string, FragilePattern>> = {
   'memory that the garbage collector may not have freed': {
@@ -27,8 +25,6 @@ const fragilePatterns: Readonly<Record<string, FragilePattern>> = {
     pattern: /expect\((?:(?:performance|Date)\.now\(\) - |(?:elapsed|longest|took)\w*\))[^\n]{0,80}toBeLessThan/,
     advice: 'count operations, or use the virtual clock of src/env/sim',
     sample: 'expect(performance.now() - start).toBeLessThan(100)',
-    // It allows other writes 15 s beside an operation on 200,000 omap keys. No counter shows such a stall yet.
-    exceptions: ['test/cluster/large-omap.test.ts'],
   },
   'work that is bounded by time': {
     pattern: /\(\) => (?:performance|Date)\.now\(\) [<>]/,
@@ -52,8 +48,8 @@ const fragilePatterns: Readonly<Record<string, FragilePattern>> = {
   },
 }
 
-test.each(Object.entries(fragilePatterns))('no test depends on %s', (_name, { pattern, advice, sample, exceptions = [] }) => {
+test.each(Object.entries(fragilePatterns))('no test depends on %s', (_name, { pattern, advice, sample }) => {
   expect(sample).toMatch(pattern)
-  const offenders = files.filter((file) => !exceptions.includes(file) && pattern.test(readFileSync(join(root, file), 'utf8')))
+  const offenders = files.filter((file) => pattern.test(readFileSync(join(root, file), 'utf8')))
   expect(offenders.map((file) => `${file}: ${advice}`)).toEqual([])
 })
