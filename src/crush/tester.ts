@@ -1,5 +1,5 @@
 // `crushtool --test`: works out mappings and prints them, line by line as crushtool does.
-import { checkOptions } from '../base/mod.ts'
+import { checkOptions, type OptionTypes } from '../base/mod.ts'
 import type { CrushMap } from './map.ts'
 import { doRule } from './mapper.ts'
 import { CrushError, ITEM_NONE, RuleOp, WEIGHT_ONE } from './types.ts'
@@ -14,6 +14,15 @@ export interface TestOptions {
   readonly weights?: ReadonlyMap<number, number>
   /** choose_args set; crushtool takes 0. */
   readonly chooseArgs?: number
+}
+const TEST_OPTIONS: OptionTypes<TestOptions> = {
+  map: 'object',
+  rule: 'number',
+  numRep: 'number',
+  minX: 'number',
+  maxX: 'number',
+  weights: 'object',
+  chooseArgs: 'number',
 }
 
 /** The device weights of a test: 1 for each device in the hierarchy, unless named otherwise; clamped to 0..1. */
@@ -34,15 +43,7 @@ export interface Mapping {
 
 /** Each input's placement; none at all, as with crushtool, when no device has weight. @throws CrushError when there is no such rule. */
 export function* mappings(options: TestOptions): Generator<Mapping> {
-  checkOptions(options, {
-    map: 'object',
-    rule: 'number',
-    numRep: 'number',
-    minX: 'number',
-    maxX: 'number',
-    weights: 'object',
-    chooseArgs: 'number',
-  })
+  checkOptions(options, TEST_OPTIONS)
   const { map, rule, numRep, minX, maxX } = options
   if (!map.rules[rule]) throw new CrushError(`rule ${rule} does not exist`, { code: 'ENOENT' })
   const weights = testWeights(map, options.weights)
@@ -56,15 +57,7 @@ export const isBadMapping = (osds: readonly number[], numRep: number): boolean =
 
 /** The lines of `crushtool --test --show-mappings`. */
 export function* showMappings(options: TestOptions): Generator<string> {
-  checkOptions(options, {
-    map: 'object',
-    rule: 'number',
-    numRep: 'number',
-    minX: 'number',
-    maxX: 'number',
-    weights: 'object',
-    chooseArgs: 'number',
-  })
+  checkOptions(options, TEST_OPTIONS)
   for (const mapping of mappings(options)) yield mappingLine(options.rule, mapping)
 }
 
@@ -83,15 +76,7 @@ export class StatisticsCollector {
   readonly #stored: Uint32Array
   #mappings = 0
   constructor(options: TestOptions) {
-    checkOptions(options, {
-      map: 'object',
-      rule: 'number',
-      numRep: 'number',
-      minX: 'number',
-      maxX: 'number',
-      weights: 'object',
-      chooseArgs: 'number',
-    })
+    checkOptions(options, TEST_OPTIONS)
     this.#options = options
     this.#stored = new Uint32Array(options.map.maxDevices)
   }

@@ -1,7 +1,7 @@
 // IoCtx: the operations on the objects of one pool and namespace that gateways are built on. The rest of librados is in rados-ioctx.ts.
 import { OpFlag } from '../../../proto/mod.ts'
 import type { Options } from '../../base/mod.ts'
-import { checkOptions, EMPTY_BYTES, errorText } from '../../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, errorText, type OptionTypes } from '../../base/mod.ts'
 import type { Objecter, ObjectTarget, OpReply } from '../objecter/objecter.ts'
 import { asChunks, ReadSteps, readStep, type WireOp, WriteSteps } from '../objecter/ops.ts'
 import {
@@ -49,6 +49,15 @@ import {
 } from './checks.ts'
 import { cursorAfter, cursorAt, cursorOf, endOf, LIST_BEGIN, LIST_END, parseCursor, reverseBits } from './listing.ts'
 import { breakInput, decodeLockInfo, infoInput, lockInput, unlockInput } from './locks.ts'
+
+const LOCK_OPTIONS: OptionTypes<LockOptions & CallOptions> = {
+  ...CALL_OPTIONS,
+  cookie: 'string',
+  tag: 'string',
+  description: 'string',
+  durationMs: 'number',
+  renew: 'boolean|string',
+}
 
 /** What reads see and writes carry. */
 export interface Seen {
@@ -386,25 +395,11 @@ export class PoolIoCtx implements IoCtx {
     await this.objecter.mapAtLeast(epoch, options.signal)
   }
   async lockExclusive(oid: string, name: string, options: LockOptions & CallOptions = {}): Promise<void> {
-    checkOptions(options, {
-      ...CALL_OPTIONS,
-      cookie: 'string',
-      tag: 'string',
-      description: 'string',
-      durationMs: 'number',
-      renew: 'boolean|string',
-    })
+    checkOptions(options, LOCK_OPTIONS)
     return this.#lock('exclusive', oid, name, options)
   }
   async lockShared(oid: string, name: string, options: LockOptions & CallOptions = {}): Promise<void> {
-    checkOptions(options, {
-      ...CALL_OPTIONS,
-      cookie: 'string',
-      tag: 'string',
-      description: 'string',
-      durationMs: 'number',
-      renew: 'boolean|string',
-    })
+    checkOptions(options, LOCK_OPTIONS)
     return this.#lock('shared', oid, name, options)
   }
   async unlock(oid: string, name: string, cookie = '', options: CallOptions = {}): Promise<void> {
