@@ -181,14 +181,6 @@ export function parseRequest(
   return { method: wire.method, rawPath, query, headers, bucket, key, signersNowMs: wire.signersNowMs }
 }
 
-/** For a header that came as a form field or in a query, where any text is possible. @throws S3Error InvalidArgument if HTTP could not carry it. */
-export function checkHeaderText(name: string, value: string): void {
-  if (!/^[!#$%&'*+.^_`|~\w-]+$/.test(name))
-    throw new S3Error('InvalidArgument', `${JSON.stringify(name)} is not a valid name for an HTTP header.`, { ArgumentName: name })
-  if (/[^\t -~\x80-\uffff]/.test(value))
-    throw new S3Error('InvalidArgument', `The value of ${name} must not contain line breaks or control characters.`, { ArgumentName: name })
-}
-
 /** Whether a request says that it is signed, in a header or in its URL: it is refused then unless that holds. */
 export const claimsSignature = ({ headers, query }: SignedHead): boolean =>
   headers.has('authorization') || query.some(([name]) => name === 'AWSAccessKeyId' || /^x-amz-(signature|credential)$/i.test(name))

@@ -1,7 +1,7 @@
 // The query of a signed request. SDKs move the x-amz-* headers of a presigned request into its URL, and they apply from there.
 import { parseAlgorithm, startChecksum } from './checksum/mod.ts'
 import { S3Error } from './errors.ts'
-import { checkHeaderText } from './request.ts'
+import { checkHeaderText } from './header-text.ts'
 import type { SignedHead } from './sigv4/canonical.ts'
 import { subResources } from './sub-resources.ts'
 

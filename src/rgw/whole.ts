@@ -2,9 +2,9 @@
 import { isBytes } from '../base/mod.ts'
 import type { Random } from '../env/mod.ts'
 import { errorResponse, type Handler } from './gateway.ts'
+import { headerValue, isHeaderName } from './header-text.ts'
 import type { MemoryBudget } from './memory.ts'
 import { newRequestId, type WireRequest } from './request.ts'
-import { headerValue, isHeaderName } from './response-headers.ts'
 import type { S3Response } from './s3/operation.ts'
 
 /** A body is handed in by such pieces, as from a socket. */

@@ -144,7 +144,7 @@ const mayImportInside: Readonly<Record<string, Readonly<Record<string, readonly 
     select: ['errors.ts', 'xml.ts'],
     sigv4: ['.'],
     swift: ['.', 'access', 'bucket', 'identity', 's3', 'sigv4'],
-    xml: ['errors.ts'],
+    xml: ['errors.ts', 'header-text.ts'],
   },
   'src/rgw/select': { values: ['limits.ts'], formats: ['limits.ts', 'values'], sql: ['limits.ts', 'values'] },
   'src/store': { block: ['.'], memory: ['.'] },

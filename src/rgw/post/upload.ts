@@ -1,7 +1,8 @@
 // A form as the PUT that it stands for: its fields are the headers of the object, and the answer is one for a browser.
 import { trimTrailing } from '../../base/mod.ts'
 import { S3Error } from '../errors.ts'
-import { checkHeaderText, type ParsedRequest, type RawBody } from '../request.ts'
+import { checkHeaderText } from '../header-text.ts'
+import type { ParsedRequest, RawBody } from '../request.ts'
 import { expectedBucket, precheck } from '../s3/access.ts'
 import type { S3Call, S3Response } from '../s3/operation.ts'
 import { parseXml, xmlDocument } from '../xml.ts'

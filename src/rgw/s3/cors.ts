@@ -3,7 +3,7 @@
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
-import { isHeaderText } from '../xml/schema.ts'
+import { isHeaderText } from '../header-text.ts'
 import { parseTrustedXml, type XmlElement } from '../xml.ts'
 import type { S3Response } from './operation.ts'
 import type { Setting } from './settings.ts'

@@ -1,5 +1,6 @@
 // Schemas for XML documents. A schema accounts for every element, attribute and piece of text, so nothing in a request is ignored.
 import { S3Error } from '../errors.ts'
+import { isHeaderText } from '../header-text.ts'
 import { excerpt, localName, malformed, notImplemented, type XmlElement } from './element.ts'
 
 /** Checks an element, and replaces the text of typed values with its canonical form. @throws S3Error. */
@@ -86,9 +87,6 @@ export const isoTime = typed('a date in ISO 8601 format', (value) => (parseIsoTi
 export const httpTime = typed('an HTTP date', (value) =>
   parseIsoTime(value) !== undefined || (/^\w{3}, \d\d? \w{3} \d{4} /.test(value) && !Number.isNaN(Date.parse(value))) ? value : undefined,
 )
-
-/** Whether text can be sent in an HTTP header and is read the same way by every client. */
-export const isHeaderText = (value: string): boolean => !/[^ -~]/.test(value)
 
 const invalidText = (path: string, value: string, rule: string): S3Error =>
   new S3Error('InvalidArgument', `${path} is sent in an HTTP header, so it ${rule}.`, {
