@@ -1,9 +1,11 @@
 // The rights that a user or a role brings along wherever it goes: policies of its own, AWS's that are attached to it, and bounds of subusers.
+import { knownActions } from './known-actions.ts'
 import { parsePolicy, parseStoredPolicy } from './parse-policy.ts'
 import type { Policy } from './policy.ts'
 
-const managed = (actions: string | readonly string[]): string =>
-  JSON.stringify({ Version: '2012-10-17', Statement: { Effect: 'Allow', Action: actions, Resource: '*' } })
+const allow = (actions: string | readonly string[]): object => ({ Effect: 'Allow', Action: actions, Resource: '*' })
+const documentOf = (statements: object): string => JSON.stringify({ Version: '2012-10-17', Statement: statements })
+const managed = (actions: string | readonly string[]): string => documentOf(allow(actions))
 
 const PREFIX = 'arn:aws:iam::aws:policy/'
 /** AWS's own policies that say something about this gateway. */
@@ -32,11 +34,20 @@ export const identityPolicies = ({ policies, attached }: Holder, whose: string):
 ]
 
 const reads = ['s3:Get*', 's3:List*']
-const writes = ['s3:Put*', 's3:Delete*', 's3:Create*', 's3:Abort*', 's3:RestoreObject', 's3:TagResource', 's3:BypassGovernanceRetention']
+const writes = knownActions.filter((action) => /^s3:(?:Put|Delete|Create|Abort|Restore|TagResource|Bypass)/.test(action))
+/** With these actions a subuser that may only write could open existing objects to everyone, and then read them. */
+const isSharing = (action: string): boolean => /(?:Acl|BucketPolicy|PublicAccessBlock|OwnershipControls)$/.test(action)
+/** It still chooses the ACL of an object that it uploads. Only uploads carry this key. */
+const uploadWithAcl = { ...allow(['s3:PutObject', 's3:PutObjectAcl']), Condition: { Null: { 's3:ObjectCreationOperation': 'false' } } }
 const bounds: Readonly<Record<string, Policy>> = Object.fromEntries(
-  Object.entries({ read: reads, write: writes, readwrite: [...reads, ...writes], full: ['*'] }).map(([permission, actions]) => [
+  Object.entries({
+    read: allow(reads),
+    write: [allow(writes.filter((action) => !isSharing(action))), uploadWithAcl],
+    readwrite: allow([...reads, ...writes]),
+    full: allow('*'),
+  }).map(([permission, statements]) => [
     permission,
-    parsePolicy(managed(actions), { kind: 'identity' }, `the subuser's permission ${permission}`),
+    parsePolicy(documentOf(statements), { kind: 'identity' }, `the subuser's permission ${permission}`),
   ]),
 )
 export const subuserPermissions = Object.keys(bounds)

@@ -20,10 +20,11 @@ const BULK_MAX_BYTES = 4 << 20
 const DELETIONS_AT_A_TIME = 16
 
 /** @param etag that the object must have. Even '*' makes a missing one an error, which it is in Swift. */
-async function remove(call: SwiftCall, etag = '*'): Promise<void> {
-  await containerOf(call)
+async function remove(call: SwiftCall, etag?: string): Promise<void> {
+  // The '*' that is added here must not satisfy a policy that demands conditional deletes.
+  await (call.object !== '' && etag === undefined ? enter(call, 's3:DeleteObject') : containerOf(call))
   if (call.object === '') await deleteBucket(asS3(call, 's3:DeleteBucket'))
-  else await deleteObject(asS3(call, 's3:DeleteObject', { headers: { 'if-match': etag } }))
+  else await deleteObject(asS3(call, 's3:DeleteObject', { headers: { 'if-match': etag ?? '*' } }))
 }
 
 const phrases: Readonly<Record<number, string>> = { 403: 'Forbidden', 409: 'Conflict', 412: 'Precondition Failed' }

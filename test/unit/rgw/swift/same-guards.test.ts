@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from 'vitest'
 import { type Reply, sendSigned } from '../wire.ts'
 import { ACCOUNT, status, swiftGateway } from './harness.ts'
 
-const { fixture, nobody, owner, reader, bob, s3, fill, setPolicy } = swiftGateway()
+const { fixture, nobody, owner, reader, writer, bob, s3, fill, setPolicy } = swiftGateway()
 const BOB = { accessKey: 'BOBKEY', secretKey: 'secret' }
 beforeAll(async () => void (await fixture().rgw.users.addKey('bob', BOB)))
 
@@ -54,6 +54,7 @@ const guards: Record<string, (bucket: string) => Promise<unknown>> = {
   'a denied ListBucket': denying('s3:ListBucket'),
   'a denied canned ACL': denying('s3:PutBucketAcl', { StringEquals: { 's3:x-amz-acl': 'public-read-write' } }),
   'a required encryption header': denying('s3:PutObject', { Null: { 's3:x-amz-server-side-encryption': 'true' } }),
+  'a required conditional delete': denying('s3:DeleteObject', { Null: { 's3:if-match': 'true' } }),
   'a required address': denying('s3:*Object', { NotIpAddress: { 'aws:SourceIp': '192.0.2.0/24' } }),
   'required TLS': denying('s3:*Object', { Bool: { 'aws:SecureTransport': 'false' } }),
 }
@@ -83,6 +84,23 @@ test('a public read ACL opens all objects as a policy does, and BlockPublicPolic
   await block('no-public-policy', 'BlockPublicPolicy')
   const set = (value: string): Promise<number> => status(owner('POST no-public-policy', { 'x-container-read': value }))
   expect([await set('.r:*'), await set('*:*'), await set('bob')]).toEqual([403, 403, 204])
+})
+
+test('a subuser that may only write cannot open existing objects to readers', async () => {
+  await fill('drop-box', { a: 'A' })
+  await fixture().rgw.users.addKey('tester', { accessKey: 'WRITERKEY', secretKey: 'secret', subuser: 'writer' })
+  const send = (method: string, path: string, headers: Headers = {}, body?: string): Promise<number> =>
+    status(sendSigned(fixture(), method, `/drop-box${path}`, { accessKey: 'WRITERKEY', secret: 'secret', headers, body }))
+  const open = { 'x-amz-acl': 'public-read' }
+  const refused = [
+    status(writer('POST drop-box', { 'x-container-read': '.r:*' })),
+    send('PUT', '?policy', {}, JSON.stringify({ Statement: statement('drop-box', 'Allow', 's3:GetObject') })),
+    ...['?acl', '/a?acl'].map((path) => send('PUT', path, open)),
+    ...['?policy', '?publicAccessBlock', '?ownershipControls'].map((path) => send('DELETE', path)),
+  ]
+  expect(new Set(await Promise.all(refused))).toEqual(new Set([403]))
+  const allowed = [send('PUT', '/b', open), send('POST', '/c?uploads', open), send('DELETE', '/a'), status(writer('PUT drop-box/d'))]
+  expect(await Promise.all(allowed)).toEqual([200, 200, 204, 201])
 })
 
 test('a caller who may not write is refused before a manifest or a bulk deletion is read', async () => {
