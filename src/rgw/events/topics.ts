@@ -34,8 +34,9 @@ const encode = ({ attributes, ...topic }: Topic): Uint8Array =>
 /** Whom a topic's events reach: its owner's unique id, or else the owner's name. The two forms never collide. */
 export const recipientOf = ({ owner, ownerId }: Topic): string => ownerId ?? owner
 export const reaches = ({ owner, ownerId }: Topic, recipient: string): boolean => recipient === ownerId || recipient === owner
-export const isOwnedBy = ({ owner, ownerId }: Topic, user: User): boolean =>
-  ownerId === undefined ? owner === user.uid : ownerId === uniqueIdOf(user)
+/** A user who was created after the topic only shares its owner's name. */
+export const isOwnedBy = ({ owner, ownerId, createdMs }: Topic, user: User): boolean =>
+  ownerId === undefined ? owner === user.uid && user.createdMs <= createdMs : ownerId === uniqueIdOf(user)
 
 export const queueName = (topic: string): string => `queue.${topic}`
 

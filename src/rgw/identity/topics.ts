@@ -84,6 +84,8 @@ export const snsOperations: ServiceOperations = {
     async run(call) {
       const { input, user } = call
       const name = input.required('Name')
+      const existing = await call.store.events.topics.find(name)
+      if (existing && !isOwnedBy(existing, user)) throw notAuthorized(call, name)
       await put(call, { name, owner: user.uid, ownerId: uniqueIdOf(user) }, input.map('Attributes'))
       return { TopicArn: topicArn(name) }
     },

@@ -120,6 +120,20 @@ test('a renamed user keeps its topics, and a new user of the old name gets nothi
   await expectNoLeak(name, name, namesake)
 })
 
+test('a topic of an earlier release belongs to its owner, and not to a later user of the same name', async () => {
+  const { users, events, context } = fixture.rgw.store
+  const name = 'departed'
+  const user = await createUser(fixture, name)
+  await events.topics.put('early', name, new Map())
+  const read = async (by: Signer) => outcome(await call(fixture, 'GetTopicAttributes', { TopicArn: arn('early') }, by))
+  expect(await read(user)).toBe('ok')
+  await users.rm(name)
+  const removedMs = context.env.clock.now()
+  await expect.poll(() => context.env.clock.now()).toBeGreaterThan(removedMs + 1)
+  const namesake = await createUser(fixture, name)
+  expect([await read(namesake), outcome(await createTopic(namesake, 'early', 'x'))]).toEqual(['AuthorizationError', 'AuthorizationError'])
+})
+
 test("an admin's session in a role cannot name the topics of others", async () => {
   const { name } = await setUp()
   const session = await credentialsOf(assume(fixture, {}, await createRole(fixture, 'notifier', trusting('*'), [allow('s3:*')])))
