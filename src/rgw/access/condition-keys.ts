@@ -79,12 +79,18 @@ export const multivaluedKeys: readonly string[] = ['aws:tagkeys', 's3:requestobj
 /** The claims of a web identity that stay with its session. Other claims are known only to the role's trust policy. */
 export const sessionClaims: readonly string[] = ['sub', 'aud', 'app_id', 'azp', 'amr', 'email']
 
+/** The prefixes of other keys; `jwt` and `ldap` are MinIO's. Before a port number, such a word is the name of a provider's host. */
+const otherPrefix = /^(?:aws|s3|iam|sts|sns|saml|jwt|ldap|https?):(?!\d{1,5}[/:])/
+
 /** Whether a key has the form PROVIDER:CLAIM, where PROVIDER is the URL of an identity provider without its scheme. */
-export const isClaimKey = (key: string): boolean => key.includes(':') && !/^(?:aws|s3|iam|sts|sns|saml|https?):/.test(key)
+export const isClaimKey = (key: string): boolean => key.includes(':') && !otherPrefix.test(key)
+
+/** What precedes the name of a claim in a key. Some issuers' URLs end with a slash, which policies written for AWS keep. */
+export const claimPrefixes = (provider: string): string[] => [':', '/:'].map((end) => `${provider.toLowerCase()}${end}`)
 
 /** A web identity's claims (by name in lower case) as condition keys. */
 export const claimKeys = (provider: string, claims: Readonly<Record<string, readonly string[]>>): Map<string, readonly string[]> =>
-  new Map(Object.entries(claims).map(([claim, values]) => [`${provider.toLowerCase()}:${claim}`, values]))
+  new Map(claimPrefixes(provider).flatMap((prefix) => Object.entries(claims).map(([claim, values]) => [`${prefix}${claim}`, values])))
 
 /** The actions whose requests carry a key (in lower case); undefined if the gateway does not evaluate it. */
 export function actionsOfKey(key: string): KeyActions | undefined {

@@ -4,7 +4,7 @@
 //   an Allow with an unsupported part   grants nothing
 //   a Deny with an unsupported part     applies as if that part matched every request
 //   a document that cannot be parsed    denies everything
-import { actionsOfKey, isClaimKey, multivaluedKeys, serviceKeys } from './condition-keys.ts'
+import { actionsOfKey, claimPrefixes, isClaimKey, multivaluedKeys, serviceKeys } from './condition-keys.ts'
 import { type Condition, parseCondition, parseOperator } from './conditions.ts'
 import { duplicateKeys } from './duplicate-keys.ts'
 import { evaluatedActions, isKnownAction } from './known-actions.ts'
@@ -90,6 +90,14 @@ function parseResources(value: unknown, restricts: boolean, { of, variables }: P
   })
 }
 
+/** As in a Principal element, a caller's ARN that takes rights away matches whatever account it names: the gateway's ARNs have none. */
+function withoutAccounts(arns: readonly string[], variables: boolean): string[] {
+  return arns.flatMap((one) => {
+    const [arn, , service, region, account, name] = arnParts(one, variables)
+    return account && name && !/[*?]|\$\{/.test(account) ? [one, `${arn}:aws:${service}:${region}::${name}`] : [one]
+  })
+}
+
 /** Each entry of a Condition element. */
 function conditionEntries(value: unknown): { operator: string; key: string; values: string[] }[] {
   if (value === undefined) return []
@@ -122,7 +130,8 @@ function keyProblem(key: string, { covers, principals, kind }: Scope): string | 
   if (actions !== 'any' && !actions.some((action) => covers(action) && evaluatedActions[kind].includes(action)))
     return 'does not apply to any action of its statement'
   const isOfOther =
-    isClaimKey(key) && namesOnly(principals, (one) => one.type === 'provider' && !key.startsWith(`${one.name.toLowerCase()}:`))
+    isClaimKey(key) &&
+    namesOnly(principals, (one) => one.type === 'provider' && !claimPrefixes(one.name).some((prefix) => key.startsWith(prefix)))
   return isOfOther ? 'is not a claim of the identity provider that its statement names' : undefined
 }
 
@@ -189,7 +198,9 @@ function parseStatement(value: unknown, index: number, parsing: Parsing, repeate
   const conditions = (entries ?? []).flatMap(
     ({ operator, key, values }): Condition[] =>
       part(() => {
-        const condition = parseCondition(operator, key, values, variables)
+        const restricts = (effect === 'Deny') !== /not/i.test(operator)
+        const isBroad = restricts && key.toLowerCase() === 'aws:principalarn'
+        const condition = parseCondition(operator, key, isBroad ? withoutAccounts(values, variables) : values, variables)
         checkKeys(scope, condition.key, condition.variables)
         return [condition]
       }) ?? [],

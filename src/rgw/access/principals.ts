@@ -2,6 +2,7 @@
 //
 // ARNs have no account here, and every user is an account of its own. Where a principal is ambiguous (another account number, another path),
 // a Deny reads it broadly and an Allow narrowly.
+import { trimTrailing } from '../../base/mod.ts'
 import type { Budget } from './budget.ts'
 import { arnParts, Pattern } from './pattern.ts'
 import type { Policy } from './policy.ts'
@@ -93,7 +94,9 @@ function principalOfArn(arn: string): Principal | undefined {
 }
 
 /** Undefined for a form that the gateway cannot evaluate. */
-function principalOf(kind: string, value: string): Principal | undefined {
+function principalOf(kind: string, given: string): Principal | undefined {
+  // A provider is registered without the slash that ends some issuers' URLs.
+  const value = kind === 'Federated' ? trimTrailing(given, '/') : given
   if (value.startsWith('arn:')) {
     const principal = principalOfArn(value)
     return kind === (principal?.type === 'provider' ? 'Federated' : 'AWS') ? principal : undefined

@@ -48,7 +48,7 @@ function isSigned(algorithm: string, key: JsonWebKey, signed: string, signature:
 const texts = (value: unknown): string[] =>
   (Array.isArray(value) ? value : [value]).filter((one) => ['string', 'number', 'boolean'].includes(typeof one)).map(String)
 
-const registeredClaims = new Set([...sessionClaims, 'iss', 'exp', 'nbf', 'iat', 'jti', 'client_id', 'email_verified'])
+const registeredClaims = new Set([...sessionClaims, 'iss', 'exp', 'nbf', 'iat', 'jti', 'client_id', 'email_verified', 'oaud'])
 
 /** Claim names are case-sensitive and condition keys are not. A claim never stands in for a registered one, or for one in lower case. */
 function claimsOf(said: Json): Record<string, string[]> {
@@ -86,9 +86,11 @@ export async function webIdentityOf({ input, store, fetchJson }: ServiceCall): P
   const audiences = [...texts(said['aud']), ...texts(said['azp']), ...texts(said['client_id'])]
   const audience = audiences.find((one) => provider.clientIds.length === 0 || provider.clientIds.includes(one))
   if (audience === undefined && provider.clientIds.length > 0) throw invalid('it is for another audience')
-  if (typeof subject !== 'string' || subject === '' || subject.length > SUBJECT_MAX || /\p{Cc}/u.test(subject))
+  if (typeof subject !== 'string' || subject === '' || subject.length > SUBJECT_MAX || /[\p{Cc}\p{Cs}]/u.test(subject))
     throw invalid(`its subject (sub) must be a string of 1 to ${SUBJECT_MAX} printable characters`)
   const unsupported = Object.keys(said).find((claim) => claim.startsWith(AWS_CLAIMS))
   if (unsupported) throw invalid(`the claim ${unsupported} is not supported`)
-  return { provider, subject, audience: audience ?? '', claims: { ...claimsOf(said), app_id: texts(audience) } }
+  // `app_id` is Ceph's key for the registered client id, and `oaud` is AWS's for the claim `aud`.
+  const claims = { ...claimsOf(said), app_id: texts(audience), oaud: texts(said['aud']) }
+  return { provider, subject, audience: audience ?? '', claims }
 }

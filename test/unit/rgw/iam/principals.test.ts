@@ -135,12 +135,26 @@ test.each([
   expect(replies.map(outcome)).toEqual(['MalformedPolicy', 'MalformedPolicyDocument'])
 })
 
+test('a value of aws:PrincipalArn that takes rights away matches whatever account it names', async () => {
+  const when = (operator: string) => ({ [operator]: { 'aws:PrincipalArn': 'arn:aws:iam::123456789012:user/bob' } })
+  for (const [positive, negated] of [
+    ['ArnEquals', 'ArnNotEquals'],
+    ['StringLike', 'StringNotLike'],
+  ] as const) {
+    const denying = (operator: string) => [{ Principal: '*' }, { Effect: 'Deny', Principal: '*', Condition: when(operator) }]
+    expect(await those('AccessDenied', 'bucket', ...denying(positive))).toBe('bob')
+    expect(await those('AccessDenied', 'bucket', { Principal: '*', Condition: when(negated) })).toBe('bob')
+    expect(await those('ok', 'bucket', ...denying(negated))).toBe('')
+    expect(await those('ok', 'bucket', { Principal: '*', Condition: when(positive) })).toBe('')
+  }
+})
+
 test('an identity provider is a principal of trust policies only', async () => {
   const withTrust = async (...statements: object[]): Promise<Reply> => {
     await must(kinds.trust.store(statements))
     return signIn(fixture, provider.token(), TARGET)
   }
-  for (const Federated of [provider.arn, provider.arn.replace(':::', '::123456789012:'), provider.name]) {
+  for (const Federated of [provider.arn, provider.arn.replace(':::', '::123456789012:'), provider.name, `${provider.arn}/`]) {
     const Principal = { Federated }
     expect(outcome(await withTrust({ Principal }))).toBe('ok')
     expect(outcome(await withTrust({ Principal: '*' }, { Effect: 'Deny', Principal }))).toBe('AccessDenied')

@@ -13,6 +13,7 @@ import {
   must,
   outcome,
   type Params,
+  policy,
   send,
   signIn,
   trusting,
@@ -83,6 +84,7 @@ test('a claim in another case does not replace the subject, and what is not unde
   const refused = [
     provider.token({}, { crit: ['exp'] }),
     provider.token({ sub: ['mallory', 'zoe'] }),
+    provider.token({ sub: 'zoe\ud800' }),
     provider.token({ nbf: 'tomorrow' }),
     provider.token({ Groups: 'a', GROUPS: 'b' }),
     provider.token({ 'https://aws.amazon.com/tags': { principal_tags: { team: ['red'] } } }),
@@ -98,6 +100,23 @@ test("the subject is a variable in the role's policies", async () => {
   const session = await credentialsOf(signIn(fixture, provider.token(), arn))
   const put = async (key: string) => outcome(await send(fixture, session, 'PUT', `/homes/${key}`, { body: 'x' }))
   expect([await put('zoe/a'), await put('yan/a')]).toEqual(['ok', 'AccessDenied'])
+})
+
+test('a Deny on a claim applies in each spelling that is accepted', async () => {
+  const { provider } = await register()
+  const denying = (key: string, value: string, Principal: unknown = '*') => {
+    const denial = trusting(Principal, { Effect: 'Deny', Condition: { StringEquals: { [key]: value } } })
+    return call(fixture, 'UpdateAssumeRolePolicy', { RoleName: 'guarded', PolicyDocument: policy(trusting('*'), denial) })
+  }
+  const arn = await createRole(fixture, 'guarded', trusting('*'))
+  for (const key of [`${provider.name}/:sub`, `${provider.name}:oaud`]) {
+    await must(denying(key, 'other', { Federated: provider.arn }))
+    const tokens = [provider.token({ sub: 'other', aud: 'other', oaud: 'app' }), provider.token()]
+    expect(await Promise.all(tokens.map(async (token) => outcome(await signIn(fixture, token, arn)))), key).toEqual(['AccessDenied', 'ok'])
+  }
+  for (const key of ['jwt:sub', 'jwt:groups', 'ldap:user']) expect(outcome(await denying(key, 'zoe')), key).toBe('MalformedPolicyDocument')
+  // Hosts of a container network have such names.
+  for (const key of ['iam:8080/realms/demo:sub', 'ldap:5556:sub']) expect(outcome(await denying(key, 'zoe')), key).toBe('ok')
 })
 
 test('a thumbprint vouches for a certificate of a private authority, if the chain and the host name hold', async () => {
