@@ -273,10 +273,16 @@ async function read(id: number, { file }: FileHandle, offset: number, wanted: nu
   return got === 0 && length > 0 ? statusPacket(id, Status.eof, 'End of file') : packet.done(got)
 }
 
+/** The protocol's sizes have 64 bits. @throws EFBIG for a size that no file can have. */
+function fileSize(size: number): number {
+  if (!Number.isSafeInteger(size)) throw failure('EFBIG', 'file too large')
+  return size
+}
+
 async function writeAll(handle: FileHandle, data: Uint8Array, offset: number): Promise<void> {
   const { file, append } = handle
   handle.written = true
-  if (!Number.isSafeInteger(offset + data.byteLength)) throw failure('EFBIG', 'file too large')
+  fileSize(offset + data.byteLength)
   for (let done = 0; done < data.byteLength; ) {
     const { bytesWritten } = await file.write(data, done, data.byteLength - done, append ? null : offset + done)
     done += bytesWritten
@@ -312,7 +318,7 @@ async function setTimes(
 }
 // In the order of OpenSSH's server: size, mode, times, owner.
 async function setAttrs(path: string, attrs: Attrs, files: Files): Promise<void> {
-  if (attrs.size !== undefined) await files.truncate(path, attrs.size)
+  if (attrs.size !== undefined) await files.truncate(path, fileSize(attrs.size))
   if (attrs.mode !== undefined) await files.chmod(path, attrs.mode & 0o7777)
   await setTimes(
     attrs,
@@ -338,7 +344,7 @@ async function setHandleAttrs(handle: Handle | undefined, attrs: Attrs, files: F
   if (!handle) throw failure('EBADF', 'no such handle')
   if (handle.kind === 'directory') return setAttrs(handle.path, attrs, files)
   const { file } = handle
-  if (attrs.size !== undefined) await file.truncate(attrs.size)
+  if (attrs.size !== undefined) await file.truncate(fileSize(attrs.size))
   if (attrs.mode !== undefined) await file.chmod(attrs.mode & 0o7777)
   await setTimes(
     attrs,
