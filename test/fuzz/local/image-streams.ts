@@ -1,4 +1,5 @@
 // The streams of `rbd export`, `export-diff` and `merge-diff`, as Ceph's rbd wrote them.
+import { SepiolaError } from '../../../src/base/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 import { accepts } from '../engine/defects.ts'
@@ -15,6 +16,8 @@ interface Input {
 
 /** Most of a stream is image data, which no parser looks at. */
 const HEAD_BYTES = 200
+/** Shrinking or removing an image takes an operation for each object that it could have, as in Ceph. A stream may declare terabytes. */
+const OPERATIONS_MAX = 5000
 
 export const target: Target<Input> = () => {
   const [images, diffs] = [corpusFiles('rbd', '.export2.gz'), corpusFiles('rbd', '.diff.gz')]
@@ -25,6 +28,10 @@ export const target: Target<Input> = () => {
     const stream = streamOf(bytes, cuts)
     if (use === 'merge-diff') return Array.fromAsync(RBD.mergeDiffs(stream, streamOf(diffs[0]!)), ({ length }) => length)
     const rados = new MemoryRados()
+    let operations = 0
+    rados.fault = () => {
+      if (++operations > OPERATIONS_MAX) throw new SepiolaError('EDQUOT', 'the image is larger than this target allows')
+    }
     await rados.createPool('rbd')
     const io = await rados.openPool('rbd')
     if (use === 'import') return RBD.importImage(io, 'image', stream)
