@@ -1,5 +1,5 @@
 // `radosgw-admin key|role|subuser|caps ...`: carries out the commands on identities.
-import { SepiolaError } from '../../base/mod.ts'
+import { parseJsonFile, SepiolaError } from '../../base/mod.ts'
 import {
   attach,
   attachedJson,
@@ -23,6 +23,12 @@ type Handler = (store: Store, given: Given) => Promise<unknown>
 
 const role = (given: Given): string => given.must('role-name')
 const policy = (given: Given): string => given.must('policy-name')
+/** A policy usually comes from "$(cat FILE)": it may have a byte order mark, and a syntax error should name its line. */
+function documentOf(given: Given, flag: 'assume-role-policy-doc' | 'policy-doc'): string {
+  const text = given.must(flag).replace(/^\ufeff/, '')
+  parseJsonFile(text, `--${flag}`)
+  return text
+}
 const subuser = (given: Given): { uid: string; name: string } => subuserNames(given.get('uid'), given.must('subuser'))
 /** A subuser's key is for Swift, as with radosgw-admin, unless its type or an access key says otherwise. */
 function keyOf(given: Given): SubuserChange {
@@ -80,7 +86,7 @@ export const identity = {
   'oidc-provider rm': (store, given) => store.providers.remove(given.must('provider-url')),
 
   'role create': async (store, given) => {
-    const made = { name: role(given), trust: given.must('assume-role-policy-doc'), path: given.get('path') }
+    const made = { name: role(given), trust: documentOf(given, 'assume-role-policy-doc'), path: given.get('path') }
     const seconds = given.get('max-session-duration')
     return roleJson(await store.roles.create({ ...made, maxSessionS: seconds === undefined ? undefined : Number(seconds) }))
   },
@@ -97,11 +103,11 @@ export const identity = {
     void (await store.roles.update(role(given), (one) => attach(one, given.must('policy-arn'), false))),
   'role policy list attached': async (store, given) => attachedJson(await store.roles.info(role(given))),
   'role-trust-policy modify': async (store, given) => {
-    const trust = checkPolicy(given.must('assume-role-policy-doc'), 'trust')
+    const trust = checkPolicy(documentOf(given, 'assume-role-policy-doc'), 'trust')
     await store.roles.update(role(given), (one) => ({ ...one, trust }))
   },
   'role-policy put': async (store, given) => {
-    const [name, value] = [policy(given), checkPolicy(given.must('policy-doc'), 'identity')]
+    const [name, value] = [policy(given), checkPolicy(documentOf(given, 'policy-doc'), 'identity')]
     await store.roles.update(role(given), (one) => ({
       ...one,
       policies: [...one.policies.filter((other) => other.name !== name), { name, value }],

@@ -99,3 +99,11 @@ test('a policy file is read in UTF-16, and a syntax error names its line and cau
   files.set('policy.json', Buffer.from('{\n"Statement": [],\n}'))
   await expect(ask()).rejects.toThrow('line 2, column 16: JSON does not allow a trailing comma')
 })
+
+test("a role's policy may begin with a byte order mark, and a syntax error names its line and cause", async () => {
+  const { run } = commandLine()
+  const trust = '\ufeff{"Statement":{"Effect":"Allow","Principal":"*","Action":"sts:AssumeRole"}}\r'
+  expect(await run('role', 'create', '--role-name', 'reader', '--assume-role-policy-doc', trust)).toMatchObject({ RoleName: 'reader' })
+  const put = run('role-policy', 'put', '--role-name', 'reader', '--policy-name', 'p', '--policy-doc', '{\n"Statement": [],\n}')
+  await expect(put).rejects.toThrow('line 2, column 16: JSON does not allow a trailing comma')
+})

@@ -1,14 +1,17 @@
 // Reads CSV. It passes over a byte order mark, empty lines, comments, and the CR before a record delimiter that is LF.
-// With that delimiter, an object that has no LF may end its lines with CR alone, as older spreadsheets on a Mac do.
+// With that delimiter, an object may end its lines with CR alone, as older spreadsheets on a Mac do.
 import { S3Error } from '../../errors.ts'
 import { RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
 import { Struct } from '../values/value.ts'
 import type { CsvInput, RecordReader } from './types.ts'
-import { BYTE_ORDER_MARK, decode, refuseUtf16 } from './utf8.ts'
+import { BYTE_ORDER_MARK, decode, placeText, refuseUtf16 } from './utf8.ts'
+
+const LF = 0x0a
 
 export class CsvReader implements RecordReader {
   readonly #input: CsvInput
   #delimiter: Buffer
+  #endsLinesWithReturn = false
   /** Undefined until the header has been read. */
   #names: readonly string[] | undefined
   /** The beginning of a line whose end has not come. */
@@ -16,6 +19,9 @@ export class CsvReader implements RecordReader {
   /** Offsets in the object. */
   #lineStart = 0
   #recordStart = 0
+  /** Undefined when reading began in the middle of the object. */
+  #lineNumber: number | undefined = 1
+  #recordLineNumber: number | undefined
   /** Of a record that goes on in the next line: its whole fields, and the one whose quote is open. */
   #fields: string[] = []
   #open: string | undefined
@@ -32,7 +38,7 @@ export class CsvReader implements RecordReader {
 
   /** Reads no further than the header. */
   readHeader(bytes: Buffer): void {
-    for (const fields of this.#records(bytes, false)) {
+    for (const fields of this.#records(bytes, false, false)) {
       this.#takeHeader(fields)
       return
     }
@@ -42,10 +48,11 @@ export class CsvReader implements RecordReader {
   skipTo(offset: number): void {
     this.#rest = Buffer.alloc(0)
     this.#lineStart = offset
+    this.#lineNumber = offset === 0 ? 1 : undefined
   }
 
   *read(bytes: Buffer, isLast = false): Generator<Struct> {
-    for (const fields of this.#records(bytes, isLast)) {
+    for (const fields of this.#records(bytes, isLast, !isLast)) {
       if (this.#names) yield new Struct(this.#names, fields)
       else this.#takeHeader(fields)
     }
@@ -53,45 +60,70 @@ export class CsvReader implements RecordReader {
 
   *end(): Generator<Struct> {
     yield* this.read(Buffer.alloc(0), true)
-    if (this.#open !== undefined) throw new S3Error('CSVParsingError', `A quote in the record at byte ${this.#recordStart} is not closed.`)
+    if (this.#open === undefined) return
+    throw new S3Error('CSVParsingError', `A quote in the record at ${placeText(this.#recordStart, this.#recordLineNumber)} is not closed.`)
   }
 
   #takeHeader(fields: readonly string[]): void {
     this.#names = this.#input.header === 'USE' ? fields : []
   }
 
-  *#records(more: Buffer, isLast: boolean): Generator<string[]> {
-    const bytes = Buffer.concat([this.#rest, more])
-    if (this.#lineStart === 0) this.#inspectStart(bytes, isLast)
+  /** @param mayWait whether a whole first line may be held back until the next call. */
+  *#records(more: Buffer, isLast: boolean, mayWait: boolean): Generator<string[]> {
+    let bytes = Buffer.concat([this.#rest, more])
+    if (this.#lineStart === 0 && !this.#chooseDelimiter(bytes, isLast) && mayWait) {
+      this.#rest = bytes
+      return
+    }
     const delimiter = this.#delimiter
+    // Editors add an LF at the end of a file.
+    if (isLast && this.#endsLinesWithReturn && bytes.at(-1) === LF) bytes = bytes.subarray(0, -1)
     let from = 0
     while (from < bytes.length) {
       const found = bytes.indexOf(delimiter, from)
       const to = found < 0 ? bytes.length : found
       const isWhole = found >= 0 || isLast
-      if (this.#open === undefined) this.#recordStart = this.#lineStart
+      if (this.#open === undefined) {
+        this.#recordStart = this.#lineStart
+        this.#recordLineNumber = this.#lineNumber
+      }
       const size = this.#lineStart - this.#recordStart + to - from
       if (size > RECORD_MAX_BYTES + (isWhole ? 0 : delimiter.length)) throw recordTooLarge('input')
       if (!isWhole) break
-      const fields = this.#line(decode(bytes, from, to))
+      const fields = this.#line(decode(bytes, from, to, this.#lineStart, this.#lineNumber))
       if (found >= 0 && this.#open !== undefined && !this.#input.allowsQuotedRecordDelimiter) {
         const hint = 'If fields span lines, set AllowQuotedRecordDelimiter.'
-        throw new S3Error('CSVEscapingRecordDelimiter', `The line at byte ${this.#lineStart} ends inside quotes. ${hint}`)
+        throw new S3Error(
+          'CSVEscapingRecordDelimiter',
+          `The text at ${placeText(this.#lineStart, this.#lineNumber)} ends inside quotes. ${hint}`,
+        )
       }
       this.#lineStart += to + delimiter.length - from
+      if (this.#lineNumber !== undefined) this.#lineNumber++
       from = to + delimiter.length
       if (fields) yield fields
     }
     this.#rest = bytes.subarray(from)
   }
 
-  #inspectStart(bytes: Buffer, isLast: boolean): void {
+  /**
+   * Lines end with CR if an unquoted CR comes first, and the first LF is missing, inside quotes, or the last byte of the object.
+   * @returns false if that depends on bytes that have not come yet.
+   */
+  #chooseDelimiter(bytes: Buffer, isLast: boolean): boolean {
     refuseUtf16(bytes)
     const { recordDelimiter, quote } = this.#input
-    if (recordDelimiter !== '\n' || (!isLast && bytes.length <= RECORD_MAX_BYTES) || bytes.includes('\n')) return
-    const firstReturn = bytes.indexOf('\r')
-    const isQuoted = quote !== '' && bytes.toString('utf8', 0, firstReturn).split(quote).length % 2 === 0
-    if (firstReturn >= 0 && !isQuoted) this.#delimiter = Buffer.from('\r')
+    if (recordDelimiter !== '\n') return true
+    const isQuoted = (at: number): boolean => quote !== '' && bytes.toString('utf8', 0, at).split(quote).length % 2 === 0
+    const firstFeed = bytes.indexOf(LF)
+    const firstReturn = bytes.subarray(0, firstFeed < 0 ? undefined : Math.max(0, firstFeed - 1)).indexOf('\r')
+    if (firstReturn < 0 || isQuoted(firstReturn)) return true
+    if (firstFeed < 0 || firstFeed === bytes.length - 1) {
+      if (!isLast && bytes.length <= RECORD_MAX_BYTES) return false
+    } else if (!isQuoted(firstFeed)) return true
+    this.#delimiter = Buffer.from('\r')
+    this.#endsLinesWithReturn = true
+    return true
   }
 
   /** @returns the fields of the record that this line ends, if it ends one. */

@@ -4,7 +4,7 @@ import { S3Error } from '../../errors.ts'
 import { DEPTH_MAX, excerpt, RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
 import { parseNumber } from '../values/numbers.ts'
 import type { Value } from '../values/value.ts'
-import { BYTE_ORDER_MARK, decode, refuseUtf16 } from './utf8.ts'
+import { BYTE_ORDER_MARK, decode, placeText, refuseUtf16 } from './utf8.ts'
 
 export interface JsonListener {
   /** Before each token: the offsets in the object of its first byte and of the one behind its last. */
@@ -96,8 +96,8 @@ export class JsonParser {
     if (end - at > RECORD_MAX_BYTES) throw recordTooLarge('input')
     if (end > text.length || (isWord && end === text.length && !isLast)) return 0
     this.#listener.token(this.#offset, this.#offset + end - at)
-    if (isString) this.#scalar(plainEnd ? text.slice(at + 1, end - 1) : this.#unescaped(decode(bytes, at, end)))
-    else if (isWord) this.#scalar(this.#word(decode(bytes, at, end)))
+    if (isString) this.#scalar(plainEnd ? text.slice(at + 1, end - 1) : this.#unescaped(decode(bytes, at, end, this.#offset, this.#line)))
+    else if (isWord) this.#scalar(this.#word(decode(bytes, at, end, this.#offset, this.#line)))
     else this.#punctuation(first)
     return end - at
   }
@@ -155,7 +155,6 @@ export class JsonParser {
   }
 
   #fail(reason: string): never {
-    const line = this.#line === undefined ? '' : ` (line ${this.#line})`
-    throw new S3Error('JSONParsingError', `The JSON cannot be read at byte ${this.#offset}${line}: ${reason}.`)
+    throw new S3Error('JSONParsingError', `The JSON cannot be read at ${placeText(this.#offset, this.#line)}: ${reason}.`)
   }
 }

@@ -4,12 +4,17 @@ import { S3Error } from '../../errors.ts'
 
 export const BYTE_ORDER_MARK = '\ufeff'
 
-/** @throws S3Error InvalidTextEncoding. */
-export function decode(bytes: Buffer, from: number, to: number): string {
+/** "byte 16 (line 2)". The line is unknown when reading began in the middle of the object. */
+export const placeText = (offset: number, line: number | undefined): string =>
+  `byte ${offset}${line === undefined ? '' : ` (line ${line})`}`
+
+/** `offset` and `line` locate the text in the object. @throws S3Error InvalidTextEncoding. */
+export function decode(bytes: Buffer, from: number, to: number, offset: number, line: number | undefined): string {
   const text = bytes.toString('utf8', from, to)
   // Node puts this character in the place of bytes that it cannot read.
   if (text.includes('\ufffd') && !isUtf8(bytes.subarray(from, to))) {
-    throw new S3Error('InvalidTextEncoding', 'The object is not UTF-8. If it is compressed, name its CompressionType.')
+    const advice = 'Save the object as UTF-8 or, if it is compressed, name its CompressionType.'
+    throw new S3Error('InvalidTextEncoding', `The text at ${placeText(offset, line)} is not UTF-8. ${advice}`)
   }
   return text
 }

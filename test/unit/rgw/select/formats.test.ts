@@ -28,6 +28,10 @@ describe('CSV', () => {
     ['a§§b\rc', { FieldDelimiter: '§§', RecordDelimiter: '\r' }, '{"_1":"a","_2":"b"}\n{"_1":"c"}\n'],
     ['"a\r\n\n#b",c\r\n', { AllowQuotedRecordDelimiter: true }, '{"_1":"a\\r\\n\\n#b","_2":"c"}\n'],
     ['a,b\r1,2\r', { FileHeaderInfo: 'USE' }, '{"a":"1","b":"2"}\n'],
+    ['a,b\r1,2\n', { FileHeaderInfo: 'USE' }, '{"a":"1","b":"2"}\n'],
+    ['a,b\r1,2\r\n', { FileHeaderInfo: 'USE' }, '{"a":"1","b":"2"}\n'],
+    ['a\r"1\n2"\r3\r', { FileHeaderInfo: 'USE' }, '{"a":"1\\n2"}\n{"a":"3"}\n'],
+    ['a\rb\nc\n', {}, '{"_1":"a\\rb"}\n{"_1":"c"}\n'],
     ['"a\rb",c', {}, '{"_1":"a\\rb","_2":"c"}\n'],
     ['', { FileHeaderInfo: 'USE' }, ''],
     ['"a\nb"', {}, '400 CSVEscapingRecordDelimiter'],
@@ -158,4 +162,16 @@ test.each([
 ] as const)('the error for %j in %s names the cause', (text, encoding, cause) => {
   const reader = jsonReader([], 0)
   expect(() => [...reader.read(Buffer.from(text, encoding)), ...reader.end()]).toThrow(cause)
+})
+
+test.each([
+  ['a\r\n\r\ncafé\r\n', 'byte 5 (line 3) is not UTF-8'],
+  ['a\rb\rcafé\r', 'byte 4 (line 3) is not UTF-8'],
+  ['a\n"b\nc"\n', 'byte 2 (line 2) ends inside quotes'],
+  ['a\n"b', 'byte 2 (line 2) is not closed'],
+])('the error for the CSV %j in Latin-1 names the line', (text, cause) => {
+  const dialect = { format: 'CSV', recordDelimiter: '\n', fieldDelimiter: ',', quote: '"', quoteEscape: '"' } as const
+  const reader = new CsvReader({ ...dialect, header: 'NONE', comment: '#', allowsQuotedRecordDelimiter: false })
+  const bytes = [...Buffer.from(text, 'latin1')]
+  expect(() => [...bytes.flatMap((byte) => [...reader.read(Buffer.of(byte))]), ...reader.end()]).toThrow(cause)
 })
