@@ -62,10 +62,12 @@ export function sdkSettings(link: S3Link, driver: Driver, random: Random): Simul
 export const fetchOver =
   (link: S3Link): Simulation['fetch'] =>
   async (input, init) => {
-    const request = new Request(input, init)
+    // Request refuses the signal of another realm, such as jsdom's.
+    const request = new Request(input, init?.signal ? { ...init, signal: null } : init)
     const { origin, host, pathname, search } = new URL(request.url)
     if (origin !== ENDPOINT) throw new TypeError(`a simulation's fetch reaches ${ENDPOINT} alone, not ${origin}`)
-    const { method, signal } = request
+    const { method } = request
+    const signal = init?.signal ?? request.signal
     const body = new Uint8Array(await request.arrayBuffer())
     const length = method === 'GET' || method === 'HEAD' ? {} : { 'content-length': String(body.length) }
     const headers = { ...Object.fromEntries(request.headers), host, ...length } as Record<string, string>

@@ -38,6 +38,7 @@ function client(name: string, { skip }: TestContext): string {
 
 /** Hands the bytes, dates, URLs and signals of the test's realm to each interface. */
 const tour = (runner: string): string => `
+import { Cluster } from 'sepiola'
 import { FileSystem } from 'sepiola/cephfs'
 import { Image, RBD } from 'sepiola/rbd'
 import { useCluster } from 'sepiola/${runner}'
@@ -64,6 +65,10 @@ test('values of this realm', async () => {
   await image.close()
   await fs.unmount()
   await rados.close()
+  await Cluster.simulate({ mons: 1, osds: 1, faults: 'none', signal }, async (sim) => {
+    expect((await sim.fetch(new URL(sim.s3.endpoint), { method: 'PUT', signal })).ok).toBe(false)
+    await expect(sim.fetch(sim.s3.endpoint, { signal: AbortSignal.abort() })).rejects.toMatchObject({ name: 'AbortError' })
+  })
 }, 120_000)`
 const VITEST = [join(root, 'node_modules', 'vitest', 'vitest.mjs'), 'run', '--globals']
 
