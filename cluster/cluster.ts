@@ -37,7 +37,7 @@ import { makeFromState, type Origin } from './restore/start-from.ts'
 import { States } from './restore/states.ts'
 import { type S3Access, s3Access } from './s3.ts'
 import { awaitMonitor } from './setup/monitors.ts'
-import { type ClusterOptions, checkClusterOptions, registerClasses } from './setup/options.ts'
+import { type ClusterOptions, checkClusterOptions, registerClasses, withoutNulls } from './setup/options.ts'
 import type { OsdPlace } from './setup/osds.ts'
 import { isPortTaken } from './setup/ports.ts'
 import { type Prepared, prepare } from './setup/prepare.ts'
@@ -126,8 +126,9 @@ export class Cluster implements AsyncDisposable {
    * @throws SepiolaError EINVAL (options, and what cannot be changed), EBUSY (a port, or the directory's cluster is running), EEXIST (the directory
    * holds something else), EACCES and the like (it cannot be written to), EIO (daemons could not start that it needs), ETIMEDOUT.
    */
-  static async start(options: ClusterOptions = {}): Promise<Cluster> {
-    checkClusterOptions(options)
+  static async start(given: ClusterOptions = {}): Promise<Cluster> {
+    checkClusterOptions(given)
+    const options = withoutNulls(given)
     try {
       return await Cluster.#attempt(options)
     } catch (error) {

@@ -161,8 +161,13 @@ export function checkClusterOptions(options: ClusterOptions): void {
     if ('accessKeyId' in user && !user.accessKey)
       throw invalid("a user's keys are called accessKey and secretKey, not accessKeyId and secretAccessKey")
     checkOptions(user, { uid: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
+    if (typeof user.uid !== 'string') throw invalid("each entry of option 'users' needs a uid, as in { uid: 'alice' }")
   }
 }
+
+/** The checks count `null` as absent, but the code behind them tests for `undefined`. */
+export const withoutNulls = (options: ClusterOptions): ClusterOptions =>
+  Object.values(options).includes(null) ? Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null)) : options
 
 export type DaemonOptions = Readonly<Record<string, string | number | boolean>>
 

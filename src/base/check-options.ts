@@ -83,6 +83,13 @@ export function checkOptions<T extends object>(options: T | null | undefined, ty
   }
 }
 
+/** Checks options that override some entries of a table of defaults, which supplies the names and types. @throws SepiolaError EINVAL. */
+export function checkOverrides<T extends object>(overrides: NoInfer<Partial<T>> | undefined, defaults: T, noun: string): void {
+  if (overrides === undefined) return
+  const types = Object.entries(defaults).map(([key, value]) => [key, Array.isArray(value) ? 'array' : typeof value])
+  checkOptions(overrides, Object.fromEntries(types), noun)
+}
+
 function refuseKey(options: object, key: string, known: readonly string[], noun: string): void {
   if (isAbortSignal(options)) throw new SepiolaError('EINVAL', `the ${noun}s must be an object such as { signal }, not an AbortSignal`)
   // Some libraries add enumerable properties to Object.prototype.

@@ -1,6 +1,6 @@
 // Edits of a CRUSH map, as `ceph osd crush ...` makes them. Each changes the map it is given (clone it first), keeps weights true up to
 // the roots, rebuilds shadow trees, and leaves the map as it was when it throws before its first change.
-import { checkOptions } from '../base/mod.ts'
+import { checkOptions, unknownName } from '../base/mod.ts'
 import { makeBucket } from './bucket.ts'
 import { populateClasses, rebuildClasses } from './classes.ts'
 import { CrushMap, isValidCrushName } from './map.ts'
@@ -370,6 +370,8 @@ export interface SimpleRule {
 /** Adds a rule that takes a root and chooses across a failure domain; returns its id. @throws CrushError EEXIST, ENOENT. */
 export function addSimpleRule(map: CrushMap, rule: SimpleRule): number {
   checkOptions(rule, { name: 'string', root: 'string', failureDomain: 'string', deviceClass: 'string', mode: 'string', id: 'number' })
+  const modes = ['firstn', 'indep']
+  if (rule.mode && !modes.includes(rule.mode)) throw new CrushError(unknownName('mode', rule.mode, modes))
   requireName(rule.name)
   if (map.ruleId(rule.name) !== undefined) throw new CrushError(`rule '${rule.name}' already exists`, { code: 'EEXIST' })
   const root = map.itemId(rule.root)

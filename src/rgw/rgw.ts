@@ -1,6 +1,6 @@
 // Starts the S3 gateway: pools, zone record, first user, HTTP.
 
-import { checkOptions, type Logger, Options, SepiolaError } from '../base/mod.ts'
+import { checkOptions, checkOverrides, type Logger, Options, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import type { Tracer } from '../trace/mod.ts'
 import { defaultLimits, type StoreContext, type StoreLimits, sleep } from './bucket/context.ts'
@@ -113,6 +113,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
     beforeRequest: 'function',
     limits: 'object',
   })
+  checkOverrides(given.limits, { ...defaultLimits, ...defaultHttpLimits }, 'limit')
   const { env, rados, host, region = 'us-east-1', log, tls, tracer } = given
   const options = given.options ?? new Options()
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }

@@ -162,3 +162,35 @@ test("calls that imitate node:fs accept Node's other options, and those that lib
   const stream = fs.createReadStream('/text', { fd: null, fs: null, objectMode: false, encoding: 'utf8' })
   expect(await stream.toArray()).toEqual(['hello'])
 })
+
+test('misspellings inside an option, and misspelled values, are refused', async () => {
+  const { RadosIoCtx: io, Cluster: cluster, CrushMap: map } = receivers
+  const env = api.createNodeEnv()
+  const nbd = (options: object) => api.startNbd({ env, log: env.log, listen: [], ...options })
+  const calls: Record<string, () => unknown> = {
+    "did you mean 'layering'?": () => api.RBD.create(io, 'other', 1, { features: ['layerng'] }),
+    "did you mean 'onError'?": () => io.watch('name', { onNotify() {}, onEror() {} }),
+    "did you mean 'onNotify'?": () => io.watch('name', { onNotfy() {} }),
+    "did you mean 'balance_reads'?": () => io.read('name', { flags: ['balance_read'] }),
+    "did you mean 'crc32c'?": () => io.checksum('name', 'crc32'),
+    "true, false or 'must', not 'musst'": () => io.lockExclusive('name', 'lock', { renew: 'musst' }),
+    "did you mean 'ca'?": () => api.Rados.connect({ dir: cluster.dir, tls: { CA: '' } }),
+    "did you mean 'latencyMs'?": () => new api.SimWorld({ seed: 1, network: { latncyMs: [1, 2] } }),
+    "did you mean 'syncMs'?": () => new api.SimWorld({ seed: 1, disk: { sncMs: [1, 2] } }),
+    "did you mean 'maxRequests'?": () => api.startRgw({ limits: { maxRequest: 1 } }),
+    "did you mean 'applyBytes'?": () => api.openBlockStore(env, 'name', { tunables: { aplyBytes: 1 } }),
+    "did you mean 'requestsMax'?": () => nbd({ limits: { requestMax: 1 } }),
+    "did you mean 'require'?": () => nbd({ tls: { mode: 'required' } }),
+    "did you mean 'clientCa'?": () => nbd({ tls: { mode: 'require', certificate: { clientCA: Buffer.from('x') } } }),
+    "did you mean 'indep'?": () => api.addSimpleRule(map, { name: 'rule', root: 'default', failureDomain: 'host', mode: 'indp' }),
+    'needs a uid': () => api.Cluster.start({ users: [{}] }),
+  }
+  for (const [message, call] of Object.entries(calls)) await expect.soft((async () => call())(), message).rejects.toThrow(message)
+})
+
+test('a cluster option that is null counts as absent', async () => {
+  const keys = parameters.find(({ callee }) => callee === 'Cluster.start')?.keys ?? []
+  await using cluster = await api.Cluster.start({ ...Object.fromEntries(keys.map((key) => [key, null])), osds: 1 })
+  expect(keys).toContain('buckets')
+  expect(cluster.startedHealth).toBe('HEALTH_OK')
+})

@@ -122,6 +122,7 @@ interface NodeEnvOptions {
 /** @throws SepiolaError EINVAL when it cannot be set up. */
 export function createNodeEnv(options: NodeEnvOptions = {}): Env {
   checkOptions(options, { logger: 'object', tls: 'object', isBackground: 'boolean' })
+  checkOptions(options.tls, { ca: 'string|object', cert: 'string|object', key: 'string|object' }, 'tls option')
   const { logger = silentLogger, tls, isBackground = false } = options
   const network = tls ? tlsNetwork(tls) : nodeNetwork
   return {

@@ -2,7 +2,7 @@
 // The same seed and the same code make the same run, event for event; `traceHash` shows it.
 //
 // Code under simulation must wait for nothing but its Env: real I/O or timers would come back at another event in each run.
-import { assert, checkOptions, isError, type Logger, SepiolaError, silentLogger } from '../../base/mod.ts'
+import { assert, checkOptions, checkOverrides, isError, type Logger, SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Env, LoadPerCpu, Network, TimerHandle } from '../types.ts'
 import { createSimDisk, isWritePoint, type StorageDriver, type StorageOp } from './disk.ts'
 import { createSimKv } from './kv.ts'
@@ -129,6 +129,8 @@ export class SimWorld {
 
   constructor(options: SimWorldOptions) {
     checkOptions(options, { seed: 'number', epochMs: 'number', network: 'object', disk: 'object', log: 'function', rareSites: 'number' })
+    checkOverrides(options.network, defaultNetwork, 'network option')
+    checkOverrides(options.disk, defaultDisk, 'disk option')
     this.seed = options.seed
     this.#epochMs = options.epochMs ?? Date.UTC(2026, 0, 1)
     this.#diskConfig = { ...defaultDisk, ...options.disk }

@@ -1,6 +1,6 @@
 // The builders behind `operate` and `operateRead`: steps in wire form, their payloads, and the readers of each step's result.
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
-import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, utf8 } from '../../base/mod.ts'
+import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, unknownName, utf8 } from '../../base/mod.ts'
 import type {
   AllocHint,
   ChecksumOptions,
@@ -109,7 +109,7 @@ class Steps {
     const last = this.ops.at(-1)
     if (!last) throw new RangeError('flags are of the step before: there is none')
     for (const flag of flags) {
-      if (!Object.hasOwn(stepFlags, flag)) throw new TypeError(`no flag of a step: ${flag}`)
+      if (!Object.hasOwn(stepFlags, flag)) throw new TypeError(unknownName('step flag', String(flag), Object.keys(stepFlags)))
       last.opFlags = (last.opFlags ?? 0) | stepFlags[flag]
     }
     return this
@@ -291,7 +291,7 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
   checksum(type: ChecksumType, options: ChecksumOptions = {}): ReadSteps<[...R, bigint[]]> {
     checkOptions(options, { chunkSize: 'number', init: 'number|bigint', offset: 'number', length: 'number' })
     const { offset = 0, length = 0, chunkSize = 0, init } = options
-    if (!Object.hasOwn(checksumTypes, type)) throw new TypeError(`no type of checksum: ${type}`)
+    if (!Object.hasOwn(checksumTypes, type)) throw new TypeError(unknownName('checksum type', String(type), Object.keys(checksumTypes)))
     const { code, bytes, init: begin } = checksumTypes[type]
     const range = { offset: byteCount('offset', offset), length: byteCount('length', length), max: byteCount('a chunk', chunkSize) }
     return this.#yielding({ code: OpCode.checksum, ...range, cmp: code, value: asU64(init ?? begin, bytes) }, ({ value }) => {

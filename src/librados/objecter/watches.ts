@@ -3,7 +3,7 @@
 // knows it, it is lost for good, and its owner is told: notifies may have been missed.
 
 import { type MessageBody, OpCode, OpFlag, pb, WatchOp } from '../../../proto/mod.ts'
-import { assert, type Chunks, EMPTY_BYTES, errno, errorText, isBytes, utf8 } from '../../base/mod.ts'
+import { assert, type Chunks, EMPTY_BYTES, errno, errorText, isBytes, misspelledKey, unknownName, utf8 } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { Message, Session } from '../../msg/mod.ts'
 import { type CallOptions, type NotifyAnswer, type NotifyResult, RadosError, type Watch, type WatchHandlers } from '../types.ts'
@@ -98,7 +98,7 @@ export class Watches {
 
   /** @throws RadosError ENOENT, E2BIG (too many watchers), EPERM, ETIMEDOUT, ESHUTDOWN. */
   async watch(target: ObjectTarget, handlers: WatchHandlers, timeoutMs = WATCH_TIMEOUT_MS, signal?: AbortSignal): Promise<Watch> {
-    if (typeof handlers?.onNotify !== 'function') throw new TypeError('a watch needs an onNotify to tell')
+    checkHandlers(handlers)
     const watch = new LingeringWatch(this, target, ++this.#lastCookie, handlers, milliseconds(timeoutMs, WATCH_TIMEOUT_MS_MIN))
     // Known before it is asked for: the first notify may overtake the answer.
     this.#byCookie.set(watch.cookie, watch)
@@ -287,4 +287,13 @@ export class Watches {
     watch.timer?.cancel()
     watch.abort.abort()
   }
+}
+
+/** The object may have state and methods of its own, so only a near miss of a missing handler is refused. @throws TypeError. */
+function checkHandlers(handlers: WatchHandlers): void {
+  const missing = (['onNotify', 'onError'] as const).filter((name) => typeof handlers?.[name] !== 'function')
+  for (const [key, value] of Object.entries(handlers ?? {})) {
+    if (typeof value === 'function' && misspelledKey(key, missing)) throw new TypeError(unknownName('watch handler', key, missing))
+  }
+  if (missing.includes('onNotify')) throw new TypeError('a watch needs an onNotify function')
 }

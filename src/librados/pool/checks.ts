@@ -1,5 +1,5 @@
 // Checks of what callers hand in, before anything is sent: names, keys, flags, snapshots and times that no OSD would take.
-import { isName, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX } from '../../base/mod.ts'
+import { isName, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, unknownName } from '../../base/mod.ts'
 import { asList, type WireOp } from '../objecter/ops.ts'
 import { type OperationFlag, RadosError, type SnapContext } from '../types.ts'
 
@@ -68,7 +68,8 @@ const operationFlags: ReadonlySet<string> = new Set<OperationFlag>([
 ])
 export const triesWhenFull: ReadonlySet<OperationFlag> = new Set(['full_try', 'full_force'])
 export function checkFlags(flags: readonly OperationFlag[] | undefined): void {
-  for (const flag of flags ?? []) if (!operationFlags.has(flag)) throw new TypeError(`no flag of an operation: ${flag}`)
+  for (const flag of flags ?? [])
+    if (!operationFlags.has(flag)) throw new TypeError(unknownName('operation flag', String(flag), [...operationFlags]))
 }
 
 /** @throws TypeError for a builder that has yet to go on: its later steps would be lost. */

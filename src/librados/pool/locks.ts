@@ -1,6 +1,6 @@
 // Encodes advisory locks: input of the object class `lock`, and its answers.
 import { ObjectLock, ObjectLockFlag, pb } from '../../../proto/mod.ts'
-import type { LockInfo, LockOptions } from '../types.ts'
+import { type LockInfo, type LockOptions, RadosError } from '../types.ts'
 import { checkBytes } from './checks.ts'
 
 const typeNames: readonly LockInfo['type'][] = ['none', 'exclusive', 'shared']
@@ -9,6 +9,8 @@ export function lockInput(type: Exclude<keyof typeof ObjectLock, 'none'>, name: 
   const { cookie = '', tag = '', description = '', durationMs = 0, renew = false } = options
   if (!Number.isSafeInteger(durationMs) || durationMs < 0) throw new RangeError(`a duration is a whole number of ms, not ${durationMs}`)
   for (const text of [name, cookie, tag, description]) checkBytes("a lock's name, cookie, tag or description", text)
+  if (typeof renew === 'string' && renew !== 'must')
+    throw new RadosError('EINVAL', `option 'renew' is true, false or 'must', not '${renew}'`)
   const flags = renew === 'must' ? ObjectLockFlag.mustRenew : renew ? ObjectLockFlag.mayRenew : 0
   return pb.LockLockOp.encode({ name, type: ObjectLock[type], cookie, tag, description, durationMs, flags })
 }

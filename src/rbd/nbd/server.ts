@@ -2,7 +2,7 @@
 
 import { lstatSync, unlinkSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { checkOptions, isError, type Logger, SepiolaError } from '../../base/mod.ts'
+import { checkOptions, checkOverrides, isError, type Logger, SepiolaError, unknownName } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
 import type { ExportProvider } from '../types.ts'
@@ -62,6 +62,14 @@ const STOP_GRACE_MS = 10_000
 /** Silence after which the system asks a client's machine whether it is still there. */
 const KEEP_ALIVE_MS = 30_000
 
+/** A misspelled `mode` or `clientCa` would admit clients that the caller wants to refuse. @throws SepiolaError EINVAL. */
+function checkTls(tls: NbdTls): void {
+  checkOptions(tls, { mode: 'string', certificate: 'object', psk: 'object' }, 'tls option')
+  const modes = ['allow', 'require']
+  if (!modes.includes(tls.mode)) throw new SepiolaError('EINVAL', unknownName('TLS mode', String(tls.mode), modes))
+  checkOptions<Record<string, unknown>>(tls.certificate, { cert: 'any', key: 'any', clientCa: 'any' }, 'certificate option')
+}
+
 /** @throws SepiolaError EBUSY for an address that is taken, EINVAL for one that cannot be used or for unusable TLS files. */
 export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
   checkOptions(options, {
@@ -74,6 +82,8 @@ export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
     onShutOut: 'function',
     limits: 'object',
   })
+  checkOverrides(options.limits, defaultNbdLimits, 'limit')
+  if (options.tls) checkTls(options.tls)
   const { env, log } = options
   const limits = { ...defaultNbdLimits, ...options.limits }
   const exports = new Exports(options.exports, {

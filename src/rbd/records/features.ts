@@ -1,4 +1,5 @@
 // Image features and flags: Ceph's bits and names.
+import { unknownName } from '../../base/mod.ts'
 import { ImageFeature, OpFeature } from '../../ceph/encoding/mod.ts'
 import { RadosError } from '../../librados/types.ts'
 
@@ -25,8 +26,15 @@ export const featureNames = (bits: number): FeatureName[] => SERVED.filter((name
 /** With those that only Ceph's clients set. */
 export const allFeatureNames = (bits: number): string[] => namesIn(ImageFeature, bits)
 export const opFeatureNames = (bits: number): string[] => namesIn(OpFeature, bits)
-export const featureBits = (names: Iterable<keyof typeof ImageFeature>): number =>
-  [...names].reduce((bits, name) => bits | ImageFeature[name], 0)
+/** @throws RadosError EINVAL for a name that is no feature. */
+export function featureBits(names: Iterable<keyof typeof ImageFeature>): number {
+  let bits = 0
+  for (const name of names) {
+    if (!Object.hasOwn(ImageFeature, name)) throw new RadosError('EINVAL', unknownName('image feature', name, SERVED))
+    bits |= ImageFeature[name]
+  }
+  return bits
+}
 const CHANGEABLE = featureBits([...SERVED, 'operations'])
 const READABLE = CHANGEABLE | featureBits(READ_ONLY.map(([name]) => name))
 const KNOWN_OPS = Object.values(OpFeature).reduce((all, bit) => all | bit, 0)

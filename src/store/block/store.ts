@@ -3,6 +3,7 @@
 import {
   type Chunks,
   checkOptions,
+  checkOverrides,
   chunksLength,
   isPromise,
   type Later,
@@ -56,6 +57,7 @@ const readTries = 8
 /** Opens the store in the directory `path`, replaying what its log holds. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY, ENOSPC. */
 export async function openBlockStore(env: Env, path: string, options: BlockStoreOptions = {}): Promise<BlockStore> {
   checkOptions(options, { log: 'object', tunables: 'object', options: 'object', onFailure: 'function', failStop: 'boolean' })
+  checkOverrides(options.tunables, defaultTunables, 'tunable')
   return openWithReserve(env.disk, path, () => openOnce(env, path, options))
 }
 async function openOnce(env: Env, path: string, options: BlockStoreOptions): Promise<BlockStore> {
