@@ -39,10 +39,22 @@ const asHeaders = new Set([
 const otherFields = /^x-amz-(algorithm|credential|date|signature|copy-source.*)$/
 
 const FILE_NAME = ['$', '{filename}'].join('')
+/** Of all copies of the file name together. A small form could otherwise expand to hundreds of megabytes. */
+const FILE_NAMES_MAX_LENGTH = 20 << 10
+
+function withFileName({ fields, fileName }: Form): Map<string, string> {
+  let left = FILE_NAMES_MAX_LENGTH
+  const copy = (): string => {
+    left -= fileName.length
+    if (left < 0) throw new S3Error('MaxPostPreDataLengthExceeded', `The form's fields are too large once ${FILE_NAME} is replaced.`)
+    return fileName
+  }
+  return new Map([...fields].map(([name, value]) => [name, value.replaceAll(FILE_NAME, copy)]))
+}
 
 /** @throws S3Error for a form without a key, or one that its policy does not allow. */
 export function formUpload(request: ParsedRequest, form: Form, nowMs: number, protocol: string): FormUpload {
-  const fields = new Map([...form.fields].map(([name, value]) => [name, value.replaceAll(FILE_NAME, () => form.fileName)]))
+  const fields = withFileName(form)
   const key = fields.get('key')
   if (!key) {
     const text = "Bucket POST must contain a field named 'key'.  If it is specified, please check the order of the fields."

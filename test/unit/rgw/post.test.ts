@@ -151,6 +151,13 @@ describe('refused is', () => {
       'MaxPostPreDataLengthExceeded',
       /too large/,
     ],
+    [
+      'fields that repeat a long file name',
+      () => send({ key: `$\{filename}`.repeat(1000) }, 'data', 'n'.repeat(1000)),
+      400,
+      'MaxPostPreDataLengthExceeded',
+      /is replaced/,
+    ],
   ]
   test.each(cases)('%s', async (_what, post, status, code, message) => {
     expect(await post()).toMatchObject({ status, code, message: expect.stringMatching(message) as string })
