@@ -11,6 +11,8 @@ import type { NbdTls, TlsUpgrade } from './tls.ts'
 
 /** For a client to take what is left and end its side. */
 const END_GRACE_MS = 2000
+/** About what an unsent reply takes in memory beside its bytes. */
+const REPLY_OVERHEAD_BYTES = 512
 
 export interface ConnectionOptions {
   readonly env: Pick<Env, 'timers'>
@@ -37,6 +39,7 @@ export class NbdConnection {
   #closed = false
   #stopping = false
   #corked = false
+  #unsentReplies = 0
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#options = options
@@ -63,11 +66,11 @@ export class NbdConnection {
   #attach(socket: Socket): void {
     this.#socket = socket
     socket.on('data', (chunk: Uint8Array) => {
+      if (socket.writableEnded) return
       this.#inbox.push(chunk)
       if (this.#session) this.#session.receive()
       else if (!this.#handshake.waiting) this.#advance()
     })
-    socket.on('drain', () => this.#session?.receive())
     socket.on('end', () => this.#end())
     socket.on('error', (error) => this.#options.log.debug({ err: error.message }, 'nbd connection'))
     // Under TLS the plain socket closes first: what counts is the stream that is read.
@@ -158,7 +161,7 @@ export class NbdConnection {
     if (!tls) return
     const plain = this.#socket
     plain.pause()
-    for (const event of ['data', 'drain', 'end']) plain.removeAllListeners(event)
+    for (const event of ['data', 'end']) plain.removeAllListeners(event)
     try {
       await new Promise((sent) => plain.write(new Uint8Array(0), sent))
       const secure = await tls.upgrade.secure(plain)
@@ -193,7 +196,7 @@ export class NbdConnection {
       port: {
         send: (chunks) => this.#send(chunks),
         get queuedBytes() {
-          return connection.#socket.writableLength
+          return connection.#socket.writableLength + REPLY_OVERHEAD_BYTES * connection.#unsentReplies
         },
         read: (wanted) => {
           if (wanted === this.#socket.isPaused()) wanted ? this.#socket.resume() : this.#socket.pause()
@@ -221,7 +224,11 @@ export class NbdConnection {
         socket.uncork()
       })
     }
-    const sent = (): void => chunks.forEach(giveBack)
+    this.#unsentReplies++
+    const sent = (): void => {
+      chunks.forEach(giveBack)
+      if (--this.#unsentReplies === 0 && !socket.destroyed) this.#session?.receive()
+    }
     for (const [i, chunk] of chunks.entries()) socket.write(chunk, i === chunks.length - 1 ? sent : undefined)
   }
 

@@ -37,6 +37,11 @@ export class RequestReader {
     this.#payloadBytesMax = payloadBytesMax
   }
 
+  /** Of the current request's payload. */
+  get missingBytes(): number {
+    return this.#missing
+  }
+
   /** The request that is being read. @throws ProtocolViolation. */
   header(): RequestHeader | undefined {
     if (this.#header) return this.#header

@@ -19,7 +19,7 @@ export interface NbdLimits {
   readonly requestBytesMax: number
   /** Bytes of requests in work, over all connections. */
   readonly workBytesMax: number
-  /** Replies that a client leaves lying before its further requests wait. */
+  /** Further requests wait while a client's unsent replies, including those of reads in work, exceed this. */
   readonly queuedBytesMax: number
   /** A client that does not get on with its handshake for so long is cut off. */
   readonly handshakeMs: number
@@ -92,7 +92,7 @@ export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
     onError: (error) => log.error({ err: String(error) }, 'closing a device failed'),
   })
   const tls = options.tls && { mode: options.tls.mode, upgrade: new TlsUpgrade(options.tls, limits.handshakeMs) }
-  const budget = new Budget(limits.workBytesMax)
+  const budget = new Budget(limits.workBytesMax, env.timers)
   const connections = new Set<NbdConnection>()
   const servers: Server[] = []
   let onEmpty: (() => void) | undefined

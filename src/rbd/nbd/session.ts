@@ -2,7 +2,7 @@
 // answers each when it is done. Nothing here knows of sockets.
 import type { Chunks } from '../../base/mod.ts'
 import type { BlockDevice, BlockExtent } from '../types.ts'
-import type { Budget } from './budget.ts'
+import type { Budget, PendingWrite } from './budget.ts'
 import { descriptors, type Negotiated, nbdErrorOf, type Refusal, refusal, runsOf } from './commands.ts'
 import type { Inbox } from './inbox.ts'
 import { command, commandFlag, nbdError } from './protocol.ts'
@@ -27,7 +27,7 @@ export interface SessionLimits {
   readonly requestsMax: number
   /** The longest read or write. */
   readonly requestBytesMax: number
-  /** Replies that a client leaves lying before its further requests wait. */
+  /** Further requests wait while a client's unsent replies, including those of reads in work, exceed this. */
   readonly queuedBytesMax: number
 }
 
@@ -49,7 +49,10 @@ export class Session {
   readonly #gone = new AbortController()
   /** The bytes reserved for the request that is being read. */
   #reserved: number | undefined
+  #pendingWrite: PendingWrite | undefined
   #inWork = 0
+  /** The size of the replies to the reads that are in work. */
+  #readBytes = 0
   #state: 'serving' | 'stopping' | 'ended' = 'serving'
   #onIdle: (() => void) | undefined
 
@@ -95,12 +98,28 @@ export class Session {
         return
       }
       const payload = this.#reader.payload()
-      if (!payload) break
+      if (!payload) {
+        if (this.#reserved !== 0) this.#awaitPayload()
+        break
+      }
+      this.#endPayload()
       const bytes = this.#reserved as number
       this.#reserved = undefined
       this.#begin(header, payload, bytes)
     }
     this.#port.read(this.#state !== 'ended')
+  }
+
+  #awaitPayload(): void {
+    this.#pendingWrite ??= {
+      missingBytes: () => this.#reader.missingBytes,
+      disconnect: () => this.#port.fail(new Error('the client stalled in the middle of a write while other requests waited for memory')),
+    }
+    this.#budget.pendingWrites.add(this.#pendingWrite)
+  }
+  #endPayload(): void {
+    if (this.#pendingWrite) this.#budget.pendingWrites.delete(this.#pendingWrite)
+    this.#pendingWrite = undefined
   }
 
   /** Requests that still come are refused with ESHUTDOWN; resolves once those in work are answered. */
@@ -113,6 +132,7 @@ export class Session {
   abandon(): Promise<void> {
     this.#state = 'ended'
     this.#gone.abort()
+    this.#endPayload()
     this.#budget.forget(this.receive)
     if (this.#reserved !== undefined) this.#budget.give(this.#reserved)
     this.#reserved = undefined
@@ -132,7 +152,7 @@ export class Session {
 
   #reserve({ type, length, tooLong }: RequestHeader): boolean {
     const { requestsMax, queuedBytesMax, requestBytesMax } = this.#limits
-    if (this.#inWork >= requestsMax || this.#port.queuedBytes > queuedBytesMax) return false
+    if (this.#inWork >= requestsMax || this.#port.queuedBytes + this.#readBytes > queuedBytesMax) return false
     const data = type === command.READ || type === command.WRITE
     const bytes = tooLong ? 0 : Math.min(data ? length : type === command.CACHE ? PIECE_BYTES : 0, requestBytesMax)
     if (!this.#budget.tryTake(bytes, this.receive)) return false
@@ -153,7 +173,9 @@ export class Session {
       this.#refuse(header, refused)
       return
     }
+    const readBytes = header.type === command.READ ? bytes : 0
     this.#inWork++
+    this.#readBytes += readBytes
     this.#perform(header, payload)
       .then(
         (reply) => this.#port.send(reply),
@@ -164,6 +186,7 @@ export class Session {
       )
       .finally(() => {
         this.#inWork--
+        this.#readBytes -= readBytes
         this.#budget.give(bytes)
         if (this.#inWork === 0) {
           const idle = this.#onIdle

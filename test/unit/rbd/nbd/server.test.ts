@@ -191,6 +191,13 @@ test('many requests at once, a slow reader, and replies in any order', async () 
   expect(asked.size).toBe(0)
 })
 
+test('small replies count with their overhead, and all are sent in the end', async () => {
+  const a = await client(await serve(oneDisk(), { limits: { queuedBytesMax: 2048 } }))
+  await a.go('disk')
+  a.socket.write(Buffer.concat(Array.from({ length: 500 }, (_, i) => requestBytes(77, BigInt(i), 0, 0))))
+  for (let i = 0n; i < 500n; i++) expect((await a.reply()).cookie).toBe(i)
+})
+
 test('a client that is killed with writes in flight leaves the device only when they are done', async () => {
   const exports = oneDisk()
   const port = await serve(exports)

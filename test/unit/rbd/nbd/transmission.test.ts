@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { type ErrorCode, joinChunks } from '../../../../src/base/mod.ts'
+import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { RadosError } from '../../../../src/librados/types.ts'
 import { Budget } from '../../../../src/rbd/nbd/budget.ts'
 import { descriptors, HOLE_GRAIN_BYTES, runsOf } from '../../../../src/rbd/nbd/commands.ts'
@@ -32,6 +33,7 @@ const ENOTSUP = 95
 const ESHUTDOWN = 108
 
 const MIB = 1 << 20
+const { timers } = createNodeEnv()
 const limits: SessionLimits = { requestsMax: 8, requestBytesMax: 4 * MIB, queuedBytesMax: 8 * MIB }
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
@@ -49,7 +51,7 @@ class Bench {
     given: { device?: MemoryDevice; structured?: boolean; blockStatus?: boolean; limits?: Partial<SessionLimits>; budget?: Budget } = {},
   ) {
     this.device = given.device ?? new MemoryDevice('d', 64 * MIB)
-    this.budget = given.budget ?? new Budget(64 * MIB)
+    this.budget = given.budget ?? new Budget(64 * MIB, timers)
     const bench = this
     this.session = new Session({
       device: this.device,
@@ -372,7 +374,7 @@ describe('requests in flight', () => {
   })
 
   test('are bounded in bytes over all connections, and a payload is not gathered before it has room', async () => {
-    const budget = new Budget(MIB)
+    const budget = new Budget(MIB, timers)
     const [a, b] = [new Bench({ budget }), new Bench({ budget })]
     const gates: (() => void)[] = []
     a.device.before = () => new Promise<void>((resolve) => gates.push(resolve))
@@ -388,6 +390,34 @@ describe('requests in flight', () => {
     b.say(requestBytes(WRITE, 3n, 0, 2 * MIB, 0, Buffer.alloc(2 * MIB)))
     await settled()
     expect(b.sent.length).toBe(2)
+  })
+
+  test('do not wait for a client that stalls in a write: it is disconnected, and a slow client is not', async () => {
+    let expire: (() => void) | undefined
+    const budget = new Budget(4 * MIB, {
+      after(_ms, callback) {
+        expire = callback
+        return { cancel: () => (expire = undefined) }
+      },
+    })
+    const [stalled, slow, other] = [new Bench({ budget }), new Bench({ budget }), new Bench({ budget })]
+    for (const writer of [stalled, slow]) writer.say(requestBytes(WRITE, 1n, 0, 2 * MIB), Buffer.alloc(100))
+    expect(expire).toBeUndefined()
+    other.say(requestBytes(READ, 2n, 0, 512))
+    stalled.say(Buffer.alloc(100))
+    slow.say(Buffer.alloc(MIB))
+    expire?.()
+    expect([stalled.failed?.message, slow.failed, other.failed]).toEqual([expect.stringContaining('stalled'), undefined, undefined])
+    await stalled.session.abandon()
+    await expect.poll(() => other.sent.length).toBe(1)
+    expect(expire).toBeUndefined()
+  })
+
+  test('wait while the replies to the reads in work would exceed what a client may leave unread', () => {
+    const bench = new Bench()
+    bench.device.before = () => new Promise<void>(() => {})
+    for (let i = 0n; i < 8n; i++) bench.say(requestBytes(READ, i, 0, 4 * MIB))
+    expect([bench.session.requestsInWork, bench.reading]).toEqual([3, false])
   })
 
   test('wait while a client does not take its replies', async () => {
