@@ -43,6 +43,8 @@ export interface SftpServer {
 
 const CONNECTIONS_MAX = 64
 const SESSIONS_MAX = 10
+/** ssh2 ignores a full socket. While more than this is unsent, a client's requests are neither read nor started. */
+const UNSENT_BYTES_MAX = 1 << 20
 const AUTH_ATTEMPTS_MAX = 6
 const AUTH_FAILURE_DELAY_MS = 300
 const LOGIN_GRACE_MS = 30_000
@@ -154,6 +156,7 @@ class ClientConnection {
   private readonly socket: Socket
   private readonly from: string
   private readonly sessions = new Set<{ end(): Promise<void> }>()
+  private readonly awaitingDrain: (() => void)[] = []
   private attempts = 0
   private grace: TimerHandle | undefined
   private idle: TimerHandle | undefined
@@ -187,6 +190,12 @@ class ClientConnection {
   }
 
   begin(client: Connection): void {
+    const { socket } = this
+    socket.on('data', () => socket.writableLength > UNSENT_BYTES_MAX && socket.pause())
+    socket.on('drain', () => {
+      socket.resume()
+      for (const proceed of this.awaitingDrain.splice(0)) proceed()
+    })
     client.on('error', (error) => this.drop(error.message))
     client.on('authentication', (context) => void this.authenticate(client, context))
     client.on('ready', () => {
@@ -203,6 +212,11 @@ class ClientConnection {
     await Promise.all([...this.sessions].map((session) => session.end()))
     this.socket.destroy()
     await this.gone
+  }
+
+  private whenWritable(proceed: () => void): void {
+    if (this.socket.writableLength > UNSENT_BYTES_MAX) this.awaitingDrain.push(proceed)
+    else proceed()
   }
 
   private drop(why: string): void {
@@ -254,7 +268,8 @@ class ClientConnection {
   private openSession(session: Session): void {
     let running: ServerChannel | undefined
     session.on('subsystem', (accept, reject, { name }) => {
-      if (name !== 'sftp' || running) return reject()
+      // A client may open all its channels before it starts SFTP in any.
+      if (name !== 'sftp' || running || this.sessions.size >= SESSIONS_MAX) return reject()
       running = accept()
       this.serve(running)
     })
@@ -265,7 +280,7 @@ class ClientConnection {
     const session = new SftpSession(
       { files, log, now: () => env.clock.now(), ...(readOnly && { readOnly }), ...(umask !== undefined && { umask }) },
       {
-        send: (packet, taken) => void (channel.writable && channel.write(packet, taken)),
+        send: (packet, taken) => void (channel.writable && channel.write(packet, () => this.whenWritable(taken))),
         onReady: () => void channel.resume(),
         onMalformed: (error) => this.drop(`malformed SFTP: ${error.message}`),
       },

@@ -1,6 +1,6 @@
 // The SSH side, on a temporary directory: who gets in, what a connection may do, and what ends it. Clients are ssh2's own and raw sockets.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { connect } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import ssh2, { Client, type ConnectConfig, type SFTPWrapper } from 'ssh2'
@@ -170,6 +170,32 @@ describe('what a connection may do', () => {
     const client = await login({ password: 'secret' })
     for (let i = 0; i < 10; i++) await sftpOf(client)
     await expect(sftpOf(client)).rejects.toThrow()
+  })
+  test('ten sessions, also when all are requested at once', async () => {
+    await serve()
+    const client = await login({ password: 'secret' })
+    const results = await Promise.allSettled(Array.from({ length: 15 }, () => sftpOf(client)))
+    expect(results.filter(({ status }) => status === 'fulfilled').length).toBe(10)
+  })
+  test('a client with a large window that stops reading holds up its own requests, and gets every answer later', async () => {
+    const accepted = vi.spyOn(ssh2.Server.prototype, 'injectSocket')
+    await serve()
+    const block = Buffer.alloc(200_000)
+    writeFileSync(join(dir, 'f'), block)
+    const client = await login({ password: 'secret' })
+    const served = accepted.mock.calls[0]?.[0] as Socket
+    accepted.mockRestore()
+    const sftp = await sftpOf(client)
+    const handle = await new Promise<Buffer>((resolve, reject) => sftp.open('/f', 'r', (e, h) => (e ? reject(e) : resolve(h))))
+    const inner = client as unknown as { _sock: Socket; _protocol: { channelWindowAdjust(channel: number, bytes: number): void } }
+    inner._protocol.channelWindowAdjust(0, 2 ** 30)
+    inner._sock.pause()
+    const read = (length: number) => new Promise((resolve) => sftp.read(handle, block, 0, length, 0, (_error, bytes) => resolve(bytes)))
+    const large = Array.from({ length: 100 }, () => read(180_000))
+    const small: Promise<unknown>[] = []
+    await expect.poll(() => small.push(read(1)) > 0 && served.isPaused(), { timeout: 20_000 }).toBe(true)
+    inner._sock.resume()
+    expect(new Set(await Promise.all([...large, ...small]))).toEqual(new Set([180_000, 1]))
   })
   test('what a client that vanished had open is closed', async () => {
     await serve()
