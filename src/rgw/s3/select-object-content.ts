@@ -1,5 +1,7 @@
 // POST /bucket/key?select: answers a query in SQL on an object, to whoever may GET that object.
 import { readDocument } from '../body.ts'
+import { type MemoryAccount, memoryExhausted } from '../memory.ts'
+import type { Hold } from '../select/limits.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { openData } from './object-data.ts'
 import { type Operation, ownBucket } from './operation.ts'
@@ -11,9 +13,27 @@ const DOCUMENT_MAX_BYTES = 2 << 20
 
 /** The memory that is reserved for a running query: the record being read, and rows that wait to be sent. */
 const QUERY_BYTES = 512 << 10
+/** That reservation covers this much of each part of a query. */
+const COVERED_BYTES = 256 << 10
+/** A part may grow to this size even when memory is short, so that ordinary queries never fail halfway. */
+const GRANTED_BYTES = 1 << 20
+
+/** The largest size stays charged until the request ends. A query does not wait for memory, because it would keep its data while waiting. */
+function holdIn(account: MemoryAccount): Hold {
+  let held = COVERED_BYTES
+  return (bytes) => {
+    if (bytes <= held) return
+    if (bytes > GRANTED_BYTES && !account.hasShareFor(bytes - held)) {
+      account.budget.reclaim()
+      throw memoryExhausted()
+    }
+    account.charge(bytes - held)
+    held = bytes
+  }
+}
 
 export const selectObjectContent: Operation = async (call) => {
-  const { id, store, signal } = call
+  const { id, store, signal, memory } = call
   const { env, log } = store.context
   const bucket = await ownBucket(call)
   // With all data of the head, which a PUT replaces at once.
@@ -24,13 +44,13 @@ export const selectObjectContent: Operation = async (call) => {
   const { size, crypt } = opened.head
   const key = await objectKey(call, crypt)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
-  await call.memory.reserve(QUERY_BYTES)
+  await memory.reserve(QUERY_BYTES)
   // Most gateways never see a query, and need not load the engine.
   const { select } = await import('../select/mod.ts')
   const read = (from: number, to: number): AsyncIterable<Uint8Array> => data.readPieces(from, to, key)
   return {
     status: 200,
     headers: { 'content-type': 'application/octet-stream', ...versionHeaders(opened.versionId), ...cryptHeaders(crypt) },
-    body: await select(body, { size, read }, { id, env, log, signal }),
+    body: await select(body, { size, read }, { id, env, log, signal, newHold: () => holdIn(memory) }),
   }
 }

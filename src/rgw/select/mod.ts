@@ -9,6 +9,7 @@ import type { Env } from '../../env/mod.ts'
 import { s3ErrorOf } from '../errors.ts'
 import { bareMessage, type Counts, countsMessage, errorMessage, recordsMessage } from './event-stream.ts'
 import { type RowWriter, rowWriter } from './formats/writer.ts'
+import type { Hold } from './limits.ts'
 import { parseSelectRequest, type SelectRequest } from './request.ts'
 import { type Source, scan } from './scan.ts'
 import { Query } from './sql/query.ts'
@@ -26,6 +27,8 @@ export interface SelectCall {
   readonly env: Pick<Env, 'clock' | 'timers'>
   readonly log: Logger
   readonly signal: AbortSignal
+  /** Called once for each part of the query. */
+  newHold(): Hold
 }
 
 /** @param document the request's body. @throws S3Error. */
@@ -40,16 +43,18 @@ class Selection {
   readonly #query: Query
   readonly #write: RowWriter
   readonly #turns: Turns
+  readonly #holdResult: Hold
   #batch = ''
   #reportedMs: number
 
   constructor(request: SelectRequest, source: Source, call: SelectCall) {
-    const statement = parseStatement(request.sql)
+    const statement = parseStatement(request.sql, call.newHold())
     this.#call = call
     this.#wantsProgress = request.wantsProgress
-    this.#pieces = scan(source, request, statement.from.slice(1), this.#counts)
+    this.#pieces = scan(source, request, statement.from.slice(1), this.#counts, call.newHold())
     this.#query = new Query(statement, request.input.format, call.env.clock.now())
     this.#write = rowWriter(request.output)
+    this.#holdResult = call.newHold()
     this.#turns = new Turns(call.env)
     this.#reportedMs = call.env.clock.monotonic()
   }
@@ -107,7 +112,11 @@ class Selection {
   }
 
   #add(row: Struct | undefined): void {
-    if (row) this.#batch += this.#write(row)
+    if (!row) return
+    const text = this.#write(row)
+    // As bytes, and again as a message.
+    this.#holdResult(2 * (this.#batch.length + text.length))
+    this.#batch += text
   }
 
   *#flush(): Generator<Uint8Array> {

@@ -5,7 +5,7 @@ import { S3Error } from '../errors.ts'
 import type { Counts } from './event-stream.ts'
 import { CsvReader } from './formats/csv-reader.ts'
 import { jsonReader } from './formats/json-reader.ts'
-import { RECORD_MAX_BYTES, recordTooLarge } from './limits.ts'
+import { type Hold, RECORD_MAX_BYTES, recordTooLarge } from './limits.ts'
 import type { SelectRequest } from './request.ts'
 import type { WildStep } from './values/path.ts'
 import type { Value } from './values/value.ts'
@@ -83,11 +83,12 @@ export async function* scan(
   request: SelectRequest,
   path: readonly WildStep[],
   counts: Counts,
+  hold: Hold,
 ): AsyncGenerator<Iterable<Value>> {
   const { input, isGzip } = request
   const [from, to] = await spanOf(source, request)
   if (from >= to) return
-  const reader = input.format === 'CSV' ? new CsvReader(input) : jsonReader(path, from)
+  const reader = input.format === 'CSV' ? new CsvReader(input, hold) : jsonReader(path, from, hold)
   if (reader instanceof CsvReader) {
     for await (const piece of pieceByPiece(source, 0, reader.needsHeader ? from : 0)) {
       reader.readHeader(piece)

@@ -1,15 +1,20 @@
 // Reads CSV. It passes over a byte order mark, empty lines, comments, and the CR before a record delimiter that is LF.
 // With that delimiter, an object may end its lines with CR alone, as older spreadsheets on a Mac do.
 import { S3Error } from '../../errors.ts'
-import { RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
+import { type Hold, RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
 import { Struct } from '../values/value.ts'
 import type { CsvInput, RecordReader } from './types.ts'
 import { BYTE_ORDER_MARK, decode, placeText, refuseUtf16 } from './utf8.ts'
 
 const LF = 0x0a
 
+/** About what a field takes in memory beside its text. */
+const FIELD_BYTES = 16
+
 export class CsvReader implements RecordReader {
   readonly #input: CsvInput
+  readonly #hold: Hold
+  #headerBytes = 0
   #delimiter: Buffer
   #endsLinesWithReturn = false
   /** Undefined until the header has been read. */
@@ -26,8 +31,9 @@ export class CsvReader implements RecordReader {
   #fields: string[] = []
   #open: string | undefined
 
-  constructor(input: CsvInput) {
+  constructor(input: CsvInput, hold: Hold) {
     this.#input = input
+    this.#hold = hold
     this.#delimiter = Buffer.from(input.recordDelimiter)
     if (input.header === 'NONE') this.#names = []
   }
@@ -66,6 +72,7 @@ export class CsvReader implements RecordReader {
 
   #takeHeader(fields: readonly string[]): void {
     this.#names = this.#input.header === 'USE' ? fields : []
+    this.#headerBytes = this.#names.reduce((sum, name) => sum + FIELD_BYTES + name.length, 0)
   }
 
   /** @param mayWait whether a whole first line may be held back until the next call. */
@@ -89,8 +96,9 @@ export class CsvReader implements RecordReader {
       }
       const size = this.#lineStart - this.#recordStart + to - from
       if (size > RECORD_MAX_BYTES + (isWhole ? 0 : delimiter.length)) throw recordTooLarge('input')
+      const fields = isWhole ? this.#line(decode(bytes, from, to, this.#lineStart, this.#lineNumber)) : undefined
+      this.#hold(this.#headerBytes + 2 * size + FIELD_BYTES * (fields ?? this.#fields).length)
       if (!isWhole) break
-      const fields = this.#line(decode(bytes, from, to, this.#lineStart, this.#lineNumber))
       if (found >= 0 && this.#open !== undefined && !this.#input.allowsQuotedRecordDelimiter) {
         const hint = 'If fields span lines, set AllowQuotedRecordDelimiter.'
         throw new S3Error(

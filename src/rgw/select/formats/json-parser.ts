@@ -58,6 +58,11 @@ export class JsonParser {
     this.#line = offset === 0 ? 1 : undefined
   }
 
+  /** The size of a token that is not complete yet. */
+  get pendingBytes(): number {
+    return this.#rest.length
+  }
+
   /** @throws S3Error JSONParsingError, InvalidTextEncoding, OverMaxRecordSize. */
   parse(more: Buffer, isLast: boolean): void {
     const bytes = Buffer.concat([this.#rest, more])

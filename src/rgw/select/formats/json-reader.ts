@@ -1,10 +1,16 @@
 // Reads the records that the path behind FROM names in JSON. Only records are built, so the document around them may have any size.
 // Where the path leads nowhere, the record is MISSING.
-import { RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
+import { type Hold, RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
 import { Name, type WildStep } from '../values/path.ts'
 import { Struct, type Value } from '../values/value.ts'
 import { type JsonListener, JsonParser } from './json-parser.ts'
 import type { RecordReader } from './types.ts'
+
+/** About what a token takes in memory beside its text, and what an array of names or values takes. */
+const TOKEN_BYTES = 12
+const ARRAY_BYTES = 128
+/** Records are built from this much text at a time. */
+const SLICE_BYTES = 8 << 10
 
 /** An open object or list on the way to records. */
 interface Passage {
@@ -20,7 +26,10 @@ function leadsOn({ step, key }: Passage): boolean {
 }
 
 class RecordBuilder implements JsonListener {
-  readonly records: Value[] = []
+  readonly #records: Value[] = []
+  /** Estimated memory of the finished records, and of the record that is being built. */
+  #finishedBytes = 0
+  #openBytes = 0
   readonly #path: readonly WildStep[]
   readonly #passages: Passage[] = []
   /** The open objects and lists of a record; a list has no names. */
@@ -34,12 +43,25 @@ class RecordBuilder implements JsonListener {
   }
 
   token(from: number, to: number): void {
-    if (this.#building.length === 0) this.#recordStart = from
-    else if (to - this.#recordStart > RECORD_MAX_BYTES) throw recordTooLarge('input')
+    if (this.#building.length === 0) {
+      this.#recordStart = from
+      this.#openBytes = 0
+    } else if (to - this.#recordStart > RECORD_MAX_BYTES) throw recordTooLarge('input')
+    this.#openBytes += TOKEN_BYTES + to - from
+  }
+
+  get heldBytes(): number {
+    return this.#finishedBytes + this.#openBytes
+  }
+
+  takeRecords(): Value[] {
+    this.#finishedBytes = 0
+    return this.#records.splice(0)
   }
 
   open(isObject: boolean): void {
     const step = this.#path[this.#passages.length]
+    this.#openBytes += isObject ? 2 * ARRAY_BYTES : ARRAY_BYTES
     if (!this.#enter()) this.#skipping++
     else if (step === undefined) this.#building.push({ names: isObject ? [] : undefined, values: [] })
     else this.#passages.push({ step, key: isObject ? '' : 0, hasMatched: false })
@@ -74,22 +96,34 @@ class RecordBuilder implements JsonListener {
   }
 
   #add(value: Value): void {
-    const siblings = this.#building.at(-1)?.values ?? this.records
+    const siblings = this.#building.at(-1)?.values ?? this.#records
     siblings.push(value)
+    if (siblings !== this.#records) return
+    this.#finishedBytes += this.#openBytes
+    this.#openBytes = 0
   }
 }
 
 /** @param path from each value at the top to the records. @param offset in the object of the first byte that it will be given. */
-export function jsonReader(path: readonly WildStep[], offset: number): RecordReader {
+export function jsonReader(path: readonly WildStep[], offset: number, hold: Hold): RecordReader {
   const builder = new RecordBuilder(path)
   const parser = new JsonParser(builder, offset)
   function* records(bytes: Buffer, isLast: boolean): Generator<Value> {
     try {
       parser.parse(bytes, isLast)
     } finally {
+      hold(builder.heldBytes + parser.pendingBytes)
       // Before an error too: a query that has enough with these never meets it.
-      yield* builder.records.splice(0)
+      yield* builder.takeRecords()
     }
   }
-  return { read: (bytes) => records(bytes, false), end: () => records(Buffer.alloc(0), true) }
+  function* read(bytes: Buffer): Generator<Value> {
+    for (let at = 0; at < bytes.length; ) {
+      // A long token is scanned again with every slice.
+      const slice = bytes.subarray(at, at + Math.max(SLICE_BYTES, parser.pendingBytes))
+      yield* records(slice, false)
+      at += slice.length
+    }
+  }
+  return { read, end: () => records(Buffer.alloc(0), true) }
 }

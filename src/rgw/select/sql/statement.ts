@@ -1,10 +1,14 @@
 // Parses the one statement of S3 Select: SELECT, FROM, WHERE and LIMIT.
 import { S3Error } from '../../errors.ts'
+import type { Hold } from '../limits.ts'
 import type { Name } from '../values/path.ts'
 import { parseExpression } from './expression.ts'
 import { acceptName, parseSteps, refuseUnsupported } from './names.ts'
 import type { Column, Statement } from './syntax.ts'
 import { Tokens } from './tokens.ts'
+
+/** About what a token takes in memory, parsed and compiled. */
+const TOKEN_BYTES = 200
 
 const parseAlias = (tokens: Tokens): Name | undefined =>
   tokens.accept('AS') ? (acceptName(tokens) ?? tokens.fail('ParseExpectedIdentForAlias', 'a name')) : acceptName(tokens)
@@ -39,7 +43,7 @@ function parseLimit(tokens: Tokens): number {
 }
 
 /** @throws S3Error with one of AWS's codes of parsing. */
-export function parseStatement(sql: string): Statement {
+export function parseStatement(sql: string, hold: Hold): Statement {
   const tokens = new Tokens(sql)
   tokens.expect('SELECT')
   const columns = parseColumns(tokens)
@@ -49,5 +53,6 @@ export function parseStatement(sql: string): Statement {
   refuseUnsupported(tokens)
   tokens.accept(';')
   if (tokens.peek().kind !== 'end') tokens.fail('ParseUnexpectedToken', 'the end of the query')
+  hold(2 * sql.length + TOKEN_BYTES * tokens.takenCount)
   return { columns, ...source, where, limit }
 }

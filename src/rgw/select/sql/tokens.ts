@@ -22,6 +22,7 @@ const shapes: readonly (readonly [Token['kind'], RegExp])[] = [
 ]
 
 export class Tokens {
+  takenCount = 0
   readonly #sql: string
   #at = 0
   #next: Token
@@ -63,6 +64,7 @@ export class Tokens {
   }
   take(): Token {
     const token = this.#next
+    this.takenCount++
     this.#next = this.#read()
     return token
   }

@@ -51,7 +51,7 @@ describe('CSV', () => {
 
   test('may be cut at any byte', () => {
     const dialect = { format: 'CSV', recordDelimiter: '\r\n', fieldDelimiter: '§', quote: '"', quoteEscape: '"' } as const
-    const reader = new CsvReader({ ...dialect, header: 'USE', comment: '#', allowsQuotedRecordDelimiter: true })
+    const reader = new CsvReader({ ...dialect, header: 'USE', comment: '#', allowsQuotedRecordDelimiter: true }, () => {})
     expect(byteByByte(reader, '\ufeffa§b\r\n"😀\r\n"""§2\r\n3')).toEqual(['{"a":"😀\\r\\n\\"","b":"2"}', '{"a":"3"}'])
   })
 })
@@ -65,7 +65,12 @@ describe('JSON', () => {
 
   test('may be cut at any byte', () => {
     const text = '\ufeff{ "a\\"" : [ -1.5e2, "😀\\u00e9\\\\", false ] }\n123'
-    expect(byteByByte(jsonReader([], 0), text)).toEqual(['{"a\\"":[-150,"😀é\\\\",false]}', '123'])
+    expect(
+      byteByByte(
+        jsonReader([], 0, () => {}),
+        text,
+      ),
+    ).toEqual(['{"a\\"":[-150,"😀é\\\\",false]}', '123'])
   })
 
   test('that is malformed is refused, unless the query has ended before', async () => {
@@ -160,7 +165,7 @@ test.each([
   ['\ufeff{}', 'utf16le', 'is UTF-16'],
   ['{}', 'utf16le', 'is UTF-16'],
 ] as const)('the error for %j in %s names the cause', (text, encoding, cause) => {
-  const reader = jsonReader([], 0)
+  const reader = jsonReader([], 0, () => {})
   expect(() => [...reader.read(Buffer.from(text, encoding)), ...reader.end()]).toThrow(cause)
 })
 
@@ -171,7 +176,7 @@ test.each([
   ['a\n"b', 'byte 2 (line 2) is not closed'],
 ])('the error for the CSV %j in Latin-1 names the line', (text, cause) => {
   const dialect = { format: 'CSV', recordDelimiter: '\n', fieldDelimiter: ',', quote: '"', quoteEscape: '"' } as const
-  const reader = new CsvReader({ ...dialect, header: 'NONE', comment: '#', allowsQuotedRecordDelimiter: false })
+  const reader = new CsvReader({ ...dialect, header: 'NONE', comment: '#', allowsQuotedRecordDelimiter: false }, () => {})
   const bytes = [...Buffer.from(text, 'latin1')]
   expect(() => [...bytes.flatMap((byte) => [...reader.read(Buffer.of(byte))]), ...reader.end()]).toThrow(cause)
 })

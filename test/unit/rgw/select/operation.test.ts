@@ -79,6 +79,36 @@ test('a late error comes inside the stream, behind all rows before it', async ()
   expect(rowsOf(events)).toBe(numbers)
 })
 
+describe('while memory is short', () => {
+  const json = { InputSerialization: { JSON: { Type: 'LINES' } } } as const
+  const COUNT = 'SELECT COUNT(*) FROM S3Object'
+  function takeAllMemory(): Disposable {
+    const { memory } = tables.fixture.rgw.store
+    const account = memory.open()
+    account.charge(memory.maxBytes - (2 << 20))
+    return account
+  }
+
+  test.each([
+    ['a CSV record of many fields', ','.repeat(200_000), COUNT, {}],
+    ['a JSON record of many objects', `[${'{},'.repeat(20_000)}1]`, COUNT, json],
+    ['a statement of many terms', 'a', `${COUNT} WHERE _1 IN (${'_1,'.repeat(10_000)}_1)`, {}],
+  ])('%s is refused, and is served afterwards', async (_what, data, sql, asked) => {
+    await tables.put(data)
+    {
+      using _taken = takeAllMemory()
+      expect(await tables.ask(sql, asked)).toBe('503 SlowDown')
+    }
+    expect(await tables.ask(sql, asked)).toBe('1\n')
+  })
+
+  test('any number of ordinary records is served', async () => {
+    await tables.put('{"a":1}\n'.repeat(20_000))
+    using _taken = takeAllMemory()
+    expect([await tables.ask(COUNT), await tables.ask(COUNT, json)]).toEqual(['20000\n', '20000\n'])
+  })
+})
+
 describe('a query on an endless object', () => {
   const chunk = Buffer.from(`${'x'.repeat(1023)}\n`.repeat(64))
   const NOTHING = `${ALL} WHERE FALSE`
@@ -96,7 +126,7 @@ describe('a query on an endless object', () => {
     }
     const client = new AbortController()
     const env = { timers: createNodeEnv().timers, clock: { now: () => 0, monotonic: () => store.reads * 100 } }
-    const call = { id: 'query', env, log: silentLogger, signal: client.signal }
+    const call = { id: 'query', env, log: silentLogger, signal: client.signal, newHold: () => () => {} }
     return { store, client, messages: await select(Buffer.from(document), { size: 2 ** 50, read }, call) }
   }
 
