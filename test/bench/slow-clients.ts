@@ -7,6 +7,7 @@ import { sleep } from './cpu.ts'
 
 const PEAK_MAX_MIB = 512
 const SECONDS = 20
+const AFTERWARDS_SECONDS = 10
 /** Each slow client reads or sends this much ten times a second. */
 const STEP_BYTES = 8192
 const SENT_BYTES = 512
@@ -71,12 +72,14 @@ try {
   } finally {
     clearInterval(pace)
     const { pid } = (await cluster.daemons()).find(({ id }) => id === 'rgw.a') ?? {}
-    const peak = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) >> 10
+    const peakMib = (): number => Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) >> 10
     const states = Object.groupBy(clients, ({ socket, status }) => (socket.destroyed ? 'closed' : `status ${status || 'pending'}`))
     const counts = Object.entries(states).map(([state, some]) => `${some?.length} ${state}`)
-    console.log(`${count} slow clients (${counts.join(', ')}): the gateway's peak resident size is ${peak} MiB`)
-    if (peak >= PEAK_MAX_MIB) process.exitCode = 1
+    console.log(`${count} slow clients (${counts.join(', ')}): the gateway's peak resident size is ${peakMib()} MiB`)
     for (const { socket } of clients) socket.destroy()
+    await sleep(AFTERWARDS_SECONDS * 1000)
+    console.log(`after all have disconnected: ${peakMib()} MiB`)
+    if (peakMib() >= PEAK_MAX_MIB) process.exitCode = 1
   }
 } finally {
   await cluster.stop()
