@@ -14,10 +14,27 @@ import { checkEtag, created, putContent, writingCall } from './put-object.ts'
 export const STATIC_SEGMENTS_MAX = 1000
 export const MANIFEST_MAX_BYTES = 2 << 20
 const SEGMENTS_AT_A_TIME = 16
+/** Well above what the longest list has. Parsed values take many times the memory of their text. */
+const VALUES_MAX = 16 * STATIC_SEGMENTS_MAX
 
 const bad = (message: string): SwiftError => new SwiftError(400, message)
 
+/** About how many values a JSON text has, without parsing it. */
+function countValues(text: string): number {
+  let count = 0
+  let isInString = false
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at]
+    if (character === '\\') at++
+    else if (character === '"') isInString = !isInString
+    else if (!isInString && (character === ',' || character === '[' || character === '{')) count++
+  }
+  return count
+}
+
 function parseList(text: string): unknown[] {
+  if (countValues(text) > VALUES_MAX)
+    throw new SwiftError(413, `A manifest has at most ${STATIC_SEGMENTS_MAX} segments, and at most ${VALUES_MAX} JSON values.`)
   let list: unknown
   try {
     list = JSON.parse(text)

@@ -99,4 +99,6 @@ test('a manifest that is wrong is refused', async () => {
     expect(await status(putManifest('bad', list)), JSON.stringify(list)).toBe(400)
   expect(await status(putManifest('digits', [{ path }]))).toBe(400)
   expect(await status(putManifest('bad', Array(1001).fill({ path })))).toBe(413)
+  expect(await status(putManifest('bad', [{ path }, Array(10_000).fill({})]))).toBe(413)
+  expect(await status(putManifest('bad', [{ path, etag: '",{'.repeat(20_000) }]))).toBe(400)
 })
