@@ -29,7 +29,8 @@ import {
   paths,
   readLayout,
 } from '../directory/layout.ts'
-import { isMoved, movedText, whenAbandoned } from '../directory/owner.ts'
+import { isMoved, isTemporary, movedText, whenAbandoned } from '../directory/owner.ts'
+import { createReserve } from '../directory/reserves.ts'
 import { daemonState, isAlive, logBytes, removePidFile, writePidFile } from '../directory/states.ts'
 import { daemonTls } from '../directory/tls.ts'
 import { type Faults, injectable, readFaults } from '../faults/injected.ts'
@@ -114,9 +115,11 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     isRunning = true
     const keepAlive = setInterval(() => {}, 1 << 30)
     let stopping: Promise<void> | undefined
+    let reserving: Promise<void> | undefined
     const end = async (reason: string): Promise<void> => {
       log.info({ daemon: name, reason }, 'stopping')
       try {
+        await reserving
         await started?.stop()
       } catch (error) {
         await fail('could not stop in order', error)
@@ -159,6 +162,11 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     writePidFile(dir, name, { ready: true, logFrom })
     await tellParent({ ready: true })
     if (process.connected) process.disconnect()
+    if (!stopping && !isTemporary(dir)) {
+      reserving = createReserve(base, dir, layout, daemon).catch((error: Error) =>
+        log.warn({ daemon: name, err: error.message }, 'the reserve file could not be created'),
+      )
+    }
     setTimeout(() => {
       countBuffers(HEAP_GROWING_PERCENT)
       keepCodeInPauses()

@@ -13,6 +13,7 @@ import type { Rgw, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { crushLocation, readKey } from '../directory/identity.ts'
 import { type ClusterLayout, type DaemonId, hasJoined, isAmongOthers, paths } from '../directory/layout.ts'
+import { recordHome } from '../directory/linked-folders.ts'
 import { daemonTls, s3Tls } from '../directory/tls.ts'
 import { followAsClient, followAsMonitor } from './follow-others.ts'
 import { mkfsIfNew } from './mkfs.ts'
@@ -100,6 +101,7 @@ async function startOne(
   const dataDir = paths.data(dir, daemon.name)
   const monHosts = parseMonHosts(layout.monHosts)
   await mkfsIfNew(env, dir, layout, daemon)
+  recordHome(dir, daemon.name)
   switch (daemon.kind) {
     case 'mon': {
       const { startMonitor } = await import('../../src/mon/mod.ts')

@@ -1,4 +1,5 @@
 // Access of clients to the cluster of a directory: the monitors' addresses, a key, and whether any daemon runs at all.
+import { existsSync, statfsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
@@ -20,6 +21,8 @@ export interface Access {
 type Given = Partial<Pick<Access, 'monHosts' | 'key'>> & { readonly signal?: AbortSignal | undefined }
 
 const LOOK_EVERY_MS = 50
+/** Daemons release their reserves to keep more than this free. */
+const FULL_BYTES = 256 << 10
 
 /**
  * Resolves when a monitor may answer. One that is being started at this moment is waited for by whoever connects; a cluster that is being made, here.
@@ -36,11 +39,30 @@ export async function accessTo(folder: string, name: string, { monHosts, key, si
   return access
 }
 
-/** An error of whoever tried to connect: where no monitor has answered, with those that are down. */
+/** A sentence that names a monitor of the directory whose file system is full. Such a monitor may be unable to answer, so it cannot report that. */
+export function fullDiskNote(folder: string): string | undefined {
+  const dir = resolve(folder)
+  try {
+    const full = readLayout(dir)
+      .mons.map(({ id }) => paths.data(dir, `mon.${id}`))
+      .find((path) => {
+        const space = existsSync(path) ? statfsSync(path) : undefined
+        return space !== undefined && space.blocks > 0 && space.bavail * space.bsize < FULL_BYTES
+      })
+    return full && `the file system of ${full} is full, and the monitor cannot work until there is space: remove other files from it`
+  } catch {
+    return undefined
+  }
+}
+
+/** An error of whoever tried to connect: where no monitor has answered, with those that are down or have a full disk. */
 export function withDownMonitors(folder: string, error: SepiolaError): SepiolaError {
   const dir = resolve(folder)
   const down = error.code === 'ETIMEDOUT' && hasCluster(dir) ? downMonitors(dir, readLayout(dir)) : []
-  if (down.length === 0) return error
+  if (down.length === 0) {
+    const full = error.code === 'ETIMEDOUT' ? fullDiskNote(dir) : undefined
+    return full === undefined ? error : new SepiolaError('ETIMEDOUT', `${error.message}; ${full}`, { cause: error })
+  }
   return new SepiolaError(
     'ETIMEDOUT',
     `${error.message}; ${down.join('; ')}: 'sepiola cluster start ID --dir ${commandWord(dir)}' starts one`,

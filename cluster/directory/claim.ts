@@ -1,14 +1,17 @@
 // Takes a cluster's directory: one program at a time starts or changes the cluster in it.
 
+import { lstatSync } from 'node:fs'
+import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Disk } from '../../src/env/mod.ts'
 import { removeEmptyFolder } from '../../src/env/node/mod.ts'
 import { assertMayCreateIn } from './creation.ts'
-import { makeFolderDurably, unwritable } from './files.ts'
+import { makeFolderDurably, makePrivateFolder, unwritable } from './files.ts'
 import { assertNotInUseElsewhere } from './in-use.ts'
 import { hasCluster, paths, readLayout } from './layout.ts'
+import { assertLinksNotShared } from './linked-folders.ts'
 import { makeContentsPrivate, markExistingFolders } from './ownership.ts'
 import { finishRestore } from './restoring.ts'
 import { isStarting } from './states.ts'
@@ -32,6 +35,9 @@ function assertMayLock(dir: string): void {
 async function takeOver(dir: string): Promise<void> {
   if (!hasCluster(dir)) return assertMayCreateIn(dir)
   await assertNotInUseElsewhere(dir, readLayout(dir))
+  assertLinksNotShared(dir)
+  // Backups often leave these folders out, and users delete them to free space.
+  for (const folder of [paths.run(dir), join(dir, 'log')]) if (!lstatSync(folder, { throwIfNoEntry: false })) makePrivateFolder(folder)
   finishRestore(dir)
   try {
     markExistingFolders(dir, readLayout(dir))

@@ -5,6 +5,8 @@ import type { DaemonKind } from './layout.ts'
 
 /** The ownership mark of a directory and of the folders in it (ownership.ts). */
 export const MARK = 'directory.id'
+/** In a daemon's folder that is a symbolic link: the directory that uses it (linked-folders.ts). */
+export const HOME = 'directory.path'
 export const DAEMON_FOLDER = /^(mon|osd|mds|rgw)\.[\w-]{1,64}$/
 
 /** A file is first written under its name with a UUID appended (files.ts). */
@@ -19,7 +21,7 @@ function named(...names: (string | RegExp)[]): FolderContents['files'] {
 }
 
 const orderedStore: FolderContents = { files: KV_FILE, mayBeLinked: true }
-const OF_EVERY_DAEMON = [MARK, 'keyring']
+const OF_EVERY_DAEMON = [MARK, HOME, 'keyring']
 
 export const daemonContents: Readonly<Record<DaemonKind, FolderContents>> = {
   mon: { files: named(...OF_EVERY_DAEMON, 'mkfs.json', 'reserve'), folders: [[/^store\.db$/, orderedStore]] },

@@ -29,6 +29,8 @@ function readOwner(dir: string): Owner | undefined {
     return undefined
   }
 }
+export const isTemporary = (dir: string): boolean => readOwner(dir)?.temporary === true
+
 /** The owner that has ended without stopping its daemons. */
 export function lostOwner(dir: string): Owner | undefined {
   const owner = readOwner(dir)

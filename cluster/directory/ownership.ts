@@ -16,7 +16,7 @@ import {
   removeFile,
   surveyFolder,
 } from '../../src/env/node/mod.ts'
-import { DAEMON_FOLDER, daemonContents, directoryContents, MARK } from './contents.ts'
+import { DAEMON_FOLDER, daemonContents, directoryContents, HOME, MARK } from './contents.ts'
 import { makeFolderDurably, makePrivateFolder, replaceFile, writeFileDurably } from './files.ts'
 import { type ClusterLayout, type DaemonKind, daemonsOf, hasCluster, parseDaemonId, paths, readLayout } from './layout.ts'
 
@@ -158,7 +158,7 @@ export function writeDaemonKeyring(dir: string, name: string, keyring: string): 
 export function emptyDaemonFolder(dir: string, name: string, kept: readonly string[] = [], write: Writer = writeFileDurably): void {
   const folder = paths.data(dir, name)
   ensureDaemonFolder(dir, name, write)
-  removeContents(folder, contentsOf(name), [join(folder, MARK), ...kept])
+  removeContents(folder, contentsOf(name), [join(folder, MARK), join(folder, HOME), ...kept])
 }
 
 /** Removes a daemon's files if they are this directory's, and then its folder if that is empty and is neither a link nor a mount point. */

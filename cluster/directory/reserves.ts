@@ -1,9 +1,15 @@
-// Makes a start possible on a full file system. Locks and pid files are written before any daemon opens its store, so the space for them is taken
-// from the reserve files that monitors and OSDs keep (src/store/space-reserve.ts).
-import type { Disk } from '../../src/env/mod.ts'
-import { daemonsOf, hasCluster, paths, readLayout } from './layout.ts'
+// The reserve files that monitors and OSDs keep (src/store/space-reserve.ts): creates them in advance, and makes a start possible on a full file
+// system. Locks and pid files are written before any daemon opens its store, so the space for them is taken from the reserves.
+import type { Disk, Env } from '../../src/env/mod.ts'
+import { type ClusterLayout, type DaemonId, daemonsOf, hasCluster, paths, readLayout } from './layout.ts'
 
 const START_BYTES = 512 << 10
+
+export async function createReserve(env: Env, dir: string, { store }: ClusterLayout, { name, kind }: DaemonId): Promise<void> {
+  if (kind !== 'mon' && !(kind === 'osd' && store === 'block')) return
+  const { MON_RESERVE_BYTES, OSD_RESERVE_BYTES, SpaceReserve } = await import('../../src/store/mod.ts')
+  await new SpaceReserve(env, paths.data(dir, name)).createInAdvance(kind === 'mon' ? MON_RESERVE_BYTES : OSD_RESERVE_BYTES)
+}
 
 export async function freeSpaceToStart(disk: Disk, dir: string): Promise<void> {
   if (!hasCluster(dir)) return

@@ -3,6 +3,7 @@ import { SepiolaError } from '../base/errors.ts'
 import type { Rados } from '../librados/mod.ts'
 import { connector } from './common/connect.ts'
 import { errnoOf, FAILED, failedCode, WRONG_USAGE } from './common/exit-code.ts'
+import { noteFullDisk } from './common/full-disk.ts'
 import { type Globals, globalFlags, takeGlobals } from './common/globals.ts'
 import { type CliIo, type Connect, UsageError } from './common/io.ts'
 
@@ -101,15 +102,18 @@ export async function main(
     const isFound = new Promise<Rados>((resolve) => {
       onFound = resolve
     })
+    const over = new AbortController()
+    let isDiskWatched = globals.mon !== undefined
     const found: Connect = async () => {
       connected = false
+      if (!isDiskWatched) void noteFullDisk(globals.dir, io, over.signal)
+      isDiskWatched = true
       const rados = await connect()
       connected = true
       onFound(rados)
       return rados
     }
     io.cutOff?.addEventListener('abort', close)
-    const over = new AbortController()
     let code = FAILED
     try {
       const answer = run(rest, globals, io, found)

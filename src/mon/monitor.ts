@@ -13,6 +13,7 @@ import type { MonContext, MonPeer } from './core/common/service.ts'
 import type { Services } from './core/services.ts'
 import { Dispatch } from './dispatch.ts'
 import { LocalCommands, type Reply, reportRequest } from './local-requests.ts'
+import { DISK_REPORT, LowDisks } from './low-disks.ts'
 import { MdsProbe } from './mds-probe.ts'
 import { Members } from './members.ts'
 import type { OpenedStore } from './mkfs.ts'
@@ -60,6 +61,7 @@ export class MonitorDaemon {
   #stopped = false
   readonly #reign: Reign
   #tickMissed = false
+  readonly #lowDisks: LowDisks
 
   constructor(parts: MonitorParts) {
     const { env, store, services, log } = parts
@@ -71,6 +73,7 @@ export class MonitorDaemon {
     this.#log = log
     this.#onFatal = parts.onFatal
     this.#monSecret = parts.monSecret
+    this.#lowDisks = new LowDisks(parts.name)
     const self = entity(`mon.${parts.name}`)
     const { options } = parts
     services.monmap.load(store)
@@ -309,6 +312,7 @@ export class MonitorDaemon {
   #tick(): void {
     if (this.#stopped) return
     this.#members.tick()
+    this.#reportDisk()
     const { outSince } = this.#reign
     if (outSince !== undefined && this.#env.clock.monotonic() - outSince > ZAP_AFTER_MS) {
       this.#clients.closeAll()
@@ -319,6 +323,15 @@ export class MonitorDaemon {
     if (!this.#reign.isOn || this.#isWriteable()) this.#tickServices()
     else this.#tickMissed = true
     if (!this.#reign.isOn) this.#sendLog()
+  }
+
+  /** Also out of quorum, which a full disk can be the reason for. */
+  #reportDisk(): void {
+    const state = this.#lowDisks.tick(this.#store.freeBytes, this.#env.clock.monotonic())
+    if (!state) return
+    for (const { name, rank } of this.#members.all) {
+      if (name !== this.name) this.#members.links.send(rank, 'MonMemory', { service: DISK_REPORT, state })
+    }
   }
 
   #tickServices(): void {
@@ -353,6 +366,7 @@ export class MonitorDaemon {
       leader: node.leader === undefined ? undefined : this.#members.all[node.leader]?.name,
       quorum: this.quorum,
       mons: this.#members.all,
+      lowDisks: this.#lowDisks.freeBytes,
       monmapEpoch: this.#services.monmap.map.epoch,
       electionEpoch: node.epoch,
       quorumSinceMs: this.#reign.quorumSinceMs,
@@ -414,6 +428,8 @@ export class MonitorDaemon {
         return
       case 'MonMemory': {
         const { service: name, state } = message.body
+        const sender = this.#members.all[rank]
+        if (name === DISK_REPORT && sender) this.#lowDisks.receive(sender.name, state, this.#env.clock.monotonic())
         this.#services.all.find((service) => service.name === name)?.importMemory?.(state, this.#context())
         return
       }

@@ -90,6 +90,11 @@ export class MonStore implements StoreReader, PaxosStorage {
     this.#volume = volume
   }
 
+  /** The free space of its file system, as last measured. */
+  get freeBytes(): number {
+    return this.#volume?.freeBytes ?? Number.POSITIVE_INFINITY
+  }
+
   /** What keeps the monitor from using it. */
   problems(): string[] {
     const { firstCommitted, lastCommitted } = this.paxosState()

@@ -1,9 +1,8 @@
 // The file system under a monitor's store. Keeps a reserve file on it, and opens LevelDB again after a write has found the file system full.
 import type { Logger } from '../base/mod.ts'
 import type { Env, Kv, TimerHandle } from '../env/mod.ts'
-import { isOutOfSpace, openWithReserve, releaseReserve, SpaceReserve } from '../store/mod.ts'
+import { isOutOfSpace, MON_RESERVE_BYTES, openWithReserve, releaseReserve, SpaceReserve } from '../store/mod.ts'
 
-const RESERVE_BYTES = 4 << 20
 const RELEASE_BYTES = 256 << 10
 const ADJUST_INTERVAL_MS = 2000
 const RETRY_MS = 250
@@ -17,6 +16,7 @@ export class MonVolume {
   readonly #timer: TimerHandle
   #endPause: (() => void) | undefined
   #isClosed = false
+  #freeBytes = Number.POSITIVE_INFINITY
 
   constructor(env: Env, directory: string, storePath: string, log: Logger) {
     this.#env = env
@@ -25,11 +25,19 @@ export class MonVolume {
     this.#log = log
     this.#reserve = new SpaceReserve(env, directory)
     // A failing disk shows in the store's next write.
-    const adjust = (): void => void this.#reserve.adjust(RESERVE_BYTES).catch(() => {})
+    const adjust = (): void =>
+      void this.#reserve.adjust(MON_RESERVE_BYTES).then(
+        ({ freeBytes }) => (this.#freeBytes = freeBytes),
+        () => {},
+      )
     this.#timer = env.timers.every(ADJUST_INTERVAL_MS, adjust)
     adjust()
   }
 
+  /** As last measured. */
+  get freeBytes(): number {
+    return this.#freeBytes
+  }
   get isClosed(): boolean {
     return this.#isClosed
   }

@@ -1,7 +1,8 @@
 // A reserve file holds file system space for a daemon's LevelDB. LevelDB must write in order to delete anything, and even in order to open, so
 // without a reserve a file system that another program has filled would block both. The content of the file has no meaning.
 //
-// - The reserve exists only while the file system is low on space. On a roomy file system it costs nothing.
+// - A store creates its reserve when the file system is low on space, so short-lived clusters pay nothing. The daemons of a persistent
+//   cluster create it in advance, because another program can take any amount of space at once.
 // - A running daemon releases at most three quarters of it, and only as needed, since the other program may take what is released. The
 //   rest is for opening LevelDB, which first writes its log into a table.
 // - It grows back as soon as there is space, before the block file may grow again.
@@ -9,6 +10,9 @@ import { isError, SepiolaError } from '../base/mod.ts'
 import type { Disk, Env } from '../env/mod.ts'
 
 const RESERVE_FILE = 'reserve'
+export const MON_RESERVE_BYTES = 4 << 20
+/** The reserve of a large store is larger. */
+export const OSD_RESERVE_BYTES = 8 << 20
 /** A file system with less free space than this is low on space. */
 export const LOW_SPACE_BYTES = 2 ** 31
 /** Space is released to keep this much free. */
@@ -73,6 +77,12 @@ export class SpaceReserve {
     const adjusted = this.#adjusting.then(() => this.#adjust(targetBytes, comingBytes))
     this.#adjusting = adjusted.catch(() => {})
     return adjusted
+  }
+
+  /** Creates the reserve on a file system with ample space, where `adjust` leaves it alone. */
+  async createInAdvance(targetBytes: number): Promise<void> {
+    const { freeBytes } = await this.#env.disk.space(this.#directory)
+    if (freeBytes >= LOW_SPACE_BYTES) await this.#grow(targetBytes, targetBytes)
   }
 
   /** Resolves when the file is no longer being changed. */

@@ -1,7 +1,7 @@
 // Real daemons on small real file systems that fill up: writes get ENOSPC, no daemon exits, health reports it, deleting works, and the freed space
 // is usable again.
 import { randomBytes } from 'node:crypto'
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import type { IoCtx } from '../../src/librados/mod.ts'
@@ -202,4 +202,25 @@ describe.for<DiskKind>(['tmpfs', 'ext4'])('another program fills %s', (kind) => 
       expect(await cluster.processes()).toEqual(processes)
     },
   )
+})
+
+test.runIf(isLong)(`another program takes a large file system at once${LONG_ONLY}`, async ({ skip }) => {
+  skip(whyNot.tmpfs !== undefined, whyNot.tmpfs)
+  await using disk = await SmallDisk.mount('tmpfs', 4096)
+  const cluster = new DiskCluster(disk)
+  await cluster.up('--osds', '1', '--size', '1', '--mds', '0', '--rgw', '0')
+  const reserveOf = (daemon: string) => statSync(disk.outside(`cluster/${daemon}/reserve`), { throwIfNoEntry: false })?.size
+  await expect.poll(() => ['mon.a', 'osd.0'].map(reserveOf)).toEqual([4 * MIB, 8 * MIB])
+  await using rados = await cluster.connect()
+  await rados.createPool('data', { pgNum: 4 })
+  const io = await rados.openPool('data')
+  await io.writeFull('old', Buffer.alloc(MIB, 7))
+  const checks = async (): Promise<string[]> => Object.keys((await cluster.run<{ checks: object }>('health')).checks)
+
+  await disk.resize(100)
+  disk.fill()
+  await expect.poll(checks).toEqual(expect.arrayContaining(['MON_DISK_LOW', 'OSD_FULL']))
+  await io.remove('old')
+  disk.removeFiller()
+  await expect.poll(checks).toEqual([])
 })

@@ -58,9 +58,17 @@ export class SmallDisk {
   }
 
   sepiola(args: readonly string[]): Promise<Ran> {
+    return this.#run([process.execPath, program, ...args])
+  }
+  /** Changes the size of a tmpfs, which takes its free space without using that much memory. */
+  async resize(mebibytes: number): Promise<void> {
+    const { code, stderr } = await this.#run(['mount', '-o', `remount,size=${mebibytes}m`, this.inside('.')])
+    if (code !== 0) throw new Error(`the file system could not be resized: ${stderr}`)
+  }
+  #run(command: readonly string[]): Promise<Ran> {
     const ns = `/proc/${this.#holder.pid}/ns`
     const user = isRoot ? [] : [`--user=${ns}/user`, '--preserve-credentials']
-    return run('nsenter', [...user, `--mount=${ns}/mnt`, `--pid=${ns}/pid_for_children`, process.execPath, program, ...args])
+    return run('nsenter', [...user, `--mount=${ns}/mnt`, `--pid=${ns}/pid_for_children`, ...command])
   }
 
   /** Takes all free space, as another program would. */

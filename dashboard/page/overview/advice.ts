@@ -12,6 +12,11 @@ export const advices = {
     en: 'A monitor is out of the quorum. The cluster works while more than half of them agree. Bring it back before another one fails.',
     zh: '有监视器不在法定人数之列。只要过半数的监视器保持一致，集群就能工作。请在下一个监视器出故障之前恢复它。',
   },
+  monitorDiskFull: {
+    codes: ['MON_DISK_LOW', 'MON_DISK_CRIT'],
+    en: 'The file system of a monitor is nearly full. A monitor that cannot write stops serving until there is space. Remove other files from that file system, or enlarge it.',
+    zh: '监视器所在的文件系统即将写满。无法写入的监视器会暂停服务，直到有可用空间。请删除该文件系统上的其他文件，或扩大其容量。',
+  },
   osdDown: {
     codes: ['OSD_DOWN'],
     en: 'An OSD does not answer; other copies of its data serve meanwhile. Bring it back, or mark it out so that its data is copied elsewhere. By default the monitors do that after 10 minutes.',

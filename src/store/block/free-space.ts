@@ -4,7 +4,7 @@
 //   down to smallFloorBytes    takes small writes: maps, and the records that deletions write
 // Below that only LevelDB writes, and the reserve file (../space-reserve.ts) releases space for it.
 import type { Env } from '../../env/mod.ts'
-import { SpaceReserve } from '../space-reserve.ts'
+import { OSD_RESERVE_BYTES, SpaceReserve } from '../space-reserve.ts'
 import type { StoreSpace } from '../types.ts'
 import { headroomBytes, largeFloorBytes, smallFloorBytes } from './block-file.ts'
 import { afterPrefix, keyBytes, omapPrefix } from './keys.ts'
@@ -42,7 +42,7 @@ export class FreeSpace {
     return this.#state.allocator.highWater * blockBytes
   }
   get #reserveBytes(): number {
-    return (8 << 20) + Math.min(56, Math.floor(this.#fileBytes / 2 ** 28)) * 2 ** 20
+    return OSD_RESERVE_BYTES + Math.min(56, Math.floor(this.#fileBytes / 2 ** 28)) * 2 ** 20
   }
 
   /** Called before each checkpoint. @returns what the checkpoint has to wait for. */

@@ -39,8 +39,10 @@ export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, p
   const { freeBytes } = await disk.space(path)
   const sizeBytes = roundDown(Math.min(options.sizeBytes ?? freeBytes - logBytes, maxStoreBytes), blockBytes)
   if (sizeBytes < minStoreBytes) {
-    const what = options.sizeBytes === undefined ? `${freeBytes} bytes are free on its disk` : `${sizeBytes} bytes were asked for`
-    throw new SepiolaError(options.sizeBytes === undefined ? 'ENOSPC' : 'EINVAL', `a block store needs ${minStoreBytes} bytes: ${what}`)
+    if (options.sizeBytes !== undefined)
+      throw new SepiolaError('EINVAL', `a block store needs ${minStoreBytes} bytes: ${sizeBytes} bytes were asked for`)
+    const text = `a block store needs ${minStoreBytes + logBytes} bytes, but only ${freeBytes} are free on the file system of ${path}`
+    throw new SepiolaError('ENOSPC', text)
   }
   const lock = await disk.lock(`${path}/${files.lock}`)
   try {

@@ -30,9 +30,11 @@ export class SimMonitors {
     }
   }
 
-  start(name: string): Promise<void> {
+  /** @param freeBytes what its file system reports as free. */
+  start(name: string, freeBytes?: () => number): Promise<void> {
     const rank = names.indexOf(name)
     const env = this.world.process(`mon.${name}`, { clockSkewMs: rank * 5000, clockDriftPpm: (rank - 1) * 200 })
+    if (freeBytes) env.disk.space = async () => ({ totalBytes: 2 ** 40, freeBytes: freeBytes() })
     const onFatal = (error: Error): void => void this.fatal.push(`${name}: ${error.stack}`)
     return startMonitor({ env, name, dataDir: '/mon', options: new Options(), log: silentLogger, onFatal }).then(
       (monitor) => void this.monitors.set(name, monitor),

@@ -35,6 +35,8 @@ export interface MonContext {
   readonly quorum: readonly string[] // names in quorum, by rank
   /** Every monitor of the monmap, by rank; those not in `quorum` are down. */
   readonly mons: readonly MonPeer[]
+  /** The free bytes of each monitor that is low on disk space, by its name. */
+  readonly lowDisks?: ReadonlyMap<string, number>
   readonly monmapEpoch: number
   readonly electionEpoch: number
   /** Wall clock when this quorum formed; 0 when there is none. */

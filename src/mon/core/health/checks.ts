@@ -1,7 +1,7 @@
 // Health checks, under Ceph's codes and in its words. Pure: from the maps and reports to the list of what is wrong.
 import { type FSMap, type MapFlagName, mapFlagNames, type OSDMap, OsdState, osdStateNames, PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
-import { percent, setText } from '../common/text.ts'
+import { bytesText, percent, setText } from '../common/text.ts'
 import { autoscaleMode, poolTarget } from '../osdmap/autoscale.ts'
 import { locationText } from '../osdmap/reports.ts'
 import type { PgMapService, PgView } from '../pgmap/service.ts'
@@ -26,6 +26,8 @@ export interface HealthInputs {
 const DETAIL_MAX = 50
 /** A PG that has been in a bad state for this long is "stuck" in it. */
 const STUCK_MS = 60_000
+/** With less free space a monitor has used up its reserve, and its next write can fail. */
+const MON_CRITICAL_BYTES = 256 << 10
 const FLAGS_TO_WARN_OF: ReadonlySet<MapFlagName> = new Set([
   'nearfull',
   'full',
@@ -52,6 +54,7 @@ const DAMAGED = ['inconsistent', 'recovery_unfound', 'backfill_unfound', 'snaptr
 export function checkHealth(inputs: HealthInputs): Check[] {
   const found = [
     checkMons(inputs.context),
+    ...checkMonDisks(inputs.context),
     ...checkOsds(inputs),
     ...checkPools(inputs),
     ...checkPgs(inputs),
@@ -81,6 +84,25 @@ function checkMons({ mons, quorum }: MonContext): Check | undefined {
     `${down.length}/${mons.length} mons down, quorum ${quorum.join(',')}`,
     down.map((mon) => `mon.${mon.name} (rank ${mon.rank}) addr ${mon.addr} is down (out of quorum)`),
   )
+}
+
+function* checkMonDisks({ mons, lowDisks }: MonContext): Generator<Check | undefined> {
+  const low = mons.flatMap(({ name }) => {
+    const freeBytes = lowDisks?.get(name)
+    return freeBytes === undefined ? [] : [{ name, freeBytes }]
+  })
+  for (const [code, severity, word, such] of [
+    ['MON_DISK_LOW', 'HEALTH_WARN', 'low', low.filter(({ freeBytes }) => freeBytes >= MON_CRITICAL_BYTES)],
+    ['MON_DISK_CRIT', 'HEALTH_ERR', 'very low', low.filter(({ freeBytes }) => freeBytes < MON_CRITICAL_BYTES)],
+  ] as const) {
+    const names = such.map(({ name }) => name).join(',')
+    yield check(
+      code,
+      severity,
+      `${such.length === 1 ? `mon ${names} is` : `mons ${names} are`} ${word} on available space`,
+      such.map(({ name, freeBytes }) => `mon.${name} has ${bytesText(freeBytes)} avail`),
+    )
+  }
 }
 
 function* checkOsds({ map, pgmap, context }: HealthInputs): Generator<Check | undefined> {

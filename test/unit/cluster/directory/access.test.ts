@@ -1,10 +1,13 @@
 // Clients that name a directory: one whose cluster is stopped says so at once, one whose cluster is being started is waited for.
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import fs, { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { fullDiskNote, withDownMonitors } from '../../../../cluster/directory/access.ts'
 import { paths } from '../../../../cluster/directory/layout.ts'
 import { Cluster } from '../../../../cluster/mod.ts'
+import { SepiolaError } from '../../../../src/base/mod.ts'
 import { Rados } from '../../../../src/librados/mod.ts'
 
 let parent: string
@@ -43,4 +46,18 @@ test('a stopped one is named with what starts it, an absent one with what makes 
     code: 'ENOENT',
     message: expect.stringContaining('client.nobody'),
   })
+})
+
+test('a monitor that does not answer because its file system is full is named', async () => {
+  await using _cluster = await Cluster.start({ ...options, dir })
+  expect(fullDiskNote(dir)).toBeUndefined()
+  const statfs = vi.spyOn(fs, 'statfsSync').mockReturnValue({ ...fs.statfsSync(dir), bavail: 0 })
+  syncBuiltinESMExports()
+  try {
+    const { message } = withDownMonitors(dir, new SepiolaError('ETIMEDOUT', 'no answer'))
+    expect(message).toContain(`no answer; the file system of ${paths.data(dir, 'mon.a')} is full`)
+  } finally {
+    statfs.mockRestore()
+    syncBuiltinESMExports()
+  }
 })

@@ -1,5 +1,16 @@
 // No command removes or replaces what Sepiola did not create: every command that fills or empties a daemon's folder, with everything a user may have there.
-import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
@@ -201,6 +212,24 @@ test('a temporary cluster removes its own files, and nothing else', async () => 
   const untouched = await start({ rgw: 1, mds: 1, tls: true })
   await stopAll()
   expect(existsSync(untouched.dir)).toBe(false)
+})
+
+test('a copy of a directory does not use a disk that the original links to', async () => {
+  const [dir, copy, disk] = [newFolder(), newFolder(), newFolder()]
+  symlinkSync(disk, join(dir, 'osd.0'))
+  await start({ ...BLOCK, dir })
+  await stopAll()
+  cpSync(dir, copy, { recursive: true })
+  const before = treeOf(disk)
+  const refusal = `which holds data of the cluster in ${realpathSync(dir)}`
+  await expect(start({ ...BLOCK, dir: copy })).rejects.toThrow(refusal)
+  expect((await runCommandInside(['cluster', 'restore', stateFile, '--dir', copy])).stderr).toContain(refusal)
+  expect(treeOf(disk)).toEqual(before)
+  // The cluster has moved, without the folders that backups leave out.
+  rmSync(join(dir, 'osd.0'))
+  for (const name of ['run', 'log']) rmSync(join(copy, name), { recursive: true })
+  await start({ ...BLOCK, dir: copy })
+  expect(['run', 'log'].map((name) => existsSync(join(copy, name)))).toEqual([true, true])
 })
 
 test('a state replaces only a state, and a link to a state stays a link', async () => {
