@@ -77,6 +77,23 @@ const deletions: Readonly<Record<string, Deletion>> = {
       await clients.s3.deleteBucket({ Bucket })
     }
   },
+  's3-after-removing-a-policy': async (clients, Bucket) => {
+    await bucketWithObject(clients, Bucket)
+    const Statement = [{ Effect: 'Deny', Principal: '*', Action: 's3:DeleteObject', Resource: `arn:aws:s3:::${Bucket}/*` }]
+    await clients.s3.putBucketPolicy({ Bucket, Policy: JSON.stringify({ Version: '2012-10-17', Statement }) })
+    return async () => {
+      await clients.s3.deleteBucketPolicy({ Bucket })
+      await clients.s3.deleteObject({ Bucket, Key: 'k' })
+    }
+  },
+  's3-after-lifting-a-hold': async ({ s3 }, Bucket) => {
+    await s3.createBucket({ Bucket, ObjectLockEnabledForBucket: true })
+    const { VersionId } = await s3.putObject({ Bucket, Key: 'k', Body: DATA, ObjectLockLegalHoldStatus: 'ON' })
+    return async () => {
+      await s3.putObjectLegalHold({ Bucket, Key: 'k', VersionId, LegalHold: { Status: 'OFF' } })
+      await s3.deleteObject({ Bucket, Key: 'k', VersionId })
+    }
+  },
   's3-abort': async (clients, Bucket) => {
     const UploadId = await bucketWithUpload(clients, Bucket)
     return () => clients.s3.abortMultipartUpload({ Bucket, Key: 'k', UploadId })
@@ -151,8 +168,10 @@ const deletions: Readonly<Record<string, Deletion>> = {
   's3-lifecycle': async (clients, Bucket) => {
     await bucketWithObject(clients, Bucket)
     const Rules = [{ Status: 'Enabled' as const, Filter: {}, Expiration: { Days: 1 } }]
-    await clients.s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } })
-    return () => clients.cluster.clock.advance(3 * DAY_MS)
+    return async () => {
+      await clients.s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } })
+      await clients.cluster.clock.advance(3 * DAY_MS)
+    }
   },
 }
 

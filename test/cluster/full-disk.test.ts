@@ -219,6 +219,7 @@ test.runIf(isLong)(`another program takes a large file system at once${LONG_ONLY
 
   await disk.resize(100)
   disk.fill()
+  await expect.poll(() => fits(io.append('new', Buffer.alloc(4 * MIB)))).toBe(false)
   await expect.poll(checks).toEqual(expect.arrayContaining(['MON_DISK_LOW', 'OSD_FULL']))
   await io.remove('old')
   disk.removeFiller()

@@ -24,6 +24,9 @@ import { type BucketRange, OwnedBuckets, type UserBucket } from './owned.ts'
 /** What a bucket has from the beginning. */
 export type BucketSettings = Pick<pb.RgwBucket.$Properties, 'acl' | 'settings' | 'swiftMetadata' | 'versioning' | 'versionedMs'>
 
+/** Settings can be changed on a full cluster up to this size of the record: freeing space may take a lifecycle rule, or a change of the policy. */
+const SMALL_RECORD_BYTES = 64 << 10
+
 export class Buckets {
   readonly #context: StoreContext
   readonly #index: BucketIndex
@@ -206,8 +209,11 @@ export class Buckets {
     for (let attempt = 0; attempt < 20; attempt++) {
       const { bucket, version } = await this.#current(name)
       const changed = await change(bucket)
+      const record = encodeBucket(changed)
+      const isSmallChange = record.length <= SMALL_RECORD_BYTES || record.length <= encodeBucket(bucket).length
       try {
-        await this.#context.pools.buckets.operate(name, (op) => op.assertVersion(version).writeFull(encodeBucket(changed)))
+        const options = isSmallChange ? EVEN_IF_FULL : undefined
+        await this.#context.pools.buckets.operate(name, (op) => op.assertVersion(version).writeFull(record), options)
         return changed
       } catch (error) {
         if (!isCode(error, 'ENOENT', 'ERANGE', 'EOVERFLOW')) throw error

@@ -163,7 +163,8 @@ export class Versions {
 
   /** Changes what a history says of a version. @returns false when there is no such version. */
   async amend(bucket: Bucket, key: string, versionId: string, change: (version: Version) => Version): Promise<boolean> {
-    const pending = await this.#index.prepare(bucket, key, newTag(this.#context), 'put')
+    // A full cluster admits this as it does a deletion: it adds no version, and a lock must be lifted before its version can be deleted.
+    const pending = await this.#index.prepare(bucket, key, newTag(this.#context), 'delete')
     try {
       const made = await this.#change(bucket, key, pending, { id: versionId === 'null' ? undefined : versionId }, async (now) => {
         const version = versionId === 'null' ? now.nullVersion : now.named
