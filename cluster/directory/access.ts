@@ -47,7 +47,8 @@ export function fullDiskNote(folder: string): string | undefined {
       .mons.map(({ id }) => paths.data(dir, `mon.${id}`))
       .find((path) => {
         const space = existsSync(path) ? statfsSync(path) : undefined
-        return space !== undefined && space.blocks > 0 && space.bavail * space.bsize < FULL_BYTES
+        if (!space) return false
+        return (space.blocks > 0 && space.bavail * space.bsize < FULL_BYTES) || (space.files > 0 && space.ffree === 0)
       })
     return full && `the file system of ${full} is full, and the monitor cannot work until there is space: remove other files from it`
   } catch {

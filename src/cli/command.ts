@@ -104,10 +104,14 @@ export async function main(
     })
     const over = new AbortController()
     let isDiskWatched = globals.mon !== undefined
-    const found: Connect = async () => {
-      connected = false
+    const watchDisk = (): void => {
       if (!isDiskWatched) void noteFullDisk(globals.dir, io, over.signal)
       isDiskWatched = true
+    }
+    if (verb === 'up' || verb === 'cluster') watchDisk()
+    const found: Connect = async () => {
+      connected = false
+      watchDisk()
       const rados = await connect()
       connected = true
       onFound(rados)

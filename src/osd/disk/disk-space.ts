@@ -300,8 +300,12 @@ export class DiskSpace {
   /** On a small disk an ordinary write is refused before the full ratio is reached. */
   #noteShortage(writeBytes: number, neededBytes: number): void {
     const fullRatio = this.#context.map()?.fullRatio ?? 0
-    const isOrdinary = writeBytes <= Math.min(ORDINARY_WRITE_BYTES_MAX, (this.#space?.totalBytes ?? 0) * ORDINARY_WRITE_SHARE)
-    if (isOrdinary && fullRatio > 0 && !this.full && !this.fits(neededBytes)) this.#shortage = { bytes: neededBytes, fullRatio }
+    const shareBytes = (this.#space?.totalBytes ?? 0) * ORDINARY_WRITE_SHARE
+    // On a file system that others have filled, a store is only as large as its content. An ordinary write can exceed the share there.
+    const isFileSystemFull = this.#space?.shared?.freeBytes === 0
+    if (writeBytes > ORDINARY_WRITE_BYTES_MAX || (writeBytes > shareBytes && !isFileSystemFull)) return
+    const bytes = writeBytes > shareBytes ? shareBytes : neededBytes
+    if (fullRatio > 0 && !this.full && !this.fits(bytes)) this.#shortage = { bytes, fullRatio }
   }
 }
 

@@ -140,6 +140,21 @@ test('a refused write of ordinary size makes the disk full until such a write fi
   expect([ask(disk, 'room', 8 * MIB), disk.full]).toEqual([undefined, false])
 })
 
+test('a nearly empty store on a file system that others have filled reports itself full after a refused write', async () => {
+  let freeBytes = 0
+  const shared = () => ({ fileSystem: 'a', freeBytes, claimBytes: freeBytes })
+  const disk = new DiskSpace({
+    space: async () => ({ ...space(17 * MIB, 18 * MIB + freeBytes), shared: shared() }),
+    map: () => ({ fullRatio: 0.95 }) as OSDMap,
+    failsafeRatio: () => 0.97,
+  })
+  await disk.look()
+  expect([disk.full, ask(disk, 'room', 4 * MIB), disk.full]).toEqual([false, 'ENOSPC', true])
+  freeBytes = 4 * MIB
+  await disk.look()
+  expect(disk.full).toBe(false)
+})
+
 test('the small records of a deletion pass the failsafe ratio, until a member has no block left', async () => {
   const { disk } = diskAt(98)
   await disk.look()
