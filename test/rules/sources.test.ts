@@ -194,7 +194,7 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
     reason: 'a command needs what a cluster says of itself, not what starts and breaks it',
   },
   {
-    from: /^src\/(librados\/connect|cli\/command)\.ts$/,
+    from: /^src\/(librados\/connect|cli\/(command|common\/full-disk))\.ts$/,
     to: /^cluster\/directory\/access\.ts$/,
     reason: 'a client needs to know where a cluster is and whether it runs, not what starts and breaks it',
   },
