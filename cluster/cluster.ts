@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { checkOptions, SepiolaError, silentLogger } from '../src/base/mod.ts'
+import { checkOptions, refuseOptions, SepiolaError, silentLogger } from '../src/base/mod.ts'
 import { anchor, createNodeEnv, keepCompiledCode } from '../src/env/node/mod.ts'
 import { Awaited, type Rados } from '../src/librados/mod.ts'
 import { bringUp, type Risen } from './bring-up/bring-up.ts'
@@ -285,7 +285,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** A librados connection of its own, as client.admin and on the cluster's clock; the caller closes it. */
-  connect(): Promise<Rados> {
+  connect(): Promise<Rados>
+  async connect(...given: unknown[]): Promise<Rados> {
+    refuseOptions('connect()', given[0])
     return this.#connections.connect()
   }
 
@@ -308,7 +310,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Empties it: pools, buckets, files and users go, but for those that it started with (`buckets`, `users`, `from`). Otherwise as `restore`. */
-  reset(): Promise<void> {
+  reset(): Promise<void>
+  async reset(...given: unknown[]): Promise<void> {
+    refuseOptions('reset()', given[0])
     return this.#lifeline.during(() => this.#states.reset())
   }
 

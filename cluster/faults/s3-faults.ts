@@ -67,8 +67,8 @@ export function s3FaultText({ on, status, code, cut, half, after, delayMs, times
 }
 
 /** @throws SepiolaError EINVAL for faults that no gateway takes, and for those of another daemon. */
-export async function checkS3Faults(daemon: string, { s3 = [] }: { readonly s3?: readonly S3Fault[] }): Promise<void> {
-  if (s3.length === 0) return
+export async function checkS3Faults(daemon: string, { s3 }: { readonly s3?: readonly S3Fault[] }): Promise<void> {
+  if (!s3?.length) return
   if (!daemon.startsWith('rgw.'))
     throw new SepiolaError('EINVAL', `${daemon} answers no S3 requests: faults of S3 are for rgw.a and the like`)
   const { checkFault } = await import('../../src/rgw/mod.ts')

@@ -90,6 +90,16 @@ export function checkOverrides<T extends object>(overrides: NoInfer<Partial<T>> 
   checkOptions(overrides, Object.fromEntries(types), noun)
 }
 
+/**
+ * For a function without options where ignoring them would do harm. Other arguments are tolerated, because hooks and listeners pass their own.
+ * @throws SepiolaError EINVAL for an object literal with a key.
+ */
+export function refuseOptions(callee: string, given: unknown): void {
+  if (typeof given !== 'object' || given === null || given.constructor?.name !== 'Object') return
+  const [key] = Object.keys(given)
+  if (key !== undefined) throw new SepiolaError('EINVAL', `unknown option '${key}'; ${callee} takes no options`)
+}
+
 function refuseKey(options: object, key: string, known: readonly string[], noun: string): void {
   if (isAbortSignal(options)) throw new SepiolaError('EINVAL', `the ${noun}s must be an object such as { signal }, not an AbortSignal`)
   // Some libraries add enumerable properties to Object.prototype.

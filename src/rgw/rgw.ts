@@ -114,6 +114,8 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
     limits: 'object',
   })
   checkOverrides(given.limits, { ...defaultLimits, ...defaultHttpLimits }, 'limit')
+  for (const user of [given.initialUser, ...(given.users ?? [])])
+    checkOptions(user, { uid: 'string', displayName: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
   const { env, rados, host, region = 'us-east-1', log, tls, tracer } = given
   const options = given.options ?? new Options()
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }

@@ -183,6 +183,9 @@ test('misspellings inside an option, and misspelled values, are refused', async 
     "did you mean 'require'?": () => nbd({ tls: { mode: 'required' } }),
     "did you mean 'clientCa'?": () => nbd({ tls: { mode: 'require', certificate: { clientCA: Buffer.from('x') } } }),
     "did you mean 'indep'?": () => api.addSimpleRule(map, { name: 'rule', root: 'default', failureDomain: 'host', mode: 'indp' }),
+    "did you mean 'secretKey'?": () => api.startRgw({ users: [{ uid: 'alice', secretkey: 'secret' }] }),
+    'connect() takes no options': () => cluster.connect({ name: 'client.guest' }),
+    'reset() takes no options': () => cluster.reset({ keep: ['photos'] }),
     'needs a uid': () => api.Cluster.start({ users: [{}] }),
   }
   for (const [message, call] of Object.entries(calls)) await expect.soft((async () => call())(), message).rejects.toThrow(message)
