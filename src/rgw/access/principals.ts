@@ -38,6 +38,8 @@ export interface Requester {
   readonly service?: string | undefined
   /** One of the user's names under its own. */
   readonly subuser?: string | undefined
+  /** The access key of the subuser, if it signs with one. */
+  readonly subuserKey?: string | undefined
   /** The tags of its role, or else of its user. */
   readonly tags?: readonly Tag[] | undefined
   /** Set: it signs with temporary credentials. */

@@ -101,10 +101,13 @@ export class Buckets {
       })
   }
 
-  /** Whether new objects are versions of their own. Once a bucket has kept versions, it can only be told to stop. @throws S3Error NoSuchBucket. */
-  async setVersioning(name: string, versioning: 'Enabled' | 'Suspended'): Promise<Bucket> {
+  /** Whether new objects are versions of their own. Once a bucket has kept versions, it can only be told to stop. @throws S3Error NoSuchBucket, and what `check` throws. */
+  async setVersioning(name: string, versioning: 'Enabled' | 'Suspended', check?: (current: Bucket) => void): Promise<Bucket> {
     const nowMs = this.#context.env.clock.now()
-    await this.update(name, (bucket) => ({ ...bucket, versioning, versionedMs: bucket.versionedMs || nowMs }))
+    await this.update(name, (bucket) => {
+      check?.(bucket)
+      return { ...bucket, versioning, versionedMs: bucket.versionedMs || nowMs }
+    })
     return this.get(name)
   }
 
@@ -319,9 +322,15 @@ export class Buckets {
     await this.#removeRecord(bucket)
   }
   async #removeRecord(bucket: Bucket): Promise<void> {
+    const { buckets } = this.#context.pools
     try {
-      await this.#context.pools.buckets.remove(bucket.name)
+      const [{ version }, bytes] = await buckets.operateRead(bucket.name, (op) => op.stat().read())
+      // Another request may have removed the bucket first, and the name may belong to a new bucket by now.
+      const current = decodeRecord(pb.RgwBucket, bytes, 'a bucket record')
+      if (current.id === bucket.id) await buckets.operate(bucket.name, (op) => op.assertVersion(version).remove(), EVEN_IF_FULL)
+      else if (current.owner === bucket.owner) return
     } catch (error) {
+      if (isCode(error, 'ERANGE', 'EOVERFLOW')) return await this.#removeRecord(bucket)
       if (!isCode(error, 'ENOENT')) throw error
     } finally {
       this.#cache.delete(bucket.name)

@@ -41,7 +41,8 @@ async function ofUser({ users }: Store, accessKey: string): Promise<Holder> {
   const key = user?.keys.find((one) => one.accessKey === accessKey)
   if (!user || !key || key.inactive) throw unknown(accessKey)
   const { subuser } = key
-  return { user, secret: key.secretKey, requester: subuser === undefined ? requesterOf(user) : subuserRequester(user, subuser) }
+  const requester = subuser === undefined ? requesterOf(user) : { ...subuserRequester(user, subuser), subuserKey: accessKey }
+  return { user, secret: key.secretKey, requester }
 }
 
 /** A subuser may do what its user may, as far as its permission goes. */
@@ -61,6 +62,8 @@ async function ofSession({ users, roles, sessions }: Store, accessKey: string, t
     ? { ...anonymous, uid, displayName: uid.slice(WEB_IDENTITY.length), maxBuckets: 1000 }
     : await users.byUid(uid)
   if (!user || (userId !== undefined && userId !== uniqueIdOf(user))) throw unknown(accessKey)
+  if (subuser !== undefined && !user.keys.some((key) => key.subuser === subuser && key.accessKey === session.subuserKey))
+    throw new S3Error('AccessDenied', 'The subuser key that opened this session was removed.')
   const token = factsOf(session)
   if (roleName === undefined)
     return { user, secret, requester: { ...(subuser === undefined ? requesterOf(user) : subuserRequester(user, subuser)), token } }

@@ -17,6 +17,8 @@ export interface Session {
   readonly userId?: string | undefined
   /** Set: a subuser opened it for itself. */
   readonly subuser?: string | undefined
+  /** The key that the subuser opened it with. A subuser has no id, and a later subuser of the same name has other keys. */
+  readonly subuserKey?: string | undefined
   /** The role that it acts in, and what the session is called. */
   readonly role?: string | undefined
   readonly name?: string | undefined

@@ -121,7 +121,7 @@ export const stsOperations: ServiceOperations = {
     needs: async (_call, action) => [[action, { arn: '*' }]],
     async run(call) {
       const { user, requester, input } = call
-      const identity = { uid: user.uid, userId: uniqueIdOf(user), subuser: requester.subuser }
+      const identity = { uid: user.uid, userId: uniqueIdOf(user), subuser: requester.subuser, subuserKey: requester.subuserKey }
       return { Credentials: await credentialsNode(call, identity, input.integer('DurationSeconds') ?? SELF_S) }
     },
   },

@@ -10,6 +10,7 @@ import { settingOf, withSetting } from '../bucket/settings.ts'
 import { accessOf, BINDS_OWNER, blocks, isBlocked } from '../bucket-access.ts'
 import { S3Error } from '../errors.ts'
 import { type XmlElement, xmlDocument } from '../xml.ts'
+import { updateBucket } from './access.ts'
 import { type Operation, ownBucket } from './operation.ts'
 import type { Setting } from './settings.ts'
 
@@ -38,15 +39,17 @@ export const putBucketPolicy: Operation = async (call) => {
     if (error instanceof PolicyError) throw new S3Error('MalformedPolicy', error.message)
     throw error
   }
-  if (isPublic && isBlocked(bucket, 'BlockPublicPolicy')) throw new S3Error('AccessDenied')
   const binds = call.headers.get('x-amz-confirm-remove-self-bucket-access')?.toLowerCase() === 'true' ? Buffer.from('true') : undefined
-  await call.store.buckets.update(call.bucket, (current) => withSetting(withSetting(current, 'policy', body), BINDS_OWNER, binds))
+  await updateBucket(call, (current) => {
+    if (isPublic && isBlocked(current, 'BlockPublicPolicy')) throw new S3Error('AccessDenied')
+    return withSetting(withSetting(current, 'policy', body), BINDS_OWNER, binds)
+  })
   return { status: 204 }
 }
 
 export const deleteBucketPolicy: Operation = async (call) => {
   await ownBucket(call)
-  await call.store.buckets.update(call.bucket, (current) => withSetting(current, 'policy', undefined))
+  await updateBucket(call, (current) => withSetting(current, 'policy', undefined))
   return { status: 204 }
 }
 

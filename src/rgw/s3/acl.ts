@@ -6,7 +6,7 @@ import type { Bucket, Head } from '../bucket/layout.ts'
 import { accessOf, aclRecord, grantsOf } from '../bucket-access.ts'
 import { isCode, S3Error } from '../errors.ts'
 import { escapeXml, parseXml, xmlDocument } from '../xml.ts'
-import { concealing, openObject, permitHead } from './access.ts'
+import { concealing, openObject, permitHead, updateBucket } from './access.ts'
 import { announce } from './events.ts'
 import { checkAcl, grantsOfDocument, grantsOfHeaders } from './grantees.ts'
 import { type Operation, ownBucket, ownerNode, type S3Call } from './operation.ts'
@@ -77,7 +77,10 @@ const readBody = async (call: S3Call): Promise<Uint8Array> =>
 export const putBucketAcl: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const grants = await givenAcl(call, bucket, bucket.owner, await readBody(call))
-  await call.store.buckets.update(call.bucket, (current) => ({ ...current, acl: aclRecord(grants) }))
+  await updateBucket(call, (current) => {
+    checkAcl(current, grants)
+    return { ...current, acl: aclRecord(grants) }
+  })
   return { status: 200, body: new Uint8Array(0) }
 }
 

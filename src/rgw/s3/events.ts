@@ -7,7 +7,7 @@ import { withRecipients } from '../events/recipients.ts'
 import type { KeyChange } from '../events/record.ts'
 import { isOwnedBy, recipientOf, type Topic, topicOfArn } from '../events/topics.ts'
 import { uniqueIdOf } from '../users.ts'
-import { ownBucket } from './access.ts'
+import { ownBucket, updateBucket } from './access.ts'
 import type { Operation, S3Call } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 256 << 10
@@ -57,13 +57,13 @@ export const putBucketNotification: Operation = async (call) => {
     recipients.set(name, topic ? recipientOf(topic) : uniqueIdOf(call.user))
   }
   const document = notifications.length > 0 ? Buffer.from(notificationDocument(notifications)) : undefined
-  await store.buckets.update(call.bucket, (current) => withRecipients(withSetting(current, NOTIFICATION, document), recipients))
+  await updateBucket(call, (current) => withRecipients(withSetting(current, NOTIFICATION, document), recipients))
   await store.events.announceTest(call, bucket, [...topics.values()])
   return { status: 200, body: new Uint8Array(0) }
 }
 
 export const deleteBucketNotification: Operation = async (call) => {
   await ownBucket(call)
-  await call.store.buckets.update(call.bucket, (current) => withRecipients(withSetting(current, NOTIFICATION, undefined), new Map()))
+  await updateBucket(call, (current) => withRecipients(withSetting(current, NOTIFICATION, undefined), new Map()))
   return { status: 204 }
 }

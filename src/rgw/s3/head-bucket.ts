@@ -1,6 +1,8 @@
 // HEAD /bucket
 import type { Bucket } from '../bucket/layout.ts'
 import { allVersions } from '../bucket/list-versions.ts'
+import { Query } from '../request.ts'
+import { isAllowed } from './access.ts'
 import { type Operation, ownBucket, regionOf, type S3Call } from './operation.ts'
 
 /** Ceph's `read-stats`; it costs a listing of the bucket. */
@@ -15,6 +17,8 @@ async function statsOf({ store }: S3Call, bucket: Bucket): Promise<Record<string
 
 export const headBucket: Operation = async (call) => {
   const bucket = await ownBucket(call)
-  const stats = call.query.get('read-stats') === 'true' ? await statsOf(call, bucket) : {}
+  // A caller that may list only a prefix must not learn the totals.
+  const hasStats = call.query.get('read-stats') === 'true' && isAllowed({ ...call, query: new Query([]) }, bucket, {})
+  const stats = hasStats ? await statsOf(call, bucket) : {}
   return { status: 200, headers: { 'x-amz-bucket-region': regionOf(bucket, call.region), ...stats }, body: new Uint8Array(0) }
 }

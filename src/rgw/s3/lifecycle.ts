@@ -8,6 +8,7 @@ import { STANDARD } from '../bucket/storage-classes.ts'
 import { S3Error } from '../errors.ts'
 import { activeRules, dueMs, expiryOf, hasTags, isAbout, LIFECYCLE_SETTING, MINIMUM_SETTING, rulesOf } from '../lifecycle/rules.ts'
 import { contentOf, parseXml, xmlDocument } from '../xml.ts'
+import { updateBucket } from './access.ts'
 import { httpTime, type Operation, ownBucket } from './operation.ts'
 import { getSetting, type Setting } from './settings.ts'
 
@@ -44,7 +45,7 @@ export const putLifecycle: Operation = async (call) => {
       '': children.filter(({ name }) => name !== 'ID').map((child) => ({ [child.name]: contentOf(child) })),
     })),
   })
-  await call.store.buckets.update(call.bucket, (bucket) =>
+  await updateBucket(call, (bucket) =>
     withSetting(withSetting(bucket, LIFECYCLE_SETTING, Buffer.from(named)), MINIMUM_SETTING, minimum && Buffer.from(minimum)),
   )
   return { status: 200, headers: { [MINIMUM]: minimum } }

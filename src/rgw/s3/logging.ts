@@ -10,6 +10,7 @@ import type { Batch } from '../logs/gatherer.ts'
 import { checkTarget, LOGGING, logKey, parseTarget, targetOf } from '../logs/target.ts'
 import { isBucketName } from '../request.ts'
 import { parseXml, xmlDocument } from '../xml.ts'
+import { updateBucket } from './access.ts'
 import { newCrypt } from './encryption.ts'
 import { type Operation, ownBucket, regionOf, type S3Call } from './operation.ts'
 import { getSetting } from './settings.ts'
@@ -31,7 +32,7 @@ export const putBucketLogging: Operation = async (call) => {
       store.context.env.clock.now(),
     )
   // This request's own record goes where the log goes from now on.
-  call.access.bucket = await store.buckets.update(call.bucket, (bucket) => withSetting(bucket, LOGGING.name, target && body))
+  call.access.bucket = await updateBucket(call, (bucket) => withSetting(bucket, LOGGING.name, target && body))
   await call.logs.roll(source.id)
   return { status: 200 }
 }

@@ -6,6 +6,7 @@ import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
 import { contentOf, type DocumentRoot, parseTrustedXml, parseXml, xmlDocument } from '../xml.ts'
+import { updateBucket } from './access.ts'
 import { parseToken, tokenOf } from './list-objects.ts'
 import { type Operation, ownBucket, type S3Call } from './operation.ts'
 
@@ -76,7 +77,7 @@ export const putNamed =
     const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
     const document = parseXml(body, setting.root)
     if (document.must('Id').text !== id) throw new S3Error('InvalidArgument', 'The id of the document is not that of the request.')
-    await call.store.buckets.update(call.bucket, (bucket) => {
+    await updateBucket(call, (bucket) => {
       const ids = idsOf(bucket, setting)
       if (!ids.includes(id) && ids.length >= EACH_MAX) throw new S3Error('TooManyConfigurations')
       return withSetting(bucket, `${setting.name}:${id}`, body)
@@ -89,6 +90,6 @@ export const deleteNamed =
   async (call) => {
     const name = `${setting.name}:${idOf(call)}`
     if (!settingOf(await ownBucket(call), name)) throw absent(call)
-    await call.store.buckets.update(call.bucket, (bucket) => withSetting(bucket, name, undefined))
+    await updateBucket(call, (bucket) => withSetting(bucket, name, undefined))
     return { status: 204 }
   }

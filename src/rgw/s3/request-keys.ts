@@ -5,6 +5,7 @@ import { globalKey, tagValues } from '../access/global-keys.ts'
 import type { Keys } from '../access/pattern.ts'
 import type { Head } from '../bucket/layout.ts'
 import { parseAmzDate } from '../sigv4/canonical.ts'
+import { parseIsoTime } from '../xml/schema.ts'
 import type { S3Call } from './operation.ts'
 import { parseTagging, type Tag } from './tags.ts'
 
@@ -79,8 +80,8 @@ const sources: Readonly<Record<string, Source>> = {
   's3:object-lock-retain-until-date': ({ headers }) =>
     headers.get('x-amz-object-lock-retain-until-date')?.replace(/(\.\d{3})\d+/, '$1') || undefined,
   's3:object-lock-remaining-retention-days': (call) => {
-    const until = Date.parse(call.headers.get('x-amz-object-lock-retain-until-date') ?? '')
-    return Number.isNaN(until) ? undefined : String(Math.ceil((until - nowOf(call)) / 86_400_000))
+    const until = parseIsoTime(call.headers.get('x-amz-object-lock-retain-until-date') ?? '')
+    return until === undefined ? undefined : String(Math.ceil((until - nowOf(call)) / 86_400_000))
   },
   's3:x-amz-copy-source': copySource,
 }

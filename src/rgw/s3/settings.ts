@@ -4,6 +4,7 @@ import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
 import { type S3Code, S3Error } from '../errors.ts'
 import { type DocumentRoot, parseXml, type XmlElement } from '../xml.ts'
+import { updateBucket } from './access.ts'
 import { type Operation, ownBucket } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
@@ -31,11 +32,13 @@ export const getSetting =
 export const putSetting =
   ({ name, root, check }: Setting): Operation =>
   async (call) => {
-    const own = await ownBucket(call)
+    await ownBucket(call)
     const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
     const document = parseXml(body, root)
-    check?.(document, own)
-    await call.store.buckets.update(call.bucket, (bucket) => withSetting(bucket, name, body))
+    await updateBucket(call, (bucket) => {
+      check?.(document, bucket)
+      return withSetting(bucket, name, body)
+    })
     return { status: 200 }
   }
 
@@ -43,6 +46,6 @@ export const deleteSetting =
   ({ name }: Setting): Operation =>
   async (call) => {
     await ownBucket(call)
-    await call.store.buckets.update(call.bucket, (bucket) => withSetting(bucket, name, undefined))
+    await updateBucket(call, (bucket) => withSetting(bucket, name, undefined))
     return { status: 204 }
   }

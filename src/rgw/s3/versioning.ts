@@ -3,6 +3,7 @@ import { readDocument } from '../body.ts'
 import { keepsLocks } from '../bucket/locks.ts'
 import { S3Error } from '../errors.ts'
 import { parseXml, xmlDocument } from '../xml.ts'
+import { permitAgain } from './access.ts'
 import { type Operation, ownBucket } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
@@ -13,7 +14,7 @@ export const getBucketVersioning: Operation = async (call) => {
 }
 
 export const putBucketVersioning: Operation = async (call) => {
-  const bucket = await ownBucket(call)
+  await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const document = parseXml(body, 'VersioningConfiguration')
   const mfa = document.one('MfaDelete')?.text.trim()
@@ -25,10 +26,12 @@ export const putBucketVersioning: Operation = async (call) => {
     if (status === undefined) throw new S3Error('IllegalVersioningConfigurationException')
     throw new S3Error('MalformedXML')
   }
-  if (status === 'Suspended' && keepsLocks(bucket)) {
-    const message = 'An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.'
-    throw new S3Error('InvalidBucketState', message)
-  }
-  await call.store.buckets.setVersioning(call.bucket, status)
+  await call.store.buckets.setVersioning(call.bucket, status, (current) => {
+    permitAgain(call, current)
+    if (status === 'Suspended' && keepsLocks(current)) {
+      const message = 'An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.'
+      throw new S3Error('InvalidBucketState', message)
+    }
+  })
   return { status: 200, body: new Uint8Array(0) }
 }

@@ -62,6 +62,14 @@ async function grantsOfHeader(call: SwiftCall, side: Side, text: string): Promis
   return grants
 }
 
+/** Policy conditions on the ACL of a new bucket apply to a new container. @throws S3Error AccessDenied. */
+export function permitNewAcl(call: SwiftCall): void {
+  for (const side of ['read', 'write'] as const) {
+    const text = call.headers.get(`x-container-${side}`)
+    if (text) permit(asS3(call, 's3:CreateBucket', { headers: asS3Headers(side, text) }), undefined)
+  }
+}
+
 /** The bucket's ACL after this request. Each header replaces the grants of its own kind. @throws SwiftError, S3Error. */
 export async function changedAcl(call: SwiftCall, bucket: Bucket): Promise<Bucket['acl']> {
   let { acl } = bucket

@@ -4,7 +4,7 @@ import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../errors.ts'
 import { permit } from '../s3/access.ts'
 import { permitInAccount } from './account.ts'
-import { changedAcl } from './acl.ts'
+import { changedAcl, permitNewAcl } from './acl.ts'
 import { asS3, containerOf, enter, type SwiftCall, type SwiftOperation } from './call.ts'
 import { hasCode } from './errors.ts'
 import { changedItems, itemChanges } from './items.ts'
@@ -31,6 +31,7 @@ async function update(call: SwiftCall): Promise<void> {
 export const putContainer: SwiftOperation = async (call) => {
   const { store, user, container } = call
   permitInAccount(call, 's3:CreateBucket')
+  permitNewAcl(call)
   const blank = pb.RgwBucket.decode(pb.RgwBucket.encode({ name: container, owner: user.uid }))
   try {
     await store.buckets.create(container, user.uid, user.maxBuckets, '', await settingsOf(call, blank))

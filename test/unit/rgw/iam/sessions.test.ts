@@ -66,6 +66,8 @@ test("a subuser's session ends with the subuser", async () => {
   expect(await listBuckets(session)).toBe('ok')
   await removeSubuser(fixture.rgw.store, 'ben', 'sub')
   expect(await listBuckets(session)).toBe('AccessDenied')
+  await setSubuser(fixture.rgw.store, 'ben', 'sub', { access: 'full', key: { accessKey: 'NEW', secretKey: 'secret' } })
+  expect(await listBuckets(session), 'a new subuser of the same name').toBe('AccessDenied')
 })
 
 test('a Deny on the time of issue revokes sessions', async () => {

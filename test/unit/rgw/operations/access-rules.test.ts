@@ -337,3 +337,22 @@ describe('text that no header can hold', () => {
     expect(await outcomeOf(owner('GetObject'))).toBe(outcome === 'ok' ? 'ok' : 'NoSuchKey')
   })
 })
+
+test.each(['2040-01-01T00:00:00Z', '2040-01-01T24:00:00.0001Z'])('a limit on the days of a retention applies to %s', async (until) => {
+  const Condition = { NumericGreaterThan: { 's3:object-lock-remaining-retention-days': '10' } }
+  await policy({ Effect: 'Deny', Principal: '*', Action: 's3:PutObjectRetention', Condition })
+  expect(await post({ 'x-amz-object-lock-mode': 'COMPLIANCE', 'x-amz-object-lock-retain-until-date': until })).toBe('AccessDenied')
+})
+
+test('HeadBucket hides the totals from a caller that may list only a prefix', async () => {
+  await policy({ Action: 's3:ListBucket', Condition: { StringLike: { 's3:prefix': 'guest*' } } })
+  const path = `/${bucket}?prefix=guest&read-stats=true`
+  const replies = [
+    await sendSigned(fixture, 'HEAD', path),
+    await sendSigned(fixture, 'HEAD', path, { accessKey: 'guest', secret: 'guest' }),
+  ]
+  expect(replies.map(({ status, headers }) => [status, 'x-rgw-object-count' in headers])).toEqual([
+    [200, true],
+    [200, false],
+  ])
+})

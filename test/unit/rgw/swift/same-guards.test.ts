@@ -126,3 +126,11 @@ test('without CORS rules, a page of another origin reads only what it has creden
   const forged = [nobody('GET pages/a?temp_url_sig=', origin), nobody('GET pages/a', { ...origin, 'x-auth-token': 'wrong' })]
   expect(await Promise.all(forged.map(status))).toEqual([401, 401])
 })
+
+test('a Deny on the ACL of a new bucket applies to a new container', async () => {
+  const Condition = { StringEquals: { 's3:x-amz-acl': 'public-read' } }
+  const value = JSON.stringify({ Statement: { Effect: 'Deny', Action: 's3:CreateBucket', Resource: 'arn:aws:s3:::new-*', Condition } })
+  await fixture().rgw.users.update('tester', (user) => ({ ...user, policies: [{ name: 'private', value }] }))
+  expect(await status(owner('PUT new-public', { 'x-container-read': '.r:*' }))).toBe(403)
+  expect(await status(owner('PUT new-shared', { 'x-container-read': 'bob' }))).toBe(201)
+})
