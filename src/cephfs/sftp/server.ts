@@ -128,7 +128,7 @@ class Listener {
   private accept(socket: Socket): void {
     const { log, connectionsMax = CONNECTIONS_MAX } = this.options
     if (!admitClient(socket, log)) return
-    if (this.connections.size >= connectionsMax) {
+    if (this.connections.size >= connectionsMax && !this.evictUnauthenticated()) {
       log.warn({ from: socket.remoteAddress, connections: connectionsMax }, 'refused an SFTP connection: too many')
       socket.destroy()
       return
@@ -143,6 +143,13 @@ class Listener {
     this.ssh.injectSocket(socket)
   }
 
+  /** Ends the oldest connection that has not logged in, so that silent connections cannot keep users out. @returns whether there was one. */
+  private evictUnauthenticated(): boolean {
+    const oldest = [...this.connections].find(({ isLoggedIn }) => !isLoggedIn)
+    oldest?.drop('no login yet, and the connection limit is reached')
+    return oldest !== undefined && this.connections.delete(oldest)
+  }
+
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.net.close(() => resolve()))
     await Promise.all([...this.connections].map((connection) => connection.end()))
@@ -151,6 +158,7 @@ class Listener {
 }
 
 class ClientConnection {
+  isLoggedIn = false
   private readonly options: SftpServerOptions
   private readonly log: Logger
   private readonly socket: Socket
@@ -199,6 +207,7 @@ class ClientConnection {
     client.on('error', (error) => this.drop(error.message))
     client.on('authentication', (context) => void this.authenticate(client, context))
     client.on('ready', () => {
+      this.isLoggedIn = true
       this.grace?.cancel()
       this.log.info({ from: this.from }, 'SFTP login')
     })
@@ -219,7 +228,7 @@ class ClientConnection {
     else proceed()
   }
 
-  private drop(why: string): void {
+  drop(why: string): void {
     if (this.socket.destroyed) return
     this.log.info({ from: this.from, why }, 'ended an SFTP connection')
     this.socket.destroy()

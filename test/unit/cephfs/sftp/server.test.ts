@@ -145,6 +145,15 @@ describe('login', () => {
     await expect.poll(() => server?.connections).toBe(1)
     await login({ password: 'secret' })
   })
+  test('at the limit, a new connection replaces the oldest that has not logged in', async () => {
+    await serve({ connectionsMax: 2, loginGraceMs: 3_600_000 })
+    await login({ password: 'secret' })
+    const silent = raw()
+    await expect.poll(() => server?.connections).toBe(2)
+    await login({ password: 'secret' })
+    await silent
+    await expect(login({ password: 'secret' })).rejects.toThrow()
+  })
   test('an idle connection ends where that is asked for', async () => {
     await serve({ idleMs: 100 })
     const client = await login({ password: 'secret' })
