@@ -20,6 +20,8 @@ interface CorsRule {
 
 const METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'HEAD']
 const RULES_MAX = 100
+/** Each header of a preflight is compared with every allowed header. */
+const PREFLIGHT_HEADERS_MAX = 1000
 
 /** For buckets without rules of their own: a page can upload by a presigned URL, and read the ETag. */
 const anyOrigin: readonly CorsRule[] = [
@@ -128,6 +130,8 @@ export function preflight({ headers, bucket, openToAll }: CorsCall): S3Response 
     .split(',')
     .map((header) => header.trim().toLowerCase())
     .filter((header) => header !== '')
+  if (asked.length > PREFLIGHT_HEADERS_MAX)
+    throw new S3Error('BadRequest', `Access-Control-Request-Headers may name at most ${PREFLIGHT_HEADERS_MAX} headers.`)
   const fields = { Method: method, ResourceType: 'OBJECT' }
   const rules = rulesFor(bucket, openToAll)
   if (!rules) throw new S3Error('AccessForbidden', 'CORSResponse: CORS is not enabled for this bucket.', fields)

@@ -48,6 +48,10 @@ describe('without rules', () => {
     })
     expect((await ask('http://localhost:5173', 'PUT', 'authorization', '/not-made-yet')).status).toBe(200)
   })
+  test('a preflight names at most 1,000 headers', async () => {
+    const status = async (count: number) => (await ask('http://a.example', 'PUT', 'authorization,'.repeat(count))).status
+    expect([await status(1000), await status(1001)]).toEqual([200, 400])
+  })
   test('it reads and writes nothing without one', async () => {
     expect((await ask('http://a.example', 'PUT')).status).toBe(403)
     expect((await send('GET', `/${Bucket}/k`, { origin: 'http://a.example' })).headers).not.toHaveProperty('access-control-allow-origin')
