@@ -4,6 +4,7 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { createNodeEnv, signalTaken, statusOf } from '../../src/env/node/mod.ts'
+import { prepareForDaemons } from '../directory/claim.ts'
 import { replaceFile, writeFileDurably } from '../directory/files.ts'
 import { assertNotInUseElsewhere } from '../directory/in-use.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
@@ -44,6 +45,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       if (state.isElsewhere) throw runsElsewhere(name)
       if (isAlive(state)) throw new SepiolaError('EEXIST', `${name} is already running (pid ${state.pid})`)
       await freeSpaceToStart(createNodeEnv().disk, dir)
+      prepareForDaemons(dir)
       await spawnDaemon(dir, name, signal)
     },
     stop: (name) => stopDaemon(dir, name),

@@ -31,13 +31,19 @@ function assertMayLock(dir: string): void {
   }
 }
 
+/** What a start of any daemon needs, also of a directory that has been copied or taken from a backup. @throws SepiolaError EEXIST. */
+export function prepareForDaemons(dir: string): void {
+  if (!hasCluster(dir)) return
+  assertLinksNotShared(dir)
+  // Backups often leave these folders out, and users delete them to free space.
+  for (const folder of [paths.run(dir), join(dir, 'log')]) if (!lstatSync(folder, { throwIfNoEntry: false })) makePrivateFolder(folder)
+}
+
 /** Under the lock: finishes what a crash has interrupted, and brings a directory of an older release up to date. */
 async function takeOver(dir: string): Promise<void> {
   if (!hasCluster(dir)) return assertMayCreateIn(dir)
   await assertNotInUseElsewhere(dir, readLayout(dir))
-  assertLinksNotShared(dir)
-  // Backups often leave these folders out, and users delete them to free space.
-  for (const folder of [paths.run(dir), join(dir, 'log')]) if (!lstatSync(folder, { throwIfNoEntry: false })) makePrivateFolder(folder)
+  prepareForDaemons(dir)
   finishRestore(dir)
   try {
     markExistingFolders(dir, readLayout(dir))

@@ -46,7 +46,11 @@ export function replaceFile(name: string, text: string, durably = false): void {
     renameOverSync(temporary, path)
   } catch (error) {
     removeFile(temporary)
-    throw error
+    // Node's message for a failed write names no file.
+    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error
+    throw new SepiolaError('ENOSPC', `cannot write ${path}: its file system is full. Remove other files from it, then try again.`, {
+      cause: error,
+    })
   }
 }
 export function writeFileDurably(path: string, text: string): void {

@@ -224,6 +224,7 @@ test('a copy of a directory does not use a disk that the original links to', asy
   const refusal = `which holds data of the cluster in ${realpathSync(dir)}`
   await expect(start({ ...BLOCK, dir: copy })).rejects.toThrow(refusal)
   expect((await runCommandInside(['cluster', 'restore', stateFile, '--dir', copy])).stderr).toContain(refusal)
+  expect((await runCommandInside(['cluster', 'start', 'osd.0', '--dir', copy])).stderr).toContain(refusal)
   expect(treeOf(disk)).toEqual(before)
   // The cluster has moved, without the folders that backups leave out.
   rmSync(join(dir, 'osd.0'))
