@@ -8,6 +8,7 @@ import { type Chunks, type EntityName, fromUtf8, type Logger, parseCommandJson, 
 import type { Env } from '../../env/mod.ts'
 import { decodeEncoded, type EncodedMessage, formsOf, isFormOf, type Session } from '../../msg/mod.ts'
 import { mayRead, parseMonCaps, topicService } from '../core/auth/caps.ts'
+import { Intake } from './intake.ts'
 import { keepalive, MESSAGE_BYTES_MAX, monApi, type RawRequest } from './service.ts'
 import { HEADERS, SignatureChecker } from './signature.ts'
 
@@ -59,7 +60,8 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
   })
   const subscribers = new Set<Subscriber>()
 
-  const refuse = (code: number, message: string): Partial<ServiceError> => ({ code, details: message, message })
+  // grpc-js throws for a status text with an unpaired surrogate.
+  const refuse = (code: number, message: string): Partial<ServiceError> => ({ code, details: message.toWellFormed(), message })
   /** @throws a refusal. */
   const identify = (
     path: string,
@@ -106,7 +108,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
   const unary =
     <Q, R>(path: string, serve: (who: EntityName, caps: Caps, host: string, request: Q) => Promise<R>) =>
     (call: ServerUnaryCall<RawRequest<Q>, R>, reply: sendUnaryData<R>): void => {
-      const answer = async (): Promise<R> => serve(...identify(path, call), call.request.value)
+      const answer = async (): Promise<R> => serve(...identify(path, call), call.request.decode())
       answer().then(
         (value) => reply(null, value),
         (error) => reply(failure(error), null),
@@ -114,6 +116,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     }
 
   const server = new grpc.Server({
+    interceptors: [new Intake().interceptor],
     'grpc.max_receive_message_length': MESSAGE_BYTES_MAX,
     'grpc.max_send_message_length': MESSAGE_BYTES_MAX,
     'grpc.max_concurrent_streams': STREAMS_PER_CONNECTION_MAX,
@@ -132,7 +135,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     subscribeMaps: (call: ServerWritableStream<RawRequest<pb.SubscribeRequest>, object>) => {
       try {
         const [who, caps, host] = identify(monApi.subscribeMaps.path, call)
-        const what = call.request.value.what.map((w) => ({ topic: w.what ?? '', start: w.start ?? 0, onetime: w.onetime ?? false }))
+        const what = call.request.decode().what.map((w) => ({ topic: w.what ?? '', start: w.start ?? 0, onetime: w.onetime ?? false }))
         const monCaps = parseMonCaps(caps['mon'])
         const unknown = what.find((w) => !TOPICS.has(w.topic))
         if (what.length === 0 || unknown) throw refuse(grpc.status.INVALID_ARGUMENT, `topics are ${[...TOPICS].join(', ')}`)

@@ -1,14 +1,18 @@
 // The definition of service MonApi (proto/api.proto) for grpc-js, from the generated codecs. A request keeps the bytes it came as, for its signature.
-import { pb } from '../../../proto/mod.ts'
+import { decodeBounded, pb } from '../../../proto/mod.ts'
 
 interface Codec<T> {
   encode(message: object): Uint8Array
   decode(bytes: Uint8Array): T
 }
 export interface RawRequest<T> {
-  readonly value: T
+  /** Called only after the signature is checked. @throws for bytes that are no such message, or that have too many items. */
+  decode(): T
   readonly bytes: Uint8Array
 }
+
+/** The only list in a request is that of a subscription's topics. */
+const REQUEST_ITEMS_MAX = 64
 
 const bufferOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 const plain = (b: Buffer): Uint8Array => new Uint8Array(b.buffer, b.byteOffset, b.byteLength)
@@ -20,7 +24,10 @@ function method<Q, R>(name: string, request: Codec<Q>, reply: Codec<R>, response
     responseStream,
     /** Requests are encoded before they are signed. */
     requestSerialize: (bytes: Uint8Array): Buffer => bufferOf(bytes),
-    requestDeserialize: (bytes: Buffer): RawRequest<Q> => ({ value: request.decode(plain(bytes)), bytes }),
+    requestDeserialize: (bytes: Buffer): RawRequest<Q> => ({
+      decode: () => decodeBounded(request, plain(bytes), REQUEST_ITEMS_MAX),
+      bytes,
+    }),
     responseSerialize: (value: object): Buffer => bufferOf(reply.encode(value)),
     responseDeserialize: (bytes: Buffer): R => reply.decode(plain(bytes)),
   }

@@ -1,5 +1,7 @@
 // The gRPC API over loopback with a real client, in front of handlers made up for the test.
+import * as http2 from 'node:http2'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { deflateSync, gzipSync } from 'node:zlib'
 import * as grpc from '@grpc/grpc-js'
 import { afterEach, describe, expect, it } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
@@ -194,6 +196,70 @@ describe('the gRPC API', () => {
   it('says when its port is taken', async () => {
     const to = await serve(fake())
     await expect(createGrpcServer({ env, at: to, handlers: fake(), log: silentLogger })).rejects.toMatchObject({ code: 'EBUSY' })
+  })
+})
+
+describe('requests that a gRPC library would not send', () => {
+  function framed(message: Uint8Array, compressed = 0): Buffer {
+    const prefix = Buffer.of(compressed, 0, 0, 0, 0)
+    prefix.writeUInt32BE(message.length, 1)
+    return Buffer.concat([prefix, message])
+  }
+  /** @returns a function that opens a call, signed for `message`. */
+  function caller(to: { port: number }) {
+    const session = http2.connect(`http://127.0.0.1:${to.port}`, { maxSessionMemory: 1000 }).on('error', () => {})
+    stops.push(() => session.destroy())
+    return (method: string, message: Uint8Array, key = secret) => {
+      const path = `/sepiola.MonApi/${method}`
+      const signed = Object.entries(sign(key, path, entity('client.admin'), Date.now(), env.random.bytes(16), message))
+      const headers = Object.fromEntries(signed.map(([name, value]) => [`sepiola-${name}`, value]))
+      const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', ...headers })
+      const status = new Promise<number>((resolve) => {
+        for (const event of ['response', 'trailers']) stream.on(event, (got) => 'grpc-status' in got && resolve(Number(got['grpc-status'])))
+      })
+      stream.on('error', () => {}).resume()
+      return { stream, status, send: (bytes: Buffer) => stream.end(bytes) && status }
+    }
+  }
+  const command = (bytes: number) => pb.CommandRequest.encode({ cmd: '{"prefix":"x"}', data: new Uint8Array(bytes) })
+
+  it('survives a refusal that quotes an unpaired surrogate', async () => {
+    const c = await client(await serve(fake()))
+    await expect(c.command({ prefix: 'status', '\ud83d': {} })).rejects.toMatchObject({ code: grpc.status.INVALID_ARGUMENT })
+  })
+
+  it('checks the signature before it decodes, and limits the items', async () => {
+    const handlers = fake()
+    const call = caller(await serve(handlers))
+    const broken = Uint8Array.of(10, 100)
+    expect(await call('Command', broken, new Uint8Array(32)).send(framed(broken))).toBe(grpc.status.UNAUTHENTICATED)
+    const many = pb.SubscribeRequest.encode({ what: Array.from({ length: 65 }, () => ({ what: 'osdmap' })) })
+    expect(await call('SubscribeMaps', many).send(framed(many))).toBe(grpc.status.INTERNAL)
+    expect(handlers.subscriptions).toEqual([])
+  })
+
+  it('takes one complete message, and limits its expansion', async () => {
+    const call = caller(await serve(fake()))
+    const [small, large] = [command(100_000), command(2 << 20)]
+    for (const compress of [gzipSync, deflateSync]) expect(await call('Command', small).send(framed(compress(small), 1))).toBe(0)
+    expect(await call('Command', large).send(framed(large))).toBe(0)
+    expect(await call('Command', large).send(framed(gzipSync(large), 1))).toBe(grpc.status.RESOURCE_EXHAUSTED)
+    for (const bytes of [Buffer.alloc(0), framed(small).subarray(0, 9), Buffer.concat([framed(small), framed(small)])])
+      expect(await call('Command', small).send(bytes)).toBe(grpc.status.INTERNAL)
+  })
+
+  it('refuses the oldest incomplete request when too many are open', async () => {
+    const to = await serve(fake())
+    const message = command(0)
+    const oldest = caller(to)('Command', message)
+    await new Promise((sent) => oldest.stream.write(Buffer.of(0), sent))
+    expect((await (await client(to)).status()).fsid).toBe('f')
+    for (let i = 0; i < 11; i++) {
+      const call = caller(to)
+      for (let j = 0; j < 240; j++) call('Command', message)
+    }
+    expect(await oldest.status).toBe(grpc.status.RESOURCE_EXHAUSTED)
+    expect(await caller(to)('Command', message).send(framed(message))).toBe(0)
   })
 })
 

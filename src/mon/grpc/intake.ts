@@ -1,0 +1,98 @@
+// Receives the requests of gRPC calls within one memory budget. A signature covers the request, so the whole request arrives before its sender is known.
+// grpc-js limits only the single message: it buffers and decompresses any number of them at once.
+import type { ServerHttp2Stream } from 'node:http2'
+import { unzipSync } from 'node:zlib'
+import type { ServerInterceptingCall, ServerInterceptingCallInterface, ServerInterceptor } from '@grpc/grpc-js'
+import { MESSAGE_BYTES_MAX } from './service.ts'
+
+/** A flag for compression, and the length of the message. */
+const PREFIX_BYTES = 5
+const FRAMED_BYTES_MAX = PREFIX_BYTES + MESSAGE_BYTES_MAX
+/** For all incomplete requests together. The oldest is refused first, so stalled clients cannot keep others out. */
+const PENDING_BYTES_MAX = 160 << 20
+/** About what an open call takes beside its request, with the largest headers. */
+const CALL_BYTES = 64 << 10
+const DECOMPRESSED_BYTES_MAX = 1 << 20
+
+const RESOURCE_EXHAUSTED = 8
+const INTERNAL = 13
+
+export class Intake {
+  /** By call, oldest first. */
+  readonly #pending = new Map<ServerInterceptingCallInterface, { bytes: number; refuse(code: number, details: string): void }>()
+  #pendingBytes = 0
+
+  /** Must be a server's first interceptor. */
+  readonly interceptor: ServerInterceptor = (_method, call) => {
+    // grpc-js has no public access to a call's bytes. A version without this field keeps its own reader.
+    const { stream } = call as { stream?: ServerHttp2Stream }
+    const [deliver] = (stream?.listeners('data') ?? []) as ((data: Buffer) => void)[]
+    if (stream && deliver) this.#receive(call, stream.off('data', deliver), deliver)
+    return call as ServerInterceptingCall
+  }
+
+  #receive(call: ServerInterceptingCallInterface, stream: ServerHttp2Stream, deliver: (framed: Buffer) => void): void {
+    // Data is copied, because a slice of one byte would keep a whole read buffer alive.
+    let buffer = Buffer.alloc(0)
+    let length = 0
+    const release = (): boolean => {
+      buffer = Buffer.alloc(0)
+      if (!this.#pending.delete(call)) return false
+      this.#pendingBytes -= entry.bytes
+      return true
+    }
+    const refuse = (code: number, details: string): void => {
+      release()
+      call.sendStatus({ code, details })
+      stream.close()
+    }
+    const entry = { bytes: 0, refuse }
+    const charge = (bytes: number): void => {
+      entry.bytes += bytes
+      this.#pendingBytes += bytes
+      for (const oldest of this.#pending.values()) {
+        if (this.#pendingBytes <= PENDING_BYTES_MAX) break
+        oldest.refuse(RESOURCE_EXHAUSTED, 'the monitor is receiving too many requests at once; try again')
+      }
+    }
+    this.#pending.set(call, entry)
+    charge(CALL_BYTES)
+
+    stream.on('close', release)
+    stream.on('data', (data: Buffer) => {
+      if (!this.#pending.has(call)) return
+      const needed = length + data.length
+      if (needed > FRAMED_BYTES_MAX) return refuse(RESOURCE_EXHAUSTED, `a request has at most ${MESSAGE_BYTES_MAX} bytes`)
+      if (needed > buffer.length) {
+        const capacity = Math.min(FRAMED_BYTES_MAX, Math.max(needed, 2 * buffer.length))
+        charge(capacity - buffer.length)
+        if (!this.#pending.has(call)) return
+        const grown = Buffer.allocUnsafeSlow(capacity)
+        buffer.copy(grown, 0, 0, length)
+        buffer = grown
+      }
+      length += data.copy(buffer, length)
+    })
+    stream.prependListener('end', () => {
+      const framed = buffer.subarray(0, length)
+      if (!release()) return
+      if (length < PREFIX_BYTES || framed.readUInt32BE(1) !== length - PREFIX_BYTES)
+        return refuse(INTERNAL, 'a call must send exactly one complete message')
+      const plain = framed[0] === 0 ? framed : decompressed(framed)
+      if (plain) deliver(plain)
+      else refuse(RESOURCE_EXHAUSTED, `a compressed request must be gzip or deflate, and expand to at most ${DECOMPRESSED_BYTES_MAX} bytes`)
+    })
+  }
+}
+
+function decompressed(framed: Buffer): Buffer | undefined {
+  if (framed.length > 2 * DECOMPRESSED_BYTES_MAX) return undefined
+  try {
+    const message = unzipSync(framed.subarray(PREFIX_BYTES), { maxOutputLength: DECOMPRESSED_BYTES_MAX })
+    const prefix = Buffer.alloc(PREFIX_BYTES)
+    prefix.writeUInt32BE(message.length, 1)
+    return Buffer.concat([prefix, message])
+  } catch {
+    return undefined
+  }
+}
