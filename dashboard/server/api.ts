@@ -6,6 +6,9 @@ import { type Call, HttpError, jsonBody, type Routes } from './http/route.ts'
 import { Sessions } from './http/sessions.ts'
 import { apiParts, openParts, type Part } from './routes.ts'
 
+/** This body is read from anyone. */
+const SIGN_IN_BYTES_MAX = 16 << 10
+
 const own = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined => (Object.hasOwn(table, name) ? table[name] : undefined)
 
 export const isApiPath = (path: string): boolean => path.startsWith('api/') || Object.hasOwn(openParts, path)
@@ -19,7 +22,7 @@ export class Api {
   readonly #sessionRoutes: Routes = {
     'GET session': (call): SessionState => ({ hasCluster: true, cluster: this.#sessions.admits(call) ? this.#facts : undefined }),
     'POST session': async (call) => {
-      const { password } = await jsonBody(call)
+      const { password } = await jsonBody(call, SIGN_IN_BYTES_MAX)
       if (typeof password !== 'string') throw new HttpError(400, 'the password is missing')
       return { token: this.#sessions.open(call, password), cluster: this.#facts }
     },

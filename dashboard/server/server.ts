@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import type { AddressInfo, Socket } from 'node:net'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { admitClient } from '../../src/env/node/descriptors.ts'
 import type { SessionState } from '../contract/session.ts'
@@ -33,6 +33,8 @@ export interface DashboardServer {
 const SILENT_MS = 600_000
 /** A query holds up to two names of 4 KiB, each byte in three. */
 const HEADER_BYTES_MAX = 64 << 10
+/** Requests of a connection that wait behind its current one. Browsers and Prometheus send none. */
+const PIPELINED_MAX = 16
 
 /** @throws SepiolaError EBUSY, EINVAL when it cannot listen there. */
 export async function startDashboard(options: ServerOptions): Promise<DashboardServer> {
@@ -82,7 +84,23 @@ export async function startDashboard(options: ServerOptions): Promise<DashboardS
     }
   }
 
-  const server = createServer({ requestTimeout: 0, headersTimeout: 60_000, maxHeaderSize: HEADER_BYTES_MAX }, serve).setTimeout(SILENT_MS)
+  /** Node hands over all pipelined requests at once. Serving them in turn keeps one response in memory instead of thousands. */
+  const pipelined = new WeakMap<Socket, number>()
+  function serveInTurn(request: IncomingMessage, response: ServerResponse): void {
+    if (response.socket) return void serve(request, response)
+    const { socket } = request
+    const waiting = (pipelined.get(socket) ?? 0) + 1
+    pipelined.set(socket, waiting)
+    if (waiting > PIPELINED_MAX) return void socket.destroy()
+    response.once('socket', () => {
+      pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1)
+      // Node is still attaching the socket.
+      queueMicrotask(() => socket.destroyed || void serve(request, response))
+    })
+  }
+
+  const server = createServer({ requestTimeout: 0, headersTimeout: 60_000, maxHeaderSize: HEADER_BYTES_MAX }, serveInTurn)
+  server.setTimeout(SILENT_MS)
   server.on('connection', (socket) => admitClient(socket))
   await listen(server, options)
   // A failed accept loses that connection only.

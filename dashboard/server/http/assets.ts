@@ -19,6 +19,20 @@ const types: Readonly<Record<string, string>> = {
 /** No name has a dot but before its type, so none leads out of the folder. */
 const ASSET = /^(?:[\w-]+\/)?[\w-]+\.(html|js|css|txt|svg)$/
 
+/** All readers of a file share its bytes, so slow readers add no memory. */
+const contents = new Map<string, { readonly etag: string; readonly bytes: Promise<Buffer> }>()
+
+function contentOf(file: URL, etag: string, isPacked: boolean): Promise<Buffer> {
+  // Where file names ignore case, each spelling would get a copy.
+  const key = `${isPacked} ${file.href.toLowerCase()}`
+  const known = contents.get(key)
+  if (known?.etag === etag) return known.bytes
+  const bytes = readFile(file).then((plain) => (isPacked ? promisify(gzip)(plain, { level: 3 }) : plain))
+  contents.set(key, { etag, bytes })
+  bytes.catch(() => contents.delete(key))
+  return bytes
+}
+
 /** @throws HttpError 404. */
 export async function sendAsset({ request, response }: Call, path: string): Promise<void> {
   const isOfProgram = path.startsWith(PROGRAM_FOLDER) && path.endsWith('.js')
@@ -31,8 +45,7 @@ export async function sendAsset({ request, response }: Call, path: string): Prom
   const etag = `W/"${found.size}-${found.ctimeMs}"`
   const headers = { 'content-type': type, 'cache-control': 'no-cache', vary: 'accept-encoding', etag }
   if (request.headers['if-none-match'] === etag) return void response.writeHead(304, headers).end()
-  const bytes = await readFile(new URL(name, folder))
-  if (!/\bgzip\b/.test(request.headers['accept-encoding'] ?? '')) return void response.writeHead(200, headers).end(bytes)
-  const packed = await promisify(gzip)(bytes, { level: 3 })
-  response.writeHead(200, { ...headers, 'content-encoding': 'gzip' }).end(packed)
+  const isPacked = /\bgzip\b/.test(request.headers['accept-encoding'] ?? '')
+  const bytes = await contentOf(new URL(name, folder), etag, isPacked)
+  response.writeHead(200, isPacked ? { ...headers, 'content-encoding': 'gzip' } : headers).end(bytes)
 }

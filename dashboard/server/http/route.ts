@@ -34,12 +34,12 @@ export function required({ query }: Call, name: string): string {
 const JSON_BYTES_MAX = 1 << 20
 
 /** The body, of which the caller checks each field. @throws HttpError 400, 413. */
-export async function jsonBody({ request }: Call): Promise<Readonly<Record<string, unknown>>> {
+export async function jsonBody({ request }: Call, bytesMax = JSON_BYTES_MAX): Promise<Readonly<Record<string, unknown>>> {
   const chunks: Buffer[] = []
   let size = 0
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     size += chunk.byteLength
-    if (size > JSON_BYTES_MAX) throw new HttpError(413, `the request has more than ${JSON_BYTES_MAX} bytes`)
+    if (size > bytesMax) throw new HttpError(413, `the request has more than ${bytesMax} bytes`)
     chunks.push(chunk)
   }
   let body: unknown

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { get } from 'node:http'
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { Cluster, findDashboard } from '../../../cluster/mod.ts'
@@ -29,6 +30,27 @@ const signIn = (typed: string, headers = {}) =>
 /** `fetch` would tidy both path and Host. */
 const statusOf = (path: string, host = 'localhost') =>
   new Promise((resolve) => get(cluster.dashboard.url, { path, headers: { host } }, (response) => resolve(response.resume().statusCode)))
+
+describe('clients without a session', () => {
+  /** @returns how many responses arrive before the connection closes. */
+  const pipeline = (count: number) =>
+    new Promise<number>((resolve) => {
+      const head = 'GET /api/session HTTP/1.1\r\nHost: localhost\r\n'
+      const socket = connect(Number(new URL(cluster.dashboard.url).port), '127.0.0.1').on('error', () => {})
+      let text = ''
+      socket.on('data', (data) => (text += data)).on('close', () => resolve(text.split('200 OK').length - 1))
+      socket.write(`${`${head}\r\n`.repeat(count - 1)}${head}Connection: close\r\n\r\n`)
+    })
+
+  test('a few pipelined requests are answered, and a flood ends its connection', async () => {
+    expect(await pipeline(10)).toBe(10)
+    expect(await pipeline(500)).toBeLessThan(500)
+  })
+
+  test('a large sign-in is refused', async () => {
+    expect((await signIn('x'.repeat(20_000))).status).toBe(413)
+  })
+})
 
 describe('commands', () => {
   test('daemons inside the program are broken, mended and added, and the program knows of it', async () => {
