@@ -105,8 +105,10 @@ export function takeGlobals(argv: readonly string[], environment: NodeJS.Process
         : [word, undefined]
     const isOfProgram = rest.length === 1 && programs.has(rest[0] as string)
     const early = rest.length === 0 || (isOfProgram && flag !== '-s')
+    // As in mkdir(1). No monitor's address is a bare number.
+    const isMode = flag === '-m' && rest[0] === 'fs' && rest.includes('mkdir') && /^\d+$/.test(argv[i + 1] ?? '')
     const known =
-      valueFlags.get(flag) ??
+      (isMode ? undefined : valueFlags.get(flag)) ??
       // There -i is the client, as of the daemons; of ceph it is a file.
       (isOfProgram && flag === '-i' ? 'id' : undefined) ??
       (early ? earlyValueFlags.get(flag) : undefined) ??

@@ -112,3 +112,8 @@ describe('a command that failed ends as Ceph’s program of its name', () => {
     expect((await run('status')).code).toBe(1)
   })
 })
+
+test("-m is the mode of 'fs mkdir' if it is a number, and otherwise the monitors", () => {
+  expect(take('fs mkdir -p -m 750 /a')).toMatchObject({ globals: { mon: undefined }, rest: ['fs', 'mkdir', '-p', '-m', '750', '/a'] })
+  expect(take('fs mkdir -m 127.0.0.1:6789 /a')).toMatchObject({ globals: { mon: '127.0.0.1:6789' }, rest: ['fs', 'mkdir', '/a'] })
+})
