@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline'
 import { codedError } from './errors.ts'
 import type { ReadStream } from './streams.ts'
 
-export type LineReader = Interface & AsyncIterableIterator<string>
+export type LineReader = Interface & AsyncIterableIterator<string> & AsyncDisposable
 
 export function lineReader(input: ReadStream): LineReader {
   const reader = createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })
@@ -28,12 +28,16 @@ export function lineReader(input: ReadStream): LineReader {
   reader.on('newListener', function start(event: string) {
     if (event !== 'line' && event !== 'close') return
     reader.off('newListener', start).off('error', deferFailure)
-    if (!isClosed) input.resume()
+    // After an explicit pause(), resume() starts the input.
+    if (!isClosed && !(reader as { paused?: boolean }).paused) input.resume()
   })
 
+  let heard: AsyncIterable<string> | undefined
+  /** As in Node, an iterator keeps every line from the moment at which it is created. */
+  const listen = (): AsyncIterable<string> | undefined => (heard ??= isClosed ? undefined : listenForLines())
   async function* iterate(): AsyncGenerator<string, undefined> {
     try {
-      if (!isClosed) yield* listenForLines()
+      yield* listen() ?? []
       if (failure) throw failure
     } finally {
       if (!isClosed) reader.close()
@@ -45,6 +49,10 @@ export function lineReader(input: ReadStream): LineReader {
     next: () => lines.next(),
     return: () => lines.return(undefined),
     throw: (error: unknown) => lines.throw(error),
-    [Symbol.asyncIterator]: () => lines,
+    [Symbol.asyncIterator]() {
+      listen()
+      return lines
+    },
+    [Symbol.asyncDispose]: async () => void (await lines.return(undefined)),
   })
 }

@@ -55,3 +55,29 @@ test('a loop fails, and does not hang, if the handle was closed or the file cann
   await expect(lines.next()).rejects.toMatchObject({ code: 'ERR_STREAM_PREMATURE_CLOSE' })
   await expect((await fs.open('/list', 'a')).readLines().next()).rejects.toMatchObject({ code: 'EBADF' })
 })
+
+test('a listener does not end an explicit pause', async () => {
+  const lines = (await fs.open('/list')).readLines()
+  const heard: string[] = []
+  lines.pause().on('line', (line) => heard.push(line))
+  await otherWork()
+  expect(heard).toEqual([])
+  await once(lines.resume(), 'close')
+  expect(heard).toEqual(['a', 'b', 'c', 'd'])
+})
+
+test('an iterator that is created early keeps the lines that a listener has started', async () => {
+  const lines = (await fs.open('/list')).readLines()
+  const iterator = lines[Symbol.asyncIterator]()
+  await once(lines, 'close')
+  expect(await Array.fromAsync(iterator)).toEqual(['a', 'b', 'c', 'd'])
+})
+
+test('disposing of the iterator closes the handle', async () => {
+  const handle = await fs.open('/list')
+  {
+    await using lines = handle.readLines({ highWaterMark: 1 })
+    await lines.next()
+  }
+  await expect.poll(() => handle.fd).toBe(-1)
+})
