@@ -15,7 +15,8 @@ export interface Faults extends DiskFaults {
   readonly s3?: readonly S3Fault[]
 }
 
-const MS_MAX = 60_000
+/** A day: long enough to stand for a disk or a network that hangs. */
+const MS_MAX = 86_400_000
 const faultKeys = {
   'disk-error': 'diskError',
   'disk-full': 'diskFull',
@@ -52,7 +53,7 @@ export function withFault(faults: Faults, name: string, value: string | undefine
     if (value !== undefined) throw new SepiolaError('EINVAL', `${name} takes no value, not '${value}'`)
     return { ...faults, [key]: true }
   }
-  const ms = /^\d{1,6}$/.test(value ?? '') ? Number(value) : Number.NaN
+  const ms = /^\d{1,8}$/.test(value ?? '') ? Number(value) : Number.NaN
   if (!(ms >= 1 && ms <= MS_MAX)) throw new SepiolaError('EINVAL', `${name} takes milliseconds from 1 to ${MS_MAX}, not '${value ?? ''}'`)
   return { ...faults, [key]: ms }
 }

@@ -48,6 +48,10 @@ type Joined<Kinds, Order = KindOrder, Text extends string = ''> = Order extends 
 /** Every key of `T` with the kinds of value that it takes. Exactly one table satisfies this type. */
 export type OptionTypes<T> = { readonly [K in keyof Required<T>]: unknown extends T[K] ? 'any' : Joined<KindOf<NonNullable<T[K]>>> }
 
+/** The fields of a value that the library returns. `true` marks those that are always present. */
+export type ResultFields<T> = { readonly [K in keyof Required<T>]: Partial<Pick<T, K>> extends Pick<T, K> ? false : true }
+type Fields = Readonly<Record<string, boolean>>
+
 /** A value and its type, for a message: "the string '3'". */
 export function describeValue(value: unknown): string {
   if (value === null || value === undefined) return String(value)
@@ -68,9 +72,15 @@ export function unknownName(noun: string, name: string, known: readonly string[]
 /**
  * A value of `undefined` or `null` counts as absent. Valid options cost one table lookup per key and no allocation.
  * @param noun what the messages call a key: 'option', 'fault', 'dashboard option'.
+ * @param result the fields of a returned value that programs pass on as these options, as in `io.listPage(page)`. They are accepted if all are there.
  * @throws SepiolaError EINVAL.
  */
-export function checkOptions<T extends object>(options: T | null | undefined, types: NoInfer<OptionTypes<T>>, noun = 'option'): void {
+export function checkOptions<T extends object>(
+  options: T | null | undefined,
+  types: NoInfer<OptionTypes<T>>,
+  noun = 'option',
+  result?: Fields,
+): void {
   if (options === undefined || options === null) return
   if (typeof options !== 'object' || Array.isArray(options))
     throw new SepiolaError('EINVAL', `the ${noun}s must be an object, not ${describeValue(options)}`)
@@ -78,7 +88,7 @@ export function checkOptions<T extends object>(options: T | null | undefined, ty
     const value: unknown = options[key]
     const expected: unknown = types[key as keyof typeof types]
     if (expected === typeof value && expected !== 'object') continue
-    if (typeof expected !== 'string') refuseKey(options, key, Object.keys(types), noun)
+    if (typeof expected !== 'string') refuseKey(options, key, Object.keys(types), noun, result)
     else if (value !== undefined && value !== null) checkValue(key, value, expected, noun)
   }
 }
@@ -100,7 +110,8 @@ export function refuseOptions(callee: string, given: unknown): void {
   if (key !== undefined) throw new SepiolaError('EINVAL', `unknown option '${key}'; ${callee} takes no options`)
 }
 
-function refuseKey(options: object, key: string, known: readonly string[], noun: string): void {
+function refuseKey(options: object, key: string, known: readonly string[], noun: string, result: Fields = {}): void {
+  if (Object.hasOwn(result, key) && Object.entries(result).every(([name, isAlways]) => !isAlways || name in options)) return
   if (isAbortSignal(options)) throw new SepiolaError('EINVAL', `the ${noun}s must be an object such as { signal }, not an AbortSignal`)
   // Some libraries add enumerable properties to Object.prototype.
   if (Object.hasOwn(options, key)) throw new SepiolaError('EINVAL', unknownName(noun, key, known))

@@ -1,5 +1,5 @@
 // Makes buckets of each algorithm from items and weights, with what their choice needs precomputed.
-import { checkOptions } from '../base/mod.ts'
+import { checkOptions, type ResultFields } from '../base/mod.ts'
 import { powDouble } from './pow.ts'
 import { type Bucket, BucketAlg, CrushError } from './types.ts'
 
@@ -12,11 +12,26 @@ export interface BucketSpec {
   readonly weights: ArrayLike<number>
 }
 
+const BUCKET_FIELDS: ResultFields<Bucket> = {
+  id: true,
+  type: true,
+  alg: true,
+  hash: true,
+  weight: true,
+  items: true,
+  weights: true,
+  aux: true,
+}
 const EMPTY = new Float64Array(0)
 
 /** @throws CrushError for a wrong algorithm, unequal weights in a uniform bucket, or a weight sum beyond 32 bits. */
 export function makeBucket(spec: BucketSpec, strawCalcVersion: number): Bucket {
-  checkOptions(spec, { id: 'number', type: 'number', alg: 'number', hash: 'number', items: 'iterable', weights: 'iterable' })
+  checkOptions(
+    spec,
+    { id: 'number', type: 'number', alg: 'number', hash: 'number', items: 'iterable', weights: 'iterable' },
+    'option',
+    BUCKET_FIELDS,
+  )
   const { id, type, alg } = spec
   const hash = spec.hash ?? 0
   if (hash !== 0) throw new CrushError(`bucket ${id}: unknown hash ${hash}`)

@@ -1,7 +1,7 @@
 // The gateway's users, as radosgw-admin shows them: uid -> record in default.rgw.meta, access key -> uid beside it.
 
 import { pb } from '../../proto/mod.ts'
-import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../base/mod.ts'
+import { checkOptions, forEachLimit, fromUtf8, type ResultFields, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { identityPolicies } from './access/identity.ts'
 import type { Requester } from './access/principals.ts'
@@ -49,6 +49,25 @@ export interface User {
   /** Its IAM path; undefined: '/'. */
   readonly path?: string | undefined
   readonly tags?: readonly Named[] | undefined
+}
+const USER_FIELDS: ResultFields<User> = {
+  uid: true,
+  displayName: true,
+  email: true,
+  suspended: true,
+  maxBuckets: true,
+  admin: true,
+  keys: true,
+  createdMs: true,
+  policies: true,
+  attached: true,
+  caps: true,
+  subusers: true,
+  swiftKeys: true,
+  swiftMetadata: true,
+  uniqueId: false,
+  path: false,
+  tags: false,
 }
 export interface UserChange {
   readonly displayName?: string | undefined
@@ -309,7 +328,12 @@ export class UserStore {
 
   /** @throws SepiolaError ENOENT, EINVAL. */
   async modify(uid: string, change: UserChange): Promise<User> {
-    checkOptions(change, { displayName: 'string', email: 'string', suspended: 'boolean', maxBuckets: 'number', admin: 'boolean' })
+    checkOptions(
+      change,
+      { displayName: 'string', email: 'string', suspended: 'boolean', maxBuckets: 'number', admin: 'boolean' },
+      'option',
+      USER_FIELDS,
+    )
     const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined))
     if (change.displayName === '') throw invalid('a display name must not be empty')
     return this.update(uid, (user) => ({ ...user, ...given }))

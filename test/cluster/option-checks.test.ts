@@ -197,3 +197,48 @@ test('a cluster option that is null counts as absent', async () => {
   expect(keys).toContain('buckets')
   expect(cluster.startedHealth).toBe('HEALTH_OK')
 })
+
+test('a result can be passed on whole as options, but a part of it is still unknown', async () => {
+  const { RadosIoCtx: io, FileSystem: fs, FileHandle: handle, UserStore: users, CrushMap: map } = receivers
+  await io.writeFull('source', Buffer.from('x'), { mtime: new Date(1000) })
+  const stat = await io.stat('source')
+  await io.copyFrom('copy', io, 'source', stat)
+  await io.operate('second copy', (op: Untyped) => op.copyFrom(io, 'source', stat), stat)
+  expect([(await io.stat('copy')).mtime, (await io.stat('second copy')).mtime]).toEqual([stat.mtime, stat.mtime])
+  await expect(io.operate('copy', (op: Untyped) => op.create(), { size: 1 })).rejects.toThrow("unknown option 'size'")
+  await expect(io.copyFrom('copy', io, 'source', { ...stat, tmeoutMs: 1 })).rejects.toThrow("did you mean 'timeoutMs'?")
+
+  const page = await io.listPage({ pageSize: 1 })
+  expect(await io.listPage(page)).toEqual(await io.listPage({ cursor: page.cursor }))
+  expect(await Array.fromAsync(io.list(page))).toEqual(await Array.fromAsync(io.list({ cursor: page.cursor })))
+
+  await expect(api.Image.open(io, 'disk', api.parseImageSpec('disk@absent'))).rejects.toMatchObject({ code: 'ENOENT' })
+  const image = await api.Image.open(io, 'disk', { ...api.parseImageSpec('disk'), readOnly: true })
+  expect(image.readOnly).toBe(true)
+  await image.close()
+
+  await using other = await fs.open('/file', 'r+')
+  await other.lock('shared', { start: 3, length: 2 })
+  await handle.lock('shared', await handle.testLock('exclusive'))
+  expect(await other.testLock('exclusive')).toEqual({ type: 'shared', start: 3, length: 2 })
+
+  const user = await users.create({ uid: 'alice', displayName: 'Alice' })
+  expect(await users.modify('alice', { ...user, displayName: 'Alice B.' })).toMatchObject({ displayName: 'Alice B.', keys: user.keys })
+  expect(api.makeBucket({ ...map.bucket(-1), items: [0], weights: [7] }, 1).weight).toBe(7)
+})
+
+test('related calls take the same options object', async () => {
+  const { RadosIoCtx: io, FileSystem: fs, FileHandle: handle } = receivers
+  expect(await handle.testLock('shared', { start: 100, length: 1, nonBlocking: true })).toBeUndefined()
+  await expect(handle.testLock('shared', { signal: AbortSignal.abort() })).rejects.toMatchObject({ name: 'AbortError' })
+  expect(await io.notify('name', undefined, { timeoutMs: 10_000, flags: [] })).toEqual({ acks: [], timeouts: [] })
+  for (const text of ['a', 'b']) await fs.writeFile('/log', text, { flag: 'a', flags: 'a' })
+  expect(await fs.readFile('/log', 'utf8')).toBe('ab')
+})
+
+test('a delay may be long enough to stand for a hang', async () => {
+  const cluster = receivers.Cluster
+  await cluster.inject('mds.a', { diskSlowMs: 3_600_000 })
+  expect(cluster.faults('mds.a')).toEqual({ diskSlowMs: 3_600_000 })
+  await cluster.inject('mds.a', {})
+})

@@ -45,6 +45,9 @@ export interface ReadOptions {
   length?: number | null
   position?: number | bigint | null
 }
+const RANGE_LOCK_OPTIONS = { start: 'number', length: 'number', nonBlocking: 'boolean', signal: 'signal' } as const
+/** The result of `testLock`. */
+const TESTED_LOCK_FIELDS = { type: true, start: true, length: true }
 export interface ReadResult<B = NodeJS.ArrayBufferView> {
   bytesRead: number
   buffer: B
@@ -386,19 +389,20 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   }
   /** An advisory lock on bytes, of this handle (Linux' open file description locks); `length` absent: to the end and beyond. */
   async lock(type: 'shared' | 'exclusive' | 'unlock', range: LockRange & LockOptions = {}): Promise<void> {
-    checkOptions(range, { start: 'number', length: 'number', nonBlocking: 'boolean', signal: 'signal' })
+    checkOptions(range, RANGE_LOCK_OPTIONS, 'option', TESTED_LOCK_FIELDS)
     return this.#lock('fcntl', () => {
       validateLock(type, range)
       return this.#locks.range(type, range)
     })
   }
-  /** Who keeps this handle from such a lock; undefined: nobody. */
+  /** Who keeps this handle from such a lock; undefined: nobody. It takes the options of `lock`, and never waits for a lock. */
   async testLock(
     type: 'shared' | 'exclusive',
-    range: LockRange = {},
+    range: LockRange & LockOptions = {},
   ): Promise<{ type: 'shared' | 'exclusive'; start: number; length: number } | undefined> {
-    checkOptions(range, { start: 'number', length: 'number' })
+    checkOptions(range, RANGE_LOCK_OPTIONS, 'option', TESTED_LOCK_FIELDS)
     return this.#lock('fcntl', () => {
+      throwIfAborted(range.signal)
       validateLock(type, range)
       return this.#locks.test(type, range)
     })

@@ -8,9 +8,11 @@ export type OptionNames<T> = { readonly [K in keyof Required<T>]: true }
 
 /** @throws TypeError ERR_INVALID_ARG_VALUE. */
 export function refuseMisspelled<T extends object>(options: T | null | undefined, names: NoInfer<OptionNames<T>>): void {
-  if (typeof options !== 'object') return
+  if (typeof options !== 'object' || options === null) return
   for (const key in options) {
     const intended = key in names ? undefined : misspelledKey(key, Object.keys(names))
-    if (intended !== undefined) throw codedTypeError('ERR_INVALID_ARG_VALUE', `unknown option '${key}'; did you mean '${intended}'?`)
+    // One object may serve two calls: { flag: 'a', flags: 'a' }.
+    if (intended !== undefined && !(intended in options))
+      throw codedTypeError('ERR_INVALID_ARG_VALUE', `unknown option '${key}'; did you mean '${intended}'?`)
   }
 }

@@ -131,7 +131,7 @@ export interface IoCtx {
   /** Hears of notifies on an object; it must exist. Survives map changes and lost sessions. */
   watch(oid: string, handlers: WatchHandlers, options?: { timeoutMs?: number } & CallOptions): Promise<Watch>
   /** Resolves once every watcher has acknowledged or `timeoutMs` (default 10 s) has passed. */
-  notify(oid: string, payload?: Uint8Array, options?: { timeoutMs?: number; signal?: AbortSignal }): Promise<NotifyResult>
+  notify(oid: string, payload?: Uint8Array, options?: CallOptions): Promise<NotifyResult>
   listWatchers(oid: string, options?: CallOptions): Promise<Watcher[]>
 
   /**

@@ -1,5 +1,5 @@
 // Arguments and results of operations on objects: data, attributes, omaps, snapshots, watchers and locks.
-import type { Chunks } from '../../base/mod.ts'
+import type { Chunks, ResultFields } from '../../base/mod.ts'
 import type { RadosError } from './calls.ts'
 
 /** Payloads are not copied: do not change them until the call has settled. A list of chunks is written back to back. */
@@ -15,6 +15,8 @@ export interface ObjectStat {
   /** What its writers said that they expect (`setAllocHint`), if they did. */
   readonly allocHint?: AllocHint
 }
+/** @internal */
+export const STAT_FIELDS: ResultFields<ObjectStat> = { size: true, mtime: true, version: true, allocHint: false }
 export interface AllocHint {
   /** Bytes. */
   readonly expectedObjectSize: number

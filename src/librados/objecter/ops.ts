@@ -1,6 +1,7 @@
 // The builders behind `operate` and `operateRead`: steps in wire form, their payloads, and the readers of each step's result.
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
 import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, unknownName, utf8 } from '../../base/mod.ts'
+import { STAT_FIELDS } from '../contract/objects.ts'
 import type {
   AllocHint,
   ChecksumOptions,
@@ -171,7 +172,7 @@ export class WriteSteps extends Steps implements WriteOp {
     return this.addData({ code: OpCode.writeSame, offset: byteCount('offset', offset), length: byteCount('length', length) }, data)
   }
   copyFrom(io: IoCtx, oid: string, options: CopyOptions = {}): this {
-    checkOptions(options, { version: 'number' })
+    checkOptions(options, { version: 'number' }, 'option', STAT_FIELDS)
     const { version = 0 } = options
     const src = { name: oid, namespace: io.namespace, key: io.locatorKey ?? '', snap: io.snap }
     return this.add({ code: OpCode.copyFrom, src, srcPool: io.poolId, version: byteCount('a version', version) })

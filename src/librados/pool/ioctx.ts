@@ -1,7 +1,7 @@
 // IoCtx: the operations on the objects of one pool and namespace that gateways are built on. The rest of librados is in rados-ioctx.ts.
 import { OpFlag } from '../../../proto/mod.ts'
 import type { Options } from '../../base/mod.ts'
-import { checkOptions, EMPTY_BYTES, errorText, type OptionTypes } from '../../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, errorText, type OptionTypes, type ResultFields } from '../../base/mod.ts'
 import type { Objecter, ObjectTarget, OpReply } from '../objecter/objecter.ts'
 import { asChunks, ReadSteps, readStep, type WireOp, WriteSteps } from '../objecter/ops.ts'
 import {
@@ -29,6 +29,7 @@ import {
   type SnapContext,
   type SnapSet,
   type SparseData,
+  STAT_FIELDS,
   type Watch,
   type Watcher,
   type WatchHandlers,
@@ -58,6 +59,15 @@ const LOCK_OPTIONS: OptionTypes<LockOptions & CallOptions> = {
   durationMs: 'number',
   renew: 'boolean|string',
 }
+
+const LIST_OPTIONS: OptionTypes<ListOptions> = {
+  ...CALL_OPTIONS,
+  allNamespaces: 'boolean',
+  cursor: 'string',
+  end: 'string',
+  pageSize: 'number',
+}
+const PAGE_FIELDS: ResultFields<ListPage> = { objects: true, cursor: true }
 
 /** What reads see and writes carry. */
 export interface Seen {
@@ -157,7 +167,7 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async operate(oid: string, build: (op: WriteOp) => unknown, options: CallOptions & WriteOptions = {}): Promise<WriteResult> {
-    checkOptions(options, { ...CALL_OPTIONS, mtime: 'object' })
+    checkOptions(options, { ...CALL_OPTIONS, mtime: 'object' }, 'option', STAT_FIELDS)
     const steps = new WriteSteps()
     mustBeDone(build(steps))
     const reply = this.#checked(oid, await this.#submit(oid, steps, OpFlag.write, options))
@@ -360,12 +370,8 @@ export class PoolIoCtx implements IoCtx {
     const { timeoutMs, signal } = options
     return this.objecter.watches.watch(this.#head(oid), handlers, timeoutMs, signal)
   }
-  async notify(
-    oid: string,
-    payload: Uint8Array = EMPTY_BYTES,
-    options: { timeoutMs?: number; signal?: AbortSignal } = {},
-  ): Promise<NotifyResult> {
-    checkOptions(options, { timeoutMs: 'number', signal: 'signal' })
+  async notify(oid: string, payload: Uint8Array = EMPTY_BYTES, options: CallOptions = {}): Promise<NotifyResult> {
+    checkOptions(options, CALL_OPTIONS)
     const { timeoutMs, signal } = options
     const limitMs = this.#options.get('rados_osd_op_timeout_ms')
     const call = { signal, timeoutMs: limitMs === 0 ? 0 : limitMs + (timeoutMs ?? 0) }
@@ -426,7 +432,7 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async *list(options: ListOptions = {}): AsyncIterable<ListedObject> {
-    checkOptions(options, { ...CALL_OPTIONS, allNamespaces: 'boolean', cursor: 'string', end: 'string', pageSize: 'number' })
+    checkOptions(options, LIST_OPTIONS, 'option', PAGE_FIELDS)
     for (let cursor = options.cursor; ; ) {
       const page = await this.listPage({ ...options, cursor })
       yield* page.objects
@@ -437,7 +443,7 @@ export class PoolIoCtx implements IoCtx {
 
   /** Cursors: listing.ts. */
   async listPage(list: ListOptions = {}): Promise<ListPage> {
-    checkOptions(list, { ...CALL_OPTIONS, allNamespaces: 'boolean', cursor: 'string', end: 'string', pageSize: 'number' })
+    checkOptions(list, LIST_OPTIONS, 'option', PAGE_FIELDS)
     const { allNamespaces = false, cursor = LIST_BEGIN, end = LIST_END, pageSize = 1000, ...options } = list
     const pool = this.objecter.map?.pools.get(this.poolId)
     if (!pool) throw new RadosError('ENOENT', `pool ${this.poolName} does not exist`)

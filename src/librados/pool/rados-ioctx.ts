@@ -14,6 +14,7 @@ import {
   type PoolStats,
   RadosError,
   type RadosIoCtx,
+  STAT_FIELDS,
   type Watch,
   type WatchHandlers,
   type WriteResult,
@@ -48,9 +49,10 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
     return sums
   }
   async copyFrom(oid: string, source: IoCtx, sourceOid: string, options: CopyOptions & CallOptions = {}): Promise<WriteResult> {
-    checkOptions(options, { ...CALL_OPTIONS, version: 'number' })
+    checkOptions(options, { ...CALL_OPTIONS, version: 'number' }, 'option', STAT_FIELDS)
     const { version, ...call } = options
-    return this.operate(oid, (op) => op.copyFrom(source, sourceOid, { version }), call)
+    // The result of a stat also gives the copy its mtime.
+    return this.operate(oid, (op) => op.copyFrom(source, sourceOid, { version }), 'mtime' in options ? options : call)
   }
   setAllocHint(oid: string, hint: AllocHint, options: CallOptions = {}): Promise<WriteResult> {
     return this.operate(oid, (op) => op.setAllocHint(hint), options)

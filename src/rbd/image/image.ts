@@ -29,6 +29,9 @@ import {
 import { OBJECTS_AT_A_TIME, type SparsePiece, type View } from './view.ts'
 import { compareAndWriteObject, discardObject, payloadLength, writeObject } from './writer.ts'
 
+/** The result of `parseImageSpec`, which names the snapshot to open. */
+const SPEC_FIELDS = { pool: true, namespace: true, image: true, snapshot: true }
+
 export interface OpenOptions extends CallOptions {
   /** Not heard of for so long, this client counts as dead and another may take the exclusive lock; default 10 s. */
   watchTimeoutMs?: number | undefined
@@ -57,7 +60,12 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** @throws RadosError ENOENT (image or snapshot), EIO (a corrupt header: names the object and key), EOPNOTSUPP (a feature forbids it: the message says which). */
   static async open(io: IoCtx, name: string, options: OpenOptions = {}): Promise<Image> {
-    checkOptions(options, { ...CALL_OPTIONS, watchTimeoutMs: 'number', snapshot: 'number|string', readOnly: 'boolean', id: 'string' })
+    checkOptions(
+      options,
+      { ...CALL_OPTIONS, watchTimeoutMs: 'number', snapshot: 'number|string', readOnly: 'boolean', id: 'string' },
+      'option',
+      SPEC_FIELDS,
+    )
     const id = options.id ?? (await idOf(io, name, options.signal))
     const session = await ImageSession.open(io, name, id, options)
     session.requests = new OwnerRequests(session)

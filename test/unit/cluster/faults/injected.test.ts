@@ -36,7 +36,7 @@ describe('the names of faults', () => {
     ['disk-slow', undefined],
     ['disk-slow', '0'],
     ['disk-slow', 'much'],
-    ['net-delay', '60001'],
+    ['net-delay', '86400001'],
     ['disk-error', '5'],
     ['toString', undefined],
   ])('%s %s is refused', (name, value) => {
