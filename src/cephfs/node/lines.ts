@@ -53,6 +53,9 @@ export function lineReader(input: ReadStream): LineReader {
       listen()
       return lines
     },
-    [Symbol.asyncDispose]: async () => void (await lines.return(undefined)),
+    async [Symbol.asyncDispose]() {
+      if (!isClosed) reader.close()
+      await lines.return(undefined)
+    },
   })
 }

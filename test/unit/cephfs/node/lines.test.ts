@@ -81,3 +81,12 @@ test('disposing of the iterator closes the handle', async () => {
   }
   await expect.poll(() => handle.fd).toBe(-1)
 })
+
+test('disposing of a reader that has no loop closes the reader', async () => {
+  await using handle = await fs.open('/list')
+  const lines = handle.readLines({ autoClose: false })
+  let isClosed = false
+  lines.on('close', () => (isClosed = true))
+  await lines[Symbol.asyncDispose]()
+  expect(isClosed).toBe(true)
+})
