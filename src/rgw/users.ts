@@ -1,7 +1,7 @@
 // The gateway's users, as radosgw-admin shows them: uid -> record in default.rgw.meta, access key -> uid beside it.
 
 import { pb } from '../../proto/mod.ts'
-import { checkOptions, forEachLimit, fromUtf8, type ResultFields, SepiolaError } from '../base/mod.ts'
+import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { identityPolicies } from './access/identity.ts'
 import type { Requester } from './access/principals.ts'
@@ -50,25 +50,6 @@ export interface User {
   readonly path?: string | undefined
   readonly tags?: readonly Named[] | undefined
 }
-const USER_FIELDS: ResultFields<User> = {
-  uid: true,
-  displayName: true,
-  email: true,
-  suspended: true,
-  maxBuckets: true,
-  admin: true,
-  keys: true,
-  createdMs: true,
-  policies: true,
-  attached: true,
-  caps: true,
-  subusers: true,
-  swiftKeys: true,
-  swiftMetadata: true,
-  uniqueId: false,
-  path: false,
-  tags: false,
-}
 export interface UserChange {
   readonly displayName?: string | undefined
   readonly email?: string | undefined
@@ -94,6 +75,8 @@ export const anonymous: User = {
   swiftKeys: [],
   swiftMetadata: [],
 }
+/** A whole user may be passed as a change. `true` marks the fields that every user has. */
+const USER_FIELDS = { ...Object.fromEntries(Object.keys(anonymous).map((key) => [key, true])), uniqueId: false, path: false, tags: false }
 const requesters = new WeakMap<User, Requester>([[anonymous, { uid: undefined, admin: false, policies: [] }]])
 /** As decisions on access see a user. Its policies are read once per record. */
 export function requesterOf(user: User): Requester {

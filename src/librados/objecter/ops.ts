@@ -1,7 +1,6 @@
 // The builders behind `operate` and `operateRead`: steps in wire form, their payloads, and the readers of each step's result.
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
 import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, unknownName, utf8 } from '../../base/mod.ts'
-import { STAT_FIELDS } from '../contract/objects.ts'
 import type {
   AllocHint,
   ChecksumOptions,
@@ -23,6 +22,7 @@ import type {
   Watcher,
   WriteOp,
 } from '../types.ts'
+import { STAT_FIELDS } from '../types.ts'
 
 export type WireOp = Partial<pb.Op> & { code: number }
 export type WireResult = pb.OpResult
