@@ -33,13 +33,12 @@ export class Intake {
 
   #receive(call: ServerInterceptingCallInterface, stream: ServerHttp2Stream, deliver: (framed: Buffer) => void): void {
     // Data is copied, because a slice of one byte would keep a whole read buffer alive.
-    let buffer = Buffer.alloc(0)
+    // `transfer` frees the old memory at once, where the collector would let hundreds of megabytes pile up.
+    let buffer = new ArrayBuffer(0)
     let length = 0
-    const release = (): boolean => {
-      buffer = Buffer.alloc(0)
-      if (!this.#pending.delete(call)) return false
-      this.#pendingBytes -= entry.bytes
-      return true
+    const release = (): void => {
+      buffer = buffer.transfer(0)
+      if (this.#pending.delete(call)) this.#pendingBytes -= entry.bytes
     }
     const refuse = (code: number, details: string): void => {
       release()
@@ -63,19 +62,19 @@ export class Intake {
       if (!this.#pending.has(call)) return
       const needed = length + data.length
       if (needed > FRAMED_BYTES_MAX) return refuse(RESOURCE_EXHAUSTED, `a request has at most ${MESSAGE_BYTES_MAX} bytes`)
-      if (needed > buffer.length) {
-        const capacity = Math.min(FRAMED_BYTES_MAX, Math.max(needed, 2 * buffer.length))
-        charge(capacity - buffer.length)
+      if (needed > buffer.byteLength) {
+        const capacity = Math.min(FRAMED_BYTES_MAX, Math.max(needed, 2 * buffer.byteLength))
+        charge(capacity - buffer.byteLength)
         if (!this.#pending.has(call)) return
-        const grown = Buffer.allocUnsafeSlow(capacity)
-        buffer.copy(grown, 0, 0, length)
-        buffer = grown
+        buffer = buffer.transfer(capacity)
       }
-      length += data.copy(buffer, length)
+      length += data.copy(new Uint8Array(buffer), length)
     })
     stream.prependListener('end', () => {
-      const framed = buffer.subarray(0, length)
-      if (!release()) return
+      if (!this.#pending.has(call)) return
+      const framed = Buffer.from(buffer, 0, length)
+      buffer = new ArrayBuffer(0)
+      release()
       if (length < PREFIX_BYTES || framed.readUInt32BE(1) !== length - PREFIX_BYTES)
         return refuse(INTERNAL, 'a call must send exactly one complete message')
       const plain = framed[0] === 0 ? framed : decompressed(framed)

@@ -66,7 +66,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
   const identify = (
     path: string,
     call: { metadata: import('@grpc/grpc-js').Metadata; request: RawRequest<unknown>; getPeer(): string },
-  ): [EntityName, Caps, string] => {
+  ): { who: EntityName; caps: Caps; host: string; key: Uint8Array } => {
     const header = (name: string): string => String(call.metadata.get(name)[0] ?? '')
     const signed = {
       entity: header(HEADERS.entity),
@@ -81,7 +81,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     }
     const known = handlers.lookupKey(checked.name)
     if (isFormOf(known?.pendingSecret, checked.key)) handlers.keyUsed?.(checked.name)
-    return [checked.name, known?.caps ?? {}, hostOf(call.getPeer())]
+    return { who: checked.name, caps: known?.caps ?? {}, host: hostOf(call.getPeer()), key: checked.key }
   }
   const run = async (
     who: EntityName,
@@ -108,7 +108,10 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
   const unary =
     <Q, R>(path: string, serve: (who: EntityName, caps: Caps, host: string, request: Q) => Promise<R>) =>
     (call: ServerUnaryCall<RawRequest<Q>, R>, reply: sendUnaryData<R>): void => {
-      const answer = async (): Promise<R> => serve(...identify(path, call), call.request.decode())
+      const answer = async (): Promise<R> => {
+        const { who, caps, host } = identify(path, call)
+        return serve(who, caps, host, call.request.decode())
+      }
       answer().then(
         (value) => reply(null, value),
         (error) => reply(failure(error), null),
@@ -134,15 +137,22 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     }),
     subscribeMaps: (call: ServerWritableStream<RawRequest<pb.SubscribeRequest>, object>) => {
       try {
-        const [who, caps, host] = identify(monApi.subscribeMaps.path, call)
+        const { who, caps, host, key } = identify(monApi.subscribeMaps.path, call)
         const what = call.request.decode().what.map((w) => ({ topic: w.what ?? '', start: w.start ?? 0, onetime: w.onetime ?? false }))
-        const monCaps = parseMonCaps(caps['mon'])
         const unknown = what.find((w) => !TOPICS.has(w.topic))
         if (what.length === 0 || unknown) throw refuse(grpc.status.INVALID_ARGUMENT, `topics are ${[...TOPICS].join(', ')}`)
-        if (!monCaps || !what.every(({ topic }) => mayRead(monCaps, { host }, topicService(topic))))
-          throw refuse(grpc.status.PERMISSION_DENIED, `${who} may not read the maps`)
+        const refusal = (): Partial<ServiceError> | undefined => {
+          const known = handlers.lookupKey(who)
+          if (!isFormOf(known?.secret, key) && !isFormOf(known?.pendingSecret, key))
+            return refuse(grpc.status.UNAUTHENTICATED, `the key of ${who} has been removed or replaced`)
+          const monCaps = parseMonCaps(known?.caps['mon'])
+          if (monCaps && what.every(({ topic }) => mayRead(monCaps, { host }, topicService(topic)))) return undefined
+          return refuse(grpc.status.PERMISSION_DENIED, `${who} may not read the maps`)
+        }
+        const refused = refusal()
+        if (refused) throw refused
         if (subscribers.size >= SUBSCRIBERS_MAX) throw refuse(grpc.status.RESOURCE_EXHAUSTED, `more than ${SUBSCRIBERS_MAX} subscribers`)
-        const subscriber = new Subscriber(who, caps, call, (gone) => {
+        const subscriber = new Subscriber(who, caps, call, refusal, (gone) => {
           subscribers.delete(gone)
           handlers.unsubscribe(gone)
         })
@@ -184,6 +194,8 @@ class Subscriber implements Session {
   context: unknown = undefined
   closed = false
   readonly #call: ServerWritableStream<RawRequest<pb.SubscribeRequest>, object>
+  /** Asked before each update, because keys and capabilities change while a stream is open. */
+  readonly #refusal: () => Partial<ServiceError> | undefined
   readonly #onClose: (self: Subscriber) => void
   #blocked = false
 
@@ -191,11 +203,13 @@ class Subscriber implements Session {
     peer: EntityName,
     caps: Caps,
     call: ServerWritableStream<RawRequest<pb.SubscribeRequest>, object>,
+    refusal: () => Partial<ServiceError> | undefined,
     onClose: (self: Subscriber) => void,
   ) {
     this.peer = peer
     this.peerCaps = caps
     this.#call = call
+    this.#refusal = refusal
     this.#onClose = onClose
     call.on('drain', () => {
       this.#blocked = false
@@ -210,6 +224,8 @@ class Subscriber implements Session {
   }
   send<N extends MessageName>(type: N, body: MessageBody<N> | object, _data?: Chunks): void {
     if (this.closed) return
+    const refused = this.#refusal()
+    if (refused) return void this.#call.emit('error', refused)
     const update =
       type === 'OsdMaps'
         ? { osdMaps: body }

@@ -104,6 +104,22 @@ describe('the gRPC API', () => {
     expect(session.closed).toBe(true)
   })
 
+  it.each([
+    ['is removed', undefined, grpc.status.UNAUTHENTICATED],
+    ['is replaced', { secret: new Uint8Array(32), caps: { mon: 'allow *' } }, grpc.status.UNAUTHENTICATED],
+    ['loses its capability', { secret, caps: {} }, grpc.status.PERMISSION_DENIED],
+  ])('ends the stream of a key that %s', async (_, changed, code) => {
+    const handlers = fake()
+    const c = await client(await serve(handlers))
+    const stream = c.subscribeMaps([{ what: 'osdmap', start: 1 }])[Symbol.asyncIterator]()
+    const next = stream.next()
+    await until(() => handlers.subscriptions.length === 1)
+    handlers.lookupKey = () => changed
+    handlers.subscriptions[0]?.session.send('OsdMaps', { newest: 1 })
+    await expect(next).rejects.toMatchObject({ code })
+    expect(handlers.gone).toHaveLength(1)
+  })
+
   it('gives up a subscriber that vanished without a word', async () => {
     const handlers = fake()
     const to = await serve(handlers, { keepaliveMs: 200 })
