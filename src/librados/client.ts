@@ -26,6 +26,7 @@ import { clusterStats } from './monitors/stats.ts'
 import { tellMon } from './monitors/tell-mon.ts'
 import { type Anchor, Awaited } from './objecter/keep-alive.ts'
 import { Objecter, type ObjectTarget } from './objecter/objecter.ts'
+import { OpenedPools } from './pool/opened-pools.ts'
 import { RadosPoolIoCtx } from './pool/rados-ioctx.ts'
 import {
   CALL_OPTIONS,
@@ -79,6 +80,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   readonly #onWait: ConnectOptions['onWait']
   /** The map that is here is from before a restore. */
   #isMapStale = false
+  readonly #openedPools = new OpenedPools()
   /** @internal */
   readonly caches = new Set<ClientCache>()
   #closed = false
@@ -222,7 +224,10 @@ export class Rados implements RadosClient, AsyncDisposable {
     for (const inc of maps.incremental) {
       if (map && inc.epoch === map.epoch + 1) map = map.apply(inc as Parameters<OSDMap['apply']>[0])
     }
-    if (map) this.#isMapStale = false
+    if (map) {
+      this.#openedPools.follow(map, this.#isMapStale)
+      this.#isMapStale = false
+    }
     if (map && map !== this.#objecter.map) this.#objecter.useMap(map)
     const last = maps.incremental.at(-1)?.epoch ?? 0
     // An incremental between is missing: ask again from where we are.
@@ -267,7 +272,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     const find = (map: OSDMap) => (typeof which === 'number' ? map.pools.get(which) : map.poolByName(which))
     const pool = find(this.osdMap) ?? find(await this.#newestMap())
     if (!pool) throw new RadosError('ENOENT', `pool '${which}' does not exist`)
-    return new RadosPoolIoCtx(this, this.#objecter, this.#options, { id: pool.id, name: pool.name }, namespace)
+    return new RadosPoolIoCtx(this, this.#objecter, this.#options, this.#openedPools.open(pool), namespace)
   }
 
   /**

@@ -50,6 +50,7 @@ import {
 } from './checks.ts'
 import { cursorAfter, cursorAt, cursorOf, endOf, LIST_BEGIN, LIST_END, parseCursor, reverseBits } from './listing.ts'
 import { breakInput, decodeLockInfo, infoInput, lockInput, unlockInput } from './locks.ts'
+import type { OpenedPool } from './opened-pools.ts'
 
 const LOCK_OPTIONS: OptionTypes<LockOptions & CallOptions> = {
   ...CALL_OPTIONS,
@@ -77,14 +78,7 @@ export interface Seen {
   readonly background?: boolean
   readonly locatorKey?: string
 }
-export type IoCtxParts = [
-  client: PoolClient,
-  objecter: Objecter,
-  options: Options,
-  pool: { id: number; name: string },
-  namespace: string,
-  seen?: Seen,
-]
+export type IoCtxParts = [client: PoolClient, objecter: Objecter, options: Options, pool: OpenedPool, namespace: string, seen?: Seen]
 
 /** A connection as an IoCtx needs it: beside what users see, its way to the monitors. */
 export interface PoolClient extends RadosClient {
@@ -104,13 +98,14 @@ export class PoolIoCtx implements IoCtx {
   readonly locatorKey: string
   protected readonly objecter: Objecter
   readonly #options: Options
+  readonly #pool: OpenedPool
   #lastVersion = 0
 
   constructor(
     client: PoolClient,
     objecter: Objecter,
     options: Options,
-    pool: { id: number; name: string },
+    pool: OpenedPool,
     namespace: string,
     { snap = 0, snapContext = NO_SNAPS, fullTry = false, locatorKey = '', background = false }: Seen = {},
   ) {
@@ -120,6 +115,7 @@ export class PoolIoCtx implements IoCtx {
     this.client = client
     this.objecter = objecter
     this.#options = options
+    this.#pool = pool
     this.poolId = pool.id
     this.poolName = pool.name
     this.namespace = namespace
@@ -142,7 +138,11 @@ export class PoolIoCtx implements IoCtx {
       locatorKey: this.locatorKey,
       ...change,
     }
-    return this.make(this.client, this.objecter, this.#options, { id: this.poolId, name: this.poolName }, namespace, seen)
+    return this.make(this.client, this.objecter, this.#options, this.#pool, namespace, seen)
+  }
+  /** @throws RadosError ENOENT if a restore has removed the pool: its id may be another pool's. */
+  #assertPoolKept(): void {
+    if (this.#pool.isMissing) throw new RadosError('ENOENT', `pool ${this.poolName} does not exist`)
   }
   /** Of the object that the last operation here read or wrote. */
   get lastVersion(): number {
@@ -202,6 +202,7 @@ export class PoolIoCtx implements IoCtx {
     if (oid === '') throw new RadosError('EINVAL', 'an object has a name')
     if (steps.ops.length === 0) throw new RadosError('EINVAL', 'an operation has at least one step')
     checkOps(steps.ops)
+    this.#assertPoolKept()
     const writes = (flags & OpFlag.write) !== 0
     if (writes && this.snap !== 0) throw new RadosError('EROFS', 'a snapshot is not written to')
     const target = { pool: this.poolId, name: oid, namespace: this.namespace, snap: this.snap, key: this.locatorKey }
@@ -363,6 +364,7 @@ export class PoolIoCtx implements IoCtx {
   #head(oid: string): ObjectTarget {
     checkName('the object name', oid, OBJECT_NAME_BYTES_MAX)
     if (oid === '') throw new RadosError('EINVAL', 'an object has a name')
+    this.#assertPoolKept()
     return { pool: this.poolId, name: oid, namespace: this.namespace, snap: 0, key: this.locatorKey }
   }
   async watch(oid: string, handlers: WatchHandlers, options: { timeoutMs?: number } & CallOptions = {}): Promise<Watch> {
@@ -445,6 +447,7 @@ export class PoolIoCtx implements IoCtx {
   async listPage(list: ListOptions = {}): Promise<ListPage> {
     checkOptions(list, LIST_OPTIONS, 'option', PAGE_FIELDS)
     const { allNamespaces = false, cursor = LIST_BEGIN, end = LIST_END, pageSize = 1000, ...options } = list
+    this.#assertPoolKept()
     const pool = this.objecter.map?.pools.get(this.poolId)
     if (!pool) throw new RadosError('ENOENT', `pool ${this.poolName} does not exist`)
     const from = parseCursor(cursor)

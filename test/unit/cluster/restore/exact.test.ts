@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import type { ClusterState } from '../../../../cluster/mod.ts'
+import { Cluster, type ClusterState } from '../../../../cluster/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { isLong } from '../../../support/length.ts'
 import { type Action, changesOfData, changesOfSettings, disturbances, outages } from './actions.ts'
@@ -89,6 +89,26 @@ test.runIf(isLong)(
     expect((await world.s3.listBuckets({})).Buckets).toMatchObject([{ Name: 'first' }])
   },
 )
+
+test.runIf(isLong)('after a reset of stores on disk, an IoCtx does not reach another pool that has its id', async () => {
+  await using cluster = await Cluster.start({ store: 'block', osds: 1, rgw: 0 })
+  await using rados = await cluster.connect()
+  const create = async (name: string) => {
+    await rados.createPool(name)
+    return rados.openPool(name)
+  }
+  const old = await create('old')
+  await cluster.reset()
+  const fresh = await create('new')
+  await fresh.writeFull('x', Buffer.from('kept'))
+  expect(fresh.poolId).toBe(old.poolId)
+  for (const use of [() => old.remove('x'), () => old.withNamespace('n').writeFull('x', Buffer.from('lost')), () => old.listPage()])
+    await expect(use()).rejects.toMatchObject({ code: 'ENOENT' })
+  expect((await fresh.stat('x')).size).toBe(4)
+  await cluster.reset()
+  await create('old')
+  await old.writeFull('x', Buffer.from('usable again'))
+})
 
 const seeds = givenSeeds ?? (isLong ? [1, 3] : [1])
 const ROUNDS = givenSeeds ? 8 : isLong ? 4 : 2
