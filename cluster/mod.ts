@@ -2,7 +2,7 @@
 
 export type { ClassMethod, ClassObject, ObjectClass } from '../src/osd/mod.ts'
 export type { S3Event, S3Fault } from '../src/rgw/mod.ts'
-export { withAdvice } from './bring-up/missing-daemons.ts'
+export { addedButStopped, withAdvice } from './bring-up/missing-daemons.ts'
 export { type ClusterStatus, describe } from './bring-up/status.ts'
 export { Cluster } from './cluster.ts'
 export { CONTROL_VARIABLE, serveControl } from './control.ts'
@@ -17,7 +17,7 @@ export { type CephAccess, cephTakesPath, speaksCeph } from './directory/ceph-fil
 export { removeTemporaryCluster } from './directory/creation.ts'
 export { replaceFile } from './directory/files.ts'
 export { hasAdminKey, readKey } from './directory/identity.ts'
-export { assertNotInUseElsewhere, assertStatesKnown } from './directory/in-use.ts'
+export { assertNotInUseElsewhere, assertRunFilesKept, assertStatesKnown } from './directory/in-use.ts'
 export {
   type ClusterLayout,
   type DaemonKind,

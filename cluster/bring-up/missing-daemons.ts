@@ -67,6 +67,17 @@ export function withAdvice(ways: Ways, name: string, error: Error, faults: reado
   return new SepiolaError(code, [error.message, ...faults.map((line) => `  ${line}`), ...advice].join('\n'), { cause: error })
 }
 
+/** The error of a daemon that has been added and could not start. Adding it again would add another daemon. */
+export function addedButStopped(ways: Ways, name: string, error: Error): Error {
+  if (!(error instanceof SepiolaError)) return error
+  const { kind, id } = parseDaemonId(name)
+  const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(ways.dir)}'`
+  const start = ways.isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
+  const remove = kind === 'osd' ? `, or remove it with ${command(`osd purge ${id} --yes-i-really-mean-it`)}` : ''
+  const advice = `${name} has been added and is not running. Fix the cause and start it with ${start}${remove}.`
+  return new SepiolaError(error.code, `${error.message}\n  ${advice}`, { cause: error })
+}
+
 export const namesOf = (missing: readonly Missing[]): string => new Intl.ListFormat('en').format(missing.map(({ name }) => name))
 
 /** Why a start is given up that enough daemons are missing from. */

@@ -5,7 +5,7 @@ import type { DaemonKind } from './layout.ts'
 
 /** The ownership mark of a directory and of the folders in it (ownership.ts). */
 export const MARK = 'directory.id'
-/** In a daemon's folder that is a symbolic link: the directory that uses it (linked-folders.ts). */
+/** In a daemon's folder that is or contains a symbolic link: the directory that uses it (linked-folders.ts). */
 export const HOME = 'directory.path'
 export const DAEMON_FOLDER = /^(mon|osd|mds|rgw)\.[\w-]{1,64}$/
 

@@ -1,7 +1,8 @@
 // Refuses to start, stop or change a cluster that is in use where this process cannot signal it: in another container that shares the directory, or
 // on another machine. Only kernel locks are trusted for this.
+import { existsSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { isStoreOpen } from '../../src/env/node/mod.ts'
+import { entriesOf, isStoreOpen } from '../../src/env/node/mod.ts'
 import { type ClusterLayout, DASHBOARD, daemonsOf, paths } from './layout.ts'
 import { daemonState, isAlive, mayRunUnseen, runsElsewhere } from './states.ts'
 
@@ -14,11 +15,25 @@ async function withOpenStore(dir: string, daemons: readonly string[]): Promise<s
   return found
 }
 
+/** Without their files in run/, running daemons look stopped. Their stores are locked all the same. @throws SepiolaError EBUSY. */
+export async function assertRunFilesKept(dir: string, layout: ClusterLayout): Promise<void> {
+  const areGone = (): boolean => entriesOf(paths.run(dir)).length === 0
+  if (!areGone()) return
+  const names = daemonsOf(layout).map(({ name }) => name)
+  const open = await withOpenStore(dir, names)
+  if (open.length === 0 || !areGone()) return
+  throw new SepiolaError(
+    'EBUSY',
+    `the store of ${open.join(', ')} is in use, but ${paths.run(dir)} lists no process. If its files were deleted while the cluster was running, send SIGTERM to the processes whose command line ends with '--dir ${dir}', then try again.`,
+  )
+}
+
 /**
  * Older releases have no lock for each daemon, so from another container their daemons look dead. Their stores are locked all the same.
  * @throws SepiolaError EBUSY.
  */
 export async function assertStatesKnown(dir: string, layout: ClusterLayout): Promise<void> {
+  if (!existsSync(paths.run(dir))) await assertRunFilesKept(dir, layout)
   const isUnseen = (name: string): boolean => mayRunUnseen(dir, name)
   const names = daemonsOf(layout).map(({ name }) => name)
   const open = (await withOpenStore(dir, names.filter(isUnseen))).filter(isUnseen)

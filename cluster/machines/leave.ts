@@ -5,6 +5,7 @@ import { processRunner } from '../daemons/process-runner.ts'
 import { stopAll } from '../daemons/runner.ts'
 import { abandonCreation, clearDirectory } from '../directory/creation.ts'
 import { crushLocation } from '../directory/identity.ts'
+import { assertRunFilesKept } from '../directory/in-use.ts'
 import { askMonitors } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, hasJoined, isAmongOthers, paths, readLayout } from '../directory/layout.ts'
 import { assertReplaceable } from '../directory/ownership.ts'
@@ -58,6 +59,7 @@ export async function leave(dir: string, leaving: Leaving = {}): Promise<string>
   if (!isAmongOthers(dir, layout))
     throw new SepiolaError('EINVAL', `no other machine is part of the cluster in ${dir}: 'sepiola down' stops it`)
   return whileClaimed(dir, async () => {
+    await assertRunFilesKept(dir, layout)
     assertReplaceable(
       dir,
       daemonsOf(layout).map((daemon) => daemon.name),

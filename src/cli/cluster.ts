@@ -3,6 +3,7 @@
 import { addAbortListener } from 'node:events'
 import { resolve } from 'node:path'
 import {
+  addedButStopped,
   addOsd,
   addServer,
   assertNotInUseElsewhere,
@@ -71,7 +72,11 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
     using _cutOff = io.cutOff && addAbortListener(io.cutOff, close)
     const start = async (rados: Rados): Promise<string> => {
       const made = await make(rados)
-      await runner().start(made, io.cutOff)
+      await runner()
+        .start(made, io.cutOff)
+        .catch((error: Error) => {
+          throw addedButStopped({ dir, isInline: runner().isInline }, made, error)
+        })
       await ready?.(rados, made)
       return made
     }

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path'
 import {
   assertNotInUseElsewhere,
+  assertRunFilesKept,
   Cluster,
   type ClusterOptions,
   cephTakesPath,
@@ -408,6 +409,7 @@ export async function runDown(argv: readonly string[], globals: Globals, io: Cli
   const dir = resolve(globals.dir)
   const layout = readLayout(dir)
   await assertNotInUseElsewhere(dir, layout)
+  await assertRunFilesKept(dir, layout)
   const alive = daemonsOf(layout).filter(({ name }) => isAlive(daemonState(dir, name)))
   await stopAll(
     layout,

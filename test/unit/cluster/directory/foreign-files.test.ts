@@ -8,6 +8,7 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
+  renameSync,
   rmSync,
   symlinkSync,
 } from 'node:fs'
@@ -231,6 +232,36 @@ test('a copy of a directory does not use a disk that the original links to', asy
   for (const name of ['run', 'log']) rmSync(join(copy, name), { recursive: true })
   await start({ ...BLOCK, dir: copy })
   expect(['run', 'log'].map((name) => existsSync(join(copy, name)))).toEqual([true, true])
+})
+
+test.each(['osd.0/db', ...(isLong ? ['mon.a/store.db', 'osd.0/block'] : [])])(
+  'a copy of a directory does not use the linked %s',
+  async (path) => {
+    const [dir, copy, disk] = [newFolder(), newFolder(), newFolder()]
+    await start({ ...BLOCK, dir })
+    await stopAll()
+    renameSync(join(dir, path), join(disk, 'data'))
+    symlinkSync(join(disk, 'data'), join(dir, path))
+    await start({ ...BLOCK, dir })
+    await stopAll()
+    cpSync(dir, copy, { recursive: true })
+    const before = treeOf(disk)
+    const refusal = `${join(copy, path)} is a link to`
+    expect((await runCommandInside(['cluster', 'restore', stateFile, '--dir', copy])).stderr).toContain(refusal)
+    await expect(start({ ...BLOCK, dir: copy })).rejects.toThrow(refusal)
+    expect(treeOf(disk)).toEqual(before)
+  },
+)
+
+test('commands do not take a running cluster for a stopped one after run/ was deleted', async () => {
+  const { dir } = await start({ dir: newFolder() })
+  const refusal = { code: 1, stderr: expect.stringContaining('the store of mon.a is in use') }
+  rmSync(join(dir, 'run'), { recursive: true })
+  expect(await runCommandInside(['cluster', 'ls', '--dir', dir])).toMatchObject(refusal)
+  mkdirSync(join(dir, 'run'))
+  expect(await runCommandInside(['down', '--dir', dir])).toMatchObject(refusal)
+  await stopAll()
+  expect(await runCommandInside(['down', '--dir', dir])).toMatchObject({ code: 0 })
 })
 
 test('a state replaces only a state, and a link to a state stays a link', async () => {
