@@ -39,6 +39,7 @@ const table: Record<string, [name: string, inputs: number, file: string, exporte
     ['object-classes', 150, 'ceph-messages', 'classes'],
     ['mon-commands', 500, 'commands', 'monitor'],
     ['daemon-commands', 150, 'commands', 'daemons'],
+    ['grpc', 150, 'grpc'],
     ['sftp', 100, 'sftp'],
     ['pool-dumps', 100, 'pool-dumps'],
   ],

@@ -12,6 +12,9 @@ import { startSimulated } from './simulated.ts'
 
 type Values = readonly (string | number | boolean)[]
 
+/** These would rightly end the quorum. */
+export const CHANGES_MEMBERS = /^mon (add|rm|remove|set-addrs)$/
+
 /** By a pattern for the argument's name: values that get past the first checks. */
 const plausible: [RegExp, Values][] = [
   [/^yes_i|^force$|^sure$/, [true, '--yes-i-really-mean-it']],
@@ -48,7 +51,7 @@ const plausible: [RegExp, Values][] = [
 ]
 
 /** @param names `pool`, `pg_num?` if it is optional, `ids*` if it is a list. */
-function commandOf(draw: Draw, prefix: string, names: readonly string[]): string {
+export function commandOf(draw: Draw, prefix: string, names: readonly string[]): string {
   const args: Record<string, unknown> = { prefix, format: draw.pick(['plain', 'json']) }
   const odd = draw.pick([...names, undefined])
   for (const name of names) {
@@ -77,8 +80,7 @@ export const monitor: Target<{ command: string; data?: Uint8Array | undefined }>
   const [crush, keyring] = [await out({ prefix: 'osd getcrushmap' }), fromUtf8(await out({ prefix: 'auth export' }))]
   // Many commands rightly end a daemon or a client, so only the monitor keeps running.
   for (const process of [...cluster.daemons, 'client.admin']) if (process !== 'mon.a') cluster.kill(process)
-  // A change of the members would rightly end the quorum.
-  const commands = mon.daemon.services.commands.filter(({ prefix }) => !/^mon (add|rm|remove|set-addrs)$/.test(prefix))
+  const commands = mon.daemon.services.commands.filter(({ prefix }) => !CHANGES_MEMBERS.test(prefix))
   const reports = [
     'status',
     'health',
