@@ -45,6 +45,8 @@ const CONNECTIONS_MAX = 64
 const SESSIONS_MAX = 10
 /** ssh2 ignores a full socket. While more than this is unsent, a client's requests are neither read nor started. */
 const UNSENT_BYTES_MAX = 1 << 20
+/** Of the largest packet that a client accepts. ssh2 cuts a response into such packets without a pause, and never finishes for a size of 0. */
+const PACKET_BYTES_MIN = 512
 const AUTH_ATTEMPTS_MAX = 6
 const AUTH_FAILURE_DELAY_MS = 300
 const LOGIN_GRACE_MS = 30_000
@@ -205,7 +207,7 @@ class ClientConnection {
       for (const proceed of this.awaitingDrain.splice(0)) proceed()
     })
     client.on('error', (error) => this.drop(error.message))
-    client.on('authentication', (context) => void this.authenticate(client, context))
+    client.on('authentication', (context) => void this.authenticate(client, context).catch((error) => this.drop(String(error))))
     client.on('ready', () => {
       this.isLoggedIn = true
       this.grace?.cancel()
@@ -243,7 +245,8 @@ class ClientConnection {
     if (password !== undefined) methods.push('password')
     if (context.method === 'none') return context.reject(methods)
     const known = sameSecret(context.username, user)
-    if (context.method === 'password' && password !== undefined) {
+    // For a request to change the password, ssh2 passes an object in place of the password.
+    if (context.method === 'password' && password !== undefined && typeof context.password === 'string') {
       // Both are compared, whatever the first says.
       if (sameSecret(context.password, password) && known) return context.accept()
     } else if (context.method === 'publickey' && authorizedKeys) {
@@ -280,7 +283,9 @@ class ClientConnection {
       // A client may open all its channels before it starts SFTP in any.
       if (name !== 'sftp' || running || this.sessions.size >= SESSIONS_MAX) return reject()
       running = accept()
-      this.serve(running)
+      const { packetSize } = running.outgoing as { packetSize: number }
+      if (packetSize < PACKET_BYTES_MIN) this.drop(`the channel's packet size is ${packetSize}; it must be at least ${PACKET_BYTES_MIN}`)
+      else this.serve(running)
     })
   }
 

@@ -118,6 +118,20 @@ describe('login', () => {
       }),
     ).rejects.toMatchObject({ code: 'EBUSY' })
   })
+  test('a request to change the password is refused', async () => {
+    await serve()
+    let isSent = false
+    const authHandler: ConnectConfig['authHandler'] = () => {
+      if (isSent) return false
+      isSent = true
+      // ssh2's client adds the new password only at a server's demand.
+      const { _protocol } = clients[0] as unknown as { _protocol: { authPassword(...words: string[]): void } }
+      _protocol.authPassword = _protocol.authPassword.bind(_protocol, 'someone', 'secret', 'new')
+      return { type: 'password', username: 'someone', password: 'secret' }
+    }
+    await expect(login({ authHandler })).rejects.toThrow(/authentication methods failed/)
+    await sftpOf(await login({ password: 'secret' }))
+  })
   test('attempts are bounded', async () => {
     await serve()
     let tries = 0
@@ -185,6 +199,15 @@ describe('what a connection may do', () => {
     const client = await login({ password: 'secret' })
     const results = await Promise.allSettled(Array.from({ length: 15 }, () => sftpOf(client)))
     expect(results.filter(({ status }) => status === 'fulfilled').length).toBe(10)
+  })
+  test.each([0, 1])('a channel for packets of at most %i bytes ends the connection', async (packetBytes) => {
+    await serve()
+    const client = await login({ password: 'secret' })
+    const { _protocol } = client as unknown as { _protocol: { session(channel: number, window: number, packetBytes: number): void } }
+    const session = _protocol.session.bind(_protocol)
+    _protocol.session = (channel, window) => session(channel, window, packetBytes)
+    await expect(sftpOf(client)).rejects.toThrow()
+    await sftpOf(await login({ password: 'secret' }))
   })
   test('a client with a large window that stops reading holds up its own requests, and gets every answer later', async () => {
     const accepted = vi.spyOn(ssh2.Server.prototype, 'injectSocket')
