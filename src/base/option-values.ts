@@ -3,7 +3,7 @@
 //   file         start-up arguments
 //   mon          the monitors' central configuration
 //   override     what this process was told by itself (`tell DAEMON config set`); gone with it
-import { type OptionName, optionNames, optionSpecs, parseOption, type ValueOf } from './options.ts'
+import { type OptionName, optionNames, optionSpecs, parseOption, parseStoredOption, type ValueOf } from './options.ts'
 
 type Value = number | string | boolean
 export type OptionSource = 'file' | 'mon' | 'override'
@@ -27,7 +27,7 @@ export class Options {
 
   /** Sets from a value or its text. @throws OptionError for an unknown name or a value out of type or bounds. */
   set(name: string, value: unknown, source: OptionSource = 'file'): void {
-    const parsed = parseOption(name, value)
+    const parsed = source === 'override' ? parseOption(name, value) : parseStoredOption(name, value)
     this.#said[source].set(name as OptionName, parsed)
     this.#settle(name as OptionName)
   }

@@ -715,6 +715,21 @@ export const optionWords = (value: string): string[] => value.trim().split(/[\s,
 
 /** Checks a value against an option's declaration and returns it in the option's type. @throws OptionError. */
 export function parseOption(name: string, value: unknown): number | string | boolean {
+  const parsed = parseWithinBounds(name, value)
+  if (parsed !== roundedIfWhole(name, parsed)) throw new OptionError(`option '${name}' takes a whole number, not ${parsed}`)
+  return parsed
+}
+
+/** As `parseOption`, but rounds down a fractional count or size, which earlier releases accepted and stored. */
+export const parseStoredOption = (name: string, value: unknown): number | string | boolean =>
+  roundedIfWhole(name, parseWithinBounds(name, value))
+
+/** Times, ratios and loads. Every other number is a count or a size. */
+const FRACTIONAL = /_(ms|interval|time|ratio|load_threshold)$/
+const roundedIfWhole = (name: string, value: number | string | boolean): number | string | boolean =>
+  typeof value === 'number' && !FRACTIONAL.test(name) ? Math.floor(value) : value
+
+function parseWithinBounds(name: string, value: unknown): number | string | boolean {
   if (!Object.hasOwn(optionSpecs, name)) throw new OptionError(unknownOption(name, optionNames))
   const spec: OptionSpec = optionSpecs[name as OptionName]
   const { words } = spec

@@ -9,6 +9,7 @@ import {
   Options,
   parseEntity,
   parseMonHosts,
+  parseOption,
   parsePgId,
   pgIdString,
   SepiolaError,
@@ -91,6 +92,16 @@ describe('options', () => {
     ])
     expect(() => configCommands['config set']?.run(options, { var: 'osd_max_backfills', val: 'x' })).toThrow(SepiolaError)
     expect(() => configCommands['config get']?.run(options, { var: 'toString' })).toThrow(SepiolaError)
+  })
+  test('a fractional count or size is refused, and rounded down where it was stored', () => {
+    const name = 'rgw_obj_stripe_size_bytes'
+    expect(() => parseOption(name, '65536.5')).toThrow('takes a whole number, not 65536.5')
+    expect(() => new Options().set(name, 65_536.5, 'override')).toThrow(OptionError)
+    const options = new Options({ osd_max_backfills: 2.5 })
+    options.configure({ [name]: '65536.5' }, expect.unreachable)
+    expect([options.get('osd_max_backfills'), options.get(name)]).toEqual([2, 65_536])
+    for (const fractional of ['osd_scrub_sleep_ms', 'osd_failsafe_full_ratio', 'osd_scrub_load_threshold', 'rgw_lc_debug_interval'])
+      expect(parseOption(fractional, '0.5')).toBe(0.5)
   })
   test('what is no option, no number or out of bounds is refused', () => {
     const options = new Options()
