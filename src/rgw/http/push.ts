@@ -3,6 +3,7 @@ import { type LookupAddress, lookup } from 'node:dns'
 import { request } from 'node:http'
 import { request as tlsRequest } from 'node:https'
 import { BlockList, isIP, type LookupFunction } from 'node:net'
+import { clearTimeout, setTimeout } from 'node:timers'
 
 /** Less than two thirds of the lease of whoever delivers (events/queue.ts). */
 const TIMEOUT_MS = 8000
@@ -42,7 +43,7 @@ export function push(endpoint: string, body: string, { verifyTls, signal }: Push
     const host = url.hostname.replace(/^\[(.*)\]$/, '$1')
     if (isForbiddenAddress(host)) return reject(new Error(`events may not go to ${host}`))
     const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) }
-    const settings = { method: 'POST', headers, lookup: guardedLookup, signal, timeout: TIMEOUT_MS }
+    const settings = { method: 'POST', headers, lookup: guardedLookup, signal }
     const sent = url.protocol === 'https:' ? tlsRequest(url, { ...settings, rejectUnauthorized: verifyTls }) : request(url, settings)
     sent.on('response', (response) => {
       response.resume()
@@ -52,7 +53,14 @@ export function push(endpoint: string, body: string, { verifyTls, signal }: Push
         statusCode >= 200 && statusCode < 300 ? resolve() : reject(new Error(`${url.host} answered ${statusCode}`)),
       )
     })
-    sent.on('timeout', () => sent.destroy(new Error(`${url.host} has not answered for ${TIMEOUT_MS} ms`)))
+    // For the whole exchange, because a receiver may send its response without end.
+    const timer = setTimeout(() => sent.destroy(new Error(`${url.host} has not answered within ${TIMEOUT_MS} ms`)), TIMEOUT_MS).unref()
+    sent.on('close', () => clearTimeout(timer))
+    // Without this listener, Node reports neither a response nor an error.
+    sent.on('upgrade', ({ statusCode }, socket) => {
+      socket.destroy()
+      reject(new Error(`${url.host} answered ${statusCode}`))
+    })
     sent.on('error', reject)
     sent.end(body)
   })

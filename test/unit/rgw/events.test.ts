@@ -14,7 +14,7 @@ import {
   PutObjectTaggingCommand,
 } from '@aws-sdk/client-s3'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { isForbiddenAddress } from '../../../src/rgw/http/push.ts'
+import { isForbiddenAddress, push } from '../../../src/rgw/http/push.ts'
 import type { S3Event } from '../../../src/rgw/mod.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 import { type Fixture, refusal, startFixture } from './harness.ts'
@@ -225,6 +225,13 @@ test('topics are their makers', async () => {
 
 test('no event goes where clouds keep the secrets of machines', () => {
   expect(['169.254.0.1', 'fe80::1', '127.0.0.1', '10.0.0.1', 'a-name'].map(isForbiddenAddress)).toEqual([true, true, false, false, false])
+})
+
+test('a receiver that switches protocols has refused the event', async () => {
+  await using server = createServer((_request, response) => response.writeHead(101, { connection: 'upgrade', upgrade: 'x' }).end())
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  await expect(push(url, '{}', { verifyTls: true, signal: new AbortController().signal })).rejects.toThrow('answered 101')
 })
 
 test('a program hears of every change, and again when it has thrown', async () => {
