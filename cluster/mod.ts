@@ -2,7 +2,7 @@
 
 export type { ClassMethod, ClassObject, ObjectClass } from '../src/osd/mod.ts'
 export type { S3Event, S3Fault } from '../src/rgw/mod.ts'
-export { addedButStopped, withAdvice } from './bring-up/missing-daemons.ts'
+export { withAdvice } from './bring-up/missing-daemons.ts'
 export { type ClusterStatus, describe } from './bring-up/status.ts'
 export { Cluster } from './cluster.ts'
 export { CONTROL_VARIABLE, serveControl } from './control.ts'
@@ -10,14 +10,11 @@ export { daemonMain } from './daemons/main.ts'
 export { endAbandoned, processRunner } from './daemons/process-runner.ts'
 export { rotateAdminKey, rotateKey } from './daemons/rotate-key.ts'
 export { type Runner, stopAll } from './daemons/runner.ts'
-export { removeAfterKill } from './daemons/sweeper.ts'
 export { findDashboard } from './dashboard/find.ts'
 export { checkDashboard, type DashboardAccess } from './dashboard/settings.ts'
 export { type CephAccess, cephTakesPath, speaksCeph } from './directory/ceph-files.ts'
-export { removeTemporaryCluster } from './directory/creation.ts'
 export { replaceFile } from './directory/files.ts'
 export { hasAdminKey, readKey } from './directory/identity.ts'
-export { assertNotInUseElsewhere, assertRunFilesKept, assertStatesKnown } from './directory/in-use.ts'
 export {
   type ClusterLayout,
   type DaemonKind,

@@ -2,12 +2,10 @@
 
 import { addAbortListener } from 'node:events'
 import { resolve } from 'node:path'
+import { addedButStopped, assertNotInUseElsewhere, assertStatesKnown } from '../../cluster/internal.ts'
 import {
-  addedButStopped,
   addOsd,
   addServer,
-  assertNotInUseElsewhere,
-  assertStatesKnown,
   awaitMonitor,
   checkS3Faults,
   daemonsOf,

@@ -1,6 +1,7 @@
 // `sepiola test`: runs a command of any language beside a cluster of its own, which ends with it.
 import { parseArgs } from 'node:util'
-import { applyVariables, Cluster, type ClusterOptions, CONTROL_VARIABLE, removeAfterKill, serveControl } from '../../cluster/mod.ts'
+import { removeAfterKill } from '../../cluster/internal.ts'
+import { applyVariables, Cluster, type ClusterOptions, CONTROL_VARIABLE, serveControl } from '../../cluster/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
 import { runCommand } from '../env/node/mod.ts'
 import { defaultDir, type Globals, parseFlags, wholeNumber } from './common/globals.ts'

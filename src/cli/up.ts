@@ -1,9 +1,8 @@
 // `sepiola up` and `sepiola down`: start a cluster of processes, and stop it.
 
 import { resolve } from 'node:path'
+import { assertNotInUseElsewhere, assertRunFilesKept } from '../../cluster/internal.ts'
 import {
-  assertNotInUseElsewhere,
-  assertRunFilesKept,
   Cluster,
   type ClusterOptions,
   cephTakesPath,

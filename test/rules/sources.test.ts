@@ -167,6 +167,7 @@ const directImports: readonly { readonly from: RegExp; readonly to: RegExp; read
     to: /^src\/env\/node\/descriptors\.ts$/,
     reason: 'a server with its own sockets needs this part of the real environment, without LevelDB and processes',
   },
+  { from: /^src\/cli\//, to: /^cluster\/internal\.ts$/, reason: 'the package must not export these functions' },
   { from: /./, to: /^src\/base\/shell-word\.ts$/, reason: 'the page needs it, and nothing else of its room' },
   {
     from: /^dashboard\/lab\/machine\//,

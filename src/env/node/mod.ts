@@ -11,15 +11,18 @@ export {
   shrinkHeap,
   tuneYoungGeneration,
 } from './heap.ts'
+/** @internal */
 export { isStoreOpen } from './lock/leveldb.ts'
 export { type HeldLock, lockHolder, mayBeLockFile, takeLock } from './lock/lock-file.ts'
 export { createPinoLogger } from './logger.ts'
+/** @internal */
 export { createPrivateFiles, makePrivate } from './modes.ts'
 export { signalIn, startInBackground, statusOf } from './process/background.ts'
 export { type CommandOptions, runCommand } from './process/command.ts'
 export { isRunning, type ProcessIdentity, type ProcessName, processIdentity, thisProcess } from './process/identity.ts'
 export { type Receiver, receiveSignals, sendSignal, signalTaken, stateOf } from './process/signals.ts'
 export { runAfterExit, sweepAfterEnd } from './process/sweeper.ts'
+/** @internal */
 export { pidNamespace } from './processes.ts'
 export {
   entriesOf,
