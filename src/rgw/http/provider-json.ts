@@ -33,7 +33,13 @@ function fetchTrusting(url: string, anchors: readonly X509Certificate[]): Promis
       if (response.statusCode === 200) return resolve(readJson(url, response))
       response.destroy()
       reject(new Error(`${url} answers ${response.statusCode}`))
-    }).on('error', reject)
+    })
+      .on('error', reject)
+      // Without this listener, Node reports neither a response nor an error.
+      .on('upgrade', ({ statusCode }, socket) => {
+        socket.destroy()
+        reject(new Error(`${url} answers ${statusCode}`))
+      })
   })
 }
 
