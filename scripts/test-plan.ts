@@ -27,8 +27,15 @@ const SHORT_PROCESS_TESTS: readonly string[] = [
   'test/clients/ceph-rados.test.ts',
 ]
 
-/** The in-process tests that only the long run includes: simulations with many seeds. */
-const LONG_IN_PROCESS_TESTS = /^test\/sim\/(regressions\.test\.ts|runs\/)/
+/** The in-process files and folders that only the long run includes: simulations with many seeds, and the costliest units. */
+const LONG_IN_PROCESS_TESTS: readonly string[] = [
+  'test/sim/regressions.test.ts',
+  'test/sim/runs/',
+  'test/unit/cephfs/client/large.test.ts',
+  'test/unit/osd/copy/copy-from.test.ts',
+  'test/unit/osd/daemon/pg-num.test.ts',
+  'test/unit/store/fsck.test.ts',
+]
 
 /** A file that imports one of these modules does more in the long run, so it is in both runs. */
 const hasLongForm = (file: string): boolean => /support\/(length|commands-inside)\.ts'/.test(readFileSync(join(root, file), 'utf8'))
@@ -41,7 +48,7 @@ export const testFiles = (): string[] =>
 
 const usesProcesses = (file: string): boolean => PROCESS_FOLDERS.test(file)
 const isInShortRun = (file: string): boolean =>
-  usesProcesses(file) ? SHORT_PROCESS_TESTS.includes(file) : !LONG_IN_PROCESS_TESTS.test(file)
+  usesProcesses(file) ? SHORT_PROCESS_TESTS.includes(file) : !LONG_IN_PROCESS_TESTS.some((path) => file.startsWith(path))
 
 const build: Step = { script: 'build', description: 'builds the program and the package' }
 
