@@ -57,7 +57,7 @@ const text = `${[
   '<!-- Made by scripts/gen-options.ts from src/base/options.ts. Do not edit. -->',
   '# Options',
   '',
-  "Names are Ceph's where Ceph has the option; a time or a size ends with its unit. Where `restart` says yes, daemons follow a change when they start again.",
+  "Names are Ceph's where Ceph has the option; a time or a size ends with its unit. Counts and sizes are whole numbers. Where `restart` says yes, daemons follow a change when they start again.",
   '',
   '| where | how |',
   '|---|---|',
