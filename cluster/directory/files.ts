@@ -1,7 +1,7 @@
 // Writes files of a cluster's directory so that they are whole and under their names after a power failure: a file's content is durable with its fsync,
 // its name with that of its folder alone (POSIX).
 import { randomUUID } from 'node:crypto'
-import { closeSync, existsSync, mkdirSync, openSync, statSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
 import {
@@ -31,9 +31,19 @@ export function unwritable(dir: string, cause: unknown): unknown {
   return new SepiolaError(code, `cannot write to ${dir}: ${why}; name another folder with --dir, or make this one writable`, { cause })
 }
 
-/** Replaces a file, or the target of a link, whole or not at all. Only its owner can read it. Without `durably` it may be empty after a power failure. */
-export function replaceFile(name: string, text: string, durably = false): void {
-  const path = replaceablePath(name)
+/** Whether a path is a symbolic link to a file with this content. @throws SepiolaError EEXIST for a dangling link, or anything other than a file. */
+export function linksToSame(path: string, content: Buffer | string): boolean {
+  const target = replaceablePath(path)
+  if (target === path || statSync(target).size !== Buffer.byteLength(content)) return false
+  return readFileSync(target).equals(Buffer.from(content))
+}
+
+/**
+ * Replaces a file whole or not at all. Only its owner can read it. Without `durably` it may be empty after a power failure.
+ * The target of a link is never written, because it may belong to the user or to another cluster: the link is replaced unless its target has this text.
+ */
+export function replaceFile(path: string, text: string, durably = false): void {
+  if (linksToSame(path, text)) return
   const temporary = `${path}.${randomUUID()}`
   try {
     const fd = openSync(temporary, 'wx', 0o600)
@@ -55,7 +65,7 @@ export function replaceFile(name: string, text: string, durably = false): void {
 }
 export function writeFileDurably(path: string, text: string): void {
   replaceFile(path, text, true)
-  syncFolder(dirname(replaceablePath(path)))
+  syncFolder(dirname(path))
 }
 /** One above the cluster's may be somebody else's, who does not let it be read: that cannot be synced. */
 export function syncFolder(path: string): void {

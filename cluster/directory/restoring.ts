@@ -6,7 +6,7 @@
 //     osd.1~apart     says that osd.1 is a link or a mount point: its new files are on its own disk, in osd.1/restoring/osd.1/.
 //
 // The files move into the daemon's existing folder, which is never replaced.
-import { existsSync, lstatSync, statSync } from 'node:fs'
+import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { SepiolaError } from '../../src/base/mod.ts'
 import {
@@ -21,7 +21,7 @@ import {
   syncFileSync,
 } from '../../src/env/node/mod.ts'
 import { daemonContents, MARK, stagingContents } from './contents.ts'
-import { makePrivateFolder, replaceFile, syncFolder, writeFileDurably } from './files.ts'
+import { linksToSame, makePrivateFolder, replaceFile, syncFolder, writeFileDurably } from './files.ts'
 import { type ClusterLayout, type DaemonId, daemonsOf, hasCluster, paths, readLayout } from './layout.ts'
 import {
   assertReplaceable,
@@ -144,9 +144,10 @@ function moveIn(dir: string, from: string, durably: boolean): void {
   // cluster.json goes last: until it has moved, the restore is unfinished.
   for (const path of [paths.keyring(from), paths.layout(from)]) {
     if (!existsSync(path)) continue
-    const target = replaceablePath(join(dir, basename(path)))
-    moveFile(path, target, sync)
-    sync(dirname(target))
+    const target = join(dir, basename(path))
+    if (linksToSame(target, readFileSync(path))) removeFile(path)
+    else moveFile(path, target, sync)
+    sync(dir)
   }
 }
 

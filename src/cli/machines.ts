@@ -62,7 +62,7 @@ export async function lookAtMachines(cluster: Cluster, wantsToken: boolean, toke
     if (!invites) return { notes }
     const { token, expires } = await ask<JoinToken>('machine token create')
     if (tokenFile === undefined) return { invitation: { token, expires }, notes }
-    replaceFile(tokenFile, `${token}\n`)
+    replaceFile(replaceablePath(tokenFile), `${token}\n`)
     return { notes: [...notes, `a token for 'sepiola join' is in ${tokenFile}, good until ${expires}`] }
   } catch (error) {
     return { notes: [`${invites ? 'no token could be made' : 'the machines could not be listed'}: ${(error as Error).message}`] }

@@ -11,9 +11,10 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { Cluster, type ClusterOptions } from '../../../../cluster/mod.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
@@ -252,6 +253,30 @@ test.each(['osd.0/db', ...(isLong ? ['mon.a/store.db', 'osd.0/block'] : [])])(
     expect(treeOf(disk)).toEqual(before)
   },
 )
+
+test('a start and a restore never overwrite the target of a linked file', async () => {
+  const [dir, elsewhere] = [newFolder(), newFolder()]
+  await start({ ...BLOCK, dir })
+  await stopAll()
+  const link = (name: string): void => symlinkSync(join(elsewhere, basename(name)), join(dir, name))
+  for (const name of ['keyring', 'cluster.json']) {
+    renameSync(join(dir, name), join(elsewhere, name))
+    link(name)
+  }
+  for (const name of ['ceph.conf', 'ceph.client.admin.keyring', 'run/osd.0.json']) {
+    writeFileSync(join(elsewhere, basename(name)), '# mine\n')
+    rmSync(join(dir, name), { force: true })
+    link(name)
+  }
+  const contents = () => readdirSync(elsewhere).map((name) => [name, readFileSync(join(elsewhere, name), 'utf8')])
+  const before = contents()
+  await start({ ...BLOCK, dir })
+  await stopAll()
+  expect(lstatSync(join(dir, 'keyring')).isSymbolicLink()).toBe(true)
+  expect(await runCommandInside(['cluster', 'restore', stateFile, '--dir', dir])).toMatchObject({ code: 0 })
+  expect(contents()).toEqual(before)
+  await start({ dir })
+})
 
 test('commands do not take a running cluster for a stopped one after run/ was deleted', async () => {
   const { dir } = await start({ dir: newFolder() })
