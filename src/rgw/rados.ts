@@ -18,6 +18,14 @@ export interface RgwRados {
  */
 export const EVEN_IF_FULL = { flags: ['full_try'] } as const
 
+const SMALL_RECORD_BYTES = 64 << 10
+/**
+ * For replacing the record of a bucket, user or role. A full cluster takes a small or shrinking record, because freeing space may need a new lifecycle
+ * rule or policy, and because a key must be revocable at any time.
+ */
+export const optionsToReplace = (record: Uint8Array, old: Uint8Array): typeof EVEN_IF_FULL | undefined =>
+  record.length <= Math.max(SMALL_RECORD_BYTES, old.length) ? EVEN_IF_FULL : undefined
+
 const pools = {
   root: ['.rgw.root', 4],
   meta: ['default.rgw.meta', 8],

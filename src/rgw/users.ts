@@ -8,7 +8,7 @@ import type { Requester } from './access/principals.ts'
 import { BriefCache } from './bucket/cache.ts'
 import { decodeRecord, encodeRecord } from './bucket/layout.ts'
 import { isCode } from './errors.ts'
-import { ensurePools, type Pools, type RgwRados } from './rados.ts'
+import { ensurePools, optionsToReplace, type Pools, type RgwRados } from './rados.ts'
 
 export interface AccessKey {
   readonly accessKey: string
@@ -298,8 +298,9 @@ export class UserStore {
         throw error
       }
       const user = await change(decodeUser(bytes))
+      const record = encodeUser(user)
       try {
-        await this.#pools.users.operate(uid, (op) => op.assertVersion(stat.version).writeFull(encodeUser(user)))
+        await this.#pools.users.operate(uid, (op) => op.assertVersion(stat.version).writeFull(record), optionsToReplace(record, bytes))
         this.#byKey.clear()
         return user
       } catch (error) {

@@ -189,6 +189,8 @@ async function connect(cluster: Cluster): Promise<Clients> {
 
 describe('on a disk without any free space', () => {
   let clients: Clients
+  let store: Awaited<ReturnType<typeof openStore>>
+  const trustPolicy = (Effect: string): string => JSON.stringify({ Statement: { Effect, Principal: '*', Action: 'sts:AssumeRole' } })
   const prepared = new Map<string, () => Promise<unknown>>()
   const storedBytes = async (): Promise<number> => {
     const { out } = await clients.rados.monCommand({ prefix: 'osd df', format: 'json' })
@@ -198,6 +200,9 @@ describe('on a disk without any free space', () => {
     const options = { osd_stats_interval_ms: 100, rgw_obj_stripe_size_bytes: STRIPE_BYTES }
     clients = await connect(await Cluster.start({ osds: 1, mds: 1, options }))
     for (const [name, prepare] of Object.entries(deletions)) prepared.set(name, await prepare(clients, name))
+    store = await openStore(clients.rados.env, clients.rados)
+    await store.users.create({ uid: 'leaving', displayName: 'Leaving', accessKey: 'LEAKED', secretKey: 'secret' })
+    await store.roles.create({ name: 'closing', trust: trustPolicy('Allow') })
     await clients.cluster.inject('osd.0', { diskFull: true })
     await vi.waitUntil(async () => 'OSD_FULL' in (await clients.cluster.status()).health.checks, { timeout: 60_000 })
   })
@@ -213,6 +218,13 @@ describe('on a disk without any free space', () => {
     await expect(clients.s3.putObject({ Bucket: 's3-delete', Key: 'more', Body: 'x' })).rejects.toMatchObject({
       name: 'ServiceUnavailable',
     })
+  })
+  test('access can still be revoked', async () => {
+    expect(await store.users.modify('leaving', { suspended: true })).toMatchObject({ suspended: true })
+    await store.users.removeKey('leaving', 'LEAKED')
+    expect(await store.users.byAccessKey('LEAKED')).toBeUndefined()
+    await store.roles.update('closing', (role) => ({ ...role, trust: trustPolicy('Deny') }))
+    expect((await store.roles.info('closing')).trust).toContain('Deny')
   })
   test.for(Object.keys(deletions))('%s releases its data', async (name) => {
     const before = await storedBytes()

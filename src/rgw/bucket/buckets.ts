@@ -4,7 +4,7 @@
 // entries exists, so one that races with the bucket's deletion either keeps the bucket or fails, and never ends in the void.
 import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
-import { EVEN_IF_FULL, isThere, type WriteOp } from '../rados.ts'
+import { EVEN_IF_FULL, isThere, optionsToReplace, type WriteOp } from '../rados.ts'
 import { BriefCache } from './cache.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
@@ -23,9 +23,6 @@ import { type BucketRange, OwnedBuckets, type UserBucket } from './owned.ts'
 
 /** What a bucket has from the beginning. */
 export type BucketSettings = Pick<pb.RgwBucket.$Properties, 'acl' | 'settings' | 'swiftMetadata' | 'versioning' | 'versionedMs'>
-
-/** Settings can be changed on a full cluster up to this size of the record: freeing space may take a lifecycle rule, or a change of the policy. */
-const SMALL_RECORD_BYTES = 64 << 10
 
 export class Buckets {
   readonly #context: StoreContext
@@ -213,9 +210,8 @@ export class Buckets {
       const { bucket, version } = await this.#current(name)
       const changed = await change(bucket)
       const record = encodeBucket(changed)
-      const isSmallChange = record.length <= SMALL_RECORD_BYTES || record.length <= encodeBucket(bucket).length
+      const options = optionsToReplace(record, encodeBucket(bucket))
       try {
-        const options = isSmallChange ? EVEN_IF_FULL : undefined
         await this.#context.pools.buckets.operate(name, (op) => op.assertVersion(version).writeFull(record), options)
         return changed
       } catch (error) {

@@ -109,7 +109,12 @@ function known(error: unknown): { readonly code: string; readonly status: number
 /** @throws whatever is a fault of the gateway, for its log. */
 export function errorOf(error: unknown, namespace: string, id: string): S3Response {
   const { code, status, message } = known(error)
-  if (status >= 500 && !(error instanceof ServiceError)) throw error instanceof S3Error ? error : s3ErrorOf(error)
-  const body = xmlDocument('ErrorResponse', { Error: { Type: 'Sender', Code: code, Message: message }, RequestId: id }, namespace)
+  // A full or busy cluster is no fault of the gateway, and clients can read its cause only in this service's format.
+  if (status >= 500 && status !== 503 && !(error instanceof ServiceError)) throw error instanceof S3Error ? error : s3ErrorOf(error)
+  const body = xmlDocument(
+    'ErrorResponse',
+    { Error: { Type: status >= 500 ? 'Receiver' : 'Sender', Code: code, Message: message }, RequestId: id },
+    namespace,
+  )
   return { status, headers: { 'content-type': 'text/xml' }, body }
 }

@@ -10,7 +10,7 @@ import { type Requester, roleArn } from '../access/principals.ts'
 import { BriefCache } from '../bucket/cache.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
-import type { Pools } from '../rados.ts'
+import { optionsToReplace, type Pools } from '../rados.ts'
 import { type Named, namedOf } from '../users.ts'
 
 export interface Role {
@@ -134,8 +134,9 @@ export class Roles {
       await this.info(name)
       const [{ version }, bytes] = await this.#pool.operateRead(name, (op) => op.stat().read())
       const role = change(decodeRole(bytes))
+      const record = encodeRole(role)
       try {
-        await this.#pool.operate(name, (op) => op.assertVersion(version).writeFull(encodeRole(role)))
+        await this.#pool.operate(name, (op) => op.assertVersion(version).writeFull(record), optionsToReplace(record, bytes))
         return role
       } catch (error) {
         if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error

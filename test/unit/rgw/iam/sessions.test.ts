@@ -1,5 +1,6 @@
 // Temporary credentials end, and stay with the user and the role that they were issued for.
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { SepiolaError } from '../../../../src/base/mod.ts'
 import { removeSubuser, setSubuser } from '../../../../src/rgw/mod.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import {
@@ -89,4 +90,10 @@ test('a Deny on the time of issue revokes sessions', async () => {
 test('a caller whom a role does not trust learns nothing about it', async () => {
   const arn = await createRole(fixture, 'closed', trusting({ AWS: 'nobody' }))
   expect(outcome(await assume(fixture, {}, arn, { DurationSeconds: '7200' }))).toBe('AccessDenied')
+})
+
+test("a full cluster's refusal has the error format of IAM", async () => {
+  using _create = vi.spyOn(fixture.rgw.store.users, 'create').mockRejectedValue(new SepiolaError('ENOSPC', 'full'))
+  const { status, body } = await call(fixture, 'CreateUser', { UserName: 'more' })
+  expect([status, String(body)]).toEqual([503, expect.stringMatching(/<ErrorResponse.*The cluster is full/)])
 })
