@@ -67,27 +67,48 @@ function filled({ key, fallback }: { readonly key: string; readonly fallback: st
   return values?.[0] ?? fallback
 }
 
-function fits(part: readonly number[], text: string, at: number, budget: Budget | undefined): boolean {
+/** '?' stands for a whole character, which can be two UTF-16 units. */
+const unitsAt = (text: string, at: number): number => ((text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1)
+
+/** Where the part ends if it matches the text from `start`, or else Infinity. */
+function endOf(part: readonly number[], text: string, start: number, budget: Budget | undefined): number {
   let i = 0
-  while (i < part.length && (part[i] === ANY || part[i] === text.charCodeAt(at + i))) i++
+  let at = start
+  for (; i < part.length && at < text.length; i++) {
+    if (part[i] === ANY) at += unitsAt(text, at)
+    else if (part[i] === text.charCodeAt(at)) at++
+    else break
+  }
   budget?.spend(i + 1)
-  return i === part.length
+  return i === part.length ? at : Number.POSITIVE_INFINITY
+}
+
+/** Where the part starts if it matches the end of the text, or else -1. */
+function startOfLast(part: readonly number[], text: string, budget: Budget | undefined): number {
+  let i = part.length
+  let at = text.length
+  for (; i > 0 && at > 0; i--) {
+    if (part[i - 1] === ANY) at -= unitsAt(text, at - 2)
+    else if (part[i - 1] === text.charCodeAt(at - 1)) at--
+    else break
+  }
+  budget?.spend(part.length - i + 1)
+  return i === 0 ? at : -1
 }
 
 function matches(glob: Glob, text: string, budget: Budget | undefined): boolean {
   const first = glob[0] as readonly number[]
-  if (glob.length === 1) return first.length === text.length && fits(first, text, 0, budget)
-  const last = glob.at(-1) as readonly number[]
-  const end = text.length - last.length
-  let at = first.length
-  if (at > end || !fits(first, text, 0, budget) || !fits(last, text, end, budget)) return false
-  for (let n = 1; n < glob.length - 1; n++) {
+  if (first.length > text.length) return false
+  let at = endOf(first, text, 0, budget)
+  if (glob.length === 1 || at > text.length) return at === text.length
+  const end = startOfLast(glob.at(-1) as readonly number[], text, budget)
+  for (let n = 1; n < glob.length - 1 && at <= end; n++) {
     const part = glob[n] as readonly number[]
-    while (at + part.length <= end && !fits(part, text, at, budget)) at++
-    if (at + part.length > end) return false
-    at += part.length
+    let partEnd = Number.POSITIVE_INFINITY
+    while (partEnd > text.length && at + part.length <= end) partEnd = endOf(part, text, at++, budget)
+    at = partEnd
   }
-  return true
+  return at <= end
 }
 
 export class Pattern {

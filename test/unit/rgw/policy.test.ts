@@ -141,12 +141,12 @@ test('a policy is public when it lets in people whom nothing names', () => {
 
 describe('whatever policies say', () => {
   test('patterns match as the same pattern of a regular expression', () => {
-    for (let seed = 1; seed <= 3000; seed++) {
+    for (let seed = 1; seed <= 6000; seed++) {
       const random = new SimRandom(seed, 'patterns')
       const text = (letters: string, max: number): string =>
-        Array.from({ length: random.below(max) }, () => letters[random.below(letters.length)]).join('')
-      const [pattern, given] = [text('ab*?/', 8), text('ab/', 10)]
-      const expression = new RegExp(`^${pattern.replaceAll('*', '[^]*').replaceAll('?', '[^]')}$`)
+        Array.from({ length: random.below(max) }, () => random.pick([...letters])).join('')
+      const [pattern, given] = seed % 2 ? [text('ab*?/', 8), text('ab/', 10)] : [text('a😀**??', 7), text('a😀😁', 6)]
+      const expression = new RegExp(`^${pattern.replaceAll('*', '[^]*').replaceAll('?', '[^]')}$`, 'u')
       expect(new Pattern(pattern).matches(given), `seed ${seed}: ${pattern} ${given}`).toBe(expression.test(given))
     }
   })
