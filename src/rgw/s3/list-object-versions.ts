@@ -3,6 +3,7 @@
 import { type ListedVersion, listVersions } from '../bucket/list-versions.ts'
 import { classOf } from '../bucket/storage-classes.ts'
 import { S3Error } from '../errors.ts'
+import { KEY_MAX_BYTES } from '../request.ts'
 import { type XmlNode, xmlDocument } from '../xml.ts'
 import { listParameters, ownerNames } from './list-objects.ts'
 import { encodeKey, isoTime, type Operation, ownBucket, ownerNode, quoted } from './operation.ts'
@@ -20,7 +21,9 @@ export const listObjectVersions: Operation = async (call) => {
       ArgumentValue: idMarker,
     })
   }
-  const afterId = checkedVersion(idMarker || undefined)
+  const markerId = checkedVersion(idMarker || undefined)
+  // A marker that is too long to be a key has no versions to continue in.
+  const afterId = Buffer.byteLength(keyMarker) > KEY_MAX_BYTES ? undefined : markerId
   const bucket = await ownBucket(call)
   const listing =
     max === 0
