@@ -18,6 +18,8 @@ interface Input {
 const HEAD_BYTES = 200
 /** Shrinking or removing an image takes an operation for each object that it could have, as in Ceph. A stream may declare terabytes. */
 const OPERATIONS_MAX = 5000
+/** Without an object map, whose size also follows from the declared size. */
+const FEATURES = { features: ['layering'] } as const
 
 export const target: Target<Input> = () => {
   const [images, diffs] = [corpusFiles('rbd', '.export2.gz'), corpusFiles('rbd', '.diff.gz')]
@@ -34,8 +36,8 @@ export const target: Target<Input> = () => {
     }
     await rados.createPool('rbd')
     const io = await rados.openPool('rbd')
-    if (use === 'import') return RBD.importImage(io, 'image', stream)
-    await RBD.create(io, 'image', 1 << 20)
+    if (use === 'import') return RBD.importImage(io, 'image', stream, FEATURES)
+    await RBD.create(io, 'image', 1 << 20, FEATURES)
     const image = await Image.open(io, 'image')
     return RBD.importDiff(image, stream).finally(() => image.close())
   }
