@@ -1,5 +1,5 @@
 // `ceph osd pool ...`: pools made, listed, changed and removed.
-import { SepiolaError } from '../../../../base/mod.ts'
+import { misspelledKey, SepiolaError } from '../../../../base/mod.ts'
 import { type Pool, PoolFlag, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, failure, textArg } from '../../common/answer.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
@@ -229,7 +229,7 @@ class PoolCommands {
     const value = values[variable]
     return answer(request, { pool: pool.name, pool_id: pool.id, [variable]: value }, `${variable}: ${value}`)
   }
-  #values(pool: Pool): Record<string, number | string | boolean> {
+  #values(pool: Fields): Record<string, number | string | boolean> {
     const flag = (bit: number): boolean => (pool.flags & bit) !== 0
     return {
       size: pool.size,
@@ -326,8 +326,10 @@ class PoolCommands {
         const seconds = real(request, 'val', { min: 0, max: 1e9 })
         return { options: seconds === 0 ? others : { ...others, [variable]: String(seconds) } }
       }
-      default:
-        throw invalid(`unrecognized variable '${variable}'`)
+      default: {
+        const intended = misspelledKey(variable, Object.keys(this.#values(pool)))
+        throw invalid(`unrecognized variable '${variable}'${intended ? `; did you mean '${intended}'?` : ''}`)
+      }
     }
   }
 
