@@ -29,10 +29,18 @@ export function isOutOfSpace(error: unknown): boolean {
   return false
 }
 
+/** The size of the reserve file. A symbolic link of that name is removed: its target is not the daemon's to fill or truncate. */
+async function reserveSize(disk: Disk, path: string): Promise<number> {
+  const found = await disk.stat(path)
+  if (!found?.isLink) return found?.size ?? 0
+  await disk.unlink(path)
+  return 0
+}
+
 /** Releases up to `bytes` of the reserve in a directory. @returns how many bytes were released. */
 export async function releaseReserve(disk: Disk, directory: string, bytes: number, keepBytes = 0): Promise<number> {
   const path = `${directory}/${RESERVE_FILE}`
-  const size = (await disk.stat(path))?.size ?? 0
+  const size = await reserveSize(disk, path)
   const released = Math.min(size - keepBytes, Math.ceil(bytes / PIECE_BYTES) * PIECE_BYTES)
   if (released <= 0) return 0
   const file = await disk.open(path, 'create')
@@ -113,7 +121,7 @@ export class SpaceReserve {
     const { disk, random } = this.#env
     if (availableBytes < PIECE_BYTES) return 0
     const path = `${this.#directory}/${RESERVE_FILE}`
-    const size = (await disk.stat(path))?.size ?? 0
+    const size = await reserveSize(disk, path)
     const pieces = Math.floor(Math.min(targetBytes - size, availableBytes) / PIECE_BYTES)
     if (pieces <= 0) return 0
     // Zeros would take no space on a file system that compresses.

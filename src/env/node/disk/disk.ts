@@ -1,6 +1,6 @@
 // The Disk port on this machine's files.
 
-import { constants, mkdir, open, readdir, stat, statfs } from 'node:fs'
+import { constants, lstat, mkdir, open, readdir, stat, statfs } from 'node:fs'
 import { hostname } from 'node:os'
 import { promisify } from 'node:util'
 import type { Disk } from '../../types.ts'
@@ -14,6 +14,7 @@ import { openDirect } from './direct-file.ts'
 import { StreamingFile } from './streaming-file.ts'
 
 const fs = {
+  lstat: promisify(lstat),
   mkdir: promisify(mkdir),
   open: promisify(open),
   readdir: promisify(readdir),
@@ -38,8 +39,9 @@ export const nodeDisk: Disk = {
   list: (path) => guard(`listing ${path}`, fs.readdir(path)),
   async stat(path) {
     try {
-      const found = await fs.stat(path)
-      return { size: found.size, isDirectory: found.isDirectory() }
+      const own = await fs.lstat(path)
+      const found = own.isSymbolicLink() ? await fs.stat(path) : own
+      return { size: found.size, isDirectory: found.isDirectory(), ...(found !== own && { isLink: true }) }
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined
       throw systemError(`looking at ${path}`, cause)
