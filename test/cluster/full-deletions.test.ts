@@ -200,6 +200,8 @@ describe('on a disk without any free space', () => {
     const options = { osd_stats_interval_ms: 100, rgw_obj_stripe_size_bytes: STRIPE_BYTES }
     clients = await connect(await Cluster.start({ osds: 1, mds: 1, options }))
     for (const [name, prepare] of Object.entries(deletions)) prepared.set(name, await prepare(clients, name))
+    await clients.s3.createBucket({ Bucket: 'shared' })
+    await clients.s3.putObject({ Bucket: 'shared', Key: 'k', Body: 'x', ACL: 'public-read', Tagging: 'public=yes' })
     store = await openStore(clients.rados.env, clients.rados)
     await store.users.create({ uid: 'leaving', displayName: 'Leaving', accessKey: 'LEAKED', secretKey: 'secret' })
     await store.roles.create({ name: 'closing', trust: trustPolicy('Allow') })
@@ -225,6 +227,11 @@ describe('on a disk without any free space', () => {
     expect(await store.users.byAccessKey('LEAKED')).toBeUndefined()
     await store.roles.update('closing', (role) => ({ ...role, trust: trustPolicy('Deny') }))
     expect((await store.roles.info('closing')).trust).toContain('Deny')
+    const object = { Bucket: 'shared', Key: 'k' }
+    await clients.s3.putObjectAcl({ ...object, ACL: 'private' })
+    await clients.s3.deleteObjectTagging(object)
+    expect((await clients.s3.getObjectAcl(object)).Grants).toHaveLength(1)
+    expect((await clients.s3.getObjectTagging(object)).TagSet).toEqual([])
   })
   test.for(Object.keys(deletions))('%s releases its data', async (name) => {
     const before = await storedBytes()

@@ -5,7 +5,7 @@
 import { pb } from '../../../proto/mod.ts'
 import type { ChecksumAlgorithm } from '../checksum/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
-import type { WriteOp } from '../rados.ts'
+import { EVEN_IF_FULL, type WriteOp } from '../rados.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import type { GarbageCollector, Intent } from './gc.ts'
 import { type OpenedObject, openHead, readObject, tagValue, type Want } from './heads.ts'
@@ -384,7 +384,8 @@ export class S3Objects {
 
   /** Changes an object's head in place; bytes of its own that it no longer counts go. @throws S3Error NoSuchKey, NoSuchVersion, and whatever `change` throws. */
   async updateHead(given: Bucket, key: string, change: (head: Head) => pb.RgwHead.$Properties, versionId?: string): Promise<StoredHead> {
-    const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'put')
+    // A full cluster admits this as it does a deletion: it adds no data, and an ACL or a tag may have to change to revoke access.
+    const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       let head: Head
       let current: OpenedObject
@@ -396,11 +397,12 @@ export class S3Objects {
         throw error
       }
       try {
-        const written = await this.#context.pools.data.operate(current.oid, (op) => {
+        const rewrite = (op: WriteOp): void => {
           op.assertExists().assertVersion(current.version)
           if (head.headSize < current.head.headSize) op.truncate(head.headSize)
           op.setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head)).setXattr(TAG_XATTR, tagValue(head))
-        })
+        }
+        const written = await this.#context.pools.data.operate(current.oid, rewrite, EVEN_IF_FULL)
         // A history tells nothing of metadata, and so neither does the index.
         const isIndexed = bucket.versioning === ''
         this.#index.complete(
