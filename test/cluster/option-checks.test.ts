@@ -185,6 +185,7 @@ test('misspellings inside an option, and misspelled values, are refused', async 
     "did you mean 'indep'?": () => api.addSimpleRule(map, { name: 'rule', root: 'default', failureDomain: 'host', mode: 'indp' }),
     "did you mean 'secretKey'?": () => api.startRgw({ users: [{ uid: 'alice', secretkey: 'secret' }] }),
     "did you mean 'size'?": () => receivers.Rados.setPool(io.poolName, 'siez', 1),
+    "did you mean 'scrub_min_interval'?": () => receivers.Rados.setPool(io.poolName, 'scrub_min_intervall', 1),
     'connect() takes no options': () => cluster.connect({ name: 'client.guest' }),
     'reset() takes no options': () => cluster.reset({ keep: ['photos'] }),
     'needs a uid': () => api.Cluster.start({ users: [{}] }),

@@ -28,6 +28,9 @@ import { poolApplicationCommands } from './applications.ts'
 import { DEFAULT_PROFILE, erasureRule, erasureShape } from './erasure.ts'
 import { poolQuotaCommands } from './quotas.ts'
 
+/** Variables that a pool has only once they are set. */
+const POOL_OPTIONS = ['recovery_priority', 'scrub_min_interval', 'scrub_max_interval', 'deep_scrub_interval']
+
 const PG_NUM_MAX = 65_536
 const NAME_CHARS_MAX = 256
 const SIZE_MAX = 10
@@ -327,7 +330,7 @@ class PoolCommands {
         return { options: seconds === 0 ? others : { ...others, [variable]: String(seconds) } }
       }
       default: {
-        const intended = misspelledKey(variable, Object.keys(this.#values(pool)))
+        const intended = misspelledKey(variable, [...Object.keys(this.#values(pool)), ...POOL_OPTIONS])
         throw invalid(`unrecognized variable '${variable}'${intended ? `; did you mean '${intended}'?` : ''}`)
       }
     }
