@@ -109,6 +109,8 @@ function wrap(db: Db, path: string, release: () => void): Kv {
       await writes.close().catch(() => {}) // what has failed has been told
       const wasOpen = db.status === 'open'
       await guard(`closing ${path}`, db.close()).finally(() => wasOpen && release())
+      // A compaction may have added files since the store was opened.
+      if (wasOpen && existsSync(path)) makeStorePrivate(path)
     },
   }
 }
