@@ -102,7 +102,7 @@ describe.skipIf(!isLong || missing !== undefined)('a Linux guest (npm run test:l
     const second = boot('check')
     await second.waitFor('DONE', 1)
     await second.ended()
-    expect(second.lines('FOUND')).toEqual(expect.arrayContaining(synced))
+    expect(second.lines('FOUND'), second.console).toEqual(expect.arrayContaining(synced))
 
     await cluster.ok('cluster', 'start', 'osd.2')
     await cluster.waitForHealthOk()

@@ -61,6 +61,8 @@ export function buildInitrd({ modules, busybox }: GuestParts, dir: string, scrip
     'mount -t devtmpfs dev /dev',
     ...loads,
     'while [ ! -b /dev/vda ]; do sleep 0.1; done',
+    // The firmware can leave its last line unfinished, which would hide the script's first line.
+    'echo',
     script,
     'poweroff -f',
     '',
