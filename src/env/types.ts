@@ -187,7 +187,7 @@ export interface Connection {
 export interface FileStat {
   readonly size: number
   readonly isDirectory: boolean
-  /** The path is a symbolic link. The other fields describe its target. */
+  /** The path is a symbolic link, or one of several hard links to a file. The other fields describe its target. */
   readonly isLink?: true
 }
 /** Files. A write is durable only after `sync`; a name only after `syncDirectory` of its directory. Errors: SepiolaError with ENOENT, EEXIST, ENOSPC, EIO. */

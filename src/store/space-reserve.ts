@@ -29,7 +29,7 @@ export function isOutOfSpace(error: unknown): boolean {
   return false
 }
 
-/** The size of the reserve file. A symbolic link of that name is removed: its target is not the daemon's to fill or truncate. */
+/** The size of the reserve file. A link of that name is removed: its target is not the daemon's to fill or truncate. */
 async function reserveSize(disk: Disk, path: string): Promise<number> {
   const found = await disk.stat(path)
   if (!found?.isLink) return found?.size ?? 0

@@ -1,22 +1,25 @@
 // The reserve file on a real disk.
-import { lstatSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { linkSync, lstatSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { releaseReserve, SpaceReserve } from '../../../src/store/mod.ts'
 
-test('the target of a linked reserve is neither truncated nor filled', async () => {
+test.each([
+  ['symbolic', symlinkSync],
+  ['hard', linkSync],
+])('the target of a %s link named reserve is neither truncated nor filled', async (_kind, link) => {
   const dir = mkdtempSync(join(tmpdir(), 'sepiola-reserve-'))
   onTestFinished(() => rmSync(dir, { recursive: true }))
   const { disk, random } = createNodeEnv()
   const [target, reserve] = [join(dir, 'mine'), join(dir, 'reserve')]
   writeFileSync(target, 'mine')
 
-  symlinkSync(target, reserve)
+  link(target, reserve)
   expect(await releaseReserve(disk, dir, 1 << 20)).toBe(0)
 
-  symlinkSync(target, reserve)
+  link(target, reserve)
   const roomy = { ...disk, space: async () => ({ totalBytes: 2 ** 40, freeBytes: 2 ** 40 }) }
   await new SpaceReserve({ disk: roomy, random }, dir).createInAdvance(1 << 20)
   expect([readFileSync(target, 'utf8'), lstatSync(reserve).size]).toEqual(['mine', 1 << 20])

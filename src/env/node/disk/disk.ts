@@ -41,7 +41,8 @@ export const nodeDisk: Disk = {
     try {
       const own = await fs.lstat(path)
       const found = own.isSymbolicLink() ? await fs.stat(path) : own
-      return { size: found.size, isDirectory: found.isDirectory(), ...(found !== own && { isLink: true }) }
+      const isLink = found !== own || (own.isFile() && own.nlink > 1)
+      return { size: found.size, isDirectory: found.isDirectory(), ...(isLink && { isLink }) }
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined
       throw systemError(`looking at ${path}`, cause)
