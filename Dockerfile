@@ -1,4 +1,4 @@
-# An image whose entry point is `sepiola`. Alone it is a cluster with S3 at port 9000; deploy/ makes one of several containers (docs/containers.md).
+# An image whose entry point is `sepiola`. Alone it is a cluster with S3 at port 9000; deploy/ makes one of several containers (docs/operations/containers.md).
 FROM node:24-slim AS build
 WORKDIR /build
 COPY . .

@@ -1,4 +1,4 @@
-# A cluster of three containers, of which any one may fail: docker compose -f deploy/compose.yaml up --build (docs/containers.md).
+# A cluster of three containers, of which any one may fail: docker compose -f deploy/compose.yaml up --build (docs/operations/containers.md).
 name: sepiola
 
 x-machine: &machine

@@ -1,4 +1,4 @@
-# A cluster of three pods, of which any one may fail: kubectl apply -f deploy/kubernetes.yaml, then the token as a Secret (docs/containers.md).
+# A cluster of three pods, of which any one may fail: kubectl apply -f deploy/kubernetes.yaml, then the token as a Secret (docs/operations/containers.md).
 # Daemons call each other by their pods' names, which stay when the addresses change.
 apiVersion: v1
 kind: Service

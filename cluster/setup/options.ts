@@ -29,7 +29,7 @@ export interface ClusterOptions {
   host?: string // default 127.0.0.1
   /**
    * Other machines are to join this one, as after `sepiola up --host`; a text is its name in place of the hostname. With a `host` beyond loopback the
-   * defaults are then TLS, HTTPS and one monitor (docs/machines.md).
+   * defaults are then TLS, HTTPS and one monitor (docs/operations/multiple-machines.md).
    */
   machine?: boolean | string
   portBase?: number // default 0: any free ports
@@ -55,7 +55,7 @@ export interface ClusterOptions {
   users?: readonly S3User[]
   /**
    * Hears of every change of an object in S3, at least once, and of each key in order; one that throws is called again. For daemons inside this
-   * process; others tell topics (docs/s3-events.md).
+   * process; others tell topics (docs/s3/notifications.md).
    */
   onS3Event?: S3EventListener
   /** Serves the page that shows and breaks the cluster, and /metrics (`cluster.dashboard`). Default false. */

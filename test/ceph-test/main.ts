@@ -1,4 +1,4 @@
-// `npm run ceph-test`: Ceph's own test programs on a cluster of Sepiola (docs/ceph-test.md).
+// `npm run ceph-test`: Ceph's own test programs on a cluster of Sepiola (docs/reference/ceph-compatibility.md).
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { unpacked } from '../support/ceph-programs.ts'

@@ -50,7 +50,7 @@ test("actionlint takes the manual's workflow and the action", async (context) =>
   }
   for (const folder of ['.git', '.github/workflows']) mkdirSync(join(dir, folder), { recursive: true })
   copyFileSync(join(root, 'action.yml'), join(dir, 'action.yml'))
-  const workflow = /```yaml\n([\s\S]*?)```/.exec(readPage('docs/test-command.md'))?.[1] as string
+  const workflow = /```yaml\n([\s\S]*?)```/.exec(readPage('docs/testing/other-languages.md'))?.[1] as string
   writeFileSync(join(dir, '.github/workflows/test.yml'), workflow.replace(/uses: OWNER\S+/, 'uses: ./'))
   expect(await run(existsSync(fetched) ? fetched : 'actionlint', [], { cwd: dir })).toEqual({ code: 0, stdout: '', stderr: '' })
 })

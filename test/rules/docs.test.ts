@@ -38,7 +38,7 @@ test('the table of health codes has those that monitors raise, and no others', (
     .filter((code) => !code.startsWith('HEALTH_'))
   expect(raised.length).toBeGreaterThan(30)
   const patterns = raised.map((code) => new RegExp(`^${code.replace(/\$\{[^}]*\}/g, '[A-Z]+')}$`))
-  const rows = readPage('docs/operating.md')
+  const rows = readPage('docs/operations/health.md')
     .split('\n')
     .filter((line) => /^\| `[A-Z]+_/.test(line))
   const told = rows.flatMap((line) => [...(line.split('|')[1] as string).matchAll(/`([A-Z_]+)`/g)].map(([, code]) => code as string))

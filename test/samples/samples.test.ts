@@ -8,9 +8,10 @@ import { compile, type PageRun, runPage } from './page.ts'
 /** Other test files run beside them. */
 const PAGES_AT_ONCE = 2
 /** Pages that talk to the gateway alone get three daemons in place of eight, whose start would take longer than the page. */
-const OF_THE_GATEWAY = /\/(s3-(access|clients|encryption|endpoint|events|identity|websites)|swift)\.md$/
+const OF_THE_GATEWAY =
+  /^docs\/s3\/(access-control|clients|encryption|endpoint|notifications|iam|websites|swift|bucket-user|access-denied)\.md$/
 /** Those of the other interfaces get one monitor, and no gateway. */
-const OF_ANOTHER_INTERFACE = /\/(rados|block|files)\.md$/
+const OF_ANOTHER_INTERFACE = /^docs\/(start\/librados|block\/.*|files\/(?!node-vfs).*)\.md$/
 const upFlags = (page: string): string =>
   OF_THE_GATEWAY.test(page) ? '--mons 1 --osds 1 --mds 0' : OF_ANOTHER_INTERFACE.test(page) ? '--mons 1 --rgw 0' : ''
 

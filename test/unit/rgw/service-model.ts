@@ -43,7 +43,7 @@ export const operations: readonly Operation[] = Object.values(sdk as unknown as 
     return { name, method, template, asks, elements: leavesOf(input).filter((leaf) => leaf.includes('.')) }
   })
 
-/** Answered 501; docs/s3.md says so. */
+/** Answered 501; docs/s3/operations.md says so. */
 export const notThere = new Set([
   'CreateBucketMetadataConfiguration',
   'CreateBucketMetadataTableConfiguration',
