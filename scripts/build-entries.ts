@@ -10,7 +10,7 @@ import { asScript, IN_BODY } from '../src/env/node/chunks/script.ts'
 import { versionCheck } from './build-version-check.ts'
 
 export const LOADER_ENTRY = 'src/env/node/chunks/loader.ts'
-export const programEntry = { name: 'program', source: 'src/cli/main.ts' } as const
+export const programEntry = { name: 'program', source: 'src/entry/program.ts' } as const
 
 type Outputs = Metafile['outputs']
 const chunkOf = (name: string): string => `dist/chunks/${name}.js`

@@ -22,7 +22,7 @@ const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 /** Package export -> source. package.json's "exports" names the same; a test compares them. */
 export const entryPoints: Readonly<Record<string, string>> = {
-  cluster: 'cluster/mod.ts',
+  cluster: 'src/entry/library.ts',
   librados: 'src/librados/mod.ts',
   rbd: 'src/rbd/mod.ts',
   rgw: 'src/rgw/mod.ts',
@@ -36,11 +36,11 @@ export const entryPoints: Readonly<Record<string, string>> = {
   mds: 'src/mds/mod.ts',
   'env-node': 'src/env/node/mod.ts',
   'env-sim': 'src/env/sim/mod.ts',
-  vitest: 'cluster/fixtures/vitest.ts',
-  'node-test': 'cluster/fixtures/node-test.ts',
-  jest: 'cluster/fixtures/jest.ts',
-  'global-setup': 'cluster/fixtures/global-setup.ts',
-  'global-teardown': 'cluster/fixtures/global-teardown.ts',
+  vitest: 'src/entry/vitest.ts',
+  'node-test': 'src/entry/node-test.ts',
+  jest: 'src/entry/jest.ts',
+  'global-setup': 'src/entry/global-setup.ts',
+  'global-teardown': 'src/entry/global-teardown.ts',
 }
 
 /** Heavy, and needed by few: gRPC stays a package of its own, and SSH is a bundle of its own. */

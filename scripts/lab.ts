@@ -27,4 +27,4 @@ for (const folder of sourceFolders) {
   }).on('error', (error) => console.error(`Changes of ${folder} may go unnoticed: ${error.message}`))
 }
 process.argv.splice(2, 0, 'lab')
-await import('../src/cli/main.ts')
+await import('../src/entry/program.ts')

@@ -25,7 +25,7 @@ import { daemonState, isAlive, logBytes, processOf, removePidFile, writePidFile 
 /** What to run for a daemon: this program as it was shipped (this file is then bundled into a chunk of dist/), or its sources. */
 export function entryPoint(): string {
   const here = import.meta.url
-  return fileURLToPath(new URL(here.endsWith('.ts') ? '../../src/cli/main.ts' : '../sepiola.js', here))
+  return fileURLToPath(new URL(here.endsWith('.ts') ? '../../src/entry/program.ts' : '../sepiola.js', here))
 }
 
 /**

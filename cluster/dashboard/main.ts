@@ -1,6 +1,5 @@
 // The body of the dashboard's process. It is no daemon of the cluster: no fault reaches it, so that it can show and end them all.
 import { setInterval } from 'node:timers'
-import { startDashboard } from '../../dashboard/mod.ts'
 import { createPinoLogger, receiveSignals } from '../../src/env/node/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { becomeDaemon, tellParent, wakePaused } from '../daemons/processes.ts'
@@ -8,6 +7,7 @@ import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../direct
 import { whenAbandoned } from '../directory/owner.ts'
 import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../directory/states.ts'
 import { readSettings } from './settings.ts'
+import { startDashboardServer } from './starter.ts'
 
 const LOOK_EVERY_MS = 1000
 /** For so long after its last use it outlives all daemons: a page that has killed them can start them again. */
@@ -21,7 +21,7 @@ export async function dashboardMain(dir: string): Promise<void> {
     const runner = processRunner(dir, layout)
     const settings = readSettings(dir)
     const lock = await becomeDaemon(dir, DASHBOARD)
-    const server = await startDashboard({
+    const server = await startDashboardServer({
       ...settings,
       cluster: { dir, runner, log, layout, password: settings.password },
     })

@@ -1,11 +1,11 @@
 // Starts a cluster's dashboard where its daemons are: inside this process, or in one of its own.
 import { existsSync, readFileSync } from 'node:fs'
-import type { ServedCluster } from '../../dashboard/mod.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
 import { spawnDaemon, stopDaemon } from '../daemons/processes.ts'
 import { writeFileDurably } from '../directory/files.ts'
 import { DASHBOARD, paths } from '../directory/layout.ts'
 import { accessBy, type DashboardAccess, type DashboardSettings } from './settings.ts'
+import { type ServedCluster, startDashboardServer } from './starter.ts'
 
 export interface RunningDashboard {
   readonly access: DashboardAccess
@@ -40,7 +40,6 @@ export const spawnDashboard = (dir: string, settings: DashboardSettings): Promis
 export function launchDashboard(cluster: ServedCluster, settings: DashboardSettings): Promise<RunningDashboard> {
   if (!cluster.runner.isInline) return spawnDashboard(cluster.dir, settings)
   return startWith(cluster.dir, settings, async () => {
-    const { startDashboard } = await import('../../dashboard/mod.ts')
-    return (await startDashboard({ ...settings, cluster: { ...cluster, password: settings.password } })).stop
+    return (await startDashboardServer({ ...settings, cluster: { ...cluster, password: settings.password } })).stop
   })
 }

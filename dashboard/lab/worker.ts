@@ -1,5 +1,5 @@
 // The laboratory's Web Worker: serves the page's requests from one machine. It is bundled with the program, and loaded after runtime/globals.ts.
-import { LabRefusal, type Words } from '../contract/lab.ts'
+import { LabRefusal, type Words } from '../../src/lab-contract/types.ts'
 import type { FromWorker, ToWorker } from '../contract/lab-worker.ts'
 import { LabMachine } from './machine/mod.ts'
 

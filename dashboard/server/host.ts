@@ -1,15 +1,17 @@
 // ClusterHost: the cluster as the parts of the dashboard's server reach it.
 
+import type { ServedCluster } from '../../cluster/dashboard/starter.ts'
 import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/mod.ts'
 import type { Logger } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
+import type { CommandOutcome, CommandRequest } from '../contract/commands.ts'
 import { GRACE_MS, within } from './patience.ts'
 
-export interface ServedCluster {
-  readonly dir: string
-  readonly runner: Runner
-  readonly log: Logger
-  layout(): ClusterLayout
+/** The command line, as the dashboard's buttons run it. An entry point supplies it (src/entry/dashboard.ts). */
+export interface CommandRunner {
+  /** Returns true if the words include a global option other than `--format VALUE`. */
+  hasGlobalOptions(words: readonly string[]): boolean
+  runCommand(cluster: ServedCluster, request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome>
 }
 
 interface Shared {
@@ -26,6 +28,7 @@ export class ClusterHost implements ServedCluster {
   readonly runner: Runner
   readonly log: Logger
   readonly layout: () => ClusterLayout
+  readonly commands: CommandRunner
   readonly #stopping = new AbortController()
   /** Aborts when the server stops. */
   readonly signal: AbortSignal = this.#stopping.signal
@@ -33,7 +36,8 @@ export class ClusterHost implements ServedCluster {
   readonly #atChange: ((words?: readonly string[]) => void)[] = []
   #shared: Promise<Shared> | undefined
 
-  constructor(cluster: ServedCluster) {
+  constructor(cluster: ServedCluster, commands: CommandRunner) {
+    this.commands = commands
     this.dir = cluster.dir
     this.runner = cluster.runner
     this.log = cluster.log

@@ -3,31 +3,15 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
+import type { DashboardServer, DashboardServerOptions } from '../../cluster/dashboard/starter.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { admitClient } from '../../src/env/node/descriptors.ts'
 import type { SessionState } from '../contract/session.ts'
 import { Api, isApiPath } from './api.ts'
-import { ClusterHost, type ServedCluster } from './host.ts'
+import { ClusterHost, type CommandRunner } from './host.ts'
 import { sendAsset } from './http/assets.ts'
 import { guardHeaders, OwnOrigin } from './http/origin.ts'
 import { type Call, HttpError, refusalOf, sendJson } from './http/route.ts'
-
-export interface ServerOptions {
-  readonly host: string
-  /** 0: any free one. */
-  readonly port: number
-  /** Of proxies before it. */
-  readonly origins?: readonly string[]
-  /** Absent: the laboratory alone, which needs no password. */
-  readonly cluster?: ServedCluster & { readonly password: string }
-}
-
-export interface DashboardServer {
-  readonly port: number
-  /** Since the page's last call ended; an open page always has one. Scrapes of metrics do not count. */
-  readonly idleMs: number
-  stop(): Promise<void>
-}
 
 /** An upload may take any time, but no connection is silent for longer. */
 const SILENT_MS = 600_000
@@ -37,10 +21,10 @@ const HEADER_BYTES_MAX = 64 << 10
 const PIPELINED_MAX = 16
 
 /** @throws SepiolaError EBUSY, EINVAL when it cannot listen there. */
-export async function startDashboard(options: ServerOptions): Promise<DashboardServer> {
+export async function startDashboard(options: DashboardServerOptions, commands: CommandRunner): Promise<DashboardServer> {
   const { cluster } = options
   const origin = new OwnOrigin(options.host, options.origins ?? [])
-  const host = cluster && new ClusterHost(cluster)
+  const host = cluster && new ClusterHost(cluster, commands)
   const api = host && new Api(host, cluster.password)
   let calls = 0
   let usedAt = Number.NEGATIVE_INFINITY
@@ -117,7 +101,7 @@ export async function startDashboard(options: ServerOptions): Promise<DashboardS
   }
 }
 
-async function listen(server: Server, { host, port }: ServerOptions): Promise<void> {
+async function listen(server: Server, { host, port }: DashboardServerOptions): Promise<void> {
   await once(server.listen({ host, port, exclusive: true }), 'listening').catch((cause: NodeJS.ErrnoException) => {
     if (cause.code === 'EADDRINUSE') throw new SepiolaError('EBUSY', `port ${port} on ${host} is in use by another program`, { cause })
     throw new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })

@@ -118,3 +118,8 @@ export class SepiolaError extends Error {
 
 /** Ends the message of an error that was made on purpose: nothing is damaged. */
 export const INJECTED = '(injected)'
+
+/** An invalid command line or argument. The `sepiola` program prints the message and exits with code 2. */
+export class UsageError extends Error {
+  override readonly name = 'UsageError'
+}

@@ -36,7 +36,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   lab: async () => (await import('./lab.ts')).runLab,
   test: async () => (await import('./test.ts')).runTest,
   thrash: async () => (await import('./thrash.ts')).runThrash,
-  locate: async () => (await import('./locate/run.ts')).runLocate,
+  locate: async () => (await import('./locate.ts')).runLocate,
   objectstore: async () => {
     const { runObjectstore } = await import('./objectstore.ts')
     return (argv, _globals, io) => runObjectstore(argv, io)

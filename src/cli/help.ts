@@ -71,7 +71,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   lab: async () => (await import('./lab.ts')).labUsage,
   test: async () => (await import('./test.ts')).testHelp,
   thrash: async () => (await import('./thrash.ts')).thrashUsage,
-  locate: async () => (await import('./locate/target.ts')).locateUsage,
+  locate: async () => (await import('../locate/target.ts')).locateUsage,
   objectstore: async () => (await import('./objectstore.ts')).objectstoreUsage,
   crushtool: async () => (await import('./crushtool.ts')).crushtoolUsage,
 }

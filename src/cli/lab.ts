@@ -1,7 +1,9 @@
 // `sepiola lab`: serves the dashboard's laboratory alone, until it is interrupted. The clusters in it run in the browser.
 import { once } from 'node:events'
-import { defaultShape, LAB_ADDRESS, type LabOrigin, labLink, startDashboard, workloadNames } from '../../dashboard/mod.ts'
+import { startDashboardServer } from '../../cluster/dashboard/starter.ts'
 import { hostPort, SepiolaError } from '../base/mod.ts'
+import { LAB_ADDRESS, labLink, workloadNames } from '../lab-contract/seeds.ts'
+import { defaultShape, type LabOrigin } from '../lab-contract/types.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 
@@ -25,7 +27,7 @@ export async function runLab(argv: readonly string[], _globals: Globals, io: Cli
   const origin = originOf(values)
   const host = values.host || LAB_ADDRESS.host
   const port = wholeNumber('--port', values.port, LAB_ADDRESS.port, 0, 65_535)
-  const server = await startDashboard({ host, port }).catch((cause: SepiolaError) => {
+  const server = await startDashboardServer({ host, port }).catch((cause: SepiolaError) => {
     throw cause.code === 'EBUSY' ? new SepiolaError('EBUSY', `${cause.message}: choose another with --port`, { cause }) : cause
   })
   const url = labLink(origin, { at: hostPort({ host: ['0.0.0.0', '::'].includes(host) ? 'localhost' : host, port: server.port }) })

@@ -1,7 +1,7 @@
 // The map, the cells and the faults in a real browser: a cluster is broken and healed by click.
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { Cluster } from '../../cluster/mod.ts'
+import { Cluster } from '../../src/entry/library.ts'
 import { barriers, hasChromium, launchBrowser, MARKUP, type Visit, visit } from '../support/dashboard.ts'
 
 describe.skipIf(!hasChromium)('with chromium', () => {

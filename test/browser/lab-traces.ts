@@ -1,6 +1,8 @@
 // `npm run lab:traces -- [--seed N] [WORKLOAD...]`: runs a seed of every workload in Node, then by its link in chromium. Exit 1 where the traces differ.
 import { parseArgs } from 'node:util'
-import { labLink, startDashboard, workloadNames } from '../../dashboard/mod.ts'
+import { startDashboard } from '../../dashboard/mod.ts'
+import * as commands from '../../src/cli/embedded.ts'
+import { labLink, workloadNames } from '../../src/lab-contract/seeds.ts'
 import { runJob } from '../sim/workloads.ts'
 import { launchBrowser, visit } from '../support/dashboard.ts'
 
@@ -12,7 +14,7 @@ if (workloads.length < positionals.length) throw new Error(`the workloads are ${
 const seed = Number(values.seed)
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
-const server = await startDashboard({ host: '127.0.0.1', port: 0 })
+const server = await startDashboard({ host: '127.0.0.1', port: 0 }, commands)
 const browser = await launchBrowser()
 try {
   for (const workload of workloads) {

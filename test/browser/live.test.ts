@@ -1,9 +1,9 @@
 // The live views in a real browser. The tests follow one cluster through its troubles, in order.
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { Cluster } from '../../cluster/mod.ts'
 import type { Picture } from '../../dashboard/contract/live.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
+import { Cluster } from '../../src/entry/library.ts'
 import type { IoCtx, Rados } from '../../src/librados/mod.ts'
 import { Image, RBD } from '../../src/rbd/mod.ts'
 import { apiCaller, barriers, hasChromium, launchBrowser, MARKUP, type Visit, visit } from '../support/dashboard.ts'

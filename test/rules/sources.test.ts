@@ -268,7 +268,7 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   '@opentelemetry/exporter-trace-otlp-proto': ['src/env/node/otlp.ts'],
   '@opentelemetry/resources': ['src/env/node/otlp.ts'],
   pino: ['src/env/node/'],
-  vitest: ['cluster/fixtures/vitest.ts'],
+  vitest: ['src/entry/vitest.ts'],
   '@grpc/grpc-js': ['src/mon/grpc/'],
   '@fastify/busboy': ['src/rgw/post/'],
   ssh2: ['src/cephfs/sftp/'],

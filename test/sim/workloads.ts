@@ -1,7 +1,7 @@
 // The kinds of runs that a campaign mixes; every kind reports on a seed in the same shape.
 
-import { labLink, workloadNames } from '../../dashboard/contract/lab-seeds.ts'
 import type { LogSink } from '../../src/env/sim/mod.ts'
+import { labLink, workloadNames } from '../../src/lab-contract/seeds.ts'
 import { runGarbageSeed } from './runs/ceph-garbage.ts'
 import { runFileSystemSeed } from './runs/cephfs.ts'
 import { runFullDiskSeed } from './runs/full-disk.ts'

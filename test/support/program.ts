@@ -1,5 +1,5 @@
 // Drives the shipped program (dist/sepiola.js, made by `npm run build`) as a user would, in temporary directories. SEPIOLA_PROGRAM names another file
-// to run, such as src/cli/main.ts.
+// to run, such as src/entry/program.ts.
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
 // The lessons' titles, for a menu that has not loaded the simulator.
-import { type LessonCard, type LessonId, lessonIds } from '../../contract/lab.ts'
+import { type LessonCard, type LessonId, lessonIds } from '../../../src/lab-contract/types.ts'
 
 const cards: Readonly<Record<LessonId, Omit<LessonCard, 'id'>>> = {
   write: {

@@ -1,5 +1,5 @@
 // The lesson of an election: the leader dies, the others vote, the winner collects the past, and a value is committed.
-import { defaultShape } from '../../contract/lab.ts'
+import { defaultShape } from '../../../src/lab-contract/types.ts'
 import { ADMIN } from '../machine/runs/sandbox.ts'
 import { certain, type Lesson } from './tutor.ts'
 

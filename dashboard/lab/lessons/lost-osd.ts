@@ -1,5 +1,5 @@
 // The lesson of a lost OSD: the report, the new map, peering, a degraded write, and recovery from the log.
-import { defaultShape } from '../../contract/lab.ts'
+import { defaultShape } from '../../../src/lab-contract/types.ts'
 import { and, andZh } from './phrases.ts'
 import { ALICE, BOB, certain, type Lesson } from './tutor.ts'
 

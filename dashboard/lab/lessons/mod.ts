@@ -1,5 +1,5 @@
 // The lessons, by their names in links.
-import type { LessonId } from '../../contract/lab.ts'
+import type { LessonId } from '../../../src/lab-contract/types.ts'
 import { backfill } from './backfill.ts'
 import { election } from './election.ts'
 import { lostOsd } from './lost-osd.ts'

@@ -1,5 +1,5 @@
 // The lesson of the quorum: a minority decides nothing, and any two majorities have a member in common.
-import { defaultShape } from '../../contract/lab.ts'
+import { defaultShape } from '../../../src/lab-contract/types.ts'
 import { ADMIN } from '../machine/runs/sandbox.ts'
 import { ALICE, certain, type Lesson } from './tutor.ts'
 

@@ -1,5 +1,5 @@
 // The lesson of the read lease: a primary that is cut off stops answering before its successor begins.
-import { defaultShape } from '../../contract/lab.ts'
+import { defaultShape } from '../../../src/lab-contract/types.ts'
 import { and, andZh, duration } from './phrases.ts'
 import { ALICE, BOB, certain, type Lesson } from './tutor.ts'
 

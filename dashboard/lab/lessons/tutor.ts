@@ -9,7 +9,7 @@ import {
   type LabPg,
   labClients,
   type Words,
-} from '../../contract/lab.ts'
+} from '../../../src/lab-contract/types.ts'
 import { insist } from '../machine/runs/checks.ts'
 import type { Setup } from '../machine/runs/sandbox.ts'
 import type { Timeline } from '../machine/timeline.ts'

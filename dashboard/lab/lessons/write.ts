@@ -1,5 +1,5 @@
 // The lesson of a write: from the client to the primary, to the replicas' disks, and back.
-import { defaultShape } from '../../contract/lab.ts'
+import { defaultShape } from '../../../src/lab-contract/types.ts'
 import { and, andZh } from './phrases.ts'
 import { ALICE, BOB, type Lesson } from './tutor.ts'
 

@@ -1,5 +1,5 @@
 // An open run: its timeline, its lesson if it has one, and the actions that are its user's own.
-import type { LabAction, LabChapter, LabLesson, LabOrigin, LabRun } from '../../contract/lab.ts'
+import type { LabAction, LabChapter, LabLesson, LabOrigin, LabRun } from '../../../src/lab-contract/types.ts'
 import { cardOf } from '../lessons/catalogue.ts'
 import { lessons } from '../lessons/mod.ts'
 import { Tutor } from '../lessons/tutor.ts'

@@ -1,4 +1,4 @@
-// The laboratory's machine: serves the requests of contract/lab.ts with the production daemons on the simulator. It needs no DOM.
+// The laboratory's machine: serves the requests of lab-contract/types.ts with the production daemons on the simulator. It needs no DOM.
 import {
   type LabFrame,
   type Laboratory,
@@ -7,7 +7,7 @@ import {
   type LabRun,
   QUIET_MS,
   type Stride,
-} from '../../contract/lab.ts'
+} from '../../../src/lab-contract/types.ts'
 import { checkStep, Experiment } from './experiment.ts'
 import { insist } from './runs/checks.ts'
 import { detailOf, sceneOf } from './watch/scene.ts'

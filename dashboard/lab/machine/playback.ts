@@ -1,5 +1,5 @@
 // One simulation, played forwards on demand. Between demands it is held at the scheduler's gate, just after a step.
-import type { LabAction, LabVerdict } from '../../contract/lab.ts'
+import type { LabAction, LabVerdict } from '../../../src/lab-contract/types.ts'
 import type { Simulation } from './runs/types.ts'
 import { type Step, Watcher } from './watch/watcher.ts'
 

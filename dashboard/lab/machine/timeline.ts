@@ -2,7 +2,7 @@
 //
 //   0 ............ | kept steps ....... head | ............ lastStep
 //   a new playback   at once                   the playback goes on, and repeats the actions
-import type { LabAction, LabShape, LabVerdict, TakenAction } from '../../contract/lab.ts'
+import type { LabAction, LabShape, LabVerdict, TakenAction } from '../../../src/lab-contract/types.ts'
 import { Playback } from './playback.ts'
 import { checkAction, insist } from './runs/checks.ts'
 import type { Simulation } from './runs/types.ts'

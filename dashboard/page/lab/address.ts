@@ -1,6 +1,7 @@
 // The address of a run in the page.
-import type { LabRun } from '../../contract/lab.ts'
-import { queryOf } from '../../contract/lab-link.ts'
+
+import { queryOf } from '../../../src/lab-contract/link.ts'
+import type { LabRun } from '../../../src/lab-contract/types.ts'
 import { href } from '../kit/mod.ts'
 
 export const runHref = (run: LabRun, trace?: string): string =>

@@ -1,7 +1,7 @@
 // Bench: an open run, with its stage and all panels. The address follows the run, so that it always leads to what is shown.
 import './panels/panels.css'
 import { useEffect, useState } from 'preact/hooks'
-import type { LabFrame } from '../../contract/lab.ts'
+import type { LabFrame } from '../../../src/lab-contract/types.ts'
 import { Badge, Card, CopyButton, href, Notice, route } from '../kit/mod.ts'
 import { runHref } from './address.ts'
 import { Actions } from './panels/actions.tsx'

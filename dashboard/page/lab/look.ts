@@ -1,5 +1,5 @@
 // The tones and signs of messages and phases, and the form of virtual time.
-import type { LabCopy, LabMessage, LabTopic } from '../../contract/lab.ts'
+import type { LabCopy, LabMessage, LabTopic } from '../../../src/lab-contract/types.ts'
 import type { Tone } from '../kit/mod.ts'
 
 const topicTones: Readonly<Record<LabTopic, Tone>> = {

@@ -1,7 +1,7 @@
 // Picker: the lessons, and the forms that start a cluster or a run of `npm run sim` from a seed.
 import type { ComponentChildren } from 'preact'
-import { defaultShape, labLimits } from '../../contract/lab.ts'
-import { workloadNames } from '../../contract/lab-seeds.ts'
+import { workloadNames } from '../../../src/lab-contract/seeds.ts'
+import { defaultShape, labLimits } from '../../../src/lab-contract/types.ts'
 import { lessonCatalogue } from '../../lab/lessons/catalogue.ts'
 import { Card, Field, go, href } from '../kit/mod.ts'
 import { say, text } from './texts.ts'

@@ -1,6 +1,6 @@
 // Player: moves a simulator along its run, by hand or by itself. Only the newest wish counts, so a held key or a dragged slider piles nothing up.
 import { signal } from '@preact/signals'
-import { type LabAction, type LabFrame, type LabRequest, type LabRun, QUIET_MS, type Stride } from '../../contract/lab.ts'
+import { type LabAction, type LabFrame, type LabRequest, type LabRun, QUIET_MS, type Stride } from '../../../src/lab-contract/types.ts'
 import { Simulator } from './simulator.ts'
 
 /** How far each move goes, and how long its frame stays. Each stays `haste` times as long as the last, so that no exchange drags on. */

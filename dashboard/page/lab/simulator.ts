@@ -1,6 +1,6 @@
 // Simulator: the page's end of the worker in which one run lives.
 import { signal } from '@preact/signals'
-import type { LabFrame, LabProgress, LabRequest, Words } from '../../contract/lab.ts'
+import type { LabFrame, LabProgress, LabRequest, Words } from '../../../src/lab-contract/types.ts'
 import { type FromWorker, type ToWorker, WORKER_FILE } from '../../contract/lab-worker.ts'
 
 export class Simulator {

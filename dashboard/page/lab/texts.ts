@@ -1,5 +1,5 @@
 // The laboratory's words. Those of lessons, events and messages come with the frames.
-import type { Words } from '../../contract/lab.ts'
+import type { Words } from '../../../src/lab-contract/types.ts'
 import { language, texts } from '../kit/mod.ts'
 
 export const say = (words: Words): string => words[language.value]

@@ -1,8 +1,8 @@
 // The laboratory's view: the run that the address names, or else the choice of one.
 import './lab.css'
 import { useLayoutEffect, useState } from 'preact/hooks'
-import { LabRefusal, type LabRun } from '../../contract/lab.ts'
-import { runOf } from '../../contract/lab-link.ts'
+import { runOf } from '../../../src/lab-contract/link.ts'
+import { LabRefusal, type LabRun } from '../../../src/lab-contract/types.ts'
 import { Empty, href, Notice, route } from '../kit/mod.ts'
 import { Bench } from './bench.tsx'
 import { clock } from './look.ts'

@@ -1,7 +1,7 @@
 // Looks a name up through its door with the code of `sepiola locate`, and remembers the way for when the door gets no answer.
 import { SepiolaError } from '../../../src/base/mod.ts'
-import { type Located, locate, locateUsage, type ObjectRange, openDoor, type Step } from '../../../src/cli/mod.ts'
 import { isCode, type Rados } from '../../../src/librados/mod.ts'
+import { type Located, locate, locateUsage, type ObjectRange, openDoor, type Step } from '../../../src/locate/mod.ts'
 import type { DataObject, DoorStep, Lookup, Question, StepKind, Way } from '../../contract/follow.ts'
 import type { Stuck, Visits } from './visits.ts'
 

@@ -1,7 +1,7 @@
 // Suggests names that exist and begin as what has been typed, one level at a time.
 
 import { FileSystem } from '../../../src/cephfs/mod.ts'
-import { unmountOnAbort } from '../../../src/cli/mod.ts'
+import { unmountOnAbort } from '../../../src/cephfs/unmount-on-abort.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { listBucket, openStore } from '../../../src/rgw/mod.ts'

@@ -31,7 +31,4 @@ export interface CliIo {
 
 export type Connect = () => Promise<Rados>
 
-/** Wrong usage: exit code 2 and the sentence on stderr. */
-export class UsageError extends Error {
-  override readonly name = 'UsageError'
-}
+export { UsageError } from '../../base/errors.ts'

@@ -3,10 +3,10 @@
 // means Ceph's.
 
 import { SepiolaError } from '../../base/mod.ts'
+import { unmountOnAbort } from '../../cephfs/unmount-on-abort.ts'
 import type { Globals } from '../common/globals.ts'
 import { parseFlags } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
-import { unmountOnAbort } from '../common/unmount.ts'
 import * as attributes from './attributes.ts'
 import type { Flags, Run } from './commands.ts'
 import * as commands from './commands.ts'

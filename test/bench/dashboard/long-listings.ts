@@ -1,9 +1,9 @@
 // Measures the dashboard's listings of a bucket, a folder and a pool of many entries: node test/bench/dashboard/long-listings.ts [COUNT] [DOOR...]
 import { strictEqual } from 'node:assert'
-import { Cluster } from '../../../cluster/mod.ts'
 import type { Entry, Page } from '../../../dashboard/contract/browse.ts'
 import { forEachLimit } from '../../../src/base/mod.ts'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
+import { Cluster } from '../../../src/entry/library.ts'
 import { apiCaller } from '../../support/dashboard.ts'
 
 const [count = '100000', ...chosen] = process.argv.slice(2)

@@ -1,8 +1,8 @@
 // The dashboard's API, for a client that has signed in, on a cluster inside this process.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { Cluster } from '../../../cluster/mod.ts'
 import { TOKEN_HEADER } from '../../../dashboard/contract/session.ts'
+import { Cluster } from '../../../src/entry/library.ts'
 import type { Target } from '../engine/target.ts'
 import { mutateJson } from '../mutate/json.ts'
 import { sendRequest } from '../s3/gateway.ts'

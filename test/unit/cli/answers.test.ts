@@ -37,7 +37,7 @@ test('all else is lines', async () => {
 
 test.runIf(existsSync('/dev/full'))('an answer that cannot be written is a failure with its reason', () => {
   const full = openSync('/dev/full', 'w')
-  const { status, stderr } = spawnSync(process.execPath, [join(import.meta.dirname, '../../../src/cli/main.ts'), '--help'], {
+  const { status, stderr } = spawnSync(process.execPath, [join(import.meta.dirname, '../../../src/entry/program.ts'), '--help'], {
     stdio: ['ignore', full, 'pipe'],
     encoding: 'utf8',
   })

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 
-const program = join(import.meta.dirname, '../../../src/cli/main.ts')
+const program = join(import.meta.dirname, '../../../src/entry/program.ts')
 
 // Other systems do not show a process the bytes of its arguments.
 test.skipIf(process.platform !== 'linux')('a name of other bytes than UTF-8 is refused, except by rados', () => {

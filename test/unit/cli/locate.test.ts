@@ -1,7 +1,7 @@
 // `sepiola locate`: the names that it takes, and the objects into which they are cut.
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/cli/common/io.ts'
-import { parseTarget, splitOffset } from '../../../src/cli/locate/target.ts'
+import { parseTarget, splitOffset } from '../../../src/locate/target.ts'
 
 describe('names of locate', () => {
   it.each([

@@ -1,11 +1,11 @@
 // The dashboard's server with names that could mean others, and in a cluster that turns against it.
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { Cluster, rotateAdminKey } from '../../../cluster/mod.ts'
 import type { CommandOutcome } from '../../../dashboard/contract/commands.ts'
 import { SessionOp } from '../../../proto/mod.ts'
 import { fromUtf8 } from '../../../src/base/mod.ts'
 import { portOf } from '../../../src/cephfs/client/rados-port.ts'
 import { FileSystem, tellMds } from '../../../src/cephfs/mod.ts'
+import { Cluster, rotateAdminKey } from '../../../src/entry/library.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import { RBD } from '../../../src/rbd/mod.ts'
 import { type ApiCaller, apiCaller } from '../../support/dashboard.ts'

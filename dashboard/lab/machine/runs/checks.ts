@@ -1,5 +1,5 @@
 // Checks of shapes and actions, which come from the page or from a link. Each throws a LabRefusal that names the cause.
-import { type LabAction, LabRefusal, type LabShape, labClients, labLimits, type TakenAction } from '../../../contract/lab.ts'
+import { type LabAction, LabRefusal, type LabShape, labClients, labLimits, type TakenAction } from '../../../../src/lab-contract/types.ts'
 import { nodeAt } from '../watch/scene.ts'
 import type { Step } from '../watch/watcher.ts'
 import { cutShort } from '../wire/values.ts'

@@ -2,8 +2,8 @@
 
 import { SimCluster, split } from '../../../../cluster/simulation/sim-cluster.ts'
 import { fromUtf8, SepiolaError, utf8 } from '../../../../src/base/mod.ts'
+import { type LabAction, type LabShape, labClients } from '../../../../src/lab-contract/types.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
-import { type LabAction, type LabShape, labClients } from '../../../contract/lab.ts'
 import type { Begun } from '../watch/operations.ts'
 import { TICK_MS, type Watcher } from '../watch/watcher.ts'
 import { pgText } from '../wire/values.ts'

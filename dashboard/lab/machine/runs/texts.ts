@@ -1,5 +1,5 @@
 // Actions and their outcomes in words.
-import type { LabAction, LabOperation, Words } from '../../../contract/lab.ts'
+import type { LabAction, LabOperation, Words } from '../../../../src/lab-contract/types.ts'
 
 export function actionText(action: LabAction): Words {
   switch (action.kind) {

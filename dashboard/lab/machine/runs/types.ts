@@ -1,6 +1,6 @@
 // A simulation that the laboratory can play: each one made from the same origin goes the same way.
 import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
-import type { LabAction, LabVerdict } from '../../../contract/lab.ts'
+import type { LabAction, LabVerdict } from '../../../../src/lab-contract/types.ts'
 import type { Watcher } from '../watch/watcher.ts'
 
 export type Outcome = Omit<LabVerdict, 'failedStep'>

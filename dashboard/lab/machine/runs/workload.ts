@@ -1,6 +1,6 @@
 // A run of `npm run sim`. The workloads bring images, files and S3 with them, so they are loaded only when such a run is opened.
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
-import { type LabOrigin, LabRefusal } from '../../../contract/lab.ts'
+import { type LabOrigin, LabRefusal } from '../../../../src/lab-contract/types.ts'
 import type { Simulation } from './types.ts'
 
 /** The real time in a run's line, which here would count every pause. */

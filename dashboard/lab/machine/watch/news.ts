@@ -1,5 +1,5 @@
 // Events in words: the differences between two views of a process, of the map or of the network.
-import type { LabCopy, LabEvent, LabNode, Words } from '../../../contract/lab.ts'
+import type { LabCopy, LabEvent, LabNode, Words } from '../../../../src/lab-contract/types.ts'
 import { areAlike, type MapView, type ProcessView } from './views.ts'
 
 export type News = Omit<LabEvent, 'step' | 'timeMs'>

@@ -1,6 +1,6 @@
 // The last operations of clients: as their callers tell them, or as they show on the wire.
 import { errorCodeOf } from '../../../../src/base/mod.ts'
-import type { LabOperation } from '../../../contract/lab.ts'
+import type { LabOperation } from '../../../../src/lab-contract/types.ts'
 import type { Flight } from './traffic.ts'
 
 const LISTED = 50

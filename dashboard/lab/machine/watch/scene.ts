@@ -1,5 +1,5 @@
 // The cluster at one step, as a frame shows it.
-import type { LabFrame, LabMessage, LabMessageDetail, LabNode, LabPg } from '../../../contract/lab.ts'
+import type { LabFrame, LabMessage, LabMessageDetail, LabNode, LabPg } from '../../../../src/lab-contract/types.ts'
 import { fieldsOf } from '../wire/values.ts'
 import { type Flight, flightsOf } from './traffic.ts'
 import type { Step } from './watcher.ts'

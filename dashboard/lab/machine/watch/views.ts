@@ -2,9 +2,9 @@
 
 import { type SimCluster, split } from '../../../../cluster/simulation/sim-cluster.ts'
 import { eversionString } from '../../../../src/base/mod.ts'
+import type { LabCopy, LabNode, LabPg, LabPool } from '../../../../src/lab-contract/types.ts'
 import type { OSDMap } from '../../../../src/maps/mod.ts'
 import type { Pg } from '../../../../src/osd/pg/pg.ts'
-import type { LabCopy, LabNode, LabPg, LabPool } from '../../../contract/lab.ts'
 import { pgText } from '../wire/values.ts'
 
 export interface ProcessView {

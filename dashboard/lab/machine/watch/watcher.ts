@@ -2,8 +2,8 @@
 // It draws no random number, schedules nothing and changes no daemon: a watched run is the run that nobody watches.
 
 import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
+import type { LabEvent, LabOperation } from '../../../../src/lab-contract/types.ts'
 import type { OSDMap } from '../../../../src/maps/mod.ts'
-import type { LabEvent, LabOperation } from '../../../contract/lab.ts'
 import { MessageTap, type Settle } from '../wire/tap.ts'
 import type { Decoded } from '../wire/types.ts'
 import { cutShort } from '../wire/values.ts'

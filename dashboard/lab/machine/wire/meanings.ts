@@ -1,7 +1,7 @@
 // The purpose of every type of message, and whether an idle cluster sends it too.
 import type { MessageName } from '../../../../proto/mod.ts'
+import type { LabTopic } from '../../../../src/lab-contract/types.ts'
 import type { PaxosMessage } from '../../../../src/paxos/mod.ts'
-import type { LabTopic } from '../../../contract/lab.ts'
 import type { Meaning } from './types.ts'
 
 const notable = (topic: LabTopic, en: string, zh: string): Meaning => ({ topic, isRoutine: false, about: { en, zh } })

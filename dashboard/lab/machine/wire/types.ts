@@ -1,5 +1,5 @@
 // A message as it is read from a tapped stream, whatever its protocol.
-import type { LabTopic, Words } from '../../../contract/lab.ts'
+import type { LabTopic, Words } from '../../../../src/lab-contract/types.ts'
 
 /** All that messages of one type have in common. */
 export interface Meaning {

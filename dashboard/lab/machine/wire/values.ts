@@ -1,6 +1,6 @@
 // Decoded values as people read them: PGs and versions in Ceph's notation, bytes as text or hex, nothing empty and nothing long.
 import { errorCodeOf, fromUtf8 } from '../../../../src/base/mod.ts'
-import type { LabValue } from '../../../contract/lab.ts'
+import type { LabValue } from '../../../../src/lab-contract/types.ts'
 
 const BYTES_MAX = 64
 const TEXT_MAX = 400

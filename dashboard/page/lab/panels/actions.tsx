@@ -1,6 +1,6 @@
 // Actions: reads and writes of the two clients, and changes of the whole cluster.
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { labClients, labLimits } from '../../../contract/lab.ts'
+import { labClients, labLimits } from '../../../../src/lab-contract/types.ts'
 import { Card, Field, Segmented } from '../../kit/mod.ts'
 import { shortName } from '../look.ts'
 import type { Shown } from '../player.ts'

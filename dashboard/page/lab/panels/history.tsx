@@ -1,5 +1,5 @@
 // The lists of what has happened up to this step, newest first: events, and the clients' operations.
-import type { LabOperation } from '../../../contract/lab.ts'
+import type { LabOperation } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, Empty, formatDuration } from '../../kit/mod.ts'
 import { clock, shortName } from '../look.ts'
 import type { Shown } from '../player.ts'

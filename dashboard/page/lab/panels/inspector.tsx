@@ -1,6 +1,6 @@
 // Inspector: one message with all its fields.
 import { useEffect, useRef } from 'preact/hooks'
-import type { LabValue } from '../../../contract/lab.ts'
+import type { LabValue } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, Empty, formatBytes, formatDuration } from '../../kit/mod.ts'
 import { messageTone } from '../look.ts'
 import type { Shown } from '../player.ts'

@@ -1,5 +1,5 @@
 // Lesson: the chapter that is shown, the way to the others, and the way out of the script.
-import type { LabLesson } from '../../../contract/lab.ts'
+import type { LabLesson } from '../../../../src/lab-contract/types.ts'
 import { lessonCatalogue } from '../../../lab/lessons/catalogue.ts'
 import { Card, go, Notice } from '../../kit/mod.ts'
 import { runHref } from '../address.ts'

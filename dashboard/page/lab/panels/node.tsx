@@ -1,5 +1,5 @@
 // NodePanel: what the chosen node believes, and what one can do to it.
-import type { LabNode } from '../../../contract/lab.ts'
+import type { LabNode } from '../../../../src/lab-contract/types.ts'
 import type { Shown } from '../player.ts'
 import { text } from '../texts.ts'
 

@@ -1,5 +1,5 @@
 // Phases: every PG as each OSD sees it.
-import type { LabCopy, LabPg } from '../../../contract/lab.ts'
+import type { LabCopy, LabPg } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, type Column, Facts, formatDuration, Table } from '../../kit/mod.ts'
 import { roleOf, roles } from '../look.ts'
 import type { Shown } from '../player.ts'

@@ -1,6 +1,6 @@
 // Sequence: the last messages as a sequence diagram, a line for each; or as a list, where the lanes would not fit.
 import { useState } from 'preact/hooks'
-import type { LabMessage } from '../../../contract/lab.ts'
+import type { LabMessage } from '../../../../src/lab-contract/types.ts'
 import { Card, Empty, Segmented } from '../../kit/mod.ts'
 import { clock, fateSigns, messageName, messageTone, shortName } from '../look.ts'
 import type { Shown } from '../player.ts'

@@ -1,5 +1,5 @@
 // Flights: the messages on the stage, those on their way and those that the last move has ended. The sequence diagram lists them all.
-import type { LabMessage } from '../../../contract/lab.ts'
+import type { LabMessage } from '../../../../src/lab-contract/types.ts'
 import { fateSigns, messageName, messageTone } from '../look.ts'
 import type { Shown } from '../player.ts'
 import { curveOf } from './geometry.ts'

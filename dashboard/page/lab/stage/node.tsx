@@ -1,5 +1,5 @@
 // StageNode: a monitor, OSD or client on the stage. An OSD has a slot for every PG, so that the copies of one PG stand in a line.
-import type { LabFrame, LabNode } from '../../../contract/lab.ts'
+import type { LabFrame, LabNode } from '../../../../src/lab-contract/types.ts'
 import { roleOf, roles, shortName } from '../look.ts'
 import { text } from '../texts.ts'
 

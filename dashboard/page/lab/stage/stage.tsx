@@ -3,7 +3,7 @@
 import './stage.css'
 import { useSignal } from '@preact/signals'
 import { useRef, useState } from 'preact/hooks'
-import type { LabFrame } from '../../../contract/lab.ts'
+import type { LabFrame } from '../../../../src/lab-contract/types.ts'
 import { Badge, notify } from '../../kit/mod.ts'
 import { fateSigns, type Role, roles, shortName } from '../look.ts'
 import type { Shown } from '../player.ts'

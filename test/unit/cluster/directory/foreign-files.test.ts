@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { Cluster, type ClusterOptions } from '../../../../cluster/mod.ts'
+import { Cluster, type ClusterOptions } from '../../../../src/entry/library.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { mkfsBlockStore } from '../../../../src/store/mod.ts'
 import { isLong } from '../../../support/length.ts'

@@ -1,6 +1,6 @@
 // Each lesson's claims, checked against the cluster that it runs on. LAB_SEEDS=12 tries so many seeds.
 import { describe, expect, test } from 'vitest'
-import type { LabFrame, LessonId } from '../../../../dashboard/contract/lab.ts'
+import type { LabFrame, LessonId } from '../../../../src/lab-contract/types.ts'
 import { lastOperation, nodeOf, pgOf, TestLab } from './support.ts'
 
 const seeds = Array.from({ length: Number(process.env['LAB_SEEDS'] ?? 1) }, (_, i) => i + 1)

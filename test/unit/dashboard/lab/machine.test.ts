@@ -1,8 +1,8 @@
 // The laboratory's machine: stepping, going back, acting, links, and runs of `npm run sim`.
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
-import { type LabAction, type LabOrigin, LabRefusal } from '../../../../dashboard/contract/lab.ts'
-import { queryOf, runOf } from '../../../../dashboard/contract/lab-link.ts'
+import { queryOf, runOf } from '../../../../src/lab-contract/link.ts'
+import { type LabAction, type LabOrigin, LabRefusal } from '../../../../src/lab-contract/types.ts'
 import { runJob } from '../../../sim/workloads.ts'
 import { lastOperation, nodeOf, pgOf, TestLab } from './support.ts'
 

@@ -1,7 +1,7 @@
 // A laboratory for one test, and ways to look into its frames.
 import { onTestFinished } from 'vitest'
-import type { LabAction, LabFrame, LabOrigin, LabRun } from '../../../../dashboard/contract/lab.ts'
 import { LabMachine } from '../../../../dashboard/lab/machine/mod.ts'
+import type { LabAction, LabFrame, LabOrigin, LabRun } from '../../../../src/lab-contract/types.ts'
 
 export class TestLab extends LabMachine {
   constructor(...parameters: ConstructorParameters<typeof LabMachine>) {

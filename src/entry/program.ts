@@ -4,10 +4,13 @@ import { open, readFile, writeFile } from 'node:fs/promises'
 import { addAbortSignal } from 'node:stream'
 import { setTimeout } from 'node:timers'
 import { textOrBytes } from '../base/byte-names.ts'
+import { main } from '../cli/command.ts'
+import { FAILED } from '../cli/common/exit-code.ts'
+import type { CliIo } from '../cli/common/io.ts'
 import { onInterrupt, typedArguments } from '../env/node/program.ts'
-import { main } from './command.ts'
-import { FAILED } from './common/exit-code.ts'
-import type { CliIo } from './common/io.ts'
+import { installDashboard } from './dashboard.ts'
+
+installDashboard()
 
 const interrupted = new AbortController()
 const { stdin, stdout, stderr } = process

@@ -1,5 +1,5 @@
 // The argument of `sepiola locate`: s3://BUCKET/KEY, rbd:POOL/IMAGE[@SNAP][+OFFSET], cephfs:/PATH[+OFFSET], rados:POOL/OBJECT.
-import { UsageError } from '../common/io.ts'
+import { UsageError } from '../base/mod.ts'
 
 export type Target =
   | { readonly door: 's3'; readonly bucket: string; readonly key: string; readonly offset: number | undefined }

@@ -1,6 +1,7 @@
 // The seeds of `npm run sim` as the page and the command line know them, without loading the simulator: their workloads and their links.
-import type { LabOrigin } from './lab.ts'
-import { queryOf } from './lab-link.ts'
+
+import { queryOf } from './link.ts'
+import type { LabOrigin } from './types.ts'
 
 export const workloadNames = [
   'objects',

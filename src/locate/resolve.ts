@@ -1,7 +1,7 @@
 // Resolves S3, image, file and object names to RADOS objects, in steps that can be shown, and run again to be timed.
 
-import { absent, type Rados, RadosError } from '../../librados/mod.ts'
-import { unmountOnAbort } from '../common/unmount.ts'
+import { unmountOnAbort } from '../cephfs/unmount-on-abort.ts'
+import { absent, type Rados, RadosError } from '../librados/mod.ts'
 import { parseTarget, splitOffset, type Target } from './target.ts'
 
 export interface Step {
@@ -98,7 +98,7 @@ async function radosDoor(rados: Rados, { pool, oid }: DoorTarget<'rados'>, { nam
 }
 
 async function s3Door(rados: Rados, { bucket, key, offset }: DoorTarget<'s3'>): Promise<Located> {
-  const { openStore, whereIsS3Object } = await import('../../rgw/mod.ts')
+  const { openStore, whereIsS3Object } = await import('../rgw/mod.ts')
   if (!rados.listPools().some(({ name }) => name === 'default.rgw.meta')) {
     throw new RadosError('ENOENT', 'no S3 gateway has ever run in this cluster')
   }
@@ -150,7 +150,7 @@ async function s3Door(rados: Rados, { bucket, key, offset }: DoorTarget<'s3'>): 
 }
 
 async function rbdDoor(rados: Rados, { image, offset }: DoorTarget<'rbd'>, { shown, from = 0 }: DoorOptions): Promise<Located> {
-  const { imageSpecName, parseImageSpec, whereInImage } = await import('../../rbd/mod.ts')
+  const { imageSpecName, parseImageSpec, whereInImage } = await import('../rbd/mod.ts')
   const spec = parseImageSpec(image)
   const io = await rados.openPool(spec.pool, { namespace: spec.namespace })
   const range = offset === undefined ? { offset: from } : { offset, length: 1 }
@@ -204,7 +204,7 @@ async function cephfsDoor(
   { path, offset }: DoorTarget<'cephfs'>,
   { fs, signal, shown, from = 0 }: DoorOptions,
 ): Promise<Located> {
-  const [{ FileSystem, tellMds }, { dentryPlace }] = await Promise.all([import('../../cephfs/mod.ts'), import('../../mds/mod.ts')])
+  const [{ FileSystem, tellMds }, { dentryPlace }] = await Promise.all([import('../cephfs/mod.ts'), import('../mds/mod.ts')])
   const mounted = await FileSystem.mount(rados, { ...(fs === undefined ? {} : { fs }), signal })
   unmountOnAbort(mounted, signal)
   try {

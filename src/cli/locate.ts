@@ -1,15 +1,14 @@
 // `sepiola locate`: the way from a name to the bytes, step by step, down to each copy. It shows and does not compute: each room tells where its
 // names lead (`where.ts`), and OSDs what they have, so that no layout is written down twice.
 
-import { SepiolaError } from '../../base/mod.ts'
-import { ITEM_NONE } from '../../crush/mod.ts'
-import type { IoCtx, ObjectPlacement, Rados } from '../../librados/mod.ts'
-import { type Globals, parseFlags } from '../common/globals.ts'
-import type { CliIo, Connect } from '../common/io.ts'
-import { type Located, locate, type ObjectRange } from './resolve.ts'
-import { locateUsage, parseTarget } from './target.ts'
+import { SepiolaError } from '../base/mod.ts'
+import { ITEM_NONE } from '../crush/mod.ts'
+import type { IoCtx, ObjectPlacement, Rados } from '../librados/mod.ts'
+import { type Located, locate, locateUsage, type ObjectRange, parseTarget } from '../locate/mod.ts'
+import { type Globals, parseFlags } from './common/globals.ts'
+import type { CliIo, Connect } from './common/io.ts'
 
-export { locateUsage } from './target.ts'
+export { locateUsage } from '../locate/mod.ts'
 
 const SHOWN = 8
 /** More than this of one object is not read for a trace. */

@@ -3,7 +3,7 @@
 //   seed=7&mons=3&osds=4&pgs=4&size=3    a cluster           &do=[[812,"kill","osd.1"]]   its actions
 //   seed=1&lesson=write                  a lesson            &step=900                    where it opens
 //   seed=7&workload=rbd&plain=1          `npm run sim`, with the flags of its command line
-import { defaultShape, type LabAction, type LabOrigin, LabRefusal, type LabRun, lessonIds, type TakenAction } from './lab.ts'
+import { defaultShape, type LabAction, type LabOrigin, LabRefusal, type LabRun, lessonIds, type TakenAction } from './types.ts'
 
 /** The fields of each action, in the order in which a link has them. */
 const fieldsOf: Readonly<Record<LabAction['kind'], readonly string[]>> = {

@@ -2,7 +2,7 @@
 //
 // A run is a line of numbered steps. A step is a moment at which something can be seen: a message leaves or arrives, a PG changes its phase,
 // somebody acts, or a tenth of a second has passed. The origin and the actions decide every step, so they are all that a link holds
-// (lab-link.ts). A request moves along that line, and is answered with the frame of the step at which it ends.
+// (link.ts). A request moves along that line, and is answered with the frame of the step at which it ends.
 
 /** A text in both languages of the page. Plain text, never markup. */
 export interface Words {

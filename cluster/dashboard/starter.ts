@@ -1,0 +1,45 @@
+// The interface through which the dashboard's server is started. The dashboard imports this module, so an entry point supplies the
+// implementation (src/entry/dashboard.ts).
+import { SepiolaError } from '../../src/base/errors.ts'
+import type { Logger } from '../../src/base/mod.ts'
+import type { Runner } from '../daemons/runner.ts'
+import type { ClusterLayout } from '../directory/layout.ts'
+
+/** The cluster that a dashboard shows. */
+export interface ServedCluster {
+  readonly dir: string
+  readonly runner: Runner
+  readonly log: Logger
+  layout(): ClusterLayout
+}
+
+export interface DashboardServerOptions {
+  readonly host: string
+  /** 0 selects a free port. */
+  readonly port: number
+  /** The origins of reverse proxies in front of the server. */
+  readonly origins?: readonly string[]
+  /** Without a cluster, the server offers only the laboratory, which needs no password. */
+  readonly cluster?: ServedCluster & { readonly password: string }
+}
+
+export interface DashboardServer {
+  readonly port: number
+  /** The time since the last API call ended. An open browser tab always has a call in progress. Metrics scrapes are not counted. */
+  readonly idleMs: number
+  stop(): Promise<void>
+}
+
+type DashboardStarter = (options: DashboardServerOptions) => Promise<DashboardServer>
+
+let starter: DashboardStarter | undefined
+
+export function setDashboardStarter(start: DashboardStarter): void {
+  starter = start
+}
+
+/** Starts the dashboard's server in this process. @throws SepiolaError EBUSY or EINVAL if it cannot listen on the address. */
+export async function startDashboardServer(options: DashboardServerOptions): Promise<DashboardServer> {
+  if (!starter) throw new SepiolaError('EINVAL', "the dashboard is not installed in this process: import Cluster from 'sepiola'")
+  return starter(options)
+}
