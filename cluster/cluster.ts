@@ -6,10 +6,10 @@ import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { checkOptions, refuseOptions, SepiolaError, silentLogger } from '../src/base/mod.ts'
 import { anchor, createNodeEnv, keepCompiledCode } from '../src/env/node/mod.ts'
-import { Awaited, type Rados } from '../src/librados/mod.ts'
-import { bringUp, type Risen } from './bring-up/bring-up.ts'
+import { KeepAlive, type Rados } from '../src/librados/mod.ts'
+import { type StartupResult, startCluster } from './bring-up/bring-up.ts'
 import { describeMissing, namesOf } from './bring-up/missing-daemons.ts'
-import { shareImages } from './bring-up/share-images.ts'
+import { upgradeClusterImages } from './bring-up/share-images.ts'
 import { allActive, type ClusterStatus, describe } from './bring-up/status.ts'
 import { Connections } from './connections.ts'
 import { inlineRunner, isInlineRunner } from './daemons/inline-runner.ts'
@@ -18,7 +18,7 @@ import { type Runner, stopAll } from './daemons/runner.ts'
 import { checkDashboard, chooseSettings, type DashboardAccess } from './dashboard/settings.ts'
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from './directory/ceph-files.ts'
-import { type Claim, claimDirectory } from './directory/claim.ts'
+import { type DirectoryLock, lockDirectory } from './directory/claim.ts'
 import { abandonCreation, removeTemporaryCluster } from './directory/creation.ts'
 import type { AdminCommand } from './directory/keys.ts'
 import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId, readLayout, writeLayout } from './directory/layout.ts'
@@ -34,13 +34,13 @@ import { checkS3Faults } from './faults/s3-faults.ts'
 import { Lifeline } from './lifeline.ts'
 import { addOsd, addServer } from './machines/grow.ts'
 import { makeFromState, type Origin } from './restore/start-from.ts'
-import { States } from './restore/states.ts'
+import { SnapshotManager } from './restore/states.ts'
 import { type S3Access, s3Access } from './s3.ts'
 import { awaitMonitor } from './setup/monitors.ts'
 import { type ClusterOptions, checkClusterOptions, registerClasses, withoutNulls } from './setup/options.ts'
 import type { OsdPlace } from './setup/osds.ts'
 import { isPortTaken } from './setup/ports.ts'
-import { type Prepared, prepare } from './setup/prepare.ts'
+import { type PreparedCluster, prepare } from './setup/prepare.ts'
 import { rebuildMonitor } from './setup/rebuild-monitor.ts'
 import type { SeedsOptions, SimulatedRun, Simulation, SimulationOptions } from './simulation/types.ts'
 import type { ClusterState } from './state/state.ts'
@@ -73,13 +73,13 @@ export class Cluster implements AsyncDisposable {
   readonly mode: 'inline' | 'processes'
   readonly #runner: Runner
   readonly #temporary: boolean
-  readonly #lifeline: Lifeline
+  readonly #keepAlive: Lifeline
   readonly #clock: MovableClock | undefined
   readonly #connections: Connections
-  readonly #states: States
+  readonly #snapshots: SnapshotManager
   #dashboard: RunningDashboard | undefined
   /** Ends what is still being started. */
-  readonly #givenUp = new AbortController()
+  readonly #shutdown = new AbortController()
   readonly #starting = new Set<Promise<void>>()
   /** From the call of `start` until it resolved. */
   startedInMs = 0
@@ -88,7 +88,7 @@ export class Cluster implements AsyncDisposable {
   /** What `start` was asked for and has not done, in a sentence each. */
   readonly notes: readonly string[]
 
-  private constructor(dir: string, { layout, notes }: Prepared, options: ClusterOptions) {
+  private constructor(dir: string, { layout, notes }: PreparedCluster, options: ClusterOptions) {
     this.dir = dir
     this.#layout = followLayout(dir, layout)
     this.notes = notes
@@ -96,9 +96,9 @@ export class Cluster implements AsyncDisposable {
     this.#temporary = options.dir === undefined
     const log = options.log ?? silentLogger
     const lifeline = new Lifeline(options)
-    const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout), isBackground: !lifeline.isForGood })
+    const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout), isBackground: !lifeline.isPermanent })
     const clock = this.mode === 'inline' ? new MovableClock(env, options.now ?? (() => Date.now()), () => dueWork(this.#runner)) : undefined
-    this.#lifeline = lifeline
+    this.#keepAlive = lifeline
     this.#clock = clock
     this.#runner = clock
       ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, {
@@ -110,9 +110,15 @@ export class Cluster implements AsyncDisposable {
           },
         })
       : processRunner(dir, this.#layout)
-    const host = { dir, layout: this.#layout, signal: this.#givenUp.signal, clock }
+    const host = { dir, layout: this.#layout, signal: this.#shutdown.signal, clock }
     this.#connections = new Connections({ ...host, lifeline })
-    this.#states = new States({ ...host, env, isTemporary: this.#temporary, runner: this.#runner, connections: this.#connections })
+    this.#snapshots = new SnapshotManager({
+      ...host,
+      env,
+      isTemporary: this.#temporary,
+      runner: this.#runner,
+      connections: this.#connections,
+    })
     if (this.mode === 'processes') own(dir, this.#temporary)
     else if (this.#temporary) removeAtExit(dir)
   }
@@ -152,8 +158,8 @@ export class Cluster implements AsyncDisposable {
     await registerClasses(options)
     const dir = options.dir === undefined ? mkdtempSync(join(tmpdir(), 'sepiola-')) : resolve(options.dir)
     const env = createNodeEnv({ logger: options.log ?? silentLogger })
-    let claim: Claim | undefined
-    let prepared: Prepared | undefined
+    let claim: DirectoryLock | undefined
+    let prepared: PreparedCluster | undefined
     let cluster: Cluster | undefined
     let origin: Origin | undefined
     let dashboard: Promise<void> | undefined
@@ -162,7 +168,7 @@ export class Cluster implements AsyncDisposable {
     anchor.hold()
     try {
       await freeSpaceToStart(env.disk, dir)
-      claim = await claimDirectory(env.disk, dir)
+      claim = await lockDirectory(env.disk, dir)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
       cluster = new Cluster(dir, prepared, options)
@@ -171,14 +177,14 @@ export class Cluster implements AsyncDisposable {
       dashboard = cluster.#startDashboard(options)
       // One with settings of its own may refuse them, which no daemon has to start for.
       if (options.dashboard !== true) await dashboard
-      const risen = await bringUp(cluster.#rising(), prepared, options, () => {
+      const risen = await startCluster(cluster.#startingCluster(), prepared, options, () => {
         ran = true
       })
       await dashboard
-      await shareImages(dir, cluster.layout, options.onWarning ?? emitWarning)
+      await upgradeClusterImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
-      if (risen.status) await cluster.#states.started(origin?.source, risen.status.health.status === 'HEALTH_OK')
-      cluster.#lifeline.touch()
+      if (risen.status) await cluster.#snapshots.started(origin?.source, risen.status.health.status === 'HEALTH_OK')
+      cluster.#keepAlive.touch()
       cluster.startedInMs = performance.now() - startedAt
       cluster.startedHealth = risen.status?.health.status ?? 'NO_QUORUM'
       cluster.#warn(risen, options.onWarning ?? emitWarning)
@@ -189,7 +195,7 @@ export class Cluster implements AsyncDisposable {
       await cluster?.stop().catch(() => {})
       if (options.dir === undefined) removeTemporaryCluster(dir)
       else if (origin) abandonCreation(dir)
-      else if (prepared && !ran) takeBack(dir, prepared)
+      else if (prepared && !ran) rollBackStart(dir, prepared)
       const faults = cluster ? faultAdvice(dir, cluster.#runner) : []
       if (faults.length === 0 || !(error instanceof SepiolaError)) throw error
       throw new SepiolaError(error.code, [error.message, ...faults].join('\n'), { cause: error })
@@ -210,7 +216,7 @@ export class Cluster implements AsyncDisposable {
       onWarning(`the dashboard could not start: ${(error as Error).message}`)
     }
   }
-  #rising(): Parameters<typeof bringUp>[0] {
+  #startingCluster(): Parameters<typeof startCluster>[0] {
     const cluster = this
     return {
       dir: this.dir,
@@ -224,7 +230,7 @@ export class Cluster implements AsyncDisposable {
       command: this.#command,
     }
   }
-  #warn({ status, missing, waiting }: Risen, tell: (text: string) => void): void {
+  #warn({ status, missing, waiting }: StartupResult, tell: (text: string) => void): void {
     const ways = { dir: this.dir, isInline: this.mode === 'inline' }
     for (const one of missing) {
       const text = describeMissing(ways, one, status && allActive(status) ? 'all' : 'some')
@@ -236,7 +242,7 @@ export class Cluster implements AsyncDisposable {
     else if (without || status.health.status !== 'HEALTH_OK') tell(`the cluster is up${without}: ${describe(status)}`)
   }
   async #start(name: string): Promise<void> {
-    const started = this.#runner.start(name, this.#givenUp.signal)
+    const started = this.#runner.start(name, this.#shutdown.signal)
     this.#starting.add(started)
     await started.finally(() => this.#starting.delete(started))
   }
@@ -298,7 +304,7 @@ export class Cluster implements AsyncDisposable {
 
   /** The cluster as it is now: data, pools, users, keys, settings, and how far its clock has been moved. Unless it is inline and in memory, its daemons restart. */
   snapshot(): Promise<ClusterState> {
-    return this.#lifeline.during(() => this.#states.snapshot())
+    return this.#keepAlive.during(() => this.#snapshots.snapshot())
   }
 
   /**
@@ -306,14 +312,14 @@ export class Cluster implements AsyncDisposable {
    * @param state or the file that one was saved to. @throws SepiolaError ENOENT, EINVAL, EIO (the file): nothing has changed then.
    */
   restore(state: ClusterState | string): Promise<void> {
-    return this.#lifeline.during(() => this.#states.restore(state))
+    return this.#keepAlive.during(() => this.#snapshots.restore(state))
   }
 
   /** Empties it: pools, buckets, files and users go, but for those that it started with (`buckets`, `users`, `from`). Otherwise as `restore`. */
   reset(): Promise<void>
   async reset(...given: unknown[]): Promise<void> {
     refuseOptions('reset()', given[0])
-    return this.#lifeline.during(() => this.#states.reset())
+    return this.#keepAlive.during(() => this.#snapshots.reset())
   }
 
   daemons(): DaemonState[] {
@@ -322,12 +328,12 @@ export class Cluster implements AsyncDisposable {
 
   /** Ends a daemon at once, as `kill -9`. @throws SepiolaError EINVAL, ESHUTDOWN. */
   async kill(daemon: string, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
-    await this.#lifeline.during(() => this.#runner.kill(this.#known(daemon), signal))
+    await this.#keepAlive.during(() => this.#runner.kill(this.#known(daemon), signal))
   }
 
   /** Starts a daemon that is down. */
   async start(daemon: string): Promise<void> {
-    await this.#lifeline.during(() => this.#runner.start(this.#known(daemon)))
+    await this.#keepAlive.during(() => this.#runner.start(this.#known(daemon)))
   }
 
   /**
@@ -336,7 +342,7 @@ export class Cluster implements AsyncDisposable {
    */
   async addOsd(place: OsdPlace = {}): Promise<string> {
     const { name } = await addOsd(this.dir, place, this.#command)
-    await this.#lifeline.during(() => this.#runner.start(name))
+    await this.#keepAlive.during(() => this.#runner.start(name))
     return name
   }
 
@@ -344,7 +350,7 @@ export class Cluster implements AsyncDisposable {
   async addServer(kind: 'mon' | 'mds' | 'rgw'): Promise<string> {
     if (!['mon', 'mds', 'rgw'].includes(kind)) throw new SepiolaError('EINVAL', `a server is mon, mds or rgw, not ${JSON.stringify(kind)}`)
     const name = await addServer(this.dir, kind, this.#command)
-    await this.#lifeline.during(() => this.#runner.start(name))
+    await this.#keepAlive.during(() => this.#runner.start(name))
     if (kind === 'mon') await awaitMonitor(this.#command, parseDaemonId(name).id)
     return name
   }
@@ -352,12 +358,12 @@ export class Cluster implements AsyncDisposable {
   /** Makes the store of a monitor anew that cannot start, and starts it: it learns all from the others. @throws SepiolaError EINVAL, EBUSY. */
   async rebuildMonitor(monitor: string): Promise<void> {
     await rebuildMonitor(this.dir, this.#known(monitor), this.#command)
-    await this.#lifeline.during(() => this.#runner.start(monitor))
+    await this.#keepAlive.during(() => this.#runner.start(monitor))
   }
 
   /** Ends a daemon in order. */
   async stopDaemon(daemon: string): Promise<void> {
-    await this.#lifeline.during(() => this.#runner.stop(this.#known(daemon)))
+    await this.#keepAlive.during(() => this.#runner.stop(this.#known(daemon)))
   }
 
   /** Freezes a daemon: it keeps its connections and answers nothing. */
@@ -414,21 +420,21 @@ export class Cluster implements AsyncDisposable {
   async disconnect(): Promise<void> {
     if (this.mode === 'processes') disown(this.dir)
     await this.#connections.closeAdmin()
-    if (this.mode === 'processes') this.#lifeline.cut()
+    if (this.mode === 'processes') this.#keepAlive.stop()
   }
 
   /** Stops every daemon in order: gateways, metadata servers, OSDs, monitors. A temporary directory goes too. */
   stop(): Promise<void> {
-    return this.#lifeline.during(() => this.#stop()).finally(() => this.#lifeline.cut())
+    return this.#keepAlive.during(() => this.#stop()).finally(() => this.#keepAlive.stop())
   }
   async #stop(): Promise<void> {
-    this.#givenUp.abort()
+    this.#shutdown.abort()
     await this.#dashboard?.stop()
     await this.#connections.closeAdmin()
-    await this.#states.idle
+    await this.#snapshots.idle
     await Promise.allSettled(this.#starting)
     await stopAll(this.layout, this.#runner)
-    Awaited.letGoOf(this.layout.fsid)
+    KeepAlive.letGoOf(this.layout.fsid)
     if (this.mode === 'processes') disown(this.dir)
     if (this.#temporary) removeTemporaryCluster(this.dir)
     leftAtExit.delete(this.dir)
@@ -453,7 +459,7 @@ export class Cluster implements AsyncDisposable {
 }
 
 /** So that a start which failed does not spoil the next: a new cluster is none, and one that there was is as it had been. */
-function takeBack(dir: string, { before, layout }: Prepared): void {
+function rollBackStart(dir: string, { before, layout }: PreparedCluster): void {
   if (!before) abandonCreation(dir)
   else if (hasCluster(dir) && readLayout(dir).osds.length === layout.osds.length) writeLayout(dir, before)
 }

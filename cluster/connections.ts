@@ -27,7 +27,7 @@ export class Connections {
   readonly #host: ConnectionsHost
   #admin: Promise<Rados> | undefined
   /** With the key that each goes by. */
-  readonly #given = new Map<Rados, Uint8Array>()
+  readonly #userConnections = new Map<Rados, Uint8Array>()
 
   constructor(host: ConnectionsHost) {
     this.#host = host
@@ -38,7 +38,7 @@ export class Connections {
   }
   async #connect(onClock: (env: Env) => Env, signal?: AbortSignal): Promise<Rados> {
     const { dir, layout, lifeline } = this.#host
-    const env = onClock(createNodeEnv({ tls: clientTls(dir, layout()), isBackground: lifeline?.isForGood === false }))
+    const env = onClock(createNodeEnv({ tls: clientTls(dir, layout()), isBackground: lifeline?.isPermanent === false }))
     const connect = { monHosts: [...layout().monHosts], ...clientCredentials(dir, layout()), signal }
     return Rados.connect(connect, { env, anchor: lifeline ?? anchor })
   }
@@ -49,12 +49,12 @@ export class Connections {
     const rados = await this.#connect((env) => this.#host.clock?.lane(env, 'client') ?? env).finally(anchor.release)
     this.#host.lifeline?.touch()
     this.#open()
-    this.#given.set(rados, this.#key())
+    this.#userConnections.set(rados, this.#key())
     return rados
   }
   #open(): Rados[] {
-    for (const rados of this.#given.keys()) if (rados.isClosed) this.#given.delete(rados)
-    return [...this.#given.keys()]
+    for (const rados of this.#userConnections.keys()) if (rados.isClosed) this.#userConnections.delete(rados)
+    return [...this.#userConnections.keys()]
   }
 
   /** Resolves with its output. @throws RadosError. */
@@ -102,8 +102,8 @@ export class Connections {
   useKey(): void {
     const key = this.#key()
     for (const rados of this.#open()) {
-      if (Buffer.compare(key, this.#given.get(rados) as Uint8Array) === 0) continue
-      this.#given.set(rados, key)
+      if (Buffer.compare(key, this.#userConnections.get(rados) as Uint8Array) === 0) continue
+      this.#userConnections.set(rados, key)
       rados.monClient.useSecret(key)
     }
   }

@@ -25,7 +25,7 @@ export function variablesOf(dir: string, layout: ClusterLayout): Variables {
 }
 
 /** A developer's own settings for AWS: SDKs would prefer them to the cluster's, or add them to its keys. */
-const RIVALS = [
+const CONFLICTING_VARIABLES = [
   'AWS_PROFILE',
   'AWS_DEFAULT_PROFILE',
   'AWS_SESSION_TOKEN',
@@ -41,7 +41,7 @@ const PROXIES = ['HTTP_PROXY', 'HTTPS_PROXY', 'ALL_PROXY'].flatMap((name) => [na
 function changesOf(environment: Environment, variables: Variables): Environment {
   const endpoint = variables['AWS_ENDPOINT_URL']
   if (endpoint === undefined) return variables
-  const rivals = RIVALS.filter((name) => environment[name] !== undefined).map((name) => [name, undefined])
+  const rivals = CONFLICTING_VARIABLES.filter((name) => environment[name] !== undefined).map((name) => [name, undefined])
   const direct = [environment['no_proxy'] || environment['NO_PROXY'], new URL(endpoint).hostname.replace(/^\[|\]$/g, '')]
   const list = direct[0] === '*' ? '*' : direct.filter(Boolean).join(',')
   const hasProxy = PROXIES.some((name) => environment[name])

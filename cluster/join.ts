@@ -3,21 +3,21 @@
 import { resolve } from 'node:path'
 import { checkOptions, hostPort, SepiolaError } from '../src/base/mod.ts'
 import { assertRunsDaemons, commandWord, createNodeEnv } from '../src/env/node/mod.ts'
-import type { Admission } from '../src/mon/types.ts'
+import type { JoinReply } from '../src/mon/types.ts'
 import { MON_KEY, parseKeyring } from '../src/msg/mod.ts'
 import { Cluster } from './cluster.ts'
-import { claimDirectory } from './directory/claim.ts'
+import { lockDirectory } from './directory/claim.ts'
 import { abandonCreation, clearDirectory } from './directory/creation.ts'
 import { ownCredentials } from './directory/identity.ts'
 import { hasCluster, hasJoined, type JoinedLayout, readLayout, writeLayout } from './directory/layout.ts'
 import { enrol, withdraw } from './machines/enrol.ts'
-import { enter, type Invitation, readToken } from './machines/invitation.ts'
+import { type Invitation, openJoinSession, readToken } from './machines/invitation.ts'
 import { applicationFor, portChooser } from './machines/membership.ts'
 import { openSession, ownCaller } from './machines/session.ts'
 import { checkJoined, checkMachineName } from './setup/machine.ts'
 import { assertMonitorMayJoin, awaitMonitor, fetchMonMap, prepareMonitor } from './setup/monitors.ts'
 import { CLUSTER_OPTIONS, type ClusterOptions, checkRange, invalid } from './setup/options.ts'
-import { whileClaimed } from './setup/osds.ts'
+import { withDirectoryLock } from './setup/osds.ts'
 import { assertPorts } from './setup/ports.ts'
 import { checkS3 } from './setup/s3-settings.ts'
 
@@ -42,13 +42,13 @@ async function joinedIn(dir: string, token: string | undefined): Promise<JoinedL
   return layout
 }
 
-async function enrolIn(dir: string, options: JoinOptions): Promise<Admission> {
+async function enrolIn(dir: string, options: JoinOptions): Promise<JoinReply> {
   const invitation = options.invitation()
-  const claim = await claimDirectory(createNodeEnv().disk, dir)
+  const claim = await lockDirectory(createNodeEnv().disk, dir)
   try {
     if (hasCluster(dir)) throw new SepiolaError('EBUSY', `another program has just made a cluster in ${dir}`)
     options.onProgress?.('asking the monitors')
-    const entry = await enter(invitation, options.signal)
+    const entry = await openJoinSession(invitation, options.signal)
     await using _session = entry.session
     return await enrol(dir, entry, options)
   } finally {
@@ -57,7 +57,7 @@ async function enrolIn(dir: string, options: JoinOptions): Promise<Admission> {
 }
 
 /** Of a machine whose daemons have been stopped. @returns the error, with what has become of the machine. */
-async function takeBack(dir: string, error: unknown): Promise<unknown> {
+async function rollBackJoin(dir: string, error: unknown): Promise<unknown> {
   const layout = readLayout(dir) as JoinedLayout
   const { name } = layout.machine
   const isForgotten = await withdraw(layout.monHosts, ownCaller(dir, layout), name)
@@ -73,13 +73,13 @@ async function takeBack(dir: string, error: unknown): Promise<unknown> {
 }
 
 /** One at a time, and not to be interrupted: a monitor that is in the map and does not run may cost the quorum. */
-async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: Admission | undefined): Promise<void> {
+async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: JoinReply | undefined): Promise<void> {
   const { dir } = cluster
   const { mons = 0, signal } = options
   const current = (): JoinedLayout => readLayout(dir) as JoinedLayout
   if (current().mons.length >= mons) return
-  const apply = async (): Promise<Admission> => {
-    await using session = (await enter(options.invitation(), signal)).session
+  const apply = async (): Promise<JoinReply> => {
+    await using session = (await openJoinSession(options.invitation(), signal)).session
     return await session.send({ prefix: 'machine join' }, applicationFor(dir, current(), ownCredentials(dir, current()).key, mons))
   }
   const admission = admitted ?? (await apply())
@@ -89,7 +89,7 @@ async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: Adm
     const id = admission.mons.find((one) => !current().mons.some((mon) => mon.id === one)) as string
     options.onProgress?.(`mon.${id} joins the quorum`)
     await assertMonitorMayJoin(session.command)
-    await whileClaimed(dir, async () => {
+    await withDirectoryLock(dir, async () => {
       const layout = current()
       const { host } = layout.machine
       const choose = portChooser(layout, options)
@@ -128,7 +128,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
     if (failed) throw new SepiolaError('EIO', `${failed.name} ${failed.ended ?? 'could not start'}`)
   } catch (error) {
     await cluster?.stop()
-    throw isNew ? await takeBack(dir, error) : error
+    throw isNew ? await rollBackJoin(dir, error) : error
   }
   await addMonitors(cluster, options, admission).catch((error: Error) =>
     options.onWarning?.(`this machine runs with fewer monitors than were asked for: ${error.message}`),

@@ -8,22 +8,22 @@ const LINGER_MS = 1000
 /** An event whose listener throws is told again after a while. */
 const LINGER_FOR_EVENTS_MS = 5000
 /** Set by `node --test`, Vitest and Jest. */
-const OF_TEST_RUNNERS = ['NODE_TEST_CONTEXT', 'VITEST_WORKER_ID', 'JEST_WORKER_ID']
+const TEST_RUNNER_VARIABLES = ['NODE_TEST_CONTEXT', 'VITEST_WORKER_ID', 'JEST_WORKER_ID']
 
 /** A cluster is a server for other programs if it is where they could look for it. */
-function isForOthers({ dir, host, portBase, s3Host, s3Port, dashboard }: ClusterOptions): boolean {
-  return Boolean(dir || host || portBase || s3Host || s3Port || dashboard) && !OF_TEST_RUNNERS.some((name) => name in process.env)
+function servesOtherPrograms({ dir, host, portBase, s3Host, s3Port, dashboard }: ClusterOptions): boolean {
+  return Boolean(dir || host || portBase || s3Host || s3Port || dashboard) && !TEST_RUNNER_VARIABLES.some((name) => name in process.env)
 }
 
 export class Lifeline {
   /** The program lives for as long as the cluster runs. */
-  readonly isForGood: boolean
+  readonly isPermanent: boolean
   #lingering: NodeJS.Timeout | undefined
 
   constructor(options: ClusterOptions) {
-    this.isForGood = options.keepAlive ?? isForOthers(options)
+    this.isPermanent = options.keepAlive ?? servesOtherPrograms(options)
     const lingerMs = options.onS3Event ? LINGER_FOR_EVENTS_MS : LINGER_MS
-    this.#lingering = setTimeout(() => this.isForGood && this.touch(), lingerMs)
+    this.#lingering = setTimeout(() => this.isPermanent && this.touch(), lingerMs)
   }
 
   /** The cluster is being used. */
@@ -47,7 +47,7 @@ export class Lifeline {
     }
   }
 
-  cut(): void {
+  stop(): void {
     this.#lingering?.close()
     this.#lingering = undefined
   }

@@ -3,16 +3,16 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../src/base/mod.ts'
 import { allClean, type ClusterStatus, describe } from './bring-up/status.ts'
-import { hasOthers } from './directory/others.ts'
+import { hasOtherMachines } from './directory/others.ts'
 import { type DaemonState, isStarting } from './directory/states.ts'
 
-interface Watched {
+interface WatchedCluster {
   readonly dir: string
   status(): Promise<ClusterStatus>
   daemons(): DaemonState[]
 }
 
-export async function waitForClean(cluster: Watched, timeoutMs: number): Promise<void> {
+export async function waitForClean(cluster: WatchedCluster, timeoutMs: number): Promise<void> {
   const deadline = performance.now() + timeoutMs
   let last: ClusterStatus | undefined
   let running = 0
@@ -20,7 +20,7 @@ export async function waitForClean(cluster: Watched, timeoutMs: number): Promise
     last = await cluster.status()
     running = cluster.daemons().filter((d) => d.name.startsWith('osd.') && d.pid !== undefined && d.state !== 'paused').length
     const up = last.osdmap.num_up_osds
-    if ((up === running || (up > running && hasOthers(cluster.dir))) && allClean(last)) return
+    if ((up === running || (up > running && hasOtherMachines(cluster.dir))) && allClean(last)) return
     await sleep(50)
   }
   const up = last?.osdmap.num_up_osds ?? running
@@ -29,7 +29,7 @@ export async function waitForClean(cluster: Watched, timeoutMs: number): Promise
 }
 
 export async function watchDaemons(
-  cluster: Watched,
+  cluster: WatchedCluster,
   signal: AbortSignal,
   onChange: (daemon: DaemonState) => Promise<void>,
 ): Promise<boolean> {

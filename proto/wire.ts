@@ -1,7 +1,7 @@
 // The bytes of protobuf's fields (protobuf.dev/programming-guides/encoding), for the generated codecs. Writers take a buffer and a position and return
 // the position behind. A buffer may be too short: what does not fit is left out, and the position tells how long it must be.
 // 64-bit numbers are JS numbers, exact up to 2^53. A string may hold any bytes, as names of objects do.
-import { keptNameAt, nameBytes } from '../src/base/mod.ts'
+import { decodeNameAt, nameBytes } from '../src/base/mod.ts'
 
 const newBuffer = Buffer.allocUnsafeSlow
 /** An encoding larger than this is written into a buffer of its own. */
@@ -182,7 +182,7 @@ export function readEnd(bytes: Uint8Array, at: number, to: number): number {
   const end = readTo + length
   return end <= to ? end : short()
 }
-export const readText = keptNameAt
+export const readText = decodeNameAt
 
 /** The end of a field that this version does not know, whose tag ends at `at`. */
 export function skip(bytes: Uint8Array, at: number, to: number, tag: number): number {

@@ -7,63 +7,63 @@ import type { MachineRow } from '../../src/mon/types.ts'
 import { askMonitors, ensureKey } from '../directory/keys.ts'
 import { daemonsOf, hasJoined, parseDaemonId, paths } from '../directory/layout.ts'
 import { announce } from '../machines/announce.ts'
-import { updateMembership, type Wanted } from '../machines/membership.ts'
-import { reach } from '../machines/reach.ts'
+import { type DaemonRequest, updateMembership } from '../machines/membership.ts'
+import { probeMonitors } from '../machines/reach.ts'
 import { openSession, ownCaller, type Session } from '../machines/session.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../setup/monitors.ts'
 import { makeOsd } from '../setup/osds.ts'
-import type { Prepared } from '../setup/prepare.ts'
-import type { Given, Risen, Rising } from './bring-up.ts'
-import { makeFileSystem, tellChanges } from './changes.ts'
-import { cannotServe, type Missing, missingFor } from './missing-daemons.ts'
+import type { PreparedCluster } from '../setup/prepare.ts'
+import type { StartingCluster, StartupOptions, StartupResult } from './bring-up.ts'
+import { applyChanges, makeFileSystem } from './changes.ts'
+import { cannotServe, type MissingDaemon, missingFor } from './missing-daemons.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
 
-const LOOK_EVERY_MS = 100
+const POLL_MS = 100
 /** How long a quorum is waited for where it is likely or needed; otherwise for one turn. */
 const QUORUM_MS = 20_000
-const TURN_MS = 2000
+const ATTEMPT_MS = 2000
 /** Once this machine's daemons have their places: for so long nothing may change, or for so long at most things may. */
 const SETTLED_MS = 2000
 const CHANGING_MS = 20_000
 /** How long a monitor may take to hear that it has been removed meanwhile. */
 const REMOVED_MS = 5000
 
-export class StartAmongOthers {
-  readonly #rising: Rising
-  readonly #prepared: Prepared
-  readonly #given: Given & Wanted
+export class MultiHostStartup {
+  readonly #cluster: StartingCluster
+  readonly #prepared: PreparedCluster
+  readonly #options: StartupOptions & DaemonRequest
   readonly #deadline: number
-  readonly #missing = new Map<string, Missing>()
+  readonly #missing = new Map<string, MissingDaemon>()
   readonly #tried = new Set<string>()
 
-  constructor(rising: Rising, prepared: Prepared, given: Given & Wanted) {
-    this.#rising = rising
+  constructor(rising: StartingCluster, prepared: PreparedCluster, given: StartupOptions & DaemonRequest) {
+    this.#cluster = rising
     this.#prepared = prepared
-    this.#given = given
+    this.#options = given
     this.#deadline = performance.now() + (given.timeoutMs ?? 60_000)
   }
 
-  async run(ran: () => void): Promise<Risen> {
+  async run(ran: () => void): Promise<StartupResult> {
     try {
       return await this.#work(ran)
     } catch (error) {
-      throw this.#given.signal?.aborted ? new SepiolaError('ECANCELED', 'interrupted while the daemons started') : error
+      throw this.#options.signal?.aborted ? new SepiolaError('ECANCELED', 'interrupted while the daemons started') : error
     }
   }
 
-  async #work(ran: () => void): Promise<Risen> {
-    const rising = this.#rising
+  async #work(ran: () => void): Promise<StartupResult> {
+    const rising = this.#cluster
     const named = (...kinds: string[]): string[] =>
       daemonsOf(rising.layout).flatMap(({ name, kind }) => (kinds.includes(kind) ? [name] : []))
-    this.#given.onProgress?.('starting daemons')
+    this.#options.onProgress?.('starting daemons')
     await Promise.all(named('mon').map((name) => this.#start(name)))
     if (rising.layout.mons.length === rising.layout.monHosts.length && this.#missing.size * 2 >= rising.layout.mons.length)
       throw cannotServe(rising, [...this.#missing.values()], 'the monitors have no quorum')
     const found = await this.#findQuorum()
     await using session = typeof found === 'string' ? undefined : found
-    if (session) await this.#agree(session)
+    if (session) await this.#syncWithMonitors(session)
     ran()
-    this.#given.signal?.throwIfAborted()
+    this.#options.signal?.throwIfAborted()
     // A gateway is ready only once the monitors have answered.
     for (const name of named('rgw')) void this.#start(name)
     await Promise.all(named('osd', 'mds').map((name) => this.#start(name)))
@@ -74,9 +74,9 @@ export class StartAmongOthers {
 
   async #start(name: string): Promise<void> {
     try {
-      await this.#rising.start(name)
+      await this.#cluster.start(name)
     } catch (error) {
-      this.#missing.set(name, missingFor(this.#rising.dir, name, error as Error))
+      this.#missing.set(name, missingFor(this.#cluster.dir, name, error as Error))
     }
     this.#tried.add(name)
   }
@@ -84,24 +84,24 @@ export class StartAmongOthers {
   /** Whether the monitors have to hear of something before the daemons start. */
   get #hasChanges(): boolean {
     const { layout, before, newOsds, leastMons = 0 } = this.#prepared
-    const { osds = 0, mds = layout.mdss.length, rgw = layout.rgws.length } = this.#given
+    const { osds = 0, mds = layout.mdss.length, rgw = layout.rgws.length } = this.#options
     const wantsOthers = hasJoined(layout) && (osds > layout.osds.length || mds !== layout.mdss.length || rgw !== layout.rgws.length)
     return wantsOthers || leastMons > layout.mons.length || newOsds.length > 0 || JSON.stringify(layout) !== JSON.stringify(before)
   }
 
   /** @returns a session, or a sentence on why there is none yet. */
   async #findQuorum(): Promise<Session | string> {
-    const { dir, layout } = this.#rising
-    const { signal, onProgress } = this.#given
+    const { dir, layout } = this.#cluster
+    const { signal, onProgress } = this.#options
     onProgress?.('looking for the monitors')
     const began = performance.now()
     let failures: readonly string[]
     // In turns, for monitors come and go meanwhile: a key counts as refused only when all that are asked have refused it.
-    for (let waitMs = 0; ; await sleep(LOOK_EVERY_MS, undefined, { signal })) {
-      const { monHosts, failures: unreached } = await reach(layout.monHosts, signal)
+    for (let waitMs = 0; ; await sleep(POLL_MS, undefined, { signal })) {
+      const { monHosts, failures: unreached } = await probeMonitors(layout.monHosts, signal)
       failures = unreached
       try {
-        if (monHosts.length > 0) return await openSession(monHosts, ownCaller(dir, layout), TURN_MS, signal)
+        if (monHosts.length > 0) return await openSession(monHosts, ownCaller(dir, layout), ATTEMPT_MS, signal)
       } catch (error) {
         if ((error as SepiolaError).code !== 'ETIMEDOUT') throw error
       }
@@ -116,21 +116,21 @@ export class StartAmongOthers {
     )
   }
 
-  async #agree(session: Session): Promise<void> {
-    const rising = this.#rising
+  async #syncWithMonitors(session: Session): Promise<void> {
+    const rising = this.#cluster
     const { dir } = rising
     const { command } = session
     await settleMonitors(dir, command, REMOVED_MS)
     for (const name of this.#missing.keys()) if (!daemonsOf(rising.layout).some((one) => one.name === name)) this.#missing.delete(name)
     const { layout } = rising
-    if (hasJoined(layout)) await updateMembership(dir, layout, this.#given, session)
+    if (hasJoined(layout)) await updateMembership(dir, layout, this.#options, session)
     else {
       while (rising.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
         const name = await makeMonitor(dir, command)
         await this.#start(name)
         await awaitMonitor(command, parseDaemonId(name).id)
       }
-      await tellChanges(rising, this.#prepared, command)
+      await applyChanges(rising, this.#prepared, command)
       await Promise.all([makeFileSystem(rising.layout, command), announce(dir, rising.layout, command)])
       for (const { name, kind } of daemonsOf(rising.layout)) {
         if (kind !== 'mon' && (kind !== 'osd' || existsSync(paths.data(dir, name)))) await ensureKey(dir, name, command)
@@ -140,14 +140,14 @@ export class StartAmongOthers {
 
   /** Resolves when this machine's daemons have their places, and the cluster is well or as well as it gets soon: data may move for hours. */
   async #settle(session: Session): Promise<ClusterStatus> {
-    const { signal, onProgress } = this.#given
+    const { signal, onProgress } = this.#options
     let placedAt: number | undefined
     let held = { text: '', since: 0 }
-    for (; ; await sleep(LOOK_EVERY_MS, undefined, { signal })) {
-      const late = placedAt === undefined ? await this.#unplaced(session) : []
+    for (; ; await sleep(POLL_MS, undefined, { signal })) {
+      const late = placedAt === undefined ? await this.#pendingDaemons(session) : []
       if (placedAt === undefined && late.length === 0) {
         placedAt = performance.now()
-        const { dir, layout } = this.#rising
+        const { dir, layout } = this.#cluster
         // With its OSDs in the map, copies are spread over it at once.
         if (hasJoined(layout) && layout.osds.length > 0) await updateMembership(dir, layout, {}, session)
         continue
@@ -169,14 +169,14 @@ export class StartAmongOthers {
   }
 
   /** Daemons of this machine that run, and are not ready, up or in the quorum yet. */
-  async #unplaced({ command }: Session): Promise<string[]> {
+  async #pendingDaemons({ command }: Session): Promise<string[]> {
     const rows = await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' })
     const down = rows.flatMap((row) => row.down)
-    for (const { name, pid, ended } of this.#rising.states()) {
+    for (const { name, pid, ended } of this.#cluster.states()) {
       if (pid === undefined && this.#tried.has(name) && !this.#missing.has(name))
-        this.#missing.set(name, missingFor(this.#rising.dir, name, new Error(ended ?? 'was stopped while the cluster started')))
+        this.#missing.set(name, missingFor(this.#cluster.dir, name, new Error(ended ?? 'was stopped while the cluster started')))
     }
-    const names = daemonsOf(this.#rising.layout).map(({ name }) => name)
+    const names = daemonsOf(this.#cluster.layout).map(({ name }) => name)
     return names.filter((name) => !this.#missing.has(name) && (!this.#tried.has(name) || down.includes(name)))
   }
 }

@@ -12,15 +12,15 @@ import { announce } from '../machines/announce.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../setup/monitors.ts'
 import type { ClusterOptions } from '../setup/options.ts'
 import { makeOsd } from '../setup/osds.ts'
-import type { Prepared } from '../setup/prepare.ts'
-import { renewFileSystems } from '../setup/renew-file-systems.ts'
-import { makeFileSystem, tellChanges } from './changes.ts'
-import { cannotServe, describeMissing, type Missing, missingFor, type Ways } from './missing-daemons.ts'
-import { isServing, type Outlook, outlookOf, type PgView } from './outlook.ts'
+import type { PreparedCluster } from '../setup/prepare.ts'
+import { recreateFileSystems } from '../setup/renew-file-systems.ts'
+import { applyChanges, makeFileSystem } from './changes.ts'
+import { type AdviceContext, cannotServe, describeMissing, type MissingDaemon, missingFor } from './missing-daemons.ts'
+import { isServing, type PgView, type Readiness, readinessOf } from './outlook.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
 
 /** The cluster that is being started. */
-export interface Rising extends Ways {
+export interface StartingCluster extends AdviceContext {
   /** As the directory has it now. */
   readonly layout: ClusterLayout
   /** Resolves once the daemon is ready. */
@@ -29,25 +29,25 @@ export interface Rising extends Ways {
   status(): Promise<ClusterStatus>
   readonly command: AdminCommand
 }
-export type Given = Pick<ClusterOptions, 'onProgress' | 'signal' | 'timeoutMs'>
+export type StartupOptions = Pick<ClusterOptions, 'onProgress' | 'signal' | 'timeoutMs'>
 
 /** How a cluster is that serves. */
-export interface Risen {
+export interface StartupResult {
   /** undefined: the monitors on other machines are waited for, and `waiting` says which. */
   readonly status: ClusterStatus | undefined
-  readonly missing: readonly Missing[]
+  readonly missing: readonly MissingDaemon[]
   readonly waiting?: string
 }
 
-const LOOK_EVERY_MS = 100
+const POLL_MS = 100
 /** For how long nothing may change before a cluster counts as being as well as it will get. */
 const SETTLED_MS = 2000
 /** For how long monitors may take to answer where most of the directory's are missing: those may have been removed. */
 const QUORUM_MS = 5000
 
-const QUICK_LOOKS = 25
+const FAST_POLLS = 25
 /** Between two looks at the cluster. Most starts are over within a few, and somebody waits for each. */
-const pause = (looks: number): Promise<void> => sleep(looks < QUICK_LOOKS ? 4 : 25)
+const pause = (looks: number): Promise<void> => sleep(looks < FAST_POLLS ? 4 : 25)
 
 /**
  * Resolves at HEALTH_OK. A cluster that there was is also up when data is served and waiting changes nothing more: without daemons that cannot start, or with
@@ -55,33 +55,38 @@ const pause = (looks: number): Promise<void> => sleep(looks < QUICK_LOOKS ? 4 : 
  * @param ran when the cluster is one that has run.
  * @throws SepiolaError EIO (daemons are missing without which it is no use), ETIMEDOUT, ECANCELED, EINVAL.
  */
-export async function bringUp(rising: Rising, prepared: Prepared, options: ClusterOptions, ran: () => void): Promise<Risen> {
+export async function startCluster(
+  rising: StartingCluster,
+  prepared: PreparedCluster,
+  options: ClusterOptions,
+  ran: () => void,
+): Promise<StartupResult> {
   if (isAmongOthers(rising.dir, prepared.layout))
-    return new (await import('./among-others.ts')).StartAmongOthers(rising, prepared, options).run(ran)
-  const start = new Start(rising, prepared, options)
+    return new (await import('./among-others.ts')).MultiHostStartup(rising, prepared, options).run(ran)
+  const start = new Startup(rising, prepared, options)
   return start.run(ran)
 }
 
-class Start {
-  readonly #rising: Rising
-  readonly #prepared: Prepared
-  readonly #given: Given
+class Startup {
+  readonly #cluster: StartingCluster
+  readonly #prepared: PreparedCluster
+  readonly #options: StartupOptions
   readonly #deadline: number
   /** Daemons that have been ready. */
   readonly #ready = new Set<string>()
-  readonly #missing = new Map<string, Missing>()
+  readonly #missing = new Map<string, MissingDaemon>()
   /** From then on a start is given up where most monitors are missing. */
   #quorumBy: number | undefined
   #isOver = false
 
-  constructor(rising: Rising, prepared: Prepared, given: Given) {
-    this.#rising = rising
+  constructor(rising: StartingCluster, prepared: PreparedCluster, given: StartupOptions) {
+    this.#cluster = rising
     this.#prepared = prepared
-    this.#given = given
+    this.#options = given
     this.#deadline = performance.now() + (given.timeoutMs ?? 60_000)
   }
 
-  async run(ran: () => void): Promise<Risen> {
+  async run(ran: () => void): Promise<StartupResult> {
     try {
       return await Promise.race([this.#work(ran), this.#watch()])
     } finally {
@@ -89,16 +94,16 @@ class Start {
     }
   }
 
-  async #work(ran: () => void): Promise<Risen> {
+  async #work(ran: () => void): Promise<StartupResult> {
     const { newOsds } = this.#prepared
-    this.#given.onProgress?.('starting daemons')
+    this.#options.onProgress?.('starting daemons')
     await this.#startAll()
     if (this.#missing.size === 0) ran()
     let status = await this.#settle(allClean)
     ran()
     await this.#addMonitors()
     for (const place of newOsds) {
-      const { name } = await makeOsd(this.#rising.dir, place, this.#rising.command)
+      const { name } = await makeOsd(this.#cluster.dir, place, this.#cluster.command)
       await this.#start(name)
     }
     // Data goes to them for as long as it takes.
@@ -107,9 +112,9 @@ class Start {
   }
 
   /** Those that do not run though they were to: one may have been repaired and started meanwhile. */
-  #absent(): Missing[] {
-    const { dir } = this.#rising
-    return this.#rising.states().flatMap(({ name, pid, ended }) => {
+  #absent(): MissingDaemon[] {
+    const { dir } = this.#cluster
+    return this.#cluster.states().flatMap(({ name, pid, ended }) => {
       if (pid !== undefined) return []
       if (this.#ready.has(name)) return [missingFor(dir, name, new Error(ended ?? 'was stopped while the cluster started'))]
       return this.#missing.get(name) ?? []
@@ -117,8 +122,8 @@ class Start {
   }
 
   async #watch(): Promise<never> {
-    for (; !this.#isOver; await sleep(LOOK_EVERY_MS)) {
-      if (this.#given.signal?.aborted) throw new SepiolaError('ECANCELED', 'interrupted before the cluster was healthy')
+    for (; !this.#isOver; await sleep(POLL_MS)) {
+      if (this.#options.signal?.aborted) throw new SepiolaError('ECANCELED', 'interrupted before the cluster was healthy')
       const absent = this.#absent()
       if (!this.#prepared.before && absent[0]) throw new SepiolaError('EIO', `${absent[0].name} ${absent[0].reason}`)
       if (this.#quorumBy !== undefined && performance.now() >= this.#quorumBy) this.#assertQuorum(absent)
@@ -127,15 +132,15 @@ class Start {
   }
 
   /** `monHosts` are those of other machines too. */
-  #assertQuorum(absent: readonly Missing[]): void {
+  #assertQuorum(absent: readonly MissingDaemon[]): void {
     const lost = absent.filter(({ name }) => name.startsWith('mon.'))
-    const count = this.#rising.layout.monHosts.length
-    if (lost.length > 0 && (count - lost.length) * 2 <= count) throw cannotServe(this.#rising, lost, 'the monitors have no quorum')
+    const count = this.#cluster.layout.monHosts.length
+    if (lost.length > 0 && (count - lost.length) * 2 <= count) throw cannotServe(this.#cluster, lost, 'the monitors have no quorum')
   }
 
   /** Monitors may have been removed since the last start. */
   async #followMonitors(): Promise<void> {
-    const rising = this.#rising
+    const rising = this.#cluster
     const mayAnswer = this.#missing.size < rising.layout.monHosts.length
     this.#quorumBy = performance.now() + (mayAnswer ? QUORUM_MS : 0)
     await settleMonitors(rising.dir, rising.command, QUORUM_MS)
@@ -143,7 +148,7 @@ class Start {
 
   /** Once the cluster has run: a start that fails earlier is taken back, and would leave a member that the directory does not know. */
   async #addMonitors(): Promise<void> {
-    const rising = this.#rising
+    const rising = this.#cluster
     while (rising.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
       const name = await makeMonitor(rising.dir, rising.command)
       // Of one that had the name.
@@ -157,15 +162,15 @@ class Start {
 
   /** Of a cluster that there was the others go on without a daemon that cannot start. */
   async #start(name: string): Promise<void> {
-    const { dir, command } = this.#rising
+    const { dir, command } = this.#cluster
     try {
       const { kind } = parseDaemonId(name)
       // An OSD without a store would be none with a key either.
       if (kind !== 'mon' && (kind !== 'osd' || existsSync(paths.data(dir, name)))) await ensureKey(dir, name, command)
-      await this.#rising.start(name)
+      await this.#cluster.start(name)
       this.#ready.add(name)
     } catch (error) {
-      if (!this.#prepared.before || this.#isOver) throw named(name, error)
+      if (!this.#prepared.before || this.#isOver) throw withDaemonName(name, error)
       this.#missing.set(name, missingFor(dir, name, error as Error))
       // Others would wait for it until they have missed it for long enough.
       if (name.startsWith('osd.')) await command({ prefix: 'osd down', ids: [name.slice(4)] }).catch(() => {})
@@ -173,15 +178,15 @@ class Start {
   }
 
   async #startAll(): Promise<void> {
-    const rising = this.#rising
+    const rising = this.#cluster
     const { before } = this.#prepared
     const all = daemonsOf(rising.layout)
     const mons = all.filter(({ kind }) => kind === 'mon').map(({ name }) => this.#start(name))
     if (before) {
       await Promise.all(mons)
       await this.#followMonitors()
-      await tellChanges(rising, this.#prepared, rising.command)
-      if (before.store === 'memory' && !this.#prepared.isRestored) await renewFileSystems(rising.command)
+      await applyChanges(rising, this.#prepared, rising.command)
+      if (before.store === 'memory' && !this.#prepared.isRestored) await recreateFileSystems(rising.command)
     }
     const there = new Set(daemonsOf(rising.layout).map(({ name }) => name))
     const others = all.filter(({ name, kind }) => kind !== 'mon' && there.has(name))
@@ -194,7 +199,7 @@ class Start {
 
   /** The first pools wait for this, those of a gateway too (daemons/start.ts): their PGs would peer again with each OSD that comes. */
   async #osdsUp(): Promise<void> {
-    const { command, layout } = this.#rising
+    const { command, layout } = this.#cluster
     const upNow = async (): Promise<number> => (await askMonitors<{ num_up_osds: number }>(command, { prefix: 'osd stat' })).num_up_osds
     for (let looks = 0; performance.now() < this.#deadline && !this.#isOver; looks++) {
       if ((await upNow()) >= layout.osds.length) return
@@ -204,22 +209,22 @@ class Start {
 
   /** Resolves when the cluster is as well as it will get, and of use. */
   async #settle(isRecovered: (status: ClusterStatus) => boolean): Promise<ClusterStatus> {
-    const rising = this.#rising
+    const rising = this.#cluster
     let last: ClusterStatus | undefined
-    let held: { readonly outlook: Outlook; readonly since: number } | undefined
+    let held: { readonly outlook: Readiness; readonly since: number } | undefined
     let looks = 0
     while (performance.now() < this.#deadline && !this.#isOver) {
       last = await rising.status()
       const absent = this.#absent()
       const running = daemonsOf(rising.layout).filter(({ name }) => !absent.some((one) => one.name === name))
-      const outlook = outlookOf(last, running, isRecovered, absent.length > 0 ? await pgViews(rising) : undefined)
+      const outlook = readinessOf(last, running, isRecovered, absent.length > 0 ? await pgViews(rising) : undefined)
       if (outlook === 'healthy') return last
       if (outlook !== held?.outlook) held = { outlook, since: performance.now() }
       if (performance.now() - held.since > SETTLED_MS) {
         if (outlook === 'serving') return last
         if (outlook === 'useless') throw cannotServe(rising, absent, 'no data can be served')
       }
-      this.#given.onProgress?.(describe(last))
+      this.#options.onProgress?.(describe(last))
       await pause(looks++)
     }
     if (last && this.#prepared.before && isServing(last)) return last
@@ -230,10 +235,10 @@ class Start {
 }
 
 /** Daemons in processes of their own say who they are. */
-const named = (name: string, error: unknown): unknown =>
+const withDaemonName = (name: string, error: unknown): unknown =>
   error instanceof SepiolaError && !error.message.includes(name) ? new SepiolaError(error.code, `${name}: ${error.message}`) : error
 
-async function pgViews({ command }: Rising): Promise<readonly PgView[]> {
+async function pgViews({ command }: StartingCluster): Promise<readonly PgView[]> {
   const { pg_map } = await askMonitors<{ pg_map: { pg_stats: PgView[] } }>(command, { prefix: 'pg dump', dumpcontents: ['pgs_brief'] })
   return pg_map.pg_stats
 }

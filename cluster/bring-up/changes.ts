@@ -4,7 +4,7 @@ import type { ClusterLayout } from '../directory/layout.ts'
 import { removeDaemonFolder } from '../directory/ownership.ts'
 import { invalid } from '../setup/options.ts'
 import { forgetPurged } from '../setup/osds.ts'
-import type { Prepared } from '../setup/prepare.ts'
+import type { PreparedCluster } from '../setup/prepare.ts'
 import { FILE_SYSTEM, makeFirstFileSystem } from '../setup/servers.ts'
 
 interface Directory {
@@ -17,9 +17,9 @@ interface FsDump {
 }
 
 /** @throws SepiolaError EINVAL, EBUSY. */
-export async function tellChanges(directory: Directory, { gone, options }: Prepared, command: AdminCommand): Promise<void> {
+export async function applyChanges(directory: Directory, { gone, options }: PreparedCluster, command: AdminCommand): Promise<void> {
   await forgetPurged(directory.dir, directory.layout, command)
-  await forget(directory, gone, command)
+  await removeDaemons(directory, gone, command)
   for (const [name, value] of Object.entries(options)) await command({ prefix: 'config set', who: 'global', name, value: String(value) })
 }
 
@@ -29,7 +29,7 @@ export async function makeFileSystem({ mdss }: ClusterLayout, command: AdminComm
 }
 
 /** @throws SepiolaError EINVAL when the file systems need more metadata servers than are left. */
-async function forget({ dir, layout }: Directory, gone: readonly string[], command: AdminCommand): Promise<void> {
+async function removeDaemons({ dir, layout }: Directory, gone: readonly string[], command: AdminCommand): Promise<void> {
   if (gone.some((name) => name.startsWith('mds.'))) {
     const { filesystems } = await askMonitors<FsDump>(command, { prefix: 'fs dump' })
     const ranks = filesystems.reduce((sum, { mdsmap }) => sum + mdsmap.max_mds, 0)

@@ -5,7 +5,7 @@ import { commandWord } from '../../src/env/node/mod.ts'
 import { parseDaemonId, paths } from '../directory/layout.ts'
 import { REMOVED } from '../setup/monitors.ts'
 
-export interface Missing {
+export interface MissingDaemon {
   readonly name: string
   readonly reason: string
   /** Something is wrong with what the daemon keeps, not with what it runs on. */
@@ -13,20 +13,20 @@ export interface Missing {
 }
 
 /** Nothing is wrong with the data of a daemon that fails with these. */
-const OF_THE_MACHINE: readonly ErrorCode[] = ['EACCES', 'EPERM', 'EBUSY', 'EEXIST', 'ENOSPC', 'EDQUOT', 'EROFS', 'ENOMEM']
+const HOST_ERROR_CODES: readonly ErrorCode[] = ['EACCES', 'EPERM', 'EBUSY', 'EEXIST', 'ENOSPC', 'EDQUOT', 'EROFS', 'ENOMEM']
 
 const dataNamed = (dir: string, name: string, reason: string): boolean => reason.includes(paths.data(dir, name))
 
 /** @param error as a Runner's `start` rejects with it. */
-export function missingFor(dir: string, name: string, error: Error): Missing {
+export function missingFor(dir: string, name: string, error: Error): MissingDaemon {
   const reason = error.message.startsWith(`${name}: `) ? error.message.slice(name.length + 2) : error.message
   const { code, daemonCode = code } = error as { code?: ErrorCode; daemonCode?: ErrorCode } // that of a daemon in a process of its own
-  const isOfMachine = (daemonCode && OF_THE_MACHINE.includes(daemonCode)) || reason.includes(INJECTED)
+  const isOfMachine = (daemonCode && HOST_ERROR_CODES.includes(daemonCode)) || reason.includes(INJECTED)
   return { name, reason, isDamaged: !isOfMachine && dataNamed(dir, name, reason) }
 }
 
 /** How the cluster's own program calls its daemons: by the command line, or by the methods of Cluster where they are inside it. */
-export interface Ways {
+export interface AdviceContext {
   readonly dir: string
   readonly isInline: boolean
 }
@@ -35,7 +35,11 @@ export interface Ways {
  * "osd.1 could not start: ...", and a line for each thing that can be done.
  * @param serves what data the cluster serves without it. It may have the only copy of the rest.
  */
-export function describeMissing({ dir, isInline }: Ways, { name, reason, isDamaged }: Missing, serves: 'all' | 'some' | 'none'): string {
+export function describeMissing(
+  { dir, isInline }: AdviceContext,
+  { name, reason, isDamaged }: MissingDaemon,
+  serves: 'all' | 'some' | 'none',
+): string {
   const { kind, id } = parseDaemonId(name)
   const data = paths.data(dir, name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
@@ -60,7 +64,7 @@ export function describeMissing({ dir, isInline }: Ways, { name, reason, isDamag
 }
 
 /** The error of a daemon that was started by itself, with what can be done. @param faults a line for each that it has on purpose. */
-export function withAdvice(ways: Ways, name: string, error: Error, faults: readonly string[]): Error {
+export function withAdvice(ways: AdviceContext, name: string, error: Error, faults: readonly string[]): Error {
   const { code } = error as { code?: ErrorCode }
   if (code !== 'EIO' && code !== 'ETIMEDOUT') return error
   const [, ...advice] = describeMissing(ways, missingFor(ways.dir, name, error), 'some').split('\n')
@@ -68,7 +72,7 @@ export function withAdvice(ways: Ways, name: string, error: Error, faults: reado
 }
 
 /** The error of a daemon that has been added and could not start. Adding it again would add another daemon. */
-export function addedButStopped(ways: Ways, name: string, error: Error): Error {
+export function addedButStopped(ways: AdviceContext, name: string, error: Error): Error {
   if (!(error instanceof SepiolaError)) return error
   const { kind, id } = parseDaemonId(name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(ways.dir)}'`
@@ -78,10 +82,10 @@ export function addedButStopped(ways: Ways, name: string, error: Error): Error {
   return new SepiolaError(error.code, `${error.message}\n  ${advice}`, { cause: error })
 }
 
-export const namesOf = (missing: readonly Missing[]): string => new Intl.ListFormat('en').format(missing.map(({ name }) => name))
+export const namesOf = (missing: readonly MissingDaemon[]): string => new Intl.ListFormat('en').format(missing.map(({ name }) => name))
 
 /** Why a start is given up that enough daemons are missing from. */
-export function cannotServe(ways: Ways, missing: readonly Missing[], what: string): SepiolaError {
+export function cannotServe(ways: AdviceContext, missing: readonly MissingDaemon[], what: string): SepiolaError {
   const each = missing.map((one) => describeMissing(ways, one, 'none'))
   const last = `'sepiola cluster start ID --dir ${commandWord(ways.dir)}' starts the others one by one, where something is to be saved`
   // Without a quorum nothing could be.

@@ -6,16 +6,17 @@ import { type ClusterStatus, hasState } from './status.ts'
  * healthy: all is well. changing: something that runs is on its way to where it should be. For the other two waiting changes nothing, and either data is
  * served in spite of what is wrong, or none is.
  */
-export type Outlook = 'healthy' | 'changing' | 'serving' | 'useless'
+export type Readiness = 'healthy' | 'changing' | 'serving' | 'useless'
 
 export interface PgView {
   readonly state: string
   readonly acting: readonly number[]
 }
 
-const ON_ITS_WAY = ['peering', 'activating', 'creating', 'unknown', 'stale', 'wait', 'laggy']
+const TRANSITIONAL_STATES = ['peering', 'activating', 'creating', 'unknown', 'stale', 'wait', 'laggy']
 /** A PG without any running OSD has nobody to tell of it, and stays as it was last heard of. */
-const isOnItsWay = ({ state, acting }: PgView): boolean => acting.some((osd) => osd >= 0) && ON_ITS_WAY.some((one) => hasState(state, one))
+const isInTransition = ({ state, acting }: PgView): boolean =>
+  acting.some((osd) => osd >= 0) && TRANSITIONAL_STATES.some((one) => hasState(state, one))
 
 /** All that its OSDs can do for it is done: it may lack a copy that no OSD is there for. */
 const isDone = (state: string): boolean =>
@@ -23,10 +24,10 @@ const isDone = (state: string): boolean =>
   (hasState(state, 'active') && hasState(state, 'undersized') && !/recover|backfill|activating|wait|laggy/.test(state))
 
 /** What health says while daemons come, and no longer once all are there. */
-const PASSING = ['MON_DOWN', 'OSD_DOWN', 'SLOW_OPS', 'MDS_SLOW_REQUEST']
-const PASSING_OF_FILES = ['MDS_ALL_DOWN', 'FS_DEGRADED', 'FS_WITH_FAILED_MDS']
-const isPassing = ({ health: { checks } }: ClusterStatus): boolean =>
-  [...PASSING, ...('MDS_DAMAGE' in checks ? [] : PASSING_OF_FILES)].some((code) => code in checks)
+const TRANSIENT_CHECKS = ['MON_DOWN', 'OSD_DOWN', 'SLOW_OPS', 'MDS_SLOW_REQUEST']
+const TRANSIENT_FS_CHECKS = ['MDS_ALL_DOWN', 'FS_DEGRADED', 'FS_WITH_FAILED_MDS']
+const hasTransientChecks = ({ health: { checks } }: ClusterStatus): boolean =>
+  [...TRANSIENT_CHECKS, ...('MDS_DAMAGE' in checks ? [] : TRANSIENT_FS_CHECKS)].some((code) => code in checks)
 
 /** Every metadata server that runs has what it can get: a rank, or a place among the standbys. */
 function areServersPlaced({ fsmap, health }: ClusterStatus, servers: readonly string[]): boolean {
@@ -42,16 +43,16 @@ function areServersPlaced({ fsmap, health }: ClusterStatus, servers: readonly st
  * @param isRecovered whether PGs are as they should be when all OSDs are there.
  * @param pgs where daemons are missing: every PG.
  */
-export function outlookOf(
+export function readinessOf(
   status: ClusterStatus,
   running: readonly DaemonId[],
   isRecovered: (status: ClusterStatus) => boolean,
   pgs: readonly PgView[] | undefined,
-): Outlook {
+): Readiness {
   const ids = (kind: DaemonKind): string[] => running.flatMap((one) => (one.kind === kind ? [one.id] : []))
   const { health, osdmap, quorum_names: quorum } = status
   const isPlaced = ids('mon').every((id) => quorum.includes(id)) && osdmap.num_up_osds >= ids('osd').length
-  if (!isPlaced || pgs?.some(isOnItsWay)) return 'changing'
+  if (!isPlaced || pgs?.some(isInTransition)) return 'changing'
   if (pgs && !isServing(status)) return 'useless'
   // A metadata server waits for the data that it needs, for ever where that is gone.
   const isHeldUp = pgs?.some(({ state }) => !hasState(state, 'active')) ?? false
@@ -59,7 +60,7 @@ export function outlookOf(
   if (pgs) return 'serving'
   if (health.status === 'HEALTH_OK' && isRecovered(status)) return 'healthy'
   const isSettled = isRecovered(status) || status.pgmap.pgs_by_state.every(({ state_name }) => isDone(state_name))
-  return isSettled && !isPassing(status) ? 'serving' : 'changing'
+  return isSettled && !hasTransientChecks(status) ? 'serving' : 'changing'
 }
 
 /** Whether any data can be read and written. */

@@ -6,7 +6,7 @@ import { type ClusterLayout, writeLayout } from '../directory/layout.ts'
 const OPERATION_MS_MAX = 5000
 
 /** What fails is told, and tried again at the next start. */
-export async function shareImages(dir: string, layout: ClusterLayout, warn: (text: string) => void): Promise<void> {
+export async function upgradeClusterImages(dir: string, layout: ClusterLayout, warn: (text: string) => void): Promise<void> {
   if (layout.sharesImages) return
   try {
     const { upgradeImages } = await import('../../src/rbd/mod.ts')

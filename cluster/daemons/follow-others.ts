@@ -5,18 +5,18 @@ import type { Monitor } from '../../src/mon/mod.ts'
 import { MonClient } from '../../src/msg/mod.ts'
 import { ownCredentials } from '../directory/identity.ts'
 import { type ClusterLayout, hasJoined } from '../directory/layout.ts'
-import { noteOthers } from '../directory/others.ts'
+import { recordOtherMachines } from '../directory/others.ts'
 
 interface Stoppable {
   stop(): Promise<void>
 }
 type Mons = readonly { readonly addr?: { readonly host?: string | null; readonly port?: number | null } | null }[]
 
-const LOOK_EVERY_MS = 250
+const POLL_MS = 250
 
 function note(dir: string, mons: Mons | undefined, log: Logger): void {
   try {
-    noteOthers(
+    recordOtherMachines(
       dir,
       mons?.map(({ addr }) => hostPort({ host: addr?.host ?? '', port: addr?.port ?? 0 })),
     )
@@ -25,7 +25,7 @@ function note(dir: string, mons: Mons | undefined, log: Logger): void {
   }
 }
 
-export function followAsMonitor({ timers, log }: Env, dir: string, layout: ClusterLayout, monitor: Monitor): Stoppable {
+export function trackMonitorsAsMonitor({ timers, log }: Env, dir: string, layout: ClusterLayout, monitor: Monitor): Stoppable {
   let seen = ''
   const look = (): void => {
     const { machines, monmap } = monitor.daemon.services
@@ -36,7 +36,7 @@ export function followAsMonitor({ timers, log }: Env, dir: string, layout: Clust
     seen = now
     note(dir, isAlone ? undefined : monmap.map.mons, log)
   }
-  const timer = timers.every(LOOK_EVERY_MS, look)
+  const timer = timers.every(POLL_MS, look)
   return {
     async stop(): Promise<void> {
       timer.cancel()
@@ -45,7 +45,7 @@ export function followAsMonitor({ timers, log }: Env, dir: string, layout: Clust
   }
 }
 
-export function followAsClient(env: Env, dir: string, layout: ClusterLayout): Stoppable {
+export function trackMonitorsAsClient(env: Env, dir: string, layout: ClusterLayout): Stoppable {
   const { name, key } = ownCredentials(dir, layout)
   const client = new MonClient({
     env,

@@ -6,10 +6,10 @@ import { removePidFile, writePidFile } from '../directory/states.ts'
 import { type FaultControl, type Faults, faultTexts, injectable } from '../faults/injected.ts'
 import { killable } from '../faults/killable.ts'
 import { type Partition, type PartitionControl, partitionable } from '../faults/partitions.ts'
-import { leftOf, stored, usesWith } from '../faults/s3-faults.ts'
+import { remainingFaults, stored, usesWith } from '../faults/s3-faults.ts'
 import { InlineLock, type LockShare } from './inline-lock.ts'
 import type { Runner } from './runner.ts'
-import { type InlineParts, type Inside, type RunningDaemon, startDaemon } from './start.ts'
+import { type DaemonInternals, type InlineParts, type RunningDaemon, startDaemon } from './start.ts'
 
 interface InlineDaemon {
   readonly running: RunningDaemon
@@ -27,7 +27,7 @@ export interface InlineListeners extends Pick<InlineParts, 'onEvent' | 'beforeRe
 
 export interface InlineRunner extends Runner {
   /** Of the daemons that run. */
-  insides(): ReadonlyMap<string, Inside>
+  insides(): ReadonlyMap<string, DaemonInternals>
   /** The store of a monitor that runs, also while it is paused or its disk fails. */
   kvOf(monitor: string): Kv | undefined
   /** These OSDs begin their next life with data. */
@@ -58,7 +58,7 @@ export function inlineRunner(
   const setS3Faults = (name: string, { setS3Faults: set }: RunningDaemon): void => {
     set?.(faults.get(name)?.s3 ?? [], (used) => {
       const { s3 = [], ...others } = faults.get(name) ?? {}
-      faults.set(name, { ...others, s3: leftOf(s3, usesWith({}, s3, used)) })
+      faults.set(name, { ...others, s3: remainingFaults(s3, usesWith({}, s3, used)) })
     })
   }
   return {
@@ -91,7 +91,7 @@ export function inlineRunner(
       const parts = { onEvent, beforeRequest, givenUp: signal, image: firstData.get(name)?.image }
       firstData.delete(name)
       const starting = share.held.then(() => startDaemon(daemonEnv, dir, layout(), id, onFatal, parts))
-      const running = await unlessGivenUp(name, starting, signal).catch(async (error: Error) => {
+      const running = await unlessAborted(name, starting, signal).catch(async (error: Error) => {
         failed.set(name, `could not start: ${error.message}`)
         await life.kill()
         await share.release()
@@ -160,7 +160,7 @@ export function inlineRunner(
   }
 }
 
-function unlessGivenUp<T>(name: string, starting: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+function unlessAborted<T>(name: string, starting: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => reject(new SepiolaError('ECANCELED', `${name} was given up while it started`))
     if (signal?.aborted) giveUp()

@@ -35,8 +35,8 @@ import { daemonState, isAlive, logBytes, removePidFile, writePidFile } from '../
 import { daemonTls } from '../directory/tls.ts'
 import { type Faults, injectable, readFaults } from '../faults/injected.ts'
 import { partitionable, readPartition } from '../faults/partitions.ts'
-import { leftOf, readUses, usesWith } from '../faults/s3-faults.ts'
-import { becomeDaemon, tellParent, wakePaused } from './processes.ts'
+import { readUses, remainingFaults, usesWith } from '../faults/s3-faults.ts'
+import { becomeDaemon, notifyParent, wakePaused } from './processes.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
 
 /** What daemons have in memory is mostly buffers. With 200 an OSD under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
@@ -53,7 +53,7 @@ const STARTED_AFTER_MS = 1500
 function followS3Faults(dir: string, name: string, { s3 = [] }: Faults, set: NonNullable<RunningDaemon['setS3Faults']>): void {
   const path = paths.faultUses(dir, name)
   const count = (used?: S3Fault): void => replaceFile(path, JSON.stringify(usesWith(readUses(path), s3, used)))
-  set(leftOf(s3, readUses(path)), count)
+  set(remainingFaults(s3, readUses(path)), count)
   if (s3.length > 0 || existsSync(path)) count()
 }
 
@@ -68,7 +68,7 @@ const STOPS_AFTER: Readonly<Record<DaemonKind, readonly DaemonKind[]>> = {
 const alive = (dir: string, layout: ClusterLayout): DaemonId[] => daemonsOf(layout).filter(({ name }) => isAlive(daemonState(dir, name)))
 
 /** Waits for those that need this one to end. */
-async function othersFirst(dir: string, layout: ClusterLayout, { kind }: DaemonId): Promise<void> {
+async function waitForDependents(dir: string, layout: ClusterLayout, { kind }: DaemonId): Promise<void> {
   for (const until = performance.now() + ABANDONED_STOP_MS / 2; performance.now() < until; await sleep(50)) {
     if (!alive(dir, layout).some((other) => STOPS_AFTER[kind].includes(other.kind))) return
   }
@@ -83,7 +83,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     const error = isRunning && isMoved(dir) ? new Error(movedText(dir), { cause }) : cause
     const message = isError(error) ? error.message : String(error)
     log.error({ daemon: name, err: isError(error) ? (error.stack ?? message) : message }, what)
-    await tellParent({ error: `${name}: ${message}`, code: (error as { code?: unknown } | undefined)?.code })
+    await notifyParent({ error: `${name}: ${message}`, code: (error as { code?: unknown } | undefined)?.code })
     process.exit(1)
   }
   process.on('uncaughtException', (error) => void fail('ended by an unexpected error', error))
@@ -138,7 +138,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       // Daemons may have been added since this one started.
       const now = followLayout(dir, layout)()
       wakePaused(dir, now)
-      await othersFirst(dir, now, daemon)
+      await waitForDependents(dir, now, daemon)
       await stop(owner.why)
       if (owner.isTemporary && alive(dir, now).length === 0) removeTemporaryCluster(dir)
       process.exit(0)
@@ -160,7 +160,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       }
     })
     writePidFile(dir, name, { ready: true, logFrom })
-    await tellParent({ ready: true })
+    await notifyParent({ ready: true })
     if (process.connected) process.disconnect()
     if (!stopping && !isTemporary(dir)) {
       reserving = createReserve(base, dir, layout, daemon).catch((error: Error) =>

@@ -13,8 +13,8 @@ import { freeSpaceToStart } from '../directory/reserves.ts'
 import { daemonState, isAlive, runsElsewhere } from '../directory/states.ts'
 import { type Faults, faultTexts, machineFaults, readFaults } from '../faults/injected.ts'
 import { readPartition } from '../faults/partitions.ts'
-import { isStoredFault, leftOf, readUses, stored } from '../faults/s3-faults.ts'
-import { signalDaemon, spawnDaemon, stopDaemon, waitForEnd } from './processes.ts'
+import { isStoredFault, readUses, remainingFaults, stored } from '../faults/s3-faults.ts'
+import { signalDaemon, spawnDaemon, stopDaemon, waitForExit } from './processes.ts'
 import { type Runner, sharedPid, stopAll } from './runner.ts'
 
 const FAULTS_KNOWN_MS = 2000
@@ -52,7 +52,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
     async kill(name, signal = 'SIGKILL'): Promise<void> {
       assertApart()
       const to = signalDaemon(dir, name, signal)
-      if ((signal === 'SIGKILL' || signal === 'SIGTERM') && !(await waitForEnd(to, 30_000))) {
+      if ((signal === 'SIGKILL' || signal === 'SIGTERM') && !(await waitForExit(to, 30_000))) {
         throw new SepiolaError('ETIMEDOUT', `${name} still runs after ${signal}`)
       }
       // The shell that waits for it notes this a moment later, and not every system has one.
@@ -90,7 +90,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       const left = ([daemon, faults]: [string, Faults]): [string, Faults] => {
         if (!faults.s3) return [daemon, faults]
         const uses = readUses(paths.faultUses(dir, daemon))
-        return [daemon, { ...faults, s3: leftOf(faults.s3, uses) }]
+        return [daemon, { ...faults, s3: remainingFaults(faults.s3, uses) }]
       }
       const all = Object.entries(readFaults(paths.faults(dir))).map(left)
       return Object.fromEntries(all.filter(([, faults]) => faultTexts(faults).length > 0))

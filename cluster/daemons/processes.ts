@@ -11,13 +11,13 @@ import {
   type ProcessName,
   type Receiver,
   removeFile,
-  roomToStart,
   sendSignal,
   signalIn,
   startInBackground,
+  startupHeapOptions,
   takeLock,
 } from '../../src/env/node/mod.ts'
-import { bySignal, lastError } from '../directory/exit-cause.ts'
+import { describeSignalExit, lastError } from '../directory/exit-cause.ts'
 import { replaceFile, unwritable } from '../directory/files.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
 import { daemonState, isAlive, logBytes, processOf, removePidFile, writePidFile } from '../directory/states.ts'
@@ -53,7 +53,7 @@ function openLog(dir: string, daemon: string): number {
 /** What a daemon tells whoever starts it. */
 export type DaemonMessage = { readonly ready: true } | { readonly error: string; readonly code?: unknown }
 
-export function tellParent(message: DaemonMessage): Promise<void> {
+export function notifyParent(message: DaemonMessage): Promise<void> {
   return new Promise((resolve) => {
     if (!process.send || !process.connected) return resolve()
     process.send(message, () => resolve())
@@ -82,7 +82,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   const isOsd = daemon.startsWith('osd.')
   const { child, giveUp } = startInBackground({
     args: [entryPoint(), 'daemon', daemon, '--dir', dir],
-    nodeOptions: [...roomToStart(), ...(isOsd || daemon.startsWith('rgw.') ? SMALL_YOUNG_GENERATION : [])],
+    nodeOptions: [...startupHeapOptions(), ...(isOsd || daemon.startsWith('rgw.') ? SMALL_YOUNG_GENERATION : [])],
     env: { ...FEW_ARENAS, ...(isOsd ? KEPT_MEMORY : {}), ...process.env, SEPIOLA_DIR: '' },
     log,
     name: daemon,
@@ -101,7 +101,9 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
     child.once('exit', (code, signal) => {
       const path = paths.log(dir, daemon)
       const by = signal ?? signalIn(code ?? 0)
-      const why = by ? bySignal(dir, daemon, by) : (lastError(path, logFrom) ?? `ended with code ${code} while starting: see ${path}`)
+      const why = by
+        ? describeSignalExit(dir, daemon, by)
+        : (lastError(path, logFrom) ?? `ended with code ${code} while starting: see ${path}`)
       const error = new SepiolaError('EIO', said?.error ?? `${daemon}: ${why}`)
       reject(Object.defineProperty(error, 'daemonCode', { value: said?.code }))
     })
@@ -141,7 +143,7 @@ export function wakePaused(dir: string, layout: ClusterLayout): void {
 }
 
 /** Resolves when the process is gone; false when it still lives after `timeoutMs`. A daemon that stops takes its pid file away first. */
-export async function waitForEnd(name: ProcessName, timeoutMs: number): Promise<boolean> {
+export async function waitForExit(name: ProcessName, timeoutMs: number): Promise<boolean> {
   const deadline = performance.now() + timeoutMs
   while (isRunning(name)) {
     if (performance.now() > deadline) return false
@@ -156,9 +158,9 @@ export async function stopDaemon(dir: string, daemon: string, patienceMs = 10_00
   if (isAlive(found)) {
     if (found.state === 'paused') signalDaemon(dir, daemon, 'SIGCONT')
     const to = signalDaemon(dir, daemon, 'SIGTERM')
-    if (!(await waitForEnd(to, patienceMs))) {
+    if (!(await waitForExit(to, patienceMs))) {
       sendSignal(to, 'SIGKILL')
-      await waitForEnd(to, patienceMs)
+      await waitForExit(to, patienceMs)
     }
   }
   removePidFile(dir, daemon)

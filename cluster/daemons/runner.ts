@@ -25,7 +25,7 @@ export interface Runner {
 }
 
 /** Every daemon runs, and none is cut off by a partition. */
-export const isWhole = (runner: Runner): boolean =>
+export const isFullyRunning = (runner: Runner): boolean =>
   runner.states().every(({ state }) => state === 'running') && runner.partitioned().length === 0
 
 /** The process of a program that has daemons inside it; undefined: each has its own. */

@@ -15,11 +15,11 @@ import { crushLocation, readKey } from '../directory/identity.ts'
 import { type ClusterLayout, type DaemonId, hasJoined, isAmongOthers, paths } from '../directory/layout.ts'
 import { recordHome } from '../directory/linked-folders.ts'
 import { daemonTls, s3Tls } from '../directory/tls.ts'
-import { followAsClient, followAsMonitor } from './follow-others.ts'
+import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './follow-others.ts'
 import { mkfsIfNew } from './mkfs.ts'
 
 /** Of a daemon, by its kind: what states and the clock need of one inside this process. */
-export interface Inside {
+export interface DaemonInternals {
   readonly mon?: { readonly lastCommitted: number }
   /** Of a monitor. */
   readonly options?: Options
@@ -36,7 +36,7 @@ export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'beforeRequest
 }
 
 export interface RunningDaemon {
-  readonly inside: Inside
+  readonly inside: DaemonInternals
   /** Ends in order: what was accepted is durable, peers are told. */
   stop(): Promise<void>
   /** Reads its keyring file again, and goes by the key in it. @throws SepiolaError (the file). */
@@ -69,7 +69,7 @@ async function diskOf(dir: string, osd: string, image: DiskImage | undefined): P
 
 const OSDS_WAIT_MS = 3000
 /** A new cluster's first pools wait for its OSDs, though not for long: their PGs would peer again with each one that comes. */
-async function osdsFirst(rados: Rados, { osds }: ClusterLayout): Promise<void> {
+async function waitForOsds(rados: Rados, { osds }: ClusterLayout): Promise<void> {
   const isEarly = (): boolean => rados.osdMap.pools.size === 0 && !osds.every(({ id }) => rados.osdMap.isUp(id))
   for (const until = performance.now() + OSDS_WAIT_MS; isEarly() && performance.now() < until; ) await sleep(4)
 }
@@ -80,10 +80,10 @@ export async function startDaemon(...given: Parameters<typeof startOne>): Promis
   // Machines may have one hostname.
   const env = layout.machine ? { ...base, machine: { ...base.machine, hostname: layout.machine.name } } : base
   const daemon = await startOne(env, dir, layout, ...rest)
-  return hasJoined(layout) && layout.mons.length === 0 ? endingFirst(followAsClient(env, dir, layout), daemon) : daemon
+  return hasJoined(layout) && layout.mons.length === 0 ? stoppingFirst(trackMonitorsAsClient(env, dir, layout), daemon) : daemon
 }
 
-const endingFirst = (part: Pick<RunningDaemon, 'stop'>, daemon: RunningDaemon): RunningDaemon => ({
+const stoppingFirst = (part: Pick<RunningDaemon, 'stop'>, daemon: RunningDaemon): RunningDaemon => ({
   ...daemon,
   stop: () => part.stop().then(() => daemon.stop()),
 })
@@ -109,7 +109,7 @@ async function startOne(
       const tls = daemonTls(dir, layout)
       const certify = tls && (await import('../directory/certificates.ts')).certify
       const monitor = await startMonitor({ env, name: daemon.id, dataDir, places, options, log, grpc: true, tls, certify, onFatal })
-      return endingFirst(followAsMonitor(env, dir, layout, monitor), {
+      return stoppingFirst(trackMonitorsAsMonitor(env, dir, layout, monitor), {
         inside: { mon: monitor.daemon, options },
         stop: monitor.stop,
         abandon: monitor.abandon,
@@ -180,7 +180,7 @@ async function startOne(
       rados.monClient.subscribe('config', 0)
       const initialUser = { uid: 'admin', displayName: 'Admin', accessKey: layout.s3.accessKeyId, secretKey: layout.s3.secretAccessKey }
       const { region, domains, anonymous, buckets, users } = layout.s3
-      await osdsFirst(rados, layout)
+      await waitForOsds(rados, layout)
       const rgw = await startRgw({
         env,
         rados,

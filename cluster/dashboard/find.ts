@@ -6,7 +6,7 @@ import { DASHBOARD, daemonsOf, paths, readLayout } from '../directory/layout.ts'
 import { assertRunning } from '../directory/running.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import type { DashboardOptions } from '../setup/options.ts'
-import { whileClaimed } from '../setup/osds.ts'
+import { withDirectoryLock } from '../setup/osds.ts'
 import { isFree } from '../setup/ports.ts'
 import { accessBy, checkDashboard, chooseSettings, type DashboardAccess, readSettings } from './settings.ts'
 import { spawnDashboard } from './start.ts'
@@ -29,7 +29,7 @@ export async function findDashboard(dir: string, changes?: DashboardOptions): Pr
   const pids = daemonsOf(layout).flatMap(({ name }) => daemonState(dir, name).pid ?? [])
   if (new Set(pids).size < pids.length) return ofProgram(dir, changes)
   if (pids.length === 0 && !running()) await assertRunning(dir, layout)
-  return whileClaimed(dir, async () => {
+  return withDirectoryLock(dir, async () => {
     const before = running()
     if (before && !changes) return accessBy(before)
     const settings = await chooseSettings(dir, layout, changes ?? {}, before?.port)

@@ -2,7 +2,7 @@
 import { setInterval } from 'node:timers'
 import { createPinoLogger, receiveSignals } from '../../src/env/node/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
-import { becomeDaemon, tellParent, wakePaused } from '../daemons/processes.ts'
+import { becomeDaemon, notifyParent, wakePaused } from '../daemons/processes.ts'
 import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../directory/layout.ts'
 import { whenAbandoned } from '../directory/owner.ts'
 import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../directory/states.ts'
@@ -48,10 +48,10 @@ export async function dashboardMain(dir: string): Promise<void> {
       if (!isNeeded) end()
     }, LOOK_EVERY_MS)
     writePidFile(dir, DASHBOARD, { ready: true })
-    await tellParent({ ready: true })
+    await notifyParent({ ready: true })
     if (process.connected) process.disconnect()
   } catch (error) {
-    await tellParent({ error: (error as Error).message })
+    await notifyParent({ error: (error as Error).message })
     process.exit(1)
   }
 }

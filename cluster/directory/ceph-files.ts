@@ -21,13 +21,13 @@ const BEGIN = '# Sepiola writes this part anew at every start.'
 const END = '# Lines below this one are yours: they stay, and they win.'
 
 export const speaksCeph = (layout: ClusterLayout): boolean => new Options(layout.options).get('ms_ceph_protocol')
-const methodsOf = (layout: ClusterLayout): string => new Options(layout.options).get('auth_service_required')
+const authMethodsOf = (layout: ClusterLayout): string => new Options(layout.options).get('auth_service_required')
 
 /** What whoever starts the cluster may not expect of it, in a sentence each. */
 export function cephNotes(layout: ClusterLayout): string[] {
   if (!speaksCeph(layout)) return []
   const named = [...layout.mons, ...layout.osds].find(({ host }) => host !== 'localhost' && !parseAddress(host)?.address)
-  const isOpen = !layout.tls && methodsOf(layout).includes('none')
+  const isOpen = !layout.tls && authMethodsOf(layout).includes('none')
   return [
     ...(named ? [`Ceph's own clients cannot connect: they need the IP address of one host, which ${named.host} is not`] : []),
     ...(isOpen
@@ -58,7 +58,7 @@ function confText(dir: string, layout: ClusterLayout, key: Uint8Array): string {
     '[global]',
     `fsid = ${layout.fsid}`,
     `mon host = ${monHostOf(layout)}`,
-    ...['cluster', 'service', 'client'].map((side) => `auth ${side} required = ${methodsOf(layout)}`),
+    ...['cluster', 'service', 'client'].map((side) => `auth ${side} required = ${authMethodsOf(layout)}`),
     ...(cephTakesPath(dir)
       ? [`keyring = ${paths.cephKeyring(dir, '$name')}`]
       : ['[client.admin]', 'keyring = /dev/null', `key = ${formatKey(key)}`, '[global]']),

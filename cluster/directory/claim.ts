@@ -16,7 +16,7 @@ import { makeContentsPrivate, markExistingFolders } from './ownership.ts'
 import { finishRestore } from './restoring.ts'
 import { isStarting } from './states.ts'
 
-export interface Claim {
+export interface DirectoryLock {
   /** Lets others have the directory; one that has been made for nothing goes. */
   release(): Promise<void>
 }
@@ -54,7 +54,7 @@ async function takeOver(dir: string): Promise<void> {
 }
 
 /** @param patienceMs how long to wait for somebody else. @throws SepiolaError EBUSY (another program has it, or the cluster runs in another container), EEXIST (it holds something else), EACCES, EROFS and the like (it cannot be written to). */
-export async function claimDirectory(disk: Disk, dir: string, patienceMs = 0): Promise<Claim> {
+export async function lockDirectory(disk: Disk, dir: string, patienceMs = 0): Promise<DirectoryLock> {
   let made: string[]
   let lock: { release(): Promise<void> }
   try {

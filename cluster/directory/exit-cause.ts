@@ -42,7 +42,7 @@ function errorIn(line: string): string | undefined {
 }
 
 /** What a signal means for whoever looks for the cause. */
-export function bySignal(dir: string, daemon: string, signal: string): string {
+export function describeSignalExit(dir: string, daemon: string, signal: string): string {
   if (signal === 'SIGBUS')
     return `ended by SIGBUS: the disk under ${paths.data(dir, daemon)} failed while a file was read (the system's log has more of it)`
   if (signal === 'SIGKILL') return "ended by SIGKILL: by 'kill -9', or by the system for want of memory"
@@ -51,7 +51,7 @@ export function bySignal(dir: string, daemon: string, signal: string): string {
 }
 
 /** Of a daemon whose process has vanished. @param isStarted it had been ready. @param logFrom where this life of it begins in its log. */
-export function howItEnded(dir: string, daemon: string, isStarted: boolean, logFrom?: number): string {
+export function exitCauseOf(dir: string, daemon: string, isStarted: boolean, logFrom?: number): string {
   let status = 0
   try {
     status = Number(readFileSync(paths.ended(dir, daemon), 'utf8'))
@@ -59,7 +59,7 @@ export function howItEnded(dir: string, daemon: string, isStarted: boolean, logF
     // No signal, or nobody to note it.
   }
   const signal = signalIn(status)
-  if (signal !== undefined) return bySignal(dir, daemon, signal)
+  if (signal !== undefined) return describeSignalExit(dir, daemon, signal)
   const error = lastError(paths.log(dir, daemon), logFrom)
   if (error === undefined) return 'ended without a word, as with the whole machine'
   return `${isStarted ? 'ended' : 'could not start'}: ${error}`

@@ -1,8 +1,8 @@
 // The identity of a daemon or client: its key, read from a keyring file, and this machine as its place in CRUSH.
+
 import { existsSync, readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { entity, SepiolaError, textOf } from '../../src/base/mod.ts'
-import { machineEntity } from '../../src/mon/types.ts'
+import { entity, machineEntity, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { parseKeyring } from '../../src/msg/mod.ts'
 import { type ClusterLayout, hasJoined, paths } from './layout.ts'
 

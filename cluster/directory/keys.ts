@@ -1,6 +1,6 @@
 // The keys of a cluster's daemons: their capabilities and keyring files.
+import { DAEMON_CAPS } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { DAEMON_CAPS } from '../../src/mon/types.ts'
 import { cephKeyOf, generateKey, type KeyringEntry } from '../../src/msg/mod.ts'
 import { writeFileDurably } from './files.ts'
 import { readKey } from './identity.ts'

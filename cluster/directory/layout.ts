@@ -19,7 +19,7 @@ import { join } from 'node:path'
 import { hostPort, parseJsonFile, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { commandWord, removeFile } from '../../src/env/node/mod.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
-import { hasOthers, heardMonHosts } from './others.ts'
+import { hasOtherMachines, recordedMonHosts } from './others.ts'
 
 /** A user of the S3 gateways, beside the first. */
 export interface S3UserRecord {
@@ -51,9 +51,9 @@ export interface Machine {
   /** Where its daemons listen, and others call them. */
   readonly host: string
   /** Absent: the cluster was made here. */
-  readonly joined?: Joined
+  readonly joined?: JoinRecord
 }
-interface Joined {
+interface JoinRecord {
   readonly uuid: string
   /** How many OSDs it has ever been given. */
   readonly osdsMade: number
@@ -64,7 +64,7 @@ interface Joined {
 }
 export type JoinedLayout = ClusterLayout & { readonly machine: Required<Machine> }
 export const hasJoined = (layout: ClusterLayout): layout is JoinedLayout => layout.machine?.joined !== undefined
-export const isAmongOthers = (dir: string, layout: ClusterLayout): boolean => hasJoined(layout) || hasOthers(dir)
+export const isAmongOthers = (dir: string, layout: ClusterLayout): boolean => hasJoined(layout) || hasOtherMachines(dir)
 export const hostOf = ({ machine, mons, osds }: ClusterLayout): string => machine?.host ?? mons[0]?.host ?? osds[0]?.host ?? '127.0.0.1'
 
 /** Its lists of daemons are those of this directory; `monHosts` are the whole cluster's. */
@@ -205,7 +205,7 @@ export function readLayout(dir: string): ClusterLayout {
       if (!Array.isArray(layout[list])) throw new Error(`'${list}' is missing`)
     }
     if (typeof layout.fsid !== 'string' || typeof layout.s3?.accessKeyId !== 'string') throw new Error('identity is missing')
-    return { ...layout, monHosts: [...new Set([...layout.monHosts, ...heardMonHosts(dir)])] }
+    return { ...layout, monHosts: [...new Set([...layout.monHosts, ...recordedMonHosts(dir)])] }
   } catch (cause) {
     throw new SepiolaError('EIO', `${paths.layout(dir)} is damaged: ${(cause as Error).message}`, { cause })
   }

@@ -7,11 +7,11 @@ import { writeFileDurably } from './files.ts'
 
 const pathIn = (dir: string): string => join(dir, 'others.json')
 
-export const hasOthers = (dir: string): boolean => existsSync(pathIn(dir))
+export const hasOtherMachines = (dir: string): boolean => existsSync(pathIn(dir))
 
 /** None where the file is missing or damaged: cluster.json has those of the last start. */
-export function heardMonHosts(dir: string): string[] {
-  if (!hasOthers(dir)) return []
+export function recordedMonHosts(dir: string): string[] {
+  if (!hasOtherMachines(dir)) return []
   try {
     return (JSON.parse(readFileSync(pathIn(dir), 'utf8')) as { monHosts: string[] }).monHosts.filter((one) => typeof one === 'string')
   } catch {
@@ -20,8 +20,8 @@ export function heardMonHosts(dir: string): string[] {
 }
 
 /** @param monHosts undefined: this machine is the only one. */
-export function noteOthers(dir: string, monHosts: readonly string[] | undefined): void {
+export function recordOtherMachines(dir: string, monHosts: readonly string[] | undefined): void {
   if (!monHosts) removeFile(pathIn(dir))
-  else if (heardMonHosts(dir).join() !== monHosts.join())
+  else if (recordedMonHosts(dir).join() !== monHosts.join())
     writeFileDurably(pathIn(dir), `${JSON.stringify({ formatVersion: 1, monHosts })}\n`)
 }

@@ -37,7 +37,7 @@ export function lostOwner(dir: string): Owner | undefined {
   return owner && !isRunning(owner) ? owner : undefined
 }
 
-const LOOK_EVERY_MS = 500
+const POLL_MS = 500
 
 /** A daemon whose directory is gone finds its files no more, and nobody finds the daemon. */
 export function isMoved(dir: string): boolean {
@@ -57,5 +57,5 @@ export function whenAbandoned(dir: string, end: (owner: { isTemporary: boolean; 
     if (!owner && !isMoved(dir)) return
     clearInterval(timer)
     end(owner && { isTemporary: owner.temporary, why: `the program that started it has ended (process ${owner.pid})` })
-  }, LOOK_EVERY_MS).unref()
+  }, POLL_MS).unref()
 }

@@ -12,7 +12,7 @@ import {
   stateOf,
   thisProcess,
 } from '../../src/env/node/mod.ts'
-import { howItEnded } from './exit-cause.ts'
+import { exitCauseOf } from './exit-cause.ts'
 import { replaceFile } from './files.ts'
 import { paths } from './layout.ts'
 
@@ -94,7 +94,7 @@ export function daemonState(dir: string, name: string): DaemonState {
   if (state) return { name, pid: file.pid, state: unlessPaused(state === 'paused') }
   // It may have stopped in order, or started again, since the file was read.
   if (JSON.stringify(readPidFile(dir, name)) !== JSON.stringify(file)) return daemonState(dir, name)
-  return { name, pid: undefined, state: 'dead', ended: howItEnded(dir, name, file.ready, file.logFrom) }
+  return { name, pid: undefined, state: 'dead', ended: exitCauseOf(dir, name, file.ready, file.logFrom) }
 }
 
 export const isAlive = (state: DaemonState): boolean => state.pid !== undefined || state.isElsewhere === true

@@ -140,7 +140,7 @@ export function injectable(env: Env, daemon = ''): FaultControl {
   }
 }
 
-interface Held {
+interface DelayedChunk {
   readonly dueMs: number
   /** undefined: the end of the stream. */
   readonly chunks: readonly Uint8Array[] | undefined
@@ -158,8 +158,8 @@ class FaultyConnection implements Connection {
   readonly #env: Env
   readonly #inner: Connection
   readonly #faults: () => Faults
-  readonly #out: Held[] = []
-  readonly #in: Held[] = []
+  readonly #out: DelayedChunk[] = []
+  readonly #in: DelayedChunk[] = []
   #outBytes = 0
   #inBytes = 0
   #isPaused = false
@@ -206,13 +206,13 @@ class FaultyConnection implements Connection {
     this.#flush()
   }
   /** The delay does not run while everything is dropped. */
-  #hold(queue: Held[], chunks: Held['chunks']): void {
+  #hold(queue: DelayedChunk[], chunks: DelayedChunk['chunks']): void {
     const delayMs = this.#faults().netDelayMs ?? 0
     queue.push({ dueMs: this.#env.clock.monotonic() + delayMs, chunks })
     if (!this.#faults().netDrop) this.#env.timers.after(delayMs, () => this.#flush())
   }
   /** A timer may be early by less than it can tell. */
-  #again(queue: readonly Held[], now: number): void {
+  #again(queue: readonly DelayedChunk[], now: number): void {
     const [first] = queue
     if (first && first.dueMs > now && first.dueMs - now < 2) this.#env.timers.after(1, () => this.#flush())
   }
@@ -220,10 +220,10 @@ class FaultyConnection implements Connection {
     const { netDrop, netDelayMs } = this.#faults()
     if (netDrop) return
     const now = this.#env.clock.monotonic()
-    const isDue = (held: Held | undefined): boolean => held !== undefined && (!netDelayMs || held.dueMs <= now)
+    const isDue = (held: DelayedChunk | undefined): boolean => held !== undefined && (!netDelayMs || held.dueMs <= now)
     const hadOut = this.#out.length > 0
     while (isDue(this.#out[0])) {
-      const { chunks } = this.#out.shift() as Held
+      const { chunks } = this.#out.shift() as DelayedChunk
       if (!chunks) {
         this.#inner.end()
         continue
@@ -233,7 +233,7 @@ class FaultyConnection implements Connection {
     }
     if (hadOut && this.#out.length === 0 && this.#inner.bufferedBytes === 0) this.onDrain?.()
     while (!this.#isPaused && isDue(this.#in[0])) {
-      const { chunks } = this.#in.shift() as Held
+      const { chunks } = this.#in.shift() as DelayedChunk
       if (!chunks) this.#finish()
       for (const chunk of chunks ?? []) {
         this.#inBytes -= chunk.byteLength

@@ -9,7 +9,7 @@ import type { S3Fault } from '../../src/rgw/mod.ts'
 export interface StoredS3Fault extends S3Fault {
   readonly id: string
 }
-export type Uses = Readonly<Record<string, number>>
+export type FaultUses = Readonly<Record<string, number>>
 
 export const stored = ({ on, status, code, cut, half, after, delayMs, times }: S3Fault): StoredS3Fault => ({
   id: randomUUID(),
@@ -29,17 +29,17 @@ export const isStoredFault = (value: unknown): value is StoredS3Fault =>
   typeof (value as StoredS3Fault).id === 'string' &&
   typeof (value as S3Fault).on === 'string'
 
-export function readUses(path: string): Uses {
+export function readUses(path: string): FaultUses {
   if (!existsSync(path)) return {}
   try {
-    return JSON.parse(readFileSync(path, 'utf8')) as Uses
+    return JSON.parse(readFileSync(path, 'utf8')) as FaultUses
   } catch {
     return {}
   }
 }
 
 /** What is left of faults after their uses: those that have happened often enough are over. */
-export const leftOf = (faults: readonly S3Fault[], uses: Uses): S3Fault[] =>
+export const remainingFaults = (faults: readonly S3Fault[], uses: FaultUses): S3Fault[] =>
   faults.flatMap((fault) => {
     if (fault.times === undefined) return [fault]
     const times = fault.times - (isStoredFault(fault) ? (uses[fault.id] ?? 0) : 0)
@@ -47,7 +47,7 @@ export const leftOf = (faults: readonly S3Fault[], uses: Uses): S3Fault[] =>
   })
 
 /** With one more, if any; those of faults that are no more are forgotten. */
-export const usesWith = (uses: Uses, faults: readonly S3Fault[], used?: S3Fault): Uses =>
+export const usesWith = (uses: FaultUses, faults: readonly S3Fault[], used?: S3Fault): FaultUses =>
   Object.fromEntries(
     faults.filter(isStoredFault).map(({ id }) => [id, (uses[id] ?? 0) + (used && isStoredFault(used) && used.id === id ? 1 : 0)]),
   )

@@ -1,14 +1,14 @@
 // The first machine tells the monitors what it runs, and what machines that join need to know.
 
 import { utf8 } from '../../src/base/mod.ts'
-import type { Announcement, CharterTls } from '../../src/mon/types.ts'
+import type { Announcement, SharedTlsSettings } from '../../src/mon/types.ts'
 import { crushLocation } from '../directory/identity.ts'
 import type { AdminCommand } from '../directory/keys.ts'
 import { type ClusterLayout, hostOf } from '../directory/layout.ts'
 import { daemonTls, ownAuthority } from '../directory/tls.ts'
 import { sharedNames } from '../setup/s3-settings.ts'
 
-async function tlsOf(dir: string, layout: ClusterLayout): Promise<CharterTls | undefined> {
+async function tlsOf(dir: string, layout: ClusterLayout): Promise<SharedTlsSettings | undefined> {
   const files = daemonTls(dir, layout)
   if (!files) return undefined
   const { anchorOf, pinOf } = await import('../directory/certificates.ts')

@@ -3,11 +3,12 @@
 //   joining.json (uuid, key) -> machine join -> keys and certificates -> machine update -> cluster.json
 //
 // A join that was killed has left joining.json, and the next one is the same machine to the monitors. They forget one that never gets to `update`.
+
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { machineEntity, SepiolaError } from '../../src/base/mod.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
-import { type Admission, machineEntity } from '../../src/mon/types.ts'
+import type { JoinReply } from '../../src/mon/types.ts'
 import { formatKey, formatKeyring, parseKey } from '../../src/msg/mod.ts'
 import { newPrivateKey } from '../directory/certificates.ts'
 import { beginCreation, clearDirectory } from '../directory/creation.ts'
@@ -15,11 +16,11 @@ import { writeFileDurably } from '../directory/files.ts'
 import { finishCreation, type JoinedLayout, paths } from '../directory/layout.ts'
 import { noteAuthority, writeTlsFiles } from '../directory/tls.ts'
 import { checkHost, isLoopback } from '../setup/addresses.ts'
-import { usualMachineName } from '../setup/machine.ts'
+import { defaultMachineName } from '../setup/machine.ts'
 import { type ClusterOptions, daemonOptions, invalid } from '../setup/options.ts'
 import { assertCertificateFor, readSignedBy } from '../setup/use-tls.ts'
-import type { Entry } from './invitation.ts'
-import { applicationFor, keepAdmission, NO_S3, planFor } from './membership.ts'
+import type { JoinSession } from './invitation.ts'
+import { applicationFor, NO_S3, planFor, storeAdmission } from './membership.ts'
 import { type Caller, openSession } from './session.ts'
 
 interface Identity {
@@ -38,7 +39,7 @@ function identityIn(dir: string): Identity {
 }
 
 /** @throws SepiolaError EINVAL, ENOENT. */
-async function check(dir: string, host: string, { from, caller }: Entry, { tls }: ClusterOptions): Promise<void> {
+async function check(dir: string, host: string, { from, caller }: JoinSession, { tls }: ClusterOptions): Promise<void> {
   await checkHost(host)
   if (isLoopback(host) && !isLoopback(from))
     throw invalid(`the cluster's other machines cannot call ${host}: leave --host out, and it is ${from}`)
@@ -48,7 +49,7 @@ async function check(dir: string, host: string, { from, caller }: Entry, { tls }
 }
 
 /** In a directory that has been claimed, and has no cluster. @returns what the monitors have answered first. */
-export async function enrol(dir: string, entry: Entry, asked: ClusterOptions): Promise<Admission> {
+export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptions): Promise<JoinReply> {
   const { host = entry.from, machine, tls } = asked
   await check(dir, host, entry, asked)
   const { ca } = entry.caller.tls ?? {}
@@ -64,7 +65,7 @@ export async function enrol(dir: string, entry: Entry, asked: ClusterOptions): P
     tls: entry.caller.tls !== undefined,
     sharesImages: true,
     ...{ store: 'block', size: 0, s3: NO_S3, options },
-    machine: { name: typeof machine === 'string' ? machine : usualMachineName(), host, joined },
+    machine: { name: typeof machine === 'string' ? machine : defaultMachineName(), host, joined },
   }
   const plan = await planFor(empty, asked)
   const wasBegun = existsSync(paths.joining(dir))
@@ -75,10 +76,10 @@ export async function enrol(dir: string, entry: Entry, asked: ClusterOptions): P
     writeFileDurably(paths.joining(dir), JSON.stringify({ formatVersion: 1, uuid, key }))
     if (files) writeTlsFiles(dir, files)
     const application = { ...applicationFor(dir, plan, parseKey(key), asked.mons), insists: typeof machine === 'string' }
-    const admission = await entry.session.send<Admission>({ prefix: 'machine join' }, application)
+    const admission = await entry.session.send<JoinReply>({ prefix: 'machine join' }, application)
     name = admission.name
     own = { name: machineEntity(name), key: parseKey(key), tls: entry.caller.tls }
-    const layout = await keepAdmission(dir, plan, admission)
+    const layout = await storeAdmission(dir, plan, admission)
     writeKeyring(paths.machineKeyring(dir), own)
     if (entry.caller.name === 'client.admin') writeKeyring(paths.keyring(dir), entry.caller)
     noteAuthority(dir, layout)

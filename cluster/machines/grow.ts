@@ -3,14 +3,14 @@ import type { AdminCommand } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, hasJoined, type JoinedLayout, readLayout } from '../directory/layout.ts'
 import { checkJoined } from '../setup/machine.ts'
 import { invalid } from '../setup/options.ts'
-import { makeOsd, type OsdPlace, whileClaimed } from '../setup/osds.ts'
+import { makeOsd, type OsdPlace, withDirectoryLock } from '../setup/osds.ts'
 import { makeServer } from '../setup/servers.ts'
 import { updateMembership } from './membership.ts'
 import { openSession, ownCaller } from './session.ts'
 
 const QUORUM_MS = 30_000
 
-async function askFor(dir: string, kind: 'osd' | 'mds' | 'rgw'): Promise<{ name: string; layout: ClusterLayout }> {
+async function requestDaemon(dir: string, kind: 'osd' | 'mds' | 'rgw'): Promise<{ name: string; layout: ClusterLayout }> {
   const was = readLayout(dir) as JoinedLayout
   await using session = await openSession(was.monHosts, ownCaller(dir, was), QUORUM_MS)
   // Without the OSDs that have been purged.
@@ -24,19 +24,19 @@ async function askFor(dir: string, kind: 'osd' | 'mds' | 'rgw'): Promise<{ name:
 
 /** It is part of the directory once this resolves, and starts like any other. @throws SepiolaError EINVAL, EBUSY. */
 export const addOsd = (dir: string, place: OsdPlace, command: AdminCommand): Promise<{ name: string; layout: ClusterLayout }> =>
-  whileClaimed(dir, () => {
+  withDirectoryLock(dir, () => {
     if (!hasJoined(readLayout(dir))) return makeOsd(dir, place, command)
     if (Object.values(place).some((bucket) => bucket !== undefined))
       throw invalid("the OSDs of a machine that has joined are in its own host, which 'osd crush move' puts into a rack")
-    return askFor(dir, 'osd')
+    return requestDaemon(dir, 'osd')
   })
 
 /** Likewise. @param id of a monitor. @returns its name. @throws SepiolaError EINVAL, EEXIST, EBUSY. */
 export const addServer = (dir: string, kind: 'mon' | 'mds' | 'rgw', command: AdminCommand, id?: string): Promise<string> =>
-  whileClaimed(dir, async () => {
+  withDirectoryLock(dir, async () => {
     const layout = readLayout(dir)
     if (!hasJoined(layout)) return makeServer(dir, kind, command, id)
-    if (kind !== 'mon') return (await askFor(dir, kind)).name
+    if (kind !== 'mon') return (await requestDaemon(dir, kind)).name
     throw invalid(
       `a machine that has joined gets a monitor by 'sepiola down', then 'sepiola join --token TOKEN --mons ${layout.mons.length + 1}'`,
     )

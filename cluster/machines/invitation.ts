@@ -4,7 +4,7 @@ import { SepiolaError, textOf } from '../../src/base/mod.ts'
 import type { Token } from '../../src/mon/mod.ts'
 import { readKey } from '../directory/identity.ts'
 import { authorityInKeyring } from '../directory/tls.ts'
-import { pinnedAuthority, reach } from './reach.ts'
+import { pinnedAuthority, probeMonitors } from './reach.ts'
 import { type Caller, openSession, type Session } from './session.ts'
 
 /** With a token, `monHosts` take the place of those that it names. */
@@ -12,7 +12,7 @@ export type Invitation =
   | { readonly token: string; readonly monHosts?: readonly string[] | undefined }
   | { readonly keyring: string; readonly name: string; readonly monHosts: readonly string[]; readonly caFile?: string | undefined }
 
-export interface Entry {
+export interface JoinSession {
   readonly session: Session
   readonly caller: Caller
   /** Those that can be reached. */
@@ -22,7 +22,7 @@ export interface Entry {
 }
 
 const QUORUM_MS = 6000
-const ANOTHER = "'sepiola machine token create' on a machine of the cluster makes another"
+const NEW_TOKEN_HINT = "'sepiola machine token create' on a machine of the cluster makes another"
 
 /** @throws SepiolaError EINVAL. */
 export const readToken = async (text: string): Promise<Token> => (await import('../../src/mon/mod.ts')).parseToken(text)
@@ -36,8 +36,8 @@ async function callerOf(token: Token, monHosts: readonly string[]): Promise<Call
     // The monitors' clock decides; this machine's may be off.
     refused:
       token.expiresMs <= Date.now()
-        ? `the token expired at ${new Date(token.expiresMs).toISOString()}: ${ANOTHER}`
-        : `the token has been revoked, or is of another cluster: ${ANOTHER}`,
+        ? `the token expired at ${new Date(token.expiresMs).toISOString()}: ${NEW_TOKEN_HINT}`
+        : `the token has been revoked, or is of another cluster: ${NEW_TOKEN_HINT}`,
   }
 }
 
@@ -53,9 +53,9 @@ function callerWith({ keyring, name, caFile }: Extract<Invitation, { keyring: st
 }
 
 /** @throws SepiolaError EINVAL, ENOENT (the token, files), ECONNREFUSED (no monitor is reached), EACCES, ETIMEDOUT. */
-export async function enter(invitation: Invitation, signal?: AbortSignal): Promise<Entry> {
+export async function openJoinSession(invitation: Invitation, signal?: AbortSignal): Promise<JoinSession> {
   const given = 'token' in invitation ? await readToken(invitation.token) : callerWith(invitation)
-  const { monHosts, from, failures } = await reach(invitation.monHosts ?? (given as Token).monHosts, signal)
+  const { monHosts, from, failures } = await probeMonitors(invitation.monHosts ?? (given as Token).monHosts, signal)
   if (from === undefined) {
     const hint = "is the cluster up, was it started with 'up --host ADDRESS', and does no firewall stand between?"
     throw new SepiolaError('ECONNREFUSED', `no monitor can be reached (${failures.join('; ')}): ${hint}`)

@@ -9,20 +9,20 @@ import { assertRunFilesKept } from '../directory/in-use.ts'
 import { askMonitors } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, hasJoined, isAmongOthers, paths, readLayout } from '../directory/layout.ts'
 import { assertReplaceable } from '../directory/ownership.ts'
-import { whileClaimed } from '../setup/osds.ts'
-import { reach } from './reach.ts'
+import { withDirectoryLock } from '../setup/osds.ts'
+import { probeMonitors } from './reach.ts'
 import { openSession, ownCaller, type Session } from './session.ts'
 
-interface Leaving {
+interface LeaveOptions {
   readonly signal?: AbortSignal | undefined
   readonly onProgress?: ((text: string) => void) | undefined
 }
 const QUORUM_MS = 15_000
-const ASK_EVERY_MS = 250
+const POLL_MS = 250
 const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code
 
-async function untilDrained({ command }: Session, { osds }: ClusterLayout, { signal, onProgress }: Leaving): Promise<void> {
-  for (; osds.length > 0; await sleep(ASK_EVERY_MS, undefined, { signal })) {
+async function untilDrained({ command }: Session, { osds }: ClusterLayout, { signal, onProgress }: LeaveOptions): Promise<void> {
+  for (; osds.length > 0; await sleep(POLL_MS, undefined, { signal })) {
     const { pgmap } = await askMonitors<{ pgmap: { pgs_by_state: { state_name: string; count: number }[] } }>(command, { prefix: 'status' })
     const unclean = pgmap.pgs_by_state.filter(({ state_name }) => !state_name.split('+').includes('clean'))
     onProgress?.(`data leaves this machine: ${unclean.map(({ count, state_name }) => `${count} PGs ${state_name}`).join(', ')}`)
@@ -37,8 +37,8 @@ async function untilDrained({ command }: Session, { osds }: ClusterLayout, { sig
 }
 
 /** Monitors go one at a time, and OSDs that have just stopped may still be up in the map. */
-async function untilForgotten({ command }: Session, name: string, signal: AbortSignal | undefined): Promise<void> {
-  for (const until = performance.now() + 4 * QUORUM_MS; ; await sleep(ASK_EVERY_MS, undefined, { signal })) {
+async function untilRemoved({ command }: Session, name: string, signal: AbortSignal | undefined): Promise<void> {
+  for (const until = performance.now() + 4 * QUORUM_MS; ; await sleep(POLL_MS, undefined, { signal })) {
     try {
       if (fromUtf8(await command({ prefix: 'machine rm', name })) === '') return
     } catch (error) {
@@ -53,19 +53,19 @@ async function untilForgotten({ command }: Session, name: string, signal: AbortS
  * Interrupted, it goes on when it is called again. The keyring of client.admin stays: it may be the only one. So does every file that Sepiola did not create.
  * @returns the machine's name. @throws SepiolaError EBUSY (the cluster cannot do without it), EEXIST (a daemon's folder holds foreign files), ETIMEDOUT, EINVAL.
  */
-export async function leave(dir: string, leaving: Leaving = {}): Promise<string> {
+export async function leave(dir: string, leaving: LeaveOptions = {}): Promise<string> {
   checkOptions(leaving, { signal: 'signal', onProgress: 'function' })
   const layout = readLayout(dir)
   if (!isAmongOthers(dir, layout))
     throw new SepiolaError('EINVAL', `no other machine is part of the cluster in ${dir}: 'sepiola down' stops it`)
-  return whileClaimed(dir, async () => {
+  return withDirectoryLock(dir, async () => {
     await assertRunFilesKept(dir, layout)
     assertReplaceable(
       dir,
       daemonsOf(layout).map((daemon) => daemon.name),
     )
     const name = layout.machine?.name ?? (crushLocation()['host'] as string)
-    const { monHosts, failures } = await reach(layout.monHosts, leaving.signal)
+    const { monHosts, failures } = await probeMonitors(layout.monHosts, leaving.signal)
     if (monHosts.length === 0) throw new SepiolaError('ETIMEDOUT', `no monitor can be reached (${failures.join('; ')})`)
     const caller = ownCaller(dir, layout)
     const runner = processRunner(dir, () => layout)
@@ -75,7 +75,7 @@ export async function leave(dir: string, leaving: Leaving = {}): Promise<string>
     await session.command({ prefix: 'machine drain', name })
     await untilDrained(session, layout, leaving)
     await stopAll({ ...layout, mons: [] }, runner)
-    await untilForgotten(session, name, leaving.signal)
+    await untilRemoved(session, name, leaving.signal)
     await stopAll(layout, runner)
     abandonCreation(dir)
     clearDirectory(dir, hasJoined(layout) ? [] : [paths.keyring(dir)])

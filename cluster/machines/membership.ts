@@ -2,14 +2,14 @@
 import { createHash, createPublicKey } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
-import type { Admission, Application } from '../../src/mon/types.ts'
+import type { JoinReply, JoinRequest } from '../../src/mon/types.ts'
 import { formatKey, formatKeyring, parseKeyring } from '../../src/msg/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import { writeFileDurably } from '../directory/files.ts'
 import { ownCredentials } from '../directory/identity.ts'
 import { entityOf } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, type JoinedLayout, paths, type S3Settings, writeLayout } from '../directory/layout.ts'
-import { noteOthers } from '../directory/others.ts'
+import { recordOtherMachines } from '../directory/others.ts'
 import {
   assertReplaceable,
   assertSpareFoldersReplaceable,
@@ -25,15 +25,15 @@ import { assertPorts, freePorts, isFree, portSeries, portsOf } from '../setup/po
 import { useS3Tls } from '../setup/s3-settings.ts'
 import type { Session } from './session.ts'
 
-export type Wanted = Pick<ClusterOptions, 'osds' | 'mds' | 'rgw' | 'portBase' | 's3Port' | 's3Host'>
+export type DaemonRequest = Pick<ClusterOptions, 'osds' | 'mds' | 'rgw' | 'portBase' | 's3Port' | 's3Host'>
 
 /** The layout that a machine is to have. New daemons have their ports, and no ids yet. */
-export type Plan = JoinedLayout
+export type PlannedLayout = JoinedLayout
 const NO_ID = -1
 
 /** Without a gateway a machine is not told the S3 keys. */
 export const NO_S3: S3Settings = { region: 'us-east-1', accessKeyId: '', secretAccessKey: '' }
-const USUAL = { portBase: 6789, s3Port: 9000 }
+const DEFAULT_PORTS = { portBase: 6789, s3Port: 9000 }
 
 /** The same whenever it is asked for again. */
 function uuidOfOsd(machine: string, n: number): string {
@@ -42,11 +42,11 @@ function uuidOfOsd(machine: string, n: number): string {
 }
 
 /** Hands out ports: those that were asked for, else the usual ones where they are free, else any. */
-export function portChooser(layout: ClusterLayout, { portBase, s3Port }: Wanted) {
+export function portChooser(layout: ClusterLayout, { portBase, s3Port }: DaemonRequest) {
   const taken = portsOf(layout)
   return async (kind: 'mon' | 'grpc' | 'osd' | 'mds' | 'rgw', host: string): Promise<number> => {
     const asked = kind === 'rgw' ? s3Port : portBase
-    let port = kind === 'rgw' ? (asked ?? USUAL.s3Port) : portSeries(asked ?? USUAL.portBase)[kind]
+    let port = kind === 'rgw' ? (asked ?? DEFAULT_PORTS.s3Port) : portSeries(asked ?? DEFAULT_PORTS.portBase)[kind]
     while (port > 0 && taken.includes(port)) port++
     if (port === 0 || (asked === undefined && !(await isFree(host, port)))) port = (await freePorts(host, 1, taken))[0] as number
     taken.push(port)
@@ -55,10 +55,10 @@ export function portChooser(layout: ClusterLayout, { portBase, s3Port }: Wanted)
 }
 
 /** OSDs stay; metadata servers and gateways come and go. @throws SepiolaError EBUSY, EINVAL (ports). */
-export async function planFor(layout: JoinedLayout, wanted: Wanted): Promise<Plan> {
+export async function planFor(layout: JoinedLayout, wanted: DaemonRequest): Promise<PlannedLayout> {
   const { host, name, joined } = layout.machine
   const choose = portChooser(layout, wanted)
-  const added: Pick<{ -readonly [K in keyof Plan]: Plan[K] }, 'osds' | 'mdss' | 'rgws'> = { osds: [], mdss: [], rgws: [] }
+  const added: Pick<{ -readonly [K in keyof PlannedLayout]: PlannedLayout[K] }, 'osds' | 'mdss' | 'rgws'> = { osds: [], mdss: [], rgws: [] }
   for (let n = 0; n < (wanted.osds ?? 0) - layout.osds.length; n++) {
     const uuid = uuidOfOsd(joined.uuid, joined.osdsMade + n)
     added.osds = [...added.osds, { id: NO_ID, uuid, host, port: await choose('osd', host), location: { root: 'default', host: name } }]
@@ -78,7 +78,7 @@ export async function planFor(layout: JoinedLayout, wanted: Wanted): Promise<Pla
 }
 
 /** @param key the machine's. */
-export function applicationFor(dir: string, { machine, osds, mdss, rgws, tls }: Plan, key: Uint8Array, mons = 0): Application {
+export function applicationFor(dir: string, { machine, osds, mdss, rgws, tls }: PlannedLayout, key: Uint8Array, mons = 0): JoinRequest {
   const { name, host, joined } = machine
   // The private key stays here.
   const secret = tls && !joined.bringsCertificate ? readFileSync(paths.tlsFile(dir, 'key')) : undefined
@@ -97,7 +97,7 @@ export function applicationFor(dir: string, { machine, osds, mdss, rgws, tls }: 
 }
 
 /** Writes keys, certificates and requests for new stores. @returns the layout that goes with them, which is not written yet. */
-export async function keepAdmission(dir: string, plan: Plan, admission: Admission): Promise<JoinedLayout> {
+export async function storeAdmission(dir: string, plan: PlannedLayout, admission: JoinReply): Promise<JoinedLayout> {
   const { fsid, name, charter, certificate } = admission
   const { machine } = plan
   const made = plan.osds.filter(({ id }) => id === NO_ID)
@@ -105,7 +105,8 @@ export async function keepAdmission(dir: string, plan: Plan, admission: Admissio
     const id = admission.osds.find(({ uuid }) => uuid === osd.uuid)?.id
     return id === undefined ? [] : [{ ...osd, id, location: { root: 'default', host: name } }]
   })
-  const named = (servers: Plan['rgws'], ids: readonly string[]): Plan['rgws'] => servers.map((one, i) => ({ ...one, id: ids[i] as string }))
+  const named = (servers: PlannedLayout['rgws'], ids: readonly string[]): PlannedLayout['rgws'] =>
+    servers.map((one, i) => ({ ...one, id: ids[i] as string }))
   const { tls: isHttps, ...s3 } = (charter.s3 ?? NO_S3) as S3Settings
   const layout: JoinedLayout = {
     ...plan,
@@ -123,16 +124,16 @@ export async function keepAdmission(dir: string, plan: Plan, admission: Admissio
   const keys = parseKeyring(admission.keyring)
   for (const daemon of daemonsOf(layout).filter(({ kind }) => kind !== 'mon')) {
     const isNew = osds.some(({ id, uuid }) => `osd.${id}` === daemon.name && made.some((one) => one.uuid === uuid))
-    keepKey(dir, daemon.name, formatKeyring(new Map([...keys].filter(([entity]) => entity === entityOf(daemon.name)))), isNew)
+    storeKey(dir, daemon.name, formatKeyring(new Map([...keys].filter(([entity]) => entity === entityOf(daemon.name)))), isNew)
   }
   if (charter.tls) writeTlsFiles(dir, { ca: charter.tls.ca, ...(certificate ? { cert: certificate } : {}) })
   const files = isHttps && daemonTls(dir, layout)
   if (files) for (const file of ['ca', 'cert', 'key'] as const) writeFileDurably(paths.s3TlsFile(dir, file), files[file])
-  noteOthers(dir, admission.monHosts)
+  recordOtherMachines(dir, admission.monHosts)
   return layout
 }
 
-function keepKey(dir: string, daemon: string, keyring: string, isNewOsd: boolean): void {
+function storeKey(dir: string, daemon: string, keyring: string, isNewOsd: boolean): void {
   const data = paths.data(dir, daemon)
   if (isNewOsd) {
     if (isAlive(daemonState(dir, daemon)))
@@ -145,7 +146,7 @@ function keepKey(dir: string, daemon: string, keyring: string, isNewOsd: boolean
 }
 
 /** In a directory that has been claimed: brings it and the monitors to what is wanted. @throws SepiolaError EACCES, EBUSY, EINVAL. */
-export async function updateMembership(dir: string, before: JoinedLayout, wanted: Wanted, session: Session): Promise<ClusterLayout> {
+export async function updateMembership(dir: string, before: JoinedLayout, wanted: DaemonRequest, session: Session): Promise<ClusterLayout> {
   const plan = await planFor(before, wanted)
   // The monitors choose the ids, and must not create a daemon whose folder is then refused.
   for (const kind of ['osd', 'mds', 'rgw'] as const) {
@@ -156,8 +157,8 @@ export async function updateMembership(dir: string, before: JoinedLayout, wanted
     )
   }
   const application = applicationFor(dir, plan, ownCredentials(dir, before).key)
-  const admission = await session.send<Admission>({ prefix: 'machine update', name: before.machine.name }, application)
-  const layout = await keepAdmission(dir, plan, admission)
+  const admission = await session.send<JoinReply>({ prefix: 'machine update', name: before.machine.name }, application)
+  const layout = await storeAdmission(dir, plan, admission)
   // Of a cluster without an authority, each machine makes its own for S3.
   if (layout.s3.tls === 'own') await useS3Tls(dir, { ...layout, s3: before.s3.tls ? layout.s3 : { ...layout.s3, tls: undefined } }, true)
   writeLayout(dir, layout)

@@ -5,9 +5,9 @@ import { hostPort, parseMonHosts, SepiolaError } from '../../src/base/mod.ts'
 import type { Endpoint } from '../../src/env/mod.ts'
 import { pemOf, pinOf } from '../directory/certificates.ts'
 
-const PATIENCE_MS = 3000
+const PROBE_TIMEOUT_MS = 3000
 
-export interface Reach {
+export interface Reachability {
   /** Those at which something listens. */
   readonly monHosts: readonly string[]
   /** The address of this machine from which they were called. */
@@ -26,19 +26,19 @@ const REASONS: Readonly<Record<string, string>> = {
 
 function call(to: Endpoint, signal: AbortSignal | undefined): Promise<{ readonly from: string } | { readonly failure: string }> {
   return new Promise((resolve) => {
-    const socket = connect({ ...to, timeout: PATIENCE_MS, ...(signal ? { signal } : {}) })
+    const socket = connect({ ...to, timeout: PROBE_TIMEOUT_MS, ...(signal ? { signal } : {}) })
     const end = (outcome: { from: string } | { failure: string }): void => {
       resolve(outcome)
       socket.destroy()
     }
     const fail = (why: string): void => end({ failure: `${hostPort(to)}: ${why}` })
     socket.once('connect', () => end({ from: socket.localAddress ?? '' }))
-    socket.once('timeout', () => fail(`no answer in ${PATIENCE_MS / 1000} s`))
+    socket.once('timeout', () => fail(`no answer in ${PROBE_TIMEOUT_MS / 1000} s`))
     socket.on('error', ({ code = '', message }: NodeJS.ErrnoException) => fail(REASONS[code] ?? message))
   })
 }
 
-export async function reach(monHosts: readonly string[], signal?: AbortSignal): Promise<Reach> {
+export async function probeMonitors(monHosts: readonly string[], signal?: AbortSignal): Promise<Reachability> {
   const outcomes = await Promise.all(parseMonHosts(monHosts).map((to) => call(to, signal)))
   signal?.throwIfAborted()
   return {
@@ -51,7 +51,7 @@ export async function reach(monHosts: readonly string[], signal?: AbortSignal): 
 /** The certificates that a server shows, unchecked; none where it speaks no TLS. Nothing is sent to it. */
 function chainOf(to: Endpoint): Promise<string[]> {
   return new Promise((resolve) => {
-    const socket = process.getBuiltinModule('node:tls').connect({ ...to, rejectUnauthorized: false, timeout: PATIENCE_MS })
+    const socket = process.getBuiltinModule('node:tls').connect({ ...to, rejectUnauthorized: false, timeout: PROBE_TIMEOUT_MS })
     const chain: string[] = []
     socket.once('secureConnect', () => {
       let one: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true)

@@ -19,17 +19,17 @@ import { type Filler, fill, monitorRecords, OsdFiller, osdRecords, type Pairs, p
 
 const monitorStore = (dir: string, name: string): string => join(paths.data(dir, name), 'store.db')
 
-export async function pairsAtRest(env: Env, dir: string, monitor: string): Promise<Pairs> {
+export async function readMonitorPairs(env: Env, dir: string, monitor: string): Promise<Pairs> {
   if (!existsSync(monitorStore(dir, monitor))) throw new SepiolaError('ENOENT', `${monitor} has no store: start it, or remove it`)
   const kv = await env.kv.open(monitorStore(dir, monitor))
   return pairsOf(kv).finally(() => kv.close())
 }
 
 /** @throws SepiolaError with the name of the daemon whose store cannot be read. */
-export async function* recordsAtRest(env: Env, dir: string, layout: ClusterLayout): Records {
+export async function* readStoreRecords(env: Env, dir: string, layout: ClusterLayout): Records {
   for (const { name, kind } of daemonsOf(layout)) {
     try {
-      if (kind === 'mon') yield* monitorRecords(name, await pairsAtRest(env, dir, name))
+      if (kind === 'mon') yield* monitorRecords(name, await readMonitorPairs(env, dir, name))
       else if (kind === 'osd' && layout.store === 'block') {
         const store = await openBlockStore(env, paths.data(dir, name))
         try {
@@ -47,7 +47,7 @@ export async function* recordsAtRest(env: Env, dir: string, layout: ClusterLayou
 }
 
 /** The folders of a cluster that is to take another's place (directory/restoring.ts). */
-export interface Staging {
+export interface StagingContext {
   readonly env: Env
   /** The cluster's own directory. */
   readonly dir: string
@@ -56,7 +56,7 @@ export interface Staging {
 }
 
 async function stage(
-  { dir, layout, durably }: Staging,
+  { dir, layout, durably }: StagingContext,
   keyrings: StateHead['keyrings'],
   fillIn: (area: StagingArea) => Promise<void>,
 ): Promise<void> {
@@ -80,7 +80,7 @@ async function stage(
 }
 
 /** @param records an OSD that has none comes back empty. */
-export function stageState(staging: Staging, head: StateHead, records: Records): Promise<void> {
+export function stageState(staging: StagingContext, head: StateHead, records: Records): Promise<void> {
   const { env, layout } = staging
   return stage(staging, head.keyrings, async ({ dirOf }) => {
     const { mkfsOsd } = await import('../../src/osd/mod.ts')
@@ -93,7 +93,7 @@ export function stageState(staging: Staging, head: StateHead, records: Records):
   })
 }
 
-async function fillerOf({ env, layout, durably }: Staging, folder: string, daemon: string): Promise<Filler> {
+async function fillerOf({ env, layout, durably }: StagingContext, folder: string, daemon: string): Promise<Filler> {
   const kind = daemonsOf(layout).find(({ name }) => name === daemon)?.kind
   if (kind === 'mon') {
     const kv = await env.kv.open(monitorStore(folder, daemon))
@@ -124,7 +124,7 @@ function keptKey(dir: string, path: string, entity: string): Uint8Array | undefi
 }
 
 /** The cluster as it was born: the same daemons and keys, and stores that they have yet to make. */
-export function stageNew(staging: Staging): Promise<void> {
+export function stageNew(staging: StagingContext): Promise<void> {
   const { env, dir, layout } = staging
   const keys = makeKeys(env, layout)
   const keyrings: Record<string, string> = {}

@@ -4,14 +4,18 @@ import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { Connections } from '../connections.ts'
 import { endAbandoned, processRunner } from '../daemons/process-runner.ts'
 import { sharedPid } from '../daemons/runner.ts'
-import { claimDirectory } from '../directory/claim.ts'
+import { lockDirectory } from '../directory/claim.ts'
 import { followLayout, hasCluster, readLayout } from '../directory/layout.ts'
 import { isAlive } from '../directory/states.ts'
 import { makeFromState } from './start-from.ts'
-import { States } from './states.ts'
+import { SnapshotManager } from './states.ts'
 
 /** @returns whether the cluster runs. */
-async function withStates(dir: string, signal: AbortSignal, work: (states: States, isRunning: boolean) => Promise<void>): Promise<boolean> {
+async function withStates(
+  dir: string,
+  signal: AbortSignal,
+  work: (states: SnapshotManager, isRunning: boolean) => Promise<void>,
+): Promise<boolean> {
   const layout = followLayout(dir, readLayout(dir))
   await endAbandoned(dir, layout())
   const runner = processRunner(dir, layout)
@@ -22,7 +26,7 @@ async function withStates(dir: string, signal: AbortSignal, work: (states: State
     throw new SepiolaError('EBUSY', text)
   }
   const connections = new Connections({ dir, layout, signal })
-  const states = new States({ env: createNodeEnv(), dir, isTemporary: false, runner, connections, signal, layout })
+  const states = new SnapshotManager({ env: createNodeEnv(), dir, isTemporary: false, runner, connections, signal, layout })
   await work(states, running.length > 0).finally(() => connections.closeAdmin())
   return running.length > 0
 }
@@ -40,7 +44,7 @@ export function saveDirectory(dir: string, file: string, signal: AbortSignal): P
 export async function restoreDirectory(dir: string, file: string, signal: AbortSignal): Promise<boolean> {
   if (hasCluster(dir)) return withStates(dir, signal, (states, isRunning) => states.restore(file, isRunning))
   const env = createNodeEnv()
-  const claim = await claimDirectory(env.disk, dir)
+  const claim = await lockDirectory(env.disk, dir)
   await makeFromState(env, dir, file, { dir, mode: 'processes' }).finally(() => claim.release())
   return false
 }

@@ -11,17 +11,17 @@ import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
 import type { Env } from '../../src/env/mod.ts'
 import type { OsdContents } from '../../src/osd/mod.ts'
 import type { InlineRunner } from '../daemons/inline-runner.ts'
-import { isWhole } from '../daemons/runner.ts'
-import type { Inside } from '../daemons/start.ts'
+import { isFullyRunning } from '../daemons/runner.ts'
+import type { DaemonInternals } from '../daemons/start.ts'
 import { replaceFile } from '../directory/files.ts'
 import { type AdminCommand, askMonitors } from '../directory/keys.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
 import { headOf } from '../state/head.ts'
 import { type Pairs, pairsOf } from '../state/records.ts'
-import { Captured } from '../state/state.ts'
-import { pairsAtRest } from './at-rest.ts'
-import { marked } from './layout.ts'
-import { poolsAdded, type Settings, settingsOf } from './settings.ts'
+import { CapturedState } from '../state/state.ts'
+import { readMonitorPairs } from './at-rest.ts'
+import { withRestoreMarks } from './layout.ts'
+import { type MonitorSettings, poolsAdded, settingsOf } from './settings.ts'
 
 export interface InPlaceHost {
   readonly env: Env
@@ -36,11 +36,11 @@ export interface InPlaceHost {
 }
 
 /** A restart takes about as long. */
-const REST_WITHIN_MS = 250
+const QUIESCE_WITHIN_MS = 250
 const ACTIVE_WITHIN_MS = 10_000
 const SERVING = ['up:active', 'up:standby']
 
-async function until(isDone: () => boolean | Promise<boolean>, withinMs = REST_WITHIN_MS): Promise<boolean> {
+async function until(isDone: () => boolean | Promise<boolean>, withinMs = QUIESCE_WITHIN_MS): Promise<boolean> {
   const deadline = performance.now() + withinMs
   for (let turns = 0; !(await isDone()); turns++) {
     // A busy machine gets its turns, too.
@@ -50,14 +50,14 @@ async function until(isDone: () => boolean | Promise<boolean>, withinMs = REST_W
   return true
 }
 
-export class InPlace {
+export class InPlaceSnapshots {
   readonly #host: InPlaceHost
   /** Of the states that were taken of a cluster that was well. */
-  readonly #settings = new WeakMap<Captured, Settings>()
+  readonly #settings = new WeakMap<CapturedState, MonitorSettings>()
   /** They hold for as long as the monitors commit nothing. */
-  #known: { readonly version: number; readonly settings: Settings } | undefined
+  #known: { readonly version: number; readonly settings: MonitorSettings } | undefined
   /** The file systems matched this state while these servers ran and the metadata pools had this version. */
-  #files: { readonly state: Captured; readonly servers: readonly unknown[]; readonly version: string } | undefined
+  #files: { readonly state: CapturedState; readonly servers: readonly unknown[]; readonly version: string } | undefined
   /** The librados addresses of the metadata servers that have run here. */
   readonly #ownServers = new Set<string>()
 
@@ -68,11 +68,11 @@ export class InPlace {
   #all<K extends 'mon' | 'osd' | 'mds' | 'rgw'>(kind: K) {
     return [...this.#host.runner.insides()].flatMap(([name, inside]) => (inside[kind] ? [{ name, daemon: inside[kind] }] : []))
   }
-  get #isWell(): boolean {
+  get #isHealthy(): boolean {
     const { runner } = this.#host
-    return isWhole(runner) && Object.values(runner.faults()).every(({ s3: _, ...others }) => Object.keys(others).length === 0)
+    return isFullyRunning(runner) && Object.values(runner.faults()).every(({ s3: _, ...others }) => Object.keys(others).length === 0)
   }
-  readonly #isAtRest = (): boolean => this.#all('osd').every(({ daemon }) => daemon.isAtRest)
+  readonly #isQuiescent = (): boolean => this.#all('osd').every(({ daemon }) => daemon.isAtRest)
 
   get #areServersDone(): boolean {
     if (!this.#all('rgw').every(({ daemon }) => daemon.isReady)) return false
@@ -84,22 +84,22 @@ export class InPlace {
 
   /** A command to a daemon has changed what it keeps in memory. */
   get #isAltered(): boolean {
-    const hasOverride = ({ options }: Inside): boolean => Object.values(options?.diff() ?? {}).some((said) => 'override' in said)
+    const hasOverride = ({ options }: DaemonInternals): boolean => Object.values(options?.diff() ?? {}).some((said) => 'override' in said)
     return this.#all('osd').some(({ daemon }) => daemon.needsRestart) || [...this.#host.runner.insides().values()].some(hasOverride)
   }
 
-  #filesNow({ metadataPools }: Settings) {
+  #filesNow({ metadataPools }: MonitorSettings) {
     const version = this.#all('osd').map(({ daemon }) => daemon.versionOf(metadataPools))
     return { servers: this.#all('mds').map(({ daemon }) => daemon), version: version.join() }
   }
   /** A server that has been restarted does not know what its predecessor's clients have done, and librados can write to a metadata pool directly. */
-  #areFilesUntouched(state: Captured, settings: Settings): boolean {
+  #areFilesUntouched(state: CapturedState, settings: MonitorSettings): boolean {
     const [then, now] = [this.#files, this.#filesNow(settings)]
     if (then?.state !== state || then.version !== now.version) return false
     return now.servers.every((server) => then.servers.includes(server) && !server.hasHadClients)
   }
 
-  async #settingsNow(): Promise<Settings> {
+  async #settingsNow(): Promise<MonitorSettings> {
     for (const { daemon } of this.#all('mds')) if (daemon.daemon) this.#ownServers.add(daemon.daemon.rados.addr)
     const version = this.#version
     if (this.#known?.version !== version) this.#known = { version, settings: await settingsOf(this.#host.command, this.#ownServers) }
@@ -112,38 +112,38 @@ export class InPlace {
   }
 
   /** Of a cluster that is not well, or busy, as a power failure would leave it. @param isIdle nobody uses it yet, so it will come to rest. */
-  async take(clockOffsetMs: number, isIdle = false): Promise<Captured> {
+  async take(clockOffsetMs: number, isIdle = false): Promise<CapturedState> {
     const { env, dir, runner, layout } = this.#host
-    let settings: Settings | undefined
-    if (this.#isWell) {
+    let settings: MonitorSettings | undefined
+    if (this.#isHealthy) {
       await until(() => this.#all('rgw').every(({ daemon }) => daemon.isReady), ACTIVE_WITHIN_MS)
       for (const { daemon } of this.#all('mds')) daemon.journalNow()
       const flushed = Promise.allSettled(this.#all('rgw').map(({ daemon }) => daemon.store.index.flush()))
-      await Promise.race([flushed, sleep(REST_WITHIN_MS, undefined, { ref: false })])
+      await Promise.race([flushed, sleep(QUIESCE_WITHIN_MS, undefined, { ref: false })])
       // All three in the turn in which the state is taken.
-      const isStill = (): boolean => this.#isAtRest() && this.#areServersDone && this.#known?.version === this.#version
-      await until(() => this.#settingsNow().then(isStill), isIdle ? ACTIVE_WITHIN_MS : REST_WITHIN_MS)
+      const isStill = (): boolean => this.#isQuiescent() && this.#areServersDone && this.#known?.version === this.#version
+      await until(() => this.#settingsNow().then(isStill), isIdle ? ACTIVE_WITHIN_MS : QUIESCE_WITHIN_MS)
       if (isStill()) settings = this.#known?.settings
     }
     // OSDs first: monitors may know of later maps than they do, never the other way.
     const osds = new Map(this.#all('osd').map(({ name, daemon }) => [name, daemon.contents()]))
     const monitors = layout().mons.map(async ({ id }): Promise<[string, Pairs]> => {
       const kv = runner.kvOf(`mon.${id}`)
-      return [`mon.${id}`, await (kv ? pairsOf(kv) : pairsAtRest(env, dir, `mon.${id}`))]
+      return [`mon.${id}`, await (kv ? pairsOf(kv) : readMonitorPairs(env, dir, `mon.${id}`))]
     })
     const files = settings && this.#filesNow(settings)
-    const state = new Captured(headOf(dir, layout(), clockOffsetMs), new Map(await Promise.all(monitors)), osds)
+    const state = new CapturedState(headOf(dir, layout(), clockOffsetMs), new Map(await Promise.all(monitors)), osds)
     if (settings) this.#settings.set(state, settings)
     this.#files = files && { state, ...files }
     return state
   }
 
   /** @returns false: only a restart brings the state back, and the cluster may not serve until then. */
-  async restore(state: Captured): Promise<boolean> {
+  async restore(state: CapturedState): Promise<boolean> {
     const { runner, layout, command } = this.#host
     const then = this.#settings.get(state)
     const names = (one: ClusterLayout): string => JSON.stringify(daemonsOf(one))
-    if (!then || !this.#isWell || this.#isAltered || names(layout()) !== names(state.head.layout)) return false
+    if (!then || !this.#isHealthy || this.#isAltered || names(layout()) !== names(state.head.layout)) return false
     const added = poolsAdded(then, await this.#settingsNow())
     if (!added) return false
 
@@ -162,7 +162,7 @@ export class InPlace {
 
     const osds = this.#all('osd').map(({ name, daemon }) => ({ daemon, contents: state.osds.get(name) as OsdContents }))
     const rewind = (): boolean => {
-      if (!this.#isAtRest() || !osds.every(({ daemon, contents }) => daemon.canRewind(contents))) return false
+      if (!this.#isQuiescent() || !osds.every(({ daemon, contents }) => daemon.canRewind(contents))) return false
       for (const { daemon, contents } of osds) daemon.rewind(contents, isUntouched ? then.metadataPools : [])
       return true
     }
@@ -177,7 +177,7 @@ export class InPlace {
 
   async #startServers(names: readonly string[]): Promise<boolean> {
     const { dir, runner, layout, command } = this.#host
-    replaceFile(paths.layout(dir), JSON.stringify(marked(layout(), ['mds_restored_ms']), null, 2))
+    replaceFile(paths.layout(dir), JSON.stringify(withRestoreMarks(layout(), ['mds_restored_ms']), null, 2))
     await Promise.all(names.map((name) => runner.start(name)))
     const isUp = ({ daemon }: { daemon: { state: string } }): boolean => SERVING.includes(daemon.state)
     const isServed = async (): Promise<boolean> => {

@@ -7,7 +7,7 @@ import { freePorts, portsOf } from '../setup/ports.ts'
 type Mark = 'mon_restored_ms' | 'mds_restored_ms'
 
 /** Tells daemons that what they find of clients is from before a restore. Marks only grow, also where clocks differ or are faked. */
-export function marked(layout: ClusterLayout, marks: readonly Mark[], before = layout): ClusterLayout {
+export function withRestoreMarks(layout: ClusterLayout, marks: readonly Mark[], before = layout): ClusterLayout {
   const last = [layout, before].flatMap(({ options }) => ALL_MARKS.map((mark) => Number(options[mark] ?? 0)))
   const next = Math.max(...last.map((ms) => ms + 1), Math.round(performance.timeOrigin + performance.now()))
   return { ...layout, options: { ...layout.options, ...Object.fromEntries(marks.map((mark) => [mark, next])) } }
@@ -58,5 +58,5 @@ export async function restoredLayout(state: ClusterLayout, own: ClusterLayout): 
     size: state.size,
     options: { ...state.options, ...(classes === undefined ? {} : { osd_class_modules: classes }) },
   }
-  return marked(layout, ALL_MARKS, own)
+  return withRestoreMarks(layout, ALL_MARKS, own)
 }

@@ -1,7 +1,7 @@
 // The settings of a cluster: all that its monitors hold that a test can have changed, without what changes by itself.
 import { type AdminCommand, askMonitors } from '../directory/keys.ts'
 
-export interface Settings {
+export interface MonitorSettings {
   /** By id. */
   readonly pools: ReadonlyMap<number, { readonly name: string; readonly text: string }>
   readonly metadataPools: readonly number[]
@@ -22,7 +22,7 @@ interface FsDump {
 }
 
 /** Epochs, stamps, and which life of a daemon is where. What is not named here counts as a setting, which costs time at worst. */
-const PASSING = new Set([
+const VOLATILE_KEYS = new Set([
   ...['epoch', 'modified', 'last_up_change', 'last_in_change', 'pool_max', 'crush_version', 'osd_xinfo', 'blocklist'],
   ...['up_from', 'up_thru', 'down_at', 'last_clean_begin', 'last_clean_end', 'nonce'],
   ...['public_addr', 'cluster_addr', 'heartbeat_back_addr', 'heartbeat_front_addr'],
@@ -34,12 +34,12 @@ const NAMED_BY_USERS = new Set(['application_metadata', 'erasure_code_profiles']
 function settingIn(key: string, value: unknown): unknown {
   if (NAMED_BY_USERS.has(key)) return JSON.stringify(value)
   // `up` as an object says which MDS has which rank.
-  return PASSING.has(key) || (key === 'up' && typeof value === 'object') ? undefined : value
+  return VOLATILE_KEYS.has(key) || (key === 'up' && typeof value === 'object') ? undefined : value
 }
 const textOf = (value: unknown): string => JSON.stringify(value, settingIn)
 
 /** @param ownServers addresses of metadata servers of this cluster. The monitors blocklist each after it has been replaced, which affects no other client. */
-export async function settingsOf(command: AdminCommand, ownServers: ReadonlySet<string>): Promise<Settings> {
+export async function settingsOf(command: AdminCommand, ownServers: ReadonlySet<string>): Promise<MonitorSettings> {
   const [{ pools, ...map }, files, { mutes }, { mons }, ...others] = await Promise.all([
     askMonitors<OsdDump>(command, { prefix: 'osd dump' }),
     askMonitors<FsDump>(command, { prefix: 'fs dump' }),
@@ -58,7 +58,7 @@ export async function settingsOf(command: AdminCommand, ownServers: ReadonlySet<
 }
 
 /** The pools that have been made since; undefined: more than that has changed. */
-export function poolsAdded(then: Settings, now: Settings): string[] | undefined {
+export function poolsAdded(then: MonitorSettings, now: MonitorSettings): string[] | undefined {
   if (then.text !== now.text || [...then.pools].some(([id, { text }]) => now.pools.get(id)?.text !== text)) return undefined
   const isAsWanted = (wanted: number, n: number): boolean =>
     wanted === then.standbysWanted[n] || (now.hasStandby && wanted === 1 && then.standbysWanted[n] === 0)

@@ -8,14 +8,14 @@ import { hasCluster, paths } from '../directory/layout.ts'
 import { commitRestore } from '../directory/restoring.ts'
 import { type ClusterOptions, checkChoices } from '../setup/options.ts'
 import type { StateSource } from '../state/head.ts'
-import type { Captured, ClusterState } from '../state/state.ts'
+import type { CapturedState, ClusterState } from '../state/state.ts'
 import { emptyLayout, restoredLayout } from './layout.ts'
 import { sourceOf, stageSource } from './states.ts'
 
 export interface Origin {
   readonly source: StateSource
   /** The data of OSDs in memory inside this process, which is not in the directory. */
-  readonly osds: Captured['osds'] | undefined
+  readonly osds: CapturedState['osds'] | undefined
 }
 
 /** In a directory that has been claimed. @throws SepiolaError EEXIST (it has a cluster), and as `ClusterState.load`. */

@@ -3,13 +3,13 @@
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
-import { bringUp } from '../bring-up/bring-up.ts'
-import { shareImages } from '../bring-up/share-images.ts'
+import { startCluster } from '../bring-up/bring-up.ts'
+import { upgradeClusterImages } from '../bring-up/share-images.ts'
 import type { Connections } from '../connections.ts'
 import { type InlineRunner, isInlineRunner } from '../daemons/inline-runner.ts'
 import { type Runner, stopDaemons } from '../daemons/runner.ts'
 import { writeCephFiles } from '../directory/ceph-files.ts'
-import { claimDirectory } from '../directory/claim.ts'
+import { lockDirectory } from '../directory/claim.ts'
 import { replaceFile } from '../directory/files.ts'
 import { assertStoresClosed } from '../directory/in-use.ts'
 import { type ClusterLayout, daemonsOf, isAmongOthers, paths } from '../directory/layout.ts'
@@ -18,13 +18,13 @@ import { isAlive } from '../directory/states.ts'
 import { noteAuthority } from '../directory/tls.ts'
 import { assertMayHoldState, checkFile, writeRecords } from '../state/file.ts'
 import { allRecords, headOf, openFile, type StateSource } from '../state/head.ts'
-import { Captured, ClusterState, contentsOf } from '../state/state.ts'
+import { CapturedState, ClusterState, contentsOf } from '../state/state.ts'
 import type { MovableClock } from '../time/clock.ts'
-import { recordsAtRest, type Staging, stageNew, stageState } from './at-rest.ts'
-import { InPlace } from './in-place.ts'
+import { readStoreRecords, type StagingContext, stageNew, stageState } from './at-rest.ts'
+import { InPlaceSnapshots } from './in-place.ts'
 import { restoredLayout } from './layout.ts'
 
-export interface StatesHost {
+export interface SnapshotHost {
   readonly env: Env
   readonly dir: string
   /** The directory is of no use to anybody after a power failure. */
@@ -37,7 +37,7 @@ export interface StatesHost {
 }
 
 /** For somebody else who starts or changes the cluster. */
-const CLAIM_PATIENCE_MS = 30_000
+const LOCK_TIMEOUT_MS = 30_000
 
 /** @param inMemory for OSDs in memory inside this process, which take their data from there. @throws SepiolaError EINVAL, and as `ClusterState.load`. */
 export async function sourceOf(state: ClusterState | string, inMemory: boolean): Promise<StateSource> {
@@ -49,27 +49,27 @@ export async function sourceOf(state: ClusterState | string, inMemory: boolean):
 }
 
 /** @returns the state, if its OSDs' data is not staged but to be handed to their runner. */
-export async function stageSource(staging: Staging, source: StateSource, isInline: boolean): Promise<Captured | undefined> {
-  const kept = isInline && staging.layout.store === 'memory' && source instanceof Captured ? source : undefined
+export async function stageSource(staging: StagingContext, source: StateSource, isInline: boolean): Promise<CapturedState | undefined> {
+  const kept = isInline && staging.layout.store === 'memory' && source instanceof CapturedState ? source : undefined
   await stageState(staging, source.head, kept ? kept.recordsOfMonitors() : source.records())
   return kept
 }
 
-export class States {
-  readonly #host: StatesHost
-  readonly #inPlace: InPlace | undefined
+export class SnapshotManager {
+  readonly #host: SnapshotHost
+  readonly #inPlace: InPlaceSnapshots | undefined
   /** `reset` goes back to this. Undefined: to stores that are made anew. */
   #first: StateSource | undefined
   /** The daemons and options that such a reset goes back to. */
   #firstLayout: ClusterLayout | undefined
   #last: Promise<unknown> = Promise.resolve()
 
-  constructor(host: StatesHost) {
+  constructor(host: SnapshotHost) {
     this.#host = host
     const { env, dir, runner, connections, layout } = host
     if (!isInlineRunner(runner) || layout().store !== 'memory' || isAmongOthers(dir, layout())) return
     const [followMaps, dropCaches] = [() => connections.followMaps(), () => connections.dropCaches()]
-    this.#inPlace = new InPlace({ env, dir, runner, layout, command: connections.command, followMaps, dropCaches })
+    this.#inPlace = new InPlaceSnapshots({ env, dir, runner, layout, command: connections.command, followMaps, dropCaches })
   }
 
   /** The cluster has started, from this state or from none. */
@@ -82,7 +82,7 @@ export class States {
     return this.#last
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #serialized<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#last.then(async () => {
       if (this.#host.signal?.aborted) throw new SepiolaError('ESHUTDOWN', 'the cluster has been stopped')
       if (isAmongOthers(this.#host.dir, this.#host.layout()))
@@ -95,26 +95,27 @@ export class States {
   }
 
   snapshot(): Promise<ClusterState> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       const { clock, connections } = this.#host
-      const take = (): Promise<Captured> => this.#inPlace?.take(clock?.offsetMs ?? 0) ?? this.#atRest((source) => Captured.of(source))
+      const take = (): Promise<CapturedState> =>
+        this.#inPlace?.take(clock?.offsetMs ?? 0) ?? this.#withDaemonsStopped((source) => CapturedState.of(source))
       return new ClusterState(await connections.withCachesFlushed(take))
     })
   }
   /** Not through memory: the state may be larger. */
   save(file: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       await assertMayHoldState(file)
-      await this.#atRest((source) => writeRecords(file, allRecords(source), this.#host.signal))
+      await this.#withDaemonsStopped((source) => writeRecords(file, allRecords(source), this.#host.signal))
     })
   }
 
   /** @param start false: the cluster is left stopped. */
   restore(state: ClusterState | string, start = true): Promise<void> {
-    return this.#inTurn(async () => this.#restore(await sourceOf(state, this.#inPlace !== undefined), start))
+    return this.#serialized(async () => this.#restore(await sourceOf(state, this.#inPlace !== undefined), start))
   }
   reset(): Promise<void> {
-    return this.#inTurn(() => this.#restore(this.#first, true))
+    return this.#serialized(() => this.#restore(this.#first, true))
   }
 
   async #restore(source: StateSource | undefined, start: boolean): Promise<void> {
@@ -127,8 +128,8 @@ export class States {
       this.#host.env.log.debug({ err: error.message }, 'a restore in place failed: the daemons restart')
       return false
     }
-    if (source instanceof Captured && (await this.#inPlace?.restore(source).catch(byRestart))) return
-    await this.#claimed(async () => {
+    if (source instanceof CapturedState && (await this.#inPlace?.restore(source).catch(byRestart))) return
+    await this.#withDirectoryLock(async () => {
       const { env, dir, runner, connections, isTemporary, signal } = this.#host
       const own = this.#host.layout()
       const layout = await restoredLayout(source?.head.layout ?? this.#firstLayout ?? own, own)
@@ -188,15 +189,15 @@ export class States {
       options: {},
       notes: [],
     }
-    await bringUp(rising, prepared, signal ? { signal } : {}, () => {})
-    await shareImages(dir, layout(), (warning) => this.#host.env.log.warn({}, warning))
+    await startCluster(rising, prepared, signal ? { signal } : {}, () => {})
+    await upgradeClusterImages(dir, layout(), (warning) => this.#host.env.log.warn({}, warning))
     writeCephFiles(dir, layout())
     await connections.followMaps()
   }
 
-  async #claimed<T>(work: () => Promise<T>): Promise<T> {
+  async #withDirectoryLock<T>(work: () => Promise<T>): Promise<T> {
     const { env, dir } = this.#host
-    const claim = await claimDirectory(env.disk, dir, CLAIM_PATIENCE_MS)
+    const claim = await lockDirectory(env.disk, dir, LOCK_TIMEOUT_MS)
     try {
       return await work()
     } finally {
@@ -205,8 +206,8 @@ export class States {
   }
 
   /** Stops the daemons in order, reads their stores, and starts those that ran, whatever has happened. */
-  #atRest<T>(read: (source: StateSource) => Promise<T>): Promise<T> {
-    return this.#claimed(async () => {
+  #withDaemonsStopped<T>(read: (source: StateSource) => Promise<T>): Promise<T> {
+    return this.#withDirectoryLock(async () => {
       const { env, dir, runner, connections, clock } = this.#host
       const layout = this.#host.layout()
       const running = runner.states().filter(isAlive)
@@ -217,7 +218,7 @@ export class States {
         for (const { name } of keeping) removeFile(paths.keepMemory(dir, name))
       })
       try {
-        return await read({ head: headOf(dir, layout, clock?.offsetMs), records: () => recordsAtRest(env, dir, layout) })
+        return await read({ head: headOf(dir, layout, clock?.offsetMs), records: () => readStoreRecords(env, dir, layout) })
       } finally {
         if (running.length === daemonsOf(layout).length && !this.#host.signal?.aborted) await this.#bringUp(false)
         else await Promise.all(running.map(({ name }) => runner.start(name)))

@@ -4,7 +4,7 @@ import { type ClusterLayout, hostOf } from '../directory/layout.ts'
 import { type ClusterOptions, checkRange, type DaemonOptions, invalid } from './options.ts'
 import type { OsdPlace } from './osds.ts'
 import { portSeries, portsAfter, portsOf } from './ports.ts'
-import { EMPTY_AGAIN } from './renew-file-systems.ts'
+import { MEMORY_STORE_NOTE } from './renew-file-systems.ts'
 import { s3SettingsOf } from './s3-settings.ts'
 import { type Location, placeByTopology } from './topology.ts'
 
@@ -30,8 +30,8 @@ const FOR_NEW_OSDS = ['bluestore_block_size_bytes']
 const letters = 'abcdefghijklmnopqrstuvwxyz'
 
 /** @param given as daemons take them (options.ts). @throws SepiolaError EINVAL for what cannot be. */
-export async function compare(layout: ClusterLayout, asked: ClusterOptions, given: DaemonOptions): Promise<Changes> {
-  const notes: string[] = layout.store === 'memory' ? [EMPTY_AGAIN] : []
+export async function planChanges(layout: ClusterLayout, asked: ClusterOptions, given: DaemonOptions): Promise<Changes> {
+  const notes: string[] = layout.store === 'memory' ? [MEMORY_STORE_NOTE] : []
   const placement = asked.topology && placeByTopology(asked.topology)
   const { osds = placement?.osds.length, mons = placement?.mons, mds = placement?.mds, rgw = placement?.rgw, size, store } = asked
   checkRange('the number of OSDs', osds, 1, 100)
@@ -63,7 +63,7 @@ export async function compare(layout: ClusterLayout, asked: ClusterOptions, give
   const s3 = s3SettingsOf(asked, layout.s3)
   if (s3.accessKeyId !== layout.s3.accessKeyId)
     notes.push(`the access key ${layout.s3.accessKeyId} stays valid until 'user key rm' takes it away`)
-  const next = { ...moved(servers, asked), s3 }
+  const next = { ...withNewAddresses(servers, asked), s3 }
   const names = ({ mdss, rgws }: ClusterLayout): string[] => [...mdss.map(({ id }) => `mds.${id}`), ...rgws.map(({ id }) => `rgw.${id}`)]
   return { layout: next, newOsds, leastMons: mons, gone: names(layout).filter((name) => !names(next).includes(name)), options, notes }
 }
@@ -101,7 +101,10 @@ export async function resize(layout: ClusterLayout, mds: number | undefined, rgw
 }
 
 /** With other ports, or on another host. 0 are any ports: those that there are. */
-export function moved<L extends ClusterLayout>(layout: L, { portBase = 0, s3Port = 0, host, s3Host, machine }: ClusterOptions): L {
+export function withNewAddresses<L extends ClusterLayout>(
+  layout: L,
+  { portBase = 0, s3Port = 0, host, s3Host, machine }: ClusterOptions,
+): L {
   const before = hostOf(layout)
   if (host !== undefined && host !== before && layout.tls && !machine) {
     throw new SepiolaError(

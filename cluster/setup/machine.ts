@@ -10,7 +10,7 @@ export function checkMachineName(name: string): void {
   if (!isMachineName(name)) throw invalid(`'${name}' is no name for a machine: up to 48 letters, digits, '_' and '-'`)
 }
 /** Its hostname, as far as a name may have it. */
-export const usualMachineName = (): string =>
+export const defaultMachineName = (): string =>
   (crushLocation()['host'] as string)
     .replace(/[^\w-]/g, '-')
     .replace(/^[_-]+/, '')
@@ -38,13 +38,13 @@ export function asMachine(layout: ClusterLayout, { machine }: ClusterOptions, is
   if (typeof machine === 'string' && kept !== undefined && kept !== machine)
     throw invalid(`this machine is named ${kept} for good, not ${machine}: leave --machine out`)
   if (!machine || layout.machine) return layout
-  const name = kept ?? (machine === true ? usualMachineName() : machine)
+  const name = kept ?? (machine === true ? defaultMachineName() : machine)
   const osds = layout.osds.map((osd) => ({ ...osd, location: osd.location ?? { root: 'default', host: name } }))
   return { ...layout, osds, machine: { name, host: hostOf(layout) } }
 }
 
 /** Daemons elsewhere find the monitors by their addresses, and cannot be told anything that they do not understand. @throws SepiolaError EINVAL. */
-export function checkAmongOthers(before: ClusterLayout, next: ClusterLayout, { tls }: ClusterOptions): void {
+export function checkMultiHostChanges(before: ClusterLayout, next: ClusterLayout, { tls }: ClusterOptions): void {
   const places = ({ mons }: ClusterLayout): string => mons.map(({ host, port }) => `${host} ${port}`).join()
   if (places(before) !== places(next))
     throw invalid(`other machines know the monitors of this one at ${hostOf(before)}:${before.mons[0]?.port}: their host and ports stay`)
@@ -53,7 +53,7 @@ export function checkAmongOthers(before: ClusterLayout, next: ClusterLayout, { t
 }
 
 /** Those that the first machine decides for all. */
-const OF_THE_CLUSTER: Readonly<Partial<Record<keyof ClusterOptions, string>>> = {
+const CLUSTER_WIDE_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string>>> = {
   size: 'the size of pools',
   store: 'the store',
   topology: 'the topology',
@@ -68,7 +68,7 @@ const OF_THE_CLUSTER: Readonly<Partial<Record<keyof ClusterOptions, string>>> = 
 
 /** @throws SepiolaError EINVAL. */
 export function checkJoined(asked: ClusterOptions): void {
-  const [, what] = Object.entries(OF_THE_CLUSTER).find(([option]) => asked[option as keyof ClusterOptions] !== undefined) ?? []
+  const [, what] = Object.entries(CLUSTER_WIDE_OPTIONS).find(([option]) => asked[option as keyof ClusterOptions] !== undefined) ?? []
   if (what) throw invalid(`this machine has joined a cluster, whose first machine decides on ${what}: leave that out here`)
   checkRange('the number of OSDs', asked.osds, 0, 100)
   checkRange('the number of metadata servers', asked.mds, 0, 16)

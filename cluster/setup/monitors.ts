@@ -16,7 +16,7 @@ import { isFree, portsAfter, portsOf } from './ports.ts'
 
 type Place = ClusterLayout['mons'][number]
 
-const LOOK_EVERY_MS = 50
+const POLL_MS = 50
 /** Among a removed monitor's last words (src/mon/members.ts). */
 export const REMOVED = 'has been removed from the cluster'
 
@@ -93,7 +93,7 @@ export async function awaitMonitor(command: AdminCommand, id: string, options: {
   checkOptions(options, { timeoutMs: 'number' })
   const { timeoutMs = 60_000 } = options
   const deadline = performance.now() + timeoutMs
-  for (; performance.now() < deadline; await sleep(LOOK_EVERY_MS)) if ((await quorumOf(command)).includes(id)) return
+  for (; performance.now() < deadline; await sleep(POLL_MS)) if ((await quorumOf(command)).includes(id)) return
   throw new SepiolaError('ETIMEDOUT', `mon.${id} has not come to the quorum in ${timeoutMs / 1000} s: its log says what it waits for`)
 }
 
@@ -112,8 +112,8 @@ function follow(dir: string, monmap: MonMapSeed): ClusterLayout {
 
 /** By its address too, unless it does not run: another machine's monitor may have the name now, but one that has moved has yet to say so. */
 const isIn = ({ mons }: MonMapSeed, dir: string, place: Place): boolean =>
-  mons.some(({ name, addr }) => name === place.id && (hostPort(addr) === hostPort(place) || !saidItIsRemoved(dir, place)))
-const saidItIsRemoved = (dir: string, { id }: Place): boolean => daemonState(dir, `mon.${id}`).ended?.includes(REMOVED) === true
+  mons.some(({ name, addr }) => name === place.id && (hostPort(addr) === hostPort(place) || !exitedAsRemoved(dir, place)))
+const exitedAsRemoved = (dir: string, { id }: Place): boolean => daemonState(dir, `mon.${id}`).ended?.includes(REMOVED) === true
 /** It is about to be added, or to hear that it has been removed. */
 const isUndecided = (dir: string, { id }: Place): boolean =>
   existsSync(paths.mkfs(dir, `mon.${id}`)) || isAlive(daemonState(dir, `mon.${id}`))
@@ -121,7 +121,7 @@ const isUndecided = (dir: string, { id }: Place): boolean =>
 /** As `follow`, at a start: waits a while for monitors that run and are not in the monmap to be added, or to end. */
 export async function settleMonitors(dir: string, command: AdminCommand, withinMs: number): Promise<void> {
   const deadline = performance.now() + withinMs
-  for (; ; await sleep(LOOK_EVERY_MS)) {
+  for (; ; await sleep(POLL_MS)) {
     const monmap = await fetchMonMap(command)
     if (follow(dir, monmap).mons.every((place) => isIn(monmap, dir, place)) || performance.now() > deadline) return
   }

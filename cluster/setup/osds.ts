@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
-import { claimDirectory } from '../directory/claim.ts'
+import { lockDirectory } from '../directory/claim.ts'
 import { crushLocation } from '../directory/identity.ts'
 import { assertStoresClosed } from '../directory/in-use.ts'
 import { type AdminCommand, askMonitors, requestKey } from '../directory/keys.ts'
@@ -48,11 +48,11 @@ export function nextOsdNames(taken: readonly number[], count: number): string[] 
   return names
 }
 
-const OTHERS_MS = 20_000
+const LOCK_TIMEOUT_MS = 20_000
 
 /** Changes a directory that others may be about to change. @throws SepiolaError EBUSY. */
-export async function whileClaimed<T>(dir: string, change: () => Promise<T>): Promise<T> {
-  const claim = await claimDirectory(createNodeEnv().disk, dir, OTHERS_MS)
+export async function withDirectoryLock<T>(dir: string, change: () => Promise<T>): Promise<T> {
+  const claim = await lockDirectory(createNodeEnv().disk, dir, LOCK_TIMEOUT_MS)
   try {
     return await change()
   } finally {

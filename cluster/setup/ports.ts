@@ -77,27 +77,27 @@ export const isPortTaken = (error: unknown): boolean => /EADDRINUSE|port \d+ on 
 export const portSeries = (base: number): Record<'mon' | 'grpc' | 'osd' | 'mds', number> =>
   base === 0 ? { mon: 0, grpc: 0, osd: 0, mds: 0 } : { mon: base, grpc: base + 100, osd: base + 200, mds: base + 300 }
 
-interface Wanted {
+interface PortRequirement {
   readonly host: string
   readonly port: number
   readonly what: string
   readonly flag: '--port-base' | '--s3-port'
 }
-const wantedBy = (layout: ClusterLayout): Wanted[] => [
-  ...layout.mons.flatMap(({ id, host, port, grpcPort }): Wanted[] => [
+const requiredPorts = (layout: ClusterLayout): PortRequirement[] => [
+  ...layout.mons.flatMap(({ id, host, port, grpcPort }): PortRequirement[] => [
     { host, port, what: `mon.${id}`, flag: '--port-base' },
     { host, port: grpcPort, what: `mon.${id}'s gRPC`, flag: '--port-base' },
   ]),
-  ...layout.osds.map(({ id, host, port }): Wanted => ({ host, port, what: `osd.${id}`, flag: '--port-base' })),
-  ...layout.mdss.map(({ id, host, port }): Wanted => ({ host, port, what: `mds.${id}`, flag: '--port-base' })),
-  ...layout.rgws.map(({ host, port }): Wanted => ({ host, port, what: 'the S3 endpoint', flag: '--s3-port' })),
+  ...layout.osds.map(({ id, host, port }): PortRequirement => ({ host, port, what: `osd.${id}`, flag: '--port-base' })),
+  ...layout.mdss.map(({ id, host, port }): PortRequirement => ({ host, port, what: `mds.${id}`, flag: '--port-base' })),
+  ...layout.rgws.map(({ host, port }): PortRequirement => ({ host, port, what: 'the S3 endpoint', flag: '--s3-port' })),
 ]
-export const portsOf = (layout: ClusterLayout): number[] => wantedBy(layout).map(({ port }) => port)
+export const portsOf = (layout: ClusterLayout): number[] => requiredPorts(layout).map(({ port }) => port)
 
 /** Whether all daemons of a cluster could listen. @throws SepiolaError EINVAL, EBUSY naming a port that is taken and what wanted it. */
 export async function assertPorts(layout: ClusterLayout): Promise<void> {
-  const takers = new Map<string, Wanted>()
-  for (const wanted of wantedBy(layout)) {
+  const takers = new Map<string, PortRequirement>()
+  for (const wanted of requiredPorts(layout)) {
     const { host, port, what, flag } = wanted
     if (port < 1 || port > 65_535)
       throw new SepiolaError('EINVAL', `port ${port}, for ${what}, is out of range: choose a lower one with ${flag}`)

@@ -26,17 +26,17 @@ import { finishRestore } from '../directory/restoring.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import { clientTls, noteAuthority, writeTlsFiles } from '../directory/tls.ts'
 import { checkHostText } from './addresses.ts'
-import { type Changes, compare, moved } from './changes.ts'
-import { asMachine, checkAmongOthers, checkJoined, checkMachineName, withMachineDefaults } from './machine.ts'
+import { type Changes, planChanges, withNewAddresses } from './changes.ts'
+import { asMachine, checkJoined, checkMachineName, checkMultiHostChanges, withMachineDefaults } from './machine.ts'
 import { type ClusterOptions, checkChoices, daemonOptions, invalid } from './options.ts'
 import { nextOsdNames } from './osds.ts'
 import { assertPorts } from './ports.ts'
 import { provision } from './provision.ts'
-import { EMPTY_AGAIN } from './renew-file-systems.ts'
+import { MEMORY_STORE_NOTE } from './renew-file-systems.ts'
 import { checkS3, s3Notes, s3SettingsOf, useS3Tls } from './s3-settings.ts'
 import { placeByTopology } from './topology.ts'
 
-export interface Prepared extends Omit<Changes, 'layout'> {
+export interface PreparedCluster extends Omit<Changes, 'layout'> {
   readonly layout: ClusterLayout
   /** As it was before; undefined: it is new. */
   readonly before: ClusterLayout | undefined
@@ -53,7 +53,7 @@ export async function checkWords(asked: ClusterOptions): Promise<void> {
 }
 
 /** In a directory that has been claimed. @throws SepiolaError EINVAL (options), ENOENT (files that they name), EBUSY (a port, or the cluster runs). */
-export async function prepare(env: Env, dir: string, given: ClusterOptions): Promise<Prepared> {
+export async function prepare(env: Env, dir: string, given: ClusterOptions): Promise<PreparedCluster> {
   checkChoices(given)
   if (given.mode === 'processes') assertRunsDaemons()
   const options = daemonOptions(given)
@@ -69,14 +69,14 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
   }
   asked.onProgress?.('reading the cluster directory')
   await assertStopped(dir, before)
-  const changes = hasJoined(before) ? compareJoined(before, asked, options) : await compare(before, asked, options)
+  const changes = hasJoined(before) ? compareJoined(before, asked, options) : await planChanges(before, asked, options)
   const next = asMachine(changes.layout, asked, false)
-  if (isAmongOthers(dir, before)) checkAmongOthers(before, next, asked)
+  if (isAmongOthers(dir, before)) checkMultiHostChanges(before, next, asked)
   assertFoldersUsable(dir, before, { ...changes, layout: next })
   await assertPorts(next)
   if (JSON.stringify(next) !== JSON.stringify(before)) writeLayout(dir, next)
   const isRestored = asked.from !== undefined || before.osds.some(({ id }) => existsSync(paths.memory(dir, `osd.${id}`)))
-  const notes = [...changes.notes.filter((note) => !isRestored || note !== EMPTY_AGAIN), ...s3Notes(next), ...cephNotes(next)]
+  const notes = [...changes.notes.filter((note) => !isRestored || note !== MEMORY_STORE_NOTE), ...s3Notes(next), ...cephNotes(next)]
   return { ...changes, notes, layout: await withTls(next), before, isRestored }
 }
 
@@ -124,7 +124,7 @@ function compareJoined(before: JoinedLayout, asked: ClusterOptions, given: Chang
     throw invalid(
       `this machine has ${before.mons.length} of the cluster's monitors: 'sepiola join --mons N' adds some, 'mon remove' takes one away`,
     )
-  const { machine, ...rest } = moved(before, { ...asked, machine: true })
+  const { machine, ...rest } = withNewAddresses(before, { ...asked, machine: true })
   const bringsCertificate = machine.joined.bringsCertificate || typeof asked.tls === 'object'
   const joined = { ...machine.joined, options: { ...machine.joined.options, ...given }, bringsCertificate }
   const layout = { ...before, ...rest, options: { ...before.options, ...given }, machine: { ...machine, joined } }

@@ -2,7 +2,7 @@
 // settings are as they were.
 import { type AdminCommand, askMonitors } from '../directory/keys.ts'
 
-export const EMPTY_AGAIN = 'the OSDs of this cluster keep data in memory: it is empty again, with the pools and settings that it had'
+export const MEMORY_STORE_NOTE = 'the OSDs of this cluster keep data in memory: it is empty again, with the pools and settings that it had'
 
 interface FileSystems {
   readonly filesystems: readonly {
@@ -20,7 +20,7 @@ interface FileSystems {
 }
 
 /** Before metadata servers start. */
-export async function renewFileSystems(command: AdminCommand): Promise<void> {
+export async function recreateFileSystems(command: AdminCommand): Promise<void> {
   const { filesystems } = await askMonitors<FileSystems>(command, { prefix: 'fs dump' })
   for (const { mdsmap } of filesystems) {
     const { fs_name, metadata_pool, data_pools, flags_state, max_file_size, session_timeout, session_autoclose, standby_count_wanted } =

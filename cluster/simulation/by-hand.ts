@@ -6,14 +6,14 @@ import { checkFaults } from '../faults/injected.ts'
 import { s3FaultText } from '../faults/s3-faults.ts'
 import type { Driver } from './driver.ts'
 import { NETWORK } from './faults/context.ts'
-import type { Weather } from './faults/weather.ts'
+import type { RandomFaults } from './faults/weather.ts'
 import { GATEWAY, type GatewayProcess } from './gateway.ts'
 import type { SimCluster } from './sim-cluster.ts'
 import type { Simulation } from './types.ts'
 
-type Hands = Pick<Simulation, 'kill' | 'start' | 'pause' | 'resume' | 'partition' | 'heal' | 'inject'>
+type ManualFaults = Pick<Simulation, 'kill' | 'start' | 'pause' | 'resume' | 'partition' | 'heal' | 'inject'>
 
-export function byHand(cluster: SimCluster, gateway: GatewayProcess, weather: Weather, driver: Driver): Hands {
+export function manualFaults(cluster: SimCluster, gateway: GatewayProcess, weather: RandomFaults, driver: Driver): ManualFaults {
   const { world } = cluster
   const { busy } = weather
   const held = new Set<string>()

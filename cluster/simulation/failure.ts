@@ -65,7 +65,7 @@ function loaders(): string[] {
   return [...new Set(given.filter((word) => /^--(import|require|loader|experimental-(transform-types|test-module-mocks))\b/.test(word)))]
 }
 
-export function accountOf({ faults, replay }: SimulatedRun): string {
+export function describeRun({ faults, replay }: SimulatedRun): string {
   const shown = faults.slice(-FAULTS_SHOWN).map(({ atMs, kind, what }) => `  ${(atMs / 1000).toFixed(3).padStart(7)} s  ${kind}: ${what}`)
   const head =
     faults.length === 0 ? 'No faults.' : faults.length > shown.length ? `The last ${shown.length} of ${faults.length} faults:` : 'Faults:'
@@ -77,15 +77,15 @@ export const recordOf = ({ seed, traceHash, elapsedMs, faults, replay }: Simulat
   faults: [...faults],
 })
 
-export interface Circumstances {
+export interface FailureDetails {
   readonly cause?: unknown
   readonly note?: string | undefined
 }
 
 /** @param stack of the call of `Cluster.simulate`: where the failure was made says nothing. */
-export function failureOf(run: SimulatedRun, stack: string, what: string, more: Circumstances = {}): SimulationFailure {
+export function failureOf(run: SimulatedRun, stack: string, what: string, more: FailureDetails = {}): SimulationFailure {
   const head = `seed ${run.seed} failed after ${(run.elapsedMs / 1000).toFixed(3)} s of virtual time: ${what.trimEnd()}`
-  const message = [head, ...(more.note ? [more.note] : []), accountOf(run)].join('\n')
+  const message = [head, ...(more.note ? [more.note] : []), describeRun(run)].join('\n')
   const error = new Error(message, 'cause' in more ? { cause: more.cause } : {})
   // Not enumerable: runners would print all of it once more.
   const fields = Object.entries({ name: 'SimulationFailure', ...recordOf(run) }).map(([name, value]) => [
@@ -101,17 +101,17 @@ export const textOf = (thrown: unknown): string => {
   return typeof message === 'string' ? `${name && name !== 'Error' ? `${name}: ` : ''}${message}` : inspect(thrown)
 }
 
-const toTellAtExit: (() => string)[] = []
+const reportsAtExit: (() => string)[] = []
 
 /** A simulation without a body does not see its test fail. Vitest says when it does; elsewhere the exit status of the process has to. */
-export function tellIfTestFails(run: () => SimulatedRun): void {
-  const text = (): string => `The simulation had seed ${run().seed}. ${accountOf(run())}\n`
+export function reportIfTestFails(run: () => SimulatedRun): void {
+  const text = (): string => `The simulation had seed ${run().seed}. ${describeRun(run())}\n`
   const context = vitestTest()?.context
   if (context?.onTestFailed) context.onTestFailed(() => void process.stderr.write(text()))
-  else if (toTellAtExit.push(text) === 1) {
+  else if (reportsAtExit.push(text) === 1) {
     process.once('exit', (status) => {
-      if (status !== 0 || process.exitCode) for (const one of toTellAtExit) process.stderr.write(one())
+      if (status !== 0 || process.exitCode) for (const one of reportsAtExit) process.stderr.write(one())
     })
   }
-  if (toTellAtExit.length > LINES_AT_EXIT_MAX) toTellAtExit.shift()
+  if (reportsAtExit.length > LINES_AT_EXIT_MAX) reportsAtExit.shift()
 }

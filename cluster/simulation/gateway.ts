@@ -1,7 +1,7 @@
 // The S3 gateway as a process of a simulated cluster: the production gateway, with whole requests in place of HTTP.
 import { Options } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { type Rgw, type S3Fault, startRgw, type WholeAnswer, type WholeRequest } from '../../src/rgw/mod.ts'
+import { type InProcessRequest, type InProcessResponse, type Rgw, type S3Fault, startRgw } from '../../src/rgw/mod.ts'
 import type { Settings } from './settings.ts'
 import type { SimCluster } from './sim-cluster.ts'
 
@@ -12,7 +12,7 @@ export const CREDENTIALS = { accessKeyId: 'SIMULATED', secretAccessKey: 'simulat
 const PG_NUM = 2
 const RESTART_MS = 1000
 
-interface Life {
+interface Incarnation {
   readonly env: Env
   readonly started: Promise<Rgw>
   /** Of the requests under way. */
@@ -22,7 +22,7 @@ interface Life {
 export class GatewayProcess {
   readonly #cluster: SimCluster
   readonly #settings: Settings
-  #life: Life | undefined
+  #life: Incarnation | undefined
   #rgw: Rgw | undefined
   #hasStarted = false
   /** They outlive its process. */
@@ -88,7 +88,7 @@ export class GatewayProcess {
   }
 
   /** 'refused': it is down. 'died': before it had answered. */
-  answer(request: WholeRequest): Promise<WholeAnswer | 'refused' | 'died'> {
+  answer(request: InProcessRequest): Promise<InProcessResponse | 'refused' | 'died'> {
     const life = this.#life
     if (!life) return Promise.resolve('refused')
     return new Promise((resolve, reject) => {

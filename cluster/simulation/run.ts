@@ -4,10 +4,10 @@ import { FileSystem } from '../../src/cephfs/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import { type Anchor, type Rados, RadosError } from '../../src/librados/mod.ts'
 import { allClean, type ClusterStatus } from '../bring-up/status.ts'
-import { byHand } from './by-hand.ts'
+import { manualFaults } from './by-hand.ts'
 import { Driver, lengthOf } from './driver.ts'
-import { type Circumstances, failureOf } from './failure.ts'
-import { Weather } from './faults/weather.ts'
+import { type FailureDetails, failureOf } from './failure.ts'
+import { RandomFaults } from './faults/weather.ts'
 import { GATEWAY, GatewayProcess } from './gateway.ts'
 import { fetchOver, sdkSettings } from './s3-clients.ts'
 import { EPOCH_MS, S3Link } from './s3-link.ts'
@@ -38,12 +38,12 @@ export class Run {
   readonly #cluster: SimCluster
   readonly #driver: Driver
   readonly #gateway: GatewayProcess
-  readonly #weather: Weather
+  readonly #randomFaults: RandomFaults
   readonly #connections = new Map<string, Rados>()
   readonly #mounts: FileSystem[] = []
   /** The clients that wait for the cluster. */
   readonly #waiting = new Set<string>()
-  readonly #tellBroken: (failure: SimulationFailure) => void
+  readonly #reportBroken: (failure: SimulationFailure) => void
   #failure: SimulationFailure | undefined
   #admin: Rados | undefined
   #clients = 0
@@ -59,8 +59,8 @@ export class Run {
       onHalt: (error) => this.#halted(error),
     })
     this.#gateway = new GatewayProcess(this.#cluster, settings)
-    this.#weather = new Weather(this.#cluster, this.#gateway, settings)
-    ;({ promise: this.broken, resolve: this.#tellBroken } = Promise.withResolvers<SimulationFailure>())
+    this.#randomFaults = new RandomFaults(this.#cluster, this.#gateway, settings)
+    ;({ promise: this.broken, resolve: this.#reportBroken } = Promise.withResolvers<SimulationFailure>())
     this.sim = this.#handle(caller.replay(seed))
   }
 
@@ -90,7 +90,7 @@ export class Run {
     await Promise.race([booting.catch((error: unknown) => this.#halted(error)), this.broken])
     if (this.#failure) throw this.#failure
     driver.deadlineMs = cluster.world.nowMs + timeoutMs
-    this.#weather.begin()
+    this.#randomFaults.begin()
     if (this.#caller.hasBody) driver.watchForStall(stallMs, () => this.#break(stalled(stallMs)))
   }
 
@@ -121,17 +121,17 @@ export class Run {
     const objects = this.#connections.get(client)?.unanswered() ?? []
     return objects[0] ? `a call of ${client} on '${objects[0].name}'` : `a call, a watch or an open image of ${client}`
   }
-  #break(what: string, more?: Circumstances): void {
+  #break(what: string, more?: FailureDetails): void {
     if (this.#driver.ended) return
     this.#failure = failureOf(this.sim, this.#caller.stack, what, more)
-    this.#tellBroken(this.#failure)
+    this.#reportBroken(this.#failure)
     if (this.#caller.hasBody) this.end()
     else void this.#failCalls(this.#failure)
   }
   /** Nobody else can tell a test without a body that is waiting. librados has errors of its own, so the reason is printed too. */
   async #failCalls(failure: SimulationFailure): Promise<void> {
     if (this.#waiting.size > 0) process.stderr.write(`${failure.stack}\n`)
-    this.#weather.calm()
+    this.#randomFaults.calm()
     for (const fs of this.#mounts) fs.unmount().catch(() => {})
     for (const rados of this.#connections.values()) rados.close().catch(() => {})
     await this.#driver.fail(failure, this.#connections.size > 0 ? CLOSING_MS : 0)
@@ -157,7 +157,7 @@ export class Run {
   }
 
   #connect(): Promise<Rados> {
-    const [cluster, driver, weather] = [this.#cluster, this.#driver, this.#weather]
+    const [cluster, driver, weather] = [this.#cluster, this.#driver, this.#randomFaults]
     const name = `client.${++this.#clients}`
     const anchor: Anchor = {
       hold: () => {
@@ -183,7 +183,7 @@ export class Run {
   }
 
   #handle(replay: string): Simulation {
-    const [settings, driver, weather, { world }] = [this.#settings, this.#driver, this.#weather, this.#cluster]
+    const [settings, driver, weather, { world }] = [this.#settings, this.#driver, this.#randomFaults, this.#cluster]
     const link = new S3Link(world, driver, this.#gateway, weather)
     const s3 = sdkSettings(link, driver, new SimRandom(world.seed, 'retries'))
     const needs = (option: 'rgw' | 'mds', what: string): void => {
@@ -233,7 +233,7 @@ export class Run {
         typeof what === 'function'
           ? (driver.until('the condition of sim.until', () => conditionOf(what())) as Promise<T>)
           : driver.wait('the promise of sim.until', () => Promise.resolve(what)),
-      ...byHand(this.#cluster, this.#gateway, weather, driver),
+      ...manualFaults(this.#cluster, this.#gateway, weather, driver),
       calm: () => {
         weather.calm()
         return driver.until('the end of the faults', () => weather.isOver)

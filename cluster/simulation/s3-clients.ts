@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream'
 import { isAbortSignal } from '../../src/base/mod.ts'
 import type { Random } from '../../src/env/mod.ts'
-import type { WholeAnswer } from '../../src/rgw/mod.ts'
+import type { InProcessResponse } from '../../src/rgw/mod.ts'
 import type { Driver } from './driver.ts'
 import { CREDENTIALS, REGION } from './gateway.ts'
 import { type S3Link, socketError } from './s3-link.ts'
@@ -79,7 +79,7 @@ export const fetchOver =
     return new Response(isEmpty ? null : ReadableStream.from(pieces), { status: answer.status, headers: answer.headers })
   }
 
-async function* piecesOf({ body, cut }: WholeAnswer, asThrown: (error: Error) => Error): AsyncGenerator<Uint8Array> {
+async function* piecesOf({ body, cut }: InProcessResponse, asThrown: (error: Error) => Error): AsyncGenerator<Uint8Array> {
   if (body.length > 0) yield body
   if (cut) throw asThrown(socketError('ECONNRESET', 'aborted'))
 }

@@ -1,12 +1,12 @@
 // The way between an S3 client and the simulated gateway, on which requests and answers are late, refused or lost.
 import { xxh32 } from '../../src/base/mod.ts'
 import { SimRandom, type SimWorld } from '../../src/env/sim/mod.ts'
-import type { WholeAnswer, WholeRequest } from '../../src/rgw/mod.ts'
+import type { InProcessRequest, InProcessResponse } from '../../src/rgw/mod.ts'
 import type { Driver } from './driver.ts'
-import type { Weather } from './faults/weather.ts'
+import type { RandomFaults } from './faults/weather.ts'
 import type { GatewayProcess } from './gateway.ts'
 
-export interface LinkRequest extends Pick<WholeRequest, 'method' | 'url' | 'headers' | 'body'> {
+export interface LinkRequest extends Pick<InProcessRequest, 'method' | 'url' | 'headers' | 'body'> {
   readonly signal: AbortSignal | undefined
 }
 
@@ -15,7 +15,7 @@ const LATENCY_MS = [0.1, 2] as const
 /** A client learns at once that its connection is gone, or after others have done much. */
 const SILENCES_MS = [2, 50, 50, 1000]
 /** With three attempts, as AWS's SDK makes, a call gets through. */
-const HARMS_MAX = 2
+const FAILURES_MAX = 2
 const SKEW_MS = 15 * 60_000
 const SLOW_DOWN =
   '<?xml version="1.0" encoding="UTF-8"?>\n<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>'
@@ -27,29 +27,29 @@ export class S3Link {
   readonly #world: SimWorld
   readonly #driver: Driver
   readonly #gateway: GatewayProcess
-  readonly #weather: Weather
+  readonly #randomFaults: RandomFaults
   readonly #random: SimRandom
   /** How often each call has failed by faults. */
-  readonly #harms = new Map<string, number>()
+  readonly #failures = new Map<string, number>()
 
-  constructor(world: SimWorld, driver: Driver, gateway: GatewayProcess, weather: Weather) {
+  constructor(world: SimWorld, driver: Driver, gateway: GatewayProcess, weather: RandomFaults) {
     this.#world = world
     this.#driver = driver
     this.#gateway = gateway
-    this.#weather = weather
+    this.#randomFaults = weather
     this.#random = new SimRandom(world.seed, 'S3 link')
   }
 
   /** @throws what `socketError` makes, or the signal's reason. */
-  send(request: LinkRequest): Promise<WholeAnswer> {
+  send(request: LinkRequest): Promise<InProcessResponse> {
     const { method, url, signal } = request
     // Without what differs from run to run.
     const name = `${method} ${url.replace(/(?<=[?&])(x-id|x-amz-[\w-]+|AWSAccessKeyId|Signature|Expires)=[^&]*&?/gi, '').replace(/[?&]$/, '')}`
     return this.#driver.wait(name, () => {
       signal?.throwIfAborted()
       this.#world.scheduler.trace(xxh32(Buffer.from(name)))
-      this.#weather.onCall()
-      return new Promise<WholeAnswer>((resolve, reject) => {
+      this.#randomFaults.onCall()
+      return new Promise<InProcessResponse>((resolve, reject) => {
         const giveUp = (): void => reject(signal?.reason)
         signal?.addEventListener('abort', giveUp)
         this.#exchange(name, request)
@@ -59,18 +59,18 @@ export class S3Link {
     })
   }
 
-  async #exchange(name: string, request: LinkRequest): Promise<WholeAnswer> {
-    const [world, random, weather] = [this.#world, this.#random, this.#weather]
+  async #exchange(name: string, request: LinkRequest): Promise<InProcessResponse> {
+    const [world, random, weather] = [this.#world, this.#random, this.#randomFaults]
     const call = request.headers['amz-sdk-invocation-id'] ?? name
-    const harms = this.#harms.get(call) ?? 0
-    this.#harms.delete(call)
-    const harmed = (): void => void this.#harms.set(call, harms + 1)
+    const harms = this.#failures.get(call) ?? 0
+    this.#failures.delete(call)
+    const harmed = (): void => void this.#failures.set(call, harms + 1)
     const hangUp = async (why: string): Promise<never> => {
       harmed()
       await world.sleep(random.float() * random.pick(SILENCES_MS))
       throw socketError('ECONNRESET', `socket hang up (seed ${world.seed}: ${why})`)
     }
-    const isSpared = harms >= HARMS_MAX && weather.isMild
+    const isSpared = harms >= FAILURES_MAX && weather.isMild
     const fault = isSpared ? undefined : weather.drawForRequest()
     await world.sleep(random.between(LATENCY_MS))
     if (fault === 'lost-request') {

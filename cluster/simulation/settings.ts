@@ -4,8 +4,18 @@ import { isBucketName } from '../../src/rgw/mod.ts'
 import { checkChoices, checkRange, daemonOptions, invalid } from '../setup/options.ts'
 import type { FaultKind, SeedsOptions } from './types.ts'
 
-const USUAL: readonly FaultKind[] = ['lost-request', 'lost-answer', 'slow-down', 'delay', 'crash', 'pause', 'partition', 'network', 'disk']
-const ALL: readonly FaultKind[] = [...USUAL, 'half-answer', 'late-request']
+const DEFAULT_FAULTS: readonly FaultKind[] = [
+  'lost-request',
+  'lost-answer',
+  'slow-down',
+  'delay',
+  'crash',
+  'pause',
+  'partition',
+  'network',
+  'disk',
+]
+const ALL: readonly FaultKind[] = [...DEFAULT_FAULTS, 'half-answer', 'late-request']
 const SEEDS_MAX = 1_000_000
 const YEAR_MS = 365 * 86_400_000
 const SIMULATION_OPTIONS: OptionTypes<SeedsOptions> = {
@@ -59,7 +69,7 @@ export type Settings = ReturnType<typeof settingsOf>
 
 /** In one order, however they were listed. */
 function kindsOf(faults: SeedsOptions['faults']): readonly FaultKind[] {
-  if (faults === undefined) return USUAL
+  if (faults === undefined) return DEFAULT_FAULTS
   if (faults === 'none' || faults === 'all') return faults === 'all' ? ALL : []
   if (!Array.isArray(faults)) throw invalid(`faults is 'none', 'all' or a list of ${ALL.join(', ')}; not ${JSON.stringify(faults)}`)
   const unknown = faults.find((kind) => !ALL.includes(kind))

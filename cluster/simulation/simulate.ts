@@ -1,6 +1,6 @@
 // Cluster.simulate: one simulation for the caller to hold, or a body through seed after seed until one fails.
 import { invalid } from '../setup/options.ts'
-import { failureOf, recordOf, replayOf, runnersSignal, tellIfTestFails, textOf } from './failure.ts'
+import { failureOf, recordOf, replayOf, reportIfTestFails, runnersSignal, textOf } from './failure.ts'
 import { type Caller, Run } from './run.ts'
 import { replayedSeed, type Settings, settingsOf } from './settings.ts'
 import type { SeedsOptions, SimulatedRun, Simulation } from './types.ts'
@@ -18,7 +18,7 @@ export async function simulate(stack: string, options: SeedsOptions = {}, body?:
   const caller = { stack, hasBody: body !== undefined, replay: replayOf(stack) }
   if (body) return throughSeeds(settings, caller, body)
   const run = new Run(settings.seeds[0] as number, settings, caller)
-  tellIfTestFails(() => run.sim)
+  reportIfTestFails(() => run.sim)
   await run.boot()
   return run.sim
 }

@@ -7,19 +7,19 @@ import { diskFiller, imageRecords } from './memory-file.ts'
 import { fill, monitorRecords, type Pairs, pairsIn, type Records } from './records.ts'
 
 /** All that a state holds. It never changes: any number of clusters may go back to it, any number of times. */
-export class Captured implements StateSource {
+export class CapturedState implements StateSource {
   readonly head: StateHead
   readonly monitors: ReadonlyMap<string, Pairs>
   /** One that is not here was down, and had forgotten its data. */
   readonly osds: ReadonlyMap<string, OsdContents>
 
-  constructor(head: StateHead, monitors: Captured['monitors'], osds: Captured['osds']) {
+  constructor(head: StateHead, monitors: CapturedState['monitors'], osds: CapturedState['osds']) {
     this.head = head
     this.monitors = monitors
     this.osds = osds
   }
 
-  static async of(source: StateSource): Promise<Captured> {
+  static async of(source: StateSource): Promise<CapturedState> {
     const monitors = new Map<string, Pairs[number][]>()
     const osds = new Map<string, OsdContents>()
     await fill(source.records(), async (daemon) => {
@@ -35,7 +35,7 @@ export class Captured implements StateSource {
         close: () => filler.close().then(() => void osds.set(daemon, { image: disk.image(), pgs: undefined })),
       }
     })
-    return new Captured(source.head, monitors, osds)
+    return new CapturedState(source.head, monitors, osds)
   }
 
   async *recordsOfMonitors(): Records {
@@ -47,15 +47,15 @@ export class Captured implements StateSource {
   }
 }
 
-const contents = new WeakMap<object, Captured>()
+const contents = new WeakMap<object, CapturedState>()
 /** Undefined for what is no ClusterState. */
-export const contentsOf = (state: unknown): Captured | undefined => contents.get(state as object)
+export const contentsOf = (state: unknown): CapturedState | undefined => contents.get(state as object)
 
 export class ClusterState {
   readonly takenAt: Date
 
   /** @internal */
-  constructor(captured: Captured) {
+  constructor(captured: CapturedState) {
     this.takenAt = new Date(captured.head.takenMs)
     contents.set(this, captured)
   }
@@ -63,11 +63,11 @@ export class ClusterState {
   /** Reads a file once, for many restores. @throws SepiolaError ENOENT, EINVAL (it is no state), EIO (it is damaged). */
   static async load(file: string): Promise<ClusterState> {
     const source = await openFile(file)
-    return new ClusterState(await Captured.of(source).catch((error) => checkFile(file).then(() => Promise.reject(error))))
+    return new ClusterState(await CapturedState.of(source).catch((error) => checkFile(file).then(() => Promise.reject(error))))
   }
 
   /** Writes it to a file, which opens on any machine and holds the cluster's keys. @throws SepiolaError EACCES, ENOSPC and the like. */
   save(file: string): Promise<void> {
-    return writeRecords(file, allRecords(contentsOf(this) as Captured))
+    return writeRecords(file, allRecords(contentsOf(this) as CapturedState))
   }
 }

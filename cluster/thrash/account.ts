@@ -1,6 +1,6 @@
 // The account of a run, over all its workers: operations, the longest wait of a client, and violations.
 import { setTimeout } from 'node:timers'
-export type Door = 'rados' | 's3'
+export type Protocol = 'rados' | 's3'
 
 export interface Fault {
   /** Seconds from the beginning. */
@@ -11,14 +11,14 @@ export interface Fault {
 
 const VIOLATIONS_MAX = 100
 
-export class Account {
+export class RunStats {
   readonly #startMs = performance.now()
   readonly violations: string[] = []
   readonly faults: Fault[] = []
-  readonly operations: Record<Door, number> = { rados: 0, s3: 0 }
+  readonly operations: Record<Protocol, number> = { rados: 0, s3: 0 }
   /** Operations whose outcome a client never learnt. */
-  readonly unknown: Record<Door, number> = { rados: 0, s3: 0 }
-  readonly longestStall: Record<Door, { ms: number; at: number; what: string }> = {
+  readonly unknown: Record<Protocol, number> = { rados: 0, s3: 0 }
+  readonly longestStall: Record<Protocol, { ms: number; at: number; what: string }> = {
     rados: { ms: 0, at: 0, what: '' },
     s3: { ms: 0, at: 0, what: '' },
   }
@@ -44,7 +44,7 @@ export class Account {
     }
   }
   /** Times one operation, however it ends. */
-  async timed<T>(door: Door, what: string, work: () => Promise<T>): Promise<T> {
+  async timed<T>(door: Protocol, what: string, work: () => Promise<T>): Promise<T> {
     const begun = performance.now()
     const at = this.seconds
     try {

@@ -8,9 +8,9 @@ import type { Runner } from '../daemons/runner.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
 import { daemonState, isAlive } from '../directory/states.ts'
 import type { Faults } from '../faults/injected.ts'
-import { type Account, sleep } from './account.ts'
+import { type RunStats, sleep } from './account.ts'
 import { FIXED_MARK } from './one-writer.ts'
-import { Dice } from './random.ts'
+import { SeededRandom } from './random.ts'
 
 const SCAN_BYTES_MAX = 512 << 20
 const SCAN_PIECE = 1 << 20
@@ -21,7 +21,7 @@ export class Thrasher {
   readonly #dir: string
   readonly #layout: ClusterLayout
   readonly #runner: Runner
-  readonly #account: Account
+  readonly #account: RunStats
   readonly #seed: number
   readonly #osds: readonly string[]
   readonly #others: readonly string[]
@@ -30,7 +30,7 @@ export class Thrasher {
   damaged = 0
   stopped = false
 
-  constructor(dir: string, layout: ClusterLayout, runner: Runner, account: Account, seed: number) {
+  constructor(dir: string, layout: ClusterLayout, runner: Runner, account: RunStats, seed: number) {
     this.#dir = dir
     this.#layout = layout
     this.#runner = runner
@@ -39,7 +39,7 @@ export class Thrasher {
     const all = daemonsOf(layout)
     this.#osds = all.filter(({ kind }) => kind === 'osd').map(({ name }) => name)
     this.#others = all.filter(({ kind }) => kind !== 'osd').map(({ name }) => name)
-    this.#victim = layout.store === 'block' ? new Dice(seed, 'victim').pick(this.#osds) : undefined
+    this.#victim = layout.store === 'block' ? new SeededRandom(seed, 'victim').pick(this.#osds) : undefined
   }
 
   get victim(): string | undefined {
@@ -47,8 +47,8 @@ export class Thrasher {
   }
 
   async osdLane(): Promise<void> {
-    const dice = new Dice(this.#seed, 'osd lane')
-    const kinds: ((osd: string, dice: Dice) => Promise<void>)[] = [
+    const dice = new SeededRandom(this.#seed, 'osd lane')
+    const kinds: ((osd: string, dice: SeededRandom) => Promise<void>)[] = [
       (osd, d) => this.#kill(osd, d),
       (osd, d) => this.#kill(osd, d),
       (osd, d) => this.#pause(osd, d.between(1000, 9000)),
@@ -71,7 +71,7 @@ export class Thrasher {
     }
   }
   async otherLane(): Promise<void> {
-    const dice = new Dice(this.#seed, 'other lane')
+    const dice = new SeededRandom(this.#seed, 'other lane')
     while (!this.stopped) {
       await sleep(dice.between(2000, 8000))
       if (this.stopped) break
@@ -102,7 +102,7 @@ export class Thrasher {
       }
     }
   }
-  async #kill(daemon: string, dice: Dice): Promise<void> {
+  async #kill(daemon: string, dice: SeededRandom): Promise<void> {
     const downMs = dice.float() < 0.3 ? 0 : dice.between(300, 8000)
     const end = this.#account.fault(`kill ${daemon}`)
     if (isAlive(daemonState(this.#dir, daemon))) await this.#runner.kill(daemon).catch(() => {})
@@ -133,14 +133,14 @@ export class Thrasher {
     end()
   }
   /** It ends by itself at its next write, and is started again on a disk that works. */
-  async #failingDisk(osd: string, dice: Dice): Promise<void> {
+  async #failingDisk(osd: string, dice: SeededRandom): Promise<void> {
     await this.#inject(osd, { diskError: true }, dice.between(500, 4000))
     await sleep(500)
     await this.#start(osd)
   }
 
   /** Flips bytes of fixed objects in the victim's block file, behind its back. */
-  async #damage(dice: Dice): Promise<void> {
+  async #damage(dice: SeededRandom): Promise<void> {
     if (!this.#victim) return
     const path = join(paths.data(this.#dir, this.#victim), 'block')
     if (!existsSync(path)) return

@@ -2,9 +2,9 @@
 // three: they must agree, and the history of every object must be linearizable. Objects are new every round, so that histories stay short enough to decide.
 import type { IoCtx } from '../../src/librados/mod.ts'
 import { RadosError } from '../../src/librados/mod.ts'
-import { type Account, sleep } from './account.ts'
+import { type RunStats, sleep } from './account.ts'
 import { checkObjectHistory, describeHistory, type ObjectInput, type ObjectOutput, type Operation } from './linearizability.ts'
-import { Dice } from './random.ts'
+import { SeededRandom } from './random.ts'
 
 type History = Operation<ObjectInput, ObjectOutput>[]
 
@@ -15,7 +15,7 @@ const STEPS_MAX = 5_000_000
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
 export class SharedObjects {
-  readonly #account: Account
+  readonly #account: RunStats
   readonly #seed: number
   readonly #histories = new Map<string, History>()
   /** Clients that may still have an operation on a round's objects, by round. */
@@ -23,7 +23,7 @@ export class SharedObjects {
   #checked = 0
   stopped = false
 
-  constructor(account: Account, seed: number) {
+  constructor(account: RunStats, seed: number) {
     this.#account = account
     this.#seed = seed
   }
@@ -33,7 +33,7 @@ export class SharedObjects {
   }
 
   async client(name: string, io: IoCtx): Promise<void> {
-    const dice = new Dice(this.#seed, name)
+    const dice = new SeededRandom(this.#seed, name)
     for (let n = 0; !this.stopped; n++) {
       const round = Math.floor((this.#account.seconds * 1000) / ROUND_MS)
       const oid = `round-${round}-object-${dice.below(OBJECTS)}`

@@ -1,8 +1,8 @@
 // Objects with one writer each, so that what must be there is known exactly: fixed ones that never change, read over and over while bytes of their copies
 // are damaged on disk, and ones with snapshots, whose past must stay what it was.
 import { type IoCtx, RadosError } from '../../src/librados/mod.ts'
-import { type Account, sleep } from './account.ts'
-import { Dice } from './random.ts'
+import { type RunStats, sleep } from './account.ts'
+import { SeededRandom } from './random.ts'
 
 const TIMEOUT_MS = 90_000
 export const FIXED_OBJECTS = 24
@@ -24,7 +24,7 @@ const fixedName = (n: number): string => `fixed-${n}`
 export async function writeFixed(io: IoCtx): Promise<void> {
   for (let n = 0; n < FIXED_OBJECTS; n++) await io.writeFull(fixedName(n), fixedContent(n), { timeoutMs: TIMEOUT_MS })
 }
-export async function readFixed(account: Account, io: IoCtx, n: number): Promise<void> {
+export async function readFixed(account: RunStats, io: IoCtx, n: number): Promise<void> {
   try {
     const read = await account.timed('rados', `read ${fixedName(n)}`, () => io.read(fixedName(n), { timeoutMs: TIMEOUT_MS }))
     if (Buffer.compare(read, fixedContent(n)) !== 0) account.violation(`${fixedName(n)} has other content than was written`)
@@ -35,8 +35,8 @@ export async function readFixed(account: Account, io: IoCtx, n: number): Promise
     if (error.code !== 'ETIMEDOUT') account.violation(`${fixedName(n)} cannot be read: ${error.code} ${error.message}`)
   }
 }
-export async function fixedReader(account: Account, io: IoCtx, seed: number, isStopped: () => boolean): Promise<void> {
-  const dice = new Dice(seed, 'fixed')
+export async function fixedReader(account: RunStats, io: IoCtx, seed: number, isStopped: () => boolean): Promise<void> {
+  const dice = new SeededRandom(seed, 'fixed')
   while (!isStopped()) {
     await readFixed(account, io, dice.below(FIXED_OBJECTS))
     await sleep(dice.between(20, 150))
@@ -47,8 +47,8 @@ const OWN_OBJECTS = 4
 const SNAPS_MAX = 3
 
 /** One client with objects of its own, its snapshots of them, and what each must be at each. */
-export async function snapshotter(account: Account, pool: IoCtx, seed: number, name: string, isStopped: () => boolean): Promise<void> {
-  const dice = new Dice(seed, name)
+export async function snapshotter(account: RunStats, pool: IoCtx, seed: number, name: string, isStopped: () => boolean): Promise<void> {
+  const dice = new SeededRandom(seed, name)
   const options = { timeoutMs: TIMEOUT_MS }
   let seq = 0
   let snaps: { id: number; objects: Map<string, string | null> }[] = []

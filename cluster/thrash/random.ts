@@ -1,5 +1,5 @@
 // Choices from a seed: the same seed asks for the same faults and the same operations, in the same order per worker.
-export class Dice {
+export class SeededRandom {
   #state: number
   constructor(seed: number, name: string) {
     let hash = seed >>> 0

@@ -5,7 +5,7 @@ import { Rados } from '../../src/librados/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { type ClusterLayout, isAmongOthers } from '../directory/layout.ts'
 import { s3Access } from '../s3.ts'
-import { Account, type Fault, sleep } from './account.ts'
+import { type Fault, RunStats, sleep } from './account.ts'
 import { Thrasher } from './faults.ts'
 import { SharedObjects } from './many-writers.ts'
 import { FIXED_OBJECTS, fixedReader, readFixed, snapshotter, writeFixed } from './one-writer.ts'
@@ -58,7 +58,7 @@ export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
   if (layout.osds.length < 3)
     throw new SepiolaError('EINVAL', 'with fewer than 3 OSDs nothing survives the loss of one while bytes of another are damaged')
   const runner = processRunner(dir, () => layout)
-  const account = new Account()
+  const account = new RunStats()
   account.onFault = ({ at, what }) => onProgress?.(`${at.toFixed(1)} s: ${what}`)
   account.onViolation = (what) => onProgress?.(`VIOLATION ${what}`)
   const thrasher = new Thrasher(dir, layout, runner, account, seed)

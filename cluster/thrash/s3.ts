@@ -2,8 +2,8 @@
 import { createHash, createHmac, randomBytes } from 'node:crypto'
 import type { Agent, request } from 'node:http'
 import type { S3Access } from '../s3.ts'
-import { type Account, sleep } from './account.ts'
-import { Dice } from './random.ts'
+import { type RunStats, sleep } from './account.ts'
+import { SeededRandom } from './random.ts'
 
 const RETRY_MS = 60_000
 const REQUEST_TIMEOUT_MS = 45_000
@@ -86,13 +86,13 @@ class S3Client {
 }
 
 export class S3Work {
-  readonly #account: Account
+  readonly #account: RunStats
   readonly #client: S3Client
   readonly #bucket: string
   /** Hash of what is there, null: nothing is; undefined: unknown, since a change had no answer. */
   readonly #keys = new Map<string, string | null | undefined>()
 
-  constructor(account: Account, access: S3Access, bucket: string) {
+  constructor(account: RunStats, access: S3Access, bucket: string) {
     this.#account = account
     this.#client = new S3Client(access)
     this.#bucket = bucket
@@ -104,7 +104,7 @@ export class S3Work {
   }
 
   async worker(seed: number, name: string, isStopped: () => boolean): Promise<void> {
-    const dice = new Dice(seed, name)
+    const dice = new SeededRandom(seed, name)
     while (!isStopped()) {
       const key = `${name}/${dice.below(KEYS_EACH)}`
       const known = this.#keys.get(key) ?? null
@@ -116,7 +116,7 @@ export class S3Work {
       else await this.#get(key, known)
     }
   }
-  async #put(key: string, dice: Dice): Promise<void> {
+  async #put(key: string, dice: SeededRandom): Promise<void> {
     const size = dice.float() < 0.1 ? 5 << 20 : 1 + dice.below(200_000)
     const body = randomBytes(size)
     this.#keys.set(key, undefined)

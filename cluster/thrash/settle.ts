@@ -1,8 +1,8 @@
 // Settles a cluster after the faults: waits until every PG is clean, has every copy read and compared (deep scrub), repairs damage, and looks again.
 import { type Rados, RadosError } from '../../src/librados/mod.ts'
-import { type Account, sleep } from './account.ts'
+import { type RunStats, sleep } from './account.ts'
 
-const LOOK_MS = 500
+const POLL_MS = 500
 
 interface PgRow {
   readonly pgid: string
@@ -24,7 +24,7 @@ async function pgsOf(rados: Rados): Promise<readonly PgRow[]> {
 const isClean = ({ state }: PgRow): boolean => /(^|\+)active\+clean(\+|$)/.test(state)
 
 /** @returns after how many seconds; undefined: not in time, which is a violation. */
-export async function waitForClean(account: Account, rados: Rados, osds: number, timeoutMs: number): Promise<number | undefined> {
+export async function waitForClean(account: RunStats, rados: Rados, osds: number, timeoutMs: number): Promise<number | undefined> {
   const begun = performance.now()
   let last = ''
   while (performance.now() - begun < timeoutMs) {
@@ -39,17 +39,17 @@ export async function waitForClean(account: Account, rados: Rados, osds: number,
       if (!(error instanceof RadosError)) throw error
       last = error.message
     }
-    await sleep(LOOK_MS)
+    await sleep(POLL_MS)
   }
   account.violation(`not clean after ${timeoutMs / 1000} s: ${last}`)
   return undefined
 }
 
 /** Has every PG deep-scrubbed after this call. @returns the PGs with errors; undefined: not all in time. */
-async function deepScrub(account: Account, rados: Rados, timeoutMs: number): Promise<readonly PgRow[] | undefined> {
+async function deepScrub(account: RunStats, rados: Rados, timeoutMs: number): Promise<readonly PgRow[] | undefined> {
   const before = new Map((await pgsOf(rados)).map((pg) => [pg.pgid, pg.last_deep_scrub_stamp]))
   const begun = performance.now()
-  for (let asked = Number.NEGATIVE_INFINITY; performance.now() - begun < timeoutMs; await sleep(LOOK_MS)) {
+  for (let asked = Number.NEGATIVE_INFINITY; performance.now() - begun < timeoutMs; await sleep(POLL_MS)) {
     const pgs = await pgsOf(rados)
     const waiting = pgs.filter((pg) => before.get(pg.pgid) === pg.last_deep_scrub_stamp || /scrubbing|repair/.test(pg.state))
     if (waiting.length === 0) return pgs.filter((pg) => pg.stat_sum.num_scrub_errors > 0)
@@ -69,7 +69,7 @@ export interface ScrubVerdict {
   readonly inconsistentAfterRepair: number
 }
 /** @param damaged blocks that were damaged on purpose: without any, an error is a violation; with some, what repair leaves is. */
-export async function scrubAll(account: Account, rados: Rados, damaged: number, timeoutMs: number): Promise<ScrubVerdict | undefined> {
+export async function scrubAll(account: RunStats, rados: Rados, damaged: number, timeoutMs: number): Promise<ScrubVerdict | undefined> {
   const { length: pgs } = await pgsOf(rados)
   const found = await deepScrub(account, rados, timeoutMs)
   if (!found) return undefined
@@ -82,7 +82,7 @@ export async function scrubAll(account: Account, rados: Rados, damaged: number, 
   const begun = performance.now()
   let left: readonly PgRow[] = found
   while (left.length > 0 && performance.now() - begun < timeoutMs) {
-    await sleep(LOOK_MS)
+    await sleep(POLL_MS)
     const names = new Set(found.map(({ pgid }) => pgid))
     left = (await pgsOf(rados)).filter((pg) => names.has(pg.pgid) && (pg.stat_sum.num_scrub_errors > 0 || !isClean(pg)))
   }

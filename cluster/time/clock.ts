@@ -27,7 +27,7 @@ export interface ClusterClock {
 export type Lane = 'monitor' | 'daemon' | 'client'
 
 /** Longer than every interval by default: a ticket's life of an hour is the longest. Of more, only the date tells. */
-const LIVED_MAX_MS = 90 * 60_000
+const TIMER_CATCH_UP_MS_MAX = 90 * 60_000
 /** More than half a ticket's life, so that each leap renews it, and less than all of it. */
 const LEAP_MAX_MS = 45 * 60_000
 /** A client whose ticket has ended connects again after a short wait, and so has some of these before timeouts count. */
@@ -81,7 +81,7 @@ export class MovableClock implements ClusterClock {
     this.#skewMs = skewMs
     if (Math.abs(skewMs + this.#offsetMs) > MOVED_MS) this.#isMoved = true
     // Fake timers that are taken away let no time pass.
-    if (passedMs > NOISE_MS && Math.abs(skewMs) > NOISE_MS) void this.#live(passedMs)
+    if (passedMs > NOISE_MS && Math.abs(skewMs) > NOISE_MS) void this.#catchUp(passedMs)
     return given + this.#offsetMs
   }
 
@@ -90,13 +90,13 @@ export class MovableClock implements ClusterClock {
       throw new SepiolaError('EINVAL', `the clock advances by a number of milliseconds from 0 on, not by ${String(ms)}`)
     this.#check(this.now() + ms)
     this.#offsetMs += Math.round(ms)
-    await this.#live(ms)
+    await this.#catchUp(ms)
   }
 
   async set(time: Date | number): Promise<void> {
     const byMs = Math.round(this.#check(typeof time === 'object' ? Number(time) : time) - this.now())
     this.#offsetMs += byMs
-    await this.#live(Math.max(0, byMs))
+    await this.#catchUp(Math.max(0, byMs))
   }
   #check(ms: number): number {
     if (typeof ms === 'number' && ms >= 0 && ms < LATEST_MS) return ms
@@ -133,8 +133,8 @@ export class MovableClock implements ClusterClock {
     return { ...env, clock, timers: lane === 'monitor' ? env.timers : this.#timers[lane] }
   }
 
-  #live(ms: number): Promise<void> {
-    this.#owedMs = Math.min(LIVED_MAX_MS, this.#owedMs + ms)
+  #catchUp(ms: number): Promise<void> {
+    this.#owedMs = Math.min(TIMER_CATCH_UP_MS_MAX, this.#owedMs + ms)
     this.#moving ??= this.#follow()
     return this.#moving
   }

@@ -1,7 +1,7 @@
 // The daemons' part in a move of the clock.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isInlineRunner } from '../daemons/inline-runner.ts'
-import { isWhole, type Runner } from '../daemons/runner.ts'
+import { isFullyRunning, type Runner } from '../daemons/runner.ts'
 import type { DaemonKind } from '../directory/layout.ts'
 import type { Lane } from './clock.ts'
 
@@ -9,7 +9,7 @@ export const LANES: Readonly<Record<DaemonKind, Lane>> = { mon: 'monitor', osd: 
 
 const WORK_MS_MAX = 60_000
 /** Where daemons are missing, the work may wait for them. */
-const WORK_AMISS_MS_MAX = 1000
+const DEGRADED_WORK_MS_MAX = 1000
 
 /** Resolves when the gateways have carried out the lifecycle rules that have become due. */
 export async function dueWork(runner: Runner): Promise<void> {
@@ -17,7 +17,7 @@ export async function dueWork(runner: Runner): Promise<void> {
   const runs = [...runner.insides().values()].flatMap(({ rgw }) => rgw?.store.lifecycle.running ?? [])
   if (runs.length === 0) return
   const over = new AbortController()
-  const late = sleep(isWhole(runner) ? WORK_MS_MAX : WORK_AMISS_MS_MAX, undefined, { signal: over.signal })
+  const late = sleep(isFullyRunning(runner) ? WORK_MS_MAX : DEGRADED_WORK_MS_MAX, undefined, { signal: over.signal })
   await Promise.race([Promise.all(runs), late])
   over.abort()
 }

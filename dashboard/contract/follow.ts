@@ -1,14 +1,14 @@
 // The way of a byte, in two halves: from a name to RADOS objects (Lookup), and from one object to its disks (Placement).
 // The first reads objects, and so needs active PGs. The second needs only the map, and can always be drawn.
 
-export const DOORS = ['s3', 'cephfs', 'rbd', 'rados'] as const
-export type Door = (typeof DOORS)[number]
+export const INTERFACES = ['s3', 'cephfs', 'rbd', 'rados'] as const
+export type StorageInterface = (typeof INTERFACES)[number]
 /** How the names of `sepiola locate` begin. */
-export const doorPrefix: Readonly<Record<Door, string>> = { s3: 's3://', cephfs: 'cephfs:', rbd: 'rbd:', rados: 'rados:' }
-export const doorOf = (name: string): Door | undefined => DOORS.find((door) => name.startsWith(doorPrefix[door]))
+export const interfacePrefix: Readonly<Record<StorageInterface, string>> = { s3: 's3://', cephfs: 'cephfs:', rbd: 'rbd:', rados: 'rados:' }
+export const interfaceOf = (name: string): StorageInterface | undefined => INTERFACES.find((door) => name.startsWith(interfacePrefix[door]))
 
 /** One byte of a RADOS object. */
-export interface Spot {
+export interface ObjectPosition {
   readonly pool: string
   readonly namespace: string
   readonly oid: string
@@ -17,7 +17,7 @@ export interface Spot {
   readonly offset: number
 }
 
-export interface Question {
+export interface LookupQuery {
   /** As `sepiola locate` takes it. */
   readonly name: string
   /** In place of the name's +OFFSET. */
@@ -27,17 +27,17 @@ export interface Question {
 }
 export interface Lookup {
   /** While the lookup is stuck: the way that was found last, if any. */
-  readonly way?: Way | undefined
+  readonly way?: DataPath | undefined
   /** It got no answer: about this object, or else from a monitor or metadata server. */
-  readonly stuck?: { readonly at?: Spot | undefined }
+  readonly stuck?: { readonly at?: ObjectPosition | undefined }
 }
-export interface Way {
-  readonly door: Door
+export interface DataPath {
+  readonly door: StorageInterface
   /** Without an offset. */
   readonly name: string
   readonly size: number
   readonly byte: number
-  readonly steps: readonly DoorStep[]
+  readonly steps: readonly LookupStep[]
   /** Those around the byte, in order. An object that a clone lacks is followed by its parent's. */
   readonly objects: readonly DataObject[]
   /** How many there are in all, without those of parents. */
@@ -58,17 +58,17 @@ export type StepKind =
   | 'object map'
   | 'dentry'
   | 'layout'
-export interface DoorStep {
+export interface LookupStep {
   readonly what: StepKind
   /** As `sepiola locate --format json` names them. */
   readonly details: Readonly<Record<string, unknown>>
   /** The object that is read at this step, and how long that took. */
-  readonly spot?: Spot | undefined
+  readonly spot?: ObjectPosition | undefined
   readonly ms?: number | undefined
 }
 export interface DataObject {
   /** The byte that is followed if the object has it, else its first. */
-  readonly spot: Spot
+  readonly spot: ObjectPosition
   /** Where its first byte lies in the whole, and how many it stands for. */
   readonly at: number
   readonly bytes: number

@@ -8,7 +8,7 @@
 export interface Picture {
   readonly atMs: number
   /** Present while the monitors do not answer. If they never have, `epoch` is 0 and their lists are empty. */
-  readonly silence?: Silence
+  readonly silence?: MonitorOutage
   /** Of a moment before the recording began: made from an old map alone. It has no daemons, quorum, health or figures; its PGs are 'unknown'. */
   readonly isFromMap?: true
   readonly health: Health
@@ -34,7 +34,7 @@ export interface Picture {
   readonly totals: Totals
 }
 
-export interface Silence {
+export interface MonitorOutage {
   /** When they last answered, or were first asked. */
   readonly sinceMs: number
   readonly cause: string

@@ -41,4 +41,4 @@ export function patched<T>(before: T | undefined, patch: Patch | undefined): T {
 }
 
 /** `after`, made of the parts of `before` wherever they are alike. */
-export const sharing = <T>(before: T | undefined, after: T): T => patched(before, diff(before, after))
+export const withSharedParts = <T>(before: T | undefined, after: T): T => patched(before, diff(before, after))

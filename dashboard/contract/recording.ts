@@ -12,12 +12,12 @@ export const SAMPLES_KEPT_MS = 3_600_000
 export interface Update {
   /** Against the picture that this connection was sent last. */
   readonly picture?: Patch
-  readonly lines: readonly Numbered<Line>[]
-  readonly events: readonly Numbered<ClusterEvent>[]
+  readonly lines: readonly SequencedEntry<Line>[]
+  readonly events: readonly SequencedEntry<ClusterEvent>[]
   readonly sample?: Sample
 }
 /** In the order in which the server has learnt of them, which need not be that of their times. */
-export type Numbered<T> = T & { readonly seq: number }
+export type SequencedEntry<T> = T & { readonly seq: number }
 
 /** The mildest first. */
 export const LEVELS = ['debug', 'info', 'sec', 'warn', 'error'] as const

@@ -5,7 +5,7 @@ export const TOKEN_HEADER = 'x-sepiola-token'
 export const TOKEN_PARAMETER = '_token'
 
 /** The cluster, as one who has signed in sees it. */
-export interface ClusterFacts {
+export interface ClusterInfo {
   readonly fsid: string
   readonly dir: string
   /** Its daemons are inside one program, which alone can break them. */
@@ -17,10 +17,10 @@ export interface SessionState {
   /** False where the laboratory is served alone. */
   readonly hasCluster: boolean
   /** Absent: not signed in. */
-  readonly cluster?: ClusterFacts
+  readonly cluster?: ClusterInfo
 }
 
-export interface Refusal {
+export interface ErrorResponse {
   readonly error: string
   readonly code?: string
 }

@@ -1,12 +1,12 @@
 // The laboratory's Web Worker: serves the page's requests from one machine. It is bundled with the program, and loaded after runtime/globals.ts.
-import { LabRefusal, type Words } from '../../src/lab-contract/types.ts'
+import { LabRefusal, type LocalizedText } from '../../src/lab-contract/types.ts'
 import type { FromWorker, ToWorker } from '../contract/lab-worker.ts'
 import { LabMachine } from './machine/mod.ts'
 
 const page = globalThis as unknown as { postMessage(message: FromWorker): void; onmessage(event: { data: ToWorker }): void }
 const machine = new LabMachine((progress) => page.postMessage({ progress }))
 
-const wordsOf = (error: unknown): Words =>
+const wordsOf = (error: unknown): LocalizedText =>
   error instanceof LabRefusal ? error.words : { en: `The simulator failed: ${error}`, zh: `模拟器出错：${error}` }
 
 page.onmessage = async ({ data }) => {

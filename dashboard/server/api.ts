@@ -1,6 +1,6 @@
 // Finds the route of a call to a cluster's dashboard, once the caller has shown a session.
 import { version } from '../../src/base/mod.ts'
-import type { ClusterFacts, SessionState } from '../contract/session.ts'
+import type { ClusterInfo, SessionState } from '../contract/session.ts'
 import type { ClusterHost } from './host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from './http/route.ts'
 import { Sessions } from './http/sessions.ts'
@@ -16,7 +16,7 @@ export const isApiPath = (path: string): boolean => path.startsWith('api/') || O
 export class Api {
   readonly #host: ClusterHost
   readonly #sessions: Sessions
-  readonly #facts: ClusterFacts
+  readonly #facts: ClusterInfo
   readonly #loaded = new Map<Part, Promise<Routes>>()
 
   readonly #sessionRoutes: Routes = {

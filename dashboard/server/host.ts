@@ -5,7 +5,7 @@ import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/m
 import type { Logger } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { CommandOutcome, CommandRequest } from '../contract/commands.ts'
-import { GRACE_MS, within } from './patience.ts'
+import { GRACE_MS, withTimeout } from './patience.ts'
 
 /** The command line, as the dashboard's buttons run it. An entry point supplies it (src/entry/dashboard.ts). */
 export interface CommandRunner {
@@ -14,7 +14,7 @@ export interface CommandRunner {
   runCommand(cluster: ServedCluster, request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome>
 }
 
-interface Shared {
+interface SharedConnection {
   readonly rados: Rados
   /** That of client.admin when it was made. */
   readonly key: Uint8Array
@@ -34,7 +34,7 @@ export class ClusterHost implements ServedCluster {
   readonly signal: AbortSignal = this.#stopping.signal
   readonly #atStop: (() => unknown)[] = []
   readonly #atChange: ((words?: readonly string[]) => void)[] = []
-  #shared: Promise<Shared> | undefined
+  #shared: Promise<SharedConnection> | undefined
 
   constructor(cluster: ServedCluster, commands: CommandRunner) {
     this.commands = commands
@@ -61,7 +61,7 @@ export class ClusterHost implements ServedCluster {
     await rados.close()
     return (await this.#share(key)).rados
   }
-  #share(key: Uint8Array): Promise<Shared> {
+  #share(key: Uint8Array): Promise<SharedConnection> {
     this.#shared ??= this.connect().then(
       (rados) => ({ rados, key }),
       (error) => {
@@ -75,7 +75,7 @@ export class ClusterHost implements ServedCluster {
   /** A command to the monitors, and its answer in JSON. @throws RadosError, HttpError 504. */
   async ask<T>(command: Readonly<Record<string, unknown>>, timeoutMs = MONITORS_MS): Promise<T> {
     const rados = await this.rados()
-    const { rc, outs, out } = await within(timeoutMs, 'the monitors do not answer: they may have no quorum', undefined, (signal) =>
+    const { rc, outs, out } = await withTimeout(timeoutMs, 'the monitors do not answer: they may have no quorum', undefined, (signal) =>
       rados.monCommand({ ...command, format: 'json' }, undefined, { signal }),
     )
     if (rc < 0) throw (await import('../../src/librados/mod.ts')).RadosError.of(rc, outs)
@@ -97,8 +97,8 @@ export class ClusterHost implements ServedCluster {
   async stop(): Promise<void> {
     this.#stopping.abort()
     const released = Promise.allSettled(this.#atStop.splice(0).map(async (release) => release()))
-    await within(GRACE_MS, 'the dashboard stops while calls still wait for the cluster', undefined, () => released).catch((error: Error) =>
-      this.log.info({}, error.message),
+    await withTimeout(GRACE_MS, 'the dashboard stops while calls still wait for the cluster', undefined, () => released).catch(
+      (error: Error) => this.log.info({}, error.message),
     )
     await this.#shared?.then(({ rados }) => rados.close()).catch(() => {})
   }

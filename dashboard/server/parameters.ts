@@ -4,7 +4,7 @@ import { type Call, HttpError, required } from './http/route.ts'
 export const optional = ({ query }: Call, name: string): string => query.get(name) ?? ''
 
 /** An empty key would mean its bucket, and an empty prefix all keys. @throws HttpError 400. */
-export function filled(call: Call, name: string): string {
+export function nonEmpty(call: Call, name: string): string {
   const value = required(call, name)
   if (value === '') throw new HttpError(400, `the parameter '${name}' is empty`)
   return value

@@ -9,7 +9,7 @@ export const WRITE_MS = 50_000
 export const GRACE_MS = 2000
 
 /** Runs `work`, whose signal ends with the wait. @throws HttpError 504 with `silence` as its message; the reason of `signal`. */
-export async function within<T>(
+export async function withTimeout<T>(
   ms: number,
   silence: string,
   signal: AbortSignal | undefined,

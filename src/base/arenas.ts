@@ -3,7 +3,7 @@
 //
 // A new one costs more than an ordinary buffer, and only the garbage collector frees it. So there are none but while a disk allows them, and few
 // new ones in a second: they pay only where they are given back (give-back.ts).
-import { notesFor, notesOf } from './buffer-notes.ts'
+import { ensureMetadata, metadataOf } from './buffer-notes.ts'
 import { compile } from './checksums/wasm.ts'
 import { pieceSumsWasm } from './generated/wasm.ts'
 
@@ -26,7 +26,7 @@ const SPARE_BYTES_MAX = 80 << 20
 let instantiate: (() => Arena) | undefined
 /** With no room for data yet. */
 export const newArena = (): Arena => (instantiate ??= compile<Arena>(pieceSumsWasm))()
-const roomOf = ({ memory }: Arena): number => memory.buffer.byteLength - DATA_AT
+const capacityOf = ({ memory }: Arena): number => memory.buffer.byteLength - DATA_AT
 
 /** Given back, the oldest first. */
 const spares: { readonly arena: Arena; readonly room: number }[] = []
@@ -52,7 +52,7 @@ export function allocateArena(length: number): Uint8Array | undefined {
   const arena = takeSpare(length) ?? makeNew(length)
   if (!arena) return undefined
   const { buffer } = arena.memory
-  notesFor(buffer).arena = arena
+  ensureMetadata(buffer).arena = arena
   return new Uint8Array(buffer, DATA_AT, length)
 }
 
@@ -83,11 +83,11 @@ export function freeArena(arena: Arena): void {
   // Even by nothing, growing takes the memory from its buffer and gives it another.
   arena.memory.grow(0)
   if (allowedBytes === undefined) return
-  const room = roomOf(arena)
+  const room = capacityOf(arena)
   spares.push({ arena, room })
   spareBytes += room
   while (spareBytes > SPARE_BYTES_MAX) spareBytes -= spares.shift()?.room ?? 0
 }
 
 /** The one that the data lies in. */
-export const arenaOf = ({ buffer }: Uint8Array): Arena | undefined => notesOf(buffer)?.arena
+export const arenaOf = ({ buffer }: Uint8Array): Arena | undefined => metadataOf(buffer)?.arena

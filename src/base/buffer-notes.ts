@@ -1,7 +1,7 @@
 // Notes about a large buffer, kept in a private field of the buffer itself. A WeakMap would do, but each of its entries costs the collector a visit.
 import type { Arena } from './arenas.ts'
 
-export class BufferNotes {
+export class BufferMetadata {
   /** The one whose memory it is. */
   arena: Arena | undefined
   /** Who may give it back (give-back.ts). */
@@ -11,22 +11,22 @@ export class BufferNotes {
 }
 
 /** A class that extends this one adds its fields to the object that it is given. */
-class Given {
+class ReturnsArgument {
   constructor(object: object) {
     // biome-ignore lint/correctness/noConstructorReturn: that is its purpose
     return object
   }
 }
-class Noted extends Given {
-  readonly #notes = new BufferNotes()
-  static notesOf(buffer: object): BufferNotes | undefined {
+class MetadataCarrier extends ReturnsArgument {
+  readonly #notes = new BufferMetadata()
+  static notesOf(buffer: object): BufferMetadata | undefined {
     return #notes in buffer ? buffer.#notes : undefined
   }
-  static notesFor(buffer: object): BufferNotes {
-    return (#notes in buffer ? buffer : new Noted(buffer)).#notes
+  static notesFor(buffer: object): BufferMetadata {
+    return (#notes in buffer ? buffer : new MetadataCarrier(buffer)).#notes
   }
 }
 
-export const notesOf: (buffer: ArrayBufferLike) => BufferNotes | undefined = Noted.notesOf
+export const metadataOf: (buffer: ArrayBufferLike) => BufferMetadata | undefined = MetadataCarrier.notesOf
 /** Empty ones, if it has none yet. */
-export const notesFor: (buffer: ArrayBufferLike) => BufferNotes = Noted.notesFor
+export const ensureMetadata: (buffer: ArrayBufferLike) => BufferMetadata = MetadataCarrier.notesFor

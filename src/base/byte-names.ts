@@ -11,11 +11,11 @@ const ESCAPE = 0xdc00
 const utf8Slice = (Buffer.prototype as unknown as { utf8Slice: (from: number, to: number) => string }).utf8Slice
 
 /** The name that these bytes are. A byte-order mark is a part of it. */
-export function keptName(bytes: Uint8Array): string {
-  return keptNameAt(bytes, 0, bytes.length)
+export function decodeName(bytes: Uint8Array): string {
+  return decodeNameAt(bytes, 0, bytes.length)
 }
 /** The same for a part of the bytes, without the cost of a view. */
-export function keptNameAt(bytes: Uint8Array, from: number, to: number): string {
+export function decodeNameAt(bytes: Uint8Array, from: number, to: number): string {
   if (from === to) return ''
   const text = utf8Slice.call(bytes, from, to)
   return text.includes('\ufffd') ? withEscapes(bytes.subarray(from, to)) : text
@@ -70,7 +70,7 @@ export function nameBytes(name: string): Uint8Array {
 }
 
 /** Whether a string is the same again after it was bytes. */
-export const isName = (text: string): boolean => text.isWellFormed() || keptName(nameBytes(text)) === text
+export const isName = (text: string): boolean => text.isWellFormed() || decodeName(nameBytes(text)) === text
 
 /** A unit of a string takes one to three bytes, so most names need not be encoded to tell. */
 export const isNameLonger = (name: string, bytes: number): boolean =>

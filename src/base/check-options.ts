@@ -41,12 +41,12 @@ type ArrayKindOf<Item> = [Item] extends [number] ? 'number[]' : [Item] extends [
 type ObjectKindOf<V> = V extends Iterable<unknown> | ArrayLike<unknown> ? (never[] extends V ? 'iterable' : 'object') : 'object'
 type KindOrder = ['boolean', 'number', 'bigint', 'string', 'function', 'signal', 'number[]', 'string[]', 'array', 'iterable', 'object']
 /** The members of the union `Kinds` as one string, in the order of `KindOrder`: 'boolean|string[]'. */
-type Joined<Kinds, Order = KindOrder, Text extends string = ''> = Order extends [infer First extends string, ...infer Rest]
-  ? Joined<Kinds, Rest, First extends Kinds ? (Text extends '' ? First : `${Text}|${First}`) : Text>
+type JoinedKinds<Kinds, Order = KindOrder, Text extends string = ''> = Order extends [infer First extends string, ...infer Rest]
+  ? JoinedKinds<Kinds, Rest, First extends Kinds ? (Text extends '' ? First : `${Text}|${First}`) : Text>
   : Text
 
 /** Every key of `T` with the kinds of value that it takes. Exactly one table satisfies this type. */
-export type OptionTypes<T> = { readonly [K in keyof Required<T>]: unknown extends T[K] ? 'any' : Joined<KindOf<NonNullable<T[K]>>> }
+export type OptionTypes<T> = { readonly [K in keyof Required<T>]: unknown extends T[K] ? 'any' : JoinedKinds<KindOf<NonNullable<T[K]>>> }
 
 /** The fields of a value that the library returns. `true` marks those that are always present. */
 export type ResultFields<T> = { readonly [K in keyof Required<T>]: Partial<Pick<T, K>> extends Pick<T, K> ? false : true }

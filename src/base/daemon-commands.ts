@@ -1,9 +1,9 @@
 // Commands that daemons and PGs answer themselves, as they are described to people: by `sepiola tell`, and by an OSD to Ceph's `ceph`.
 
 /** By command: the names of what may follow it, in order ("?" may be left out, "*" takes the rest), and what it does. */
-export type Shapes = Readonly<Record<string, readonly [args: string, does: string]>>
+export type CommandDescriptions = Readonly<Record<string, readonly [args: string, does: string]>>
 
-const config: Shapes = {
+const config: CommandDescriptions = {
   'config show': ['', 'Shows every option with its value.'],
   'config diff': ['', 'Shows the options that are not at their defaults, and who set them.'],
   'config get': ['var', 'Shows one option.'],
@@ -11,10 +11,10 @@ const config: Shapes = {
   'config unset': ['var', 'Takes back what config set has set.'],
   injectargs: ['injected_args*', "Sets options of this daemon, until it stops: '--osd-max-backfills 3'."],
 }
-const perf: Shapes = { 'perf dump': ['logger? counter?', 'Shows what it has counted.'] }
-const common: Shapes = { help: ['', 'Lists the commands.'], version: ['', 'Shows the version that runs.'] }
+const perf: CommandDescriptions = { 'perf dump': ['logger? counter?', 'Shows what it has counted.'] }
+const common: CommandDescriptions = { help: ['', 'Lists the commands.'], version: ['', 'Shows the version that runs.'] }
 
-export const osdShapes: Shapes = {
+export const osdCommandDescriptions: CommandDescriptions = {
   ...common,
   status: ['', 'Shows its map and how many PGs it has.'],
   ...config,
@@ -31,14 +31,14 @@ export const osdShapes: Shapes = {
   injectdataerr: ['pool objname', 'Makes its copy of an object unreadable, until a repair or until it stops.'],
   clear_shards_repaired: ['count?', 'Ends the warning of too many repaired reads.'],
 }
-export const monShapes: Shapes = {
+export const monCommandDescriptions: CommandDescriptions = {
   ...common,
   mon_status: ['', 'Shows how it sees the others.'],
   quorum_status: ['', 'Shows who is in the quorum.'],
   sessions: ['', 'Lists the clients and daemons that are connected to it.'],
   ...config,
 }
-export const mdsShapes: Shapes = {
+export const mdsCommandDescriptions: CommandDescriptions = {
   ...common,
   status: ['', 'Shows its rank and state.'],
   ...perf,
@@ -58,17 +58,17 @@ export const mdsShapes: Shapes = {
   'scrub resume': ['', 'Lets it go on.'],
 }
 /** Also `pg COMMAND PGID...`, as Ceph has it. */
-export const forceShapes: Shapes = {
+export const forceCommandDescriptions: CommandDescriptions = {
   'force-recovery': ['', 'Has it recovered before others.'],
   'force-backfill': ['', 'Has it backfilled before others.'],
   'cancel-force-recovery': ['', 'Takes that back.'],
   'cancel-force-backfill': ['', 'Takes that back.'],
 }
-export const pgShapes: Shapes = {
+export const pgCommandDescriptions: CommandDescriptions = {
   query: ['', 'Shows all that its primary knows of it.'],
   list_unfound: ['offset?', 'Lists objects of which no copy is there.'],
   mark_unfound_lost: ['mulcmd', 'Gives them up: revert to an older copy, or delete.'],
-  ...forceShapes,
+  ...forceCommandDescriptions,
   scrub: ['', 'Compares the copies of its objects.'],
   'deep-scrub': ['', 'Compares them with their data.'],
   repair: ['', 'Puts good copies in the place of bad ones.'],

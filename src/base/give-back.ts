@@ -2,10 +2,10 @@
 // 0.5 ms of CPU: for every so many megabytes V8 goes through the whole heap, and the system fetches and zeroes pages anew for each buffer.
 
 import { freeArena } from './arenas.ts'
-import { type BufferNotes, notesFor, notesOf } from './buffer-notes.ts'
+import { type BufferMetadata, ensureMetadata, metadataOf } from './buffer-notes.ts'
 
 /** For less it does not pay. */
-export const GIVE_BACK_MIN = 32 << 10
+export const POOLED_BYTES_MIN = 32 << 10
 const SPARES_MAX = 64
 const SPARE_BYTES_MAX = 16 << 20
 
@@ -24,7 +24,7 @@ export function takeSpare(length: number): ArrayBuffer | undefined {
 }
 
 /** The memory moves to another buffer, so that whoever still has a view of this one sees nothing, never another's data. */
-function free(buffer: ArrayBuffer, notes: BufferNotes): void {
+function free(buffer: ArrayBuffer, notes: BufferMetadata): void {
   notes.owner = undefined
   notes.summed = undefined
   const { arena } = notes
@@ -47,25 +47,25 @@ function free(buffer: ArrayBuffer, notes: BufferNotes): void {
 }
 
 /** Notes that nobody else has any part of this data's buffer, or will have: whoever it is handed to may give it back. */
-export function markSole<T extends Uint8Array>(data: T): T {
+export function markExclusive<T extends Uint8Array>(data: T): T {
   const { buffer } = data
-  if (buffer.byteLength >= GIVE_BACK_MIN) notesFor(buffer).owner = 'holder'
+  if (buffer.byteLength >= POOLED_BYTES_MIN) ensureMetadata(buffer).owner = 'holder'
   return data
 }
 
 /** Frees the memory of data that is its holder's alone; nothing of it can be read afterwards. Other data stays as it is. */
-export function giveBack({ buffer }: Uint8Array): void {
-  const notes = notesOf(buffer)
+export function releaseBuffer({ buffer }: Uint8Array): void {
+  const notes = metadataOf(buffer)
   if (notes?.owner === 'holder') free(buffer as ArrayBuffer, notes)
 }
 
 /** Notes that a message's data has its buffer to itself, but may be stored as it is: whoever reads it from the store must not give it back. */
 export function markReceived({ buffer }: Uint8Array): void {
-  notesFor(buffer).owner = 'receiver'
+  ensureMetadata(buffer).owner = 'receiver'
 }
 
 /** As `giveBack`, for the one who took the message, once nobody whom it handed the data to has any part of it. */
-export function giveBackReceived({ buffer }: Uint8Array): void {
-  const notes = notesOf(buffer)
+export function releaseReceived({ buffer }: Uint8Array): void {
+  const notes = metadataOf(buffer)
   if (notes?.owner === 'receiver') free(buffer as ArrayBuffer, notes)
 }

@@ -3,7 +3,7 @@ import { SepiolaError } from './errors.ts'
 import { textOf } from './text-file.ts'
 
 /** What the grammar allows next. */
-type Expected = 'value' | 'key' | 'colon' | 'separator'
+type ExpectedToken = 'value' | 'key' | 'colon' | 'separator'
 interface JsonProblem {
   readonly at: number
   readonly cause: string
@@ -41,7 +41,7 @@ function unexpected(text: string, at: number, wanted: string): JsonProblem {
 function findProblem(text: string): JsonProblem {
   /** The offsets of the brackets that are still open. */
   const open: number[] = []
-  let expected: Expected = 'value'
+  let expected: ExpectedToken = 'value'
   let previous = -1
   for (let at = 0; at < text.length; ) {
     const found = text[at] as string

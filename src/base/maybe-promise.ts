@@ -2,8 +2,8 @@
 // is nothing to wait for; on paths that every operation takes, that adds up.
 import { isPromise } from './realms.ts'
 
-export type Later<T> = T | Promise<T>
+export type MaybePromise<T> = T | Promise<T>
 
 /** Goes on with the value: at once if it is there. */
-export const whenThere = <T, R>(value: Later<T>, next: (value: T) => Later<R>): Later<R> =>
+export const whenReady = <T, R>(value: MaybePromise<T>, next: (value: T) => MaybePromise<R>): MaybePromise<R> =>
   isPromise(value) ? value.then(next) : next(value)

@@ -4,6 +4,7 @@ export { ARENA_BYTES_MIN, allowArenas, arenaOf, forbidArenas } from './arenas.ts
 export * from './assert.ts'
 export * from './byte-names.ts'
 export * from './bytes.ts'
+export * from './caps/daemon-identities.ts'
 export * from './caps/mds.ts'
 export * from './caps/network.ts'
 export * from './caps/osd.ts'

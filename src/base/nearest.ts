@@ -33,7 +33,7 @@ const synonyms = [
   ['cp', 'copy'],
 ]
 
-function unlike(typed: string, word: string): number {
+function wordDistance(typed: string, word: string): number {
   if (typed === word) return 0
   if (synonyms.some((group) => group.includes(typed) && group.includes(word))) return 0.3
   const begin = typed.slice(0, WORD_CHARS_MAX).toLowerCase()
@@ -42,18 +42,18 @@ function unlike(typed: string, word: string): number {
 }
 
 /** How far the beginning of what was typed is from a name; what follows may be arguments. */
-function apart(typed: readonly string[], name: readonly string[]): number {
+function nameDistance(typed: readonly string[], name: readonly string[]): number {
   let last = Array.from({ length: name.length + 1 }, (_, j) => j * LEFT_OUT)
   let least = Number.POSITIVE_INFINITY
   const end = name.length
   for (let i = 1; i <= Math.min(typed.length, name.length + 1); i++) {
     const row = [i * TOO_MUCH]
     for (let j = 1; j <= name.length; j++) {
-      const changed = (last[j - 1] as number) + unlike(typed[i - 1] as string, name[j - 1] as string)
+      const changed = (last[j - 1] as number) + wordDistance(typed[i - 1] as string, name[j - 1] as string)
       row.push(Math.min(changed, (last[j] as number) + TOO_MUCH, (row[j - 1] as number) + LEFT_OUT))
     }
     // Whoever has typed more has typed the name's last word, too.
-    const ending = (last[end - 1] as number) + unlike(typed[i - 1] as string, name[end - 1] as string)
+    const ending = (last[end - 1] as number) + wordDistance(typed[i - 1] as string, name[end - 1] as string)
     least = Math.min(least, i === typed.length ? (row[end] as number) : ending)
     last = row
   }
@@ -63,7 +63,7 @@ function apart(typed: readonly string[], name: readonly string[]): number {
 /** The likest names, at most `max`, and only those that are about as near as the nearest; none when nothing is. */
 export function nearestNames(typed: readonly string[], names: readonly string[], max = 3): string[] {
   const near = names
-    .map((name) => ({ name, cost: apart(typed, name.split(' ')) }))
+    .map((name) => ({ name, cost: nameDistance(typed, name.split(' ')) }))
     .filter(({ cost }) => cost <= NEAR)
     .sort((a, b) => a.cost - b.cost)
   const first = near[0]?.cost ?? 0
@@ -92,7 +92,7 @@ export function misspelledKey(typed: string, known: readonly string[]): string |
 export function nearestKey(typed: string, known: readonly string[]): string | undefined {
   const words = keyWords(typed)
   const overlaps = known.map(keyWords).map((others) => {
-    const shared = words.filter((word) => others.some((other) => unlike(word, other) < NEAR)).length
+    const shared = words.filter((word) => others.some((other) => wordDistance(word, other) < NEAR)).length
     return shared / Math.max(words.length, others.length)
   })
   const most = Math.max(...overlaps)

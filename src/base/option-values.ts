@@ -12,7 +12,7 @@ const sources: readonly OptionSource[] = ['file', 'mon', 'override']
 const defaults: readonly (readonly [OptionName, Value])[] = optionNames.map((name) => [name, optionSpecs[name].default])
 
 export class Options {
-  readonly #said: Readonly<Record<OptionSource, Map<OptionName, Value>>> = { file: new Map(), mon: new Map(), override: new Map() }
+  readonly #bySource: Readonly<Record<OptionSource, Map<OptionName, Value>>> = { file: new Map(), mon: new Map(), override: new Map() }
   /** What counts, of all: `get` is on the way of every operation. */
   readonly #values = new Map<OptionName, Value>(defaults)
   readonly #watchers = new Set<(name: OptionName) => void>()
@@ -28,17 +28,17 @@ export class Options {
   /** Sets from a value or its text. @throws OptionError for an unknown name or a value out of type or bounds. */
   set(name: string, value: unknown, source: OptionSource = 'file'): void {
     const parsed = source === 'override' ? parseOption(name, value) : parseStoredOption(name, value)
-    this.#said[source].set(name as OptionName, parsed)
-    this.#settle(name as OptionName)
+    this.#bySource[source].set(name as OptionName, parsed)
+    this.#recompute(name as OptionName)
   }
   /** Takes back what a source said. */
   unset(name: string, source: OptionSource = 'file'): void {
-    if (this.#said[source].delete(name as OptionName)) this.#settle(name as OptionName)
+    if (this.#bySource[source].delete(name as OptionName)) this.#recompute(name as OptionName)
   }
 
   /** The central configuration as it is now: what it no longer names is as it was without it. `refused` hears of what is not valid here. */
   configure(values: Readonly<Record<string, string>>, refused: (name: string, why: string) => void): void {
-    for (const name of [...this.#said.mon.keys()]) if (!Object.hasOwn(values, name)) this.unset(name, 'mon')
+    for (const name of [...this.#bySource.mon.keys()]) if (!Object.hasOwn(values, name)) this.unset(name, 'mon')
     for (const [name, value] of Object.entries(values)) {
       try {
         this.set(name, value, 'mon')
@@ -50,19 +50,19 @@ export class Options {
 
   /** Each option that some source names: what they say, and what counts. */
   diff(): Record<string, Partial<Record<OptionSource | 'default' | 'final', Value>>> {
-    const named = optionNames.filter((name) => sources.some((source) => this.#said[source].has(name)))
+    const named = optionNames.filter((name) => sources.some((source) => this.#bySource[source].has(name)))
     return Object.fromEntries(
       named.map((name) => {
-        const said = sources.flatMap((source) => (this.#said[source].has(name) ? [[source, this.#said[source].get(name)]] : []))
+        const said = sources.flatMap((source) => (this.#bySource[source].has(name) ? [[source, this.#bySource[source].get(name)]] : []))
         return [name, { default: optionSpecs[name].default, ...Object.fromEntries(said), final: this.get(name) }]
       }),
     )
   }
 
-  #settle(name: OptionName): void {
+  #recompute(name: OptionName): void {
     const before = this.get(name)
-    const source = sources.findLast((one) => this.#said[one].has(name))
-    this.#values.set(name, source === undefined ? optionSpecs[name].default : (this.#said[source].get(name) as Value))
+    const source = sources.findLast((one) => this.#bySource[one].has(name))
+    this.#values.set(name, source === undefined ? optionSpecs[name].default : (this.#bySource[source].get(name) as Value))
     if (this.get(name) !== before) for (const watcher of this.#watchers) watcher(name)
   }
 

@@ -7,7 +7,7 @@
 /** One that is never empty begins anew after so many removals, or as many as it has entries. */
 const REMOVALS = 64
 
-export class PassingMap<K, V> {
+export class ChurnMap<K, V> {
   #map = new Map<K, V>()
   #removals = 0
 
@@ -40,8 +40,8 @@ export class PassingMap<K, V> {
   }
 }
 
-export class PassingSet<T> {
-  readonly #map = new PassingMap<T, true>()
+export class ChurnSet<T> {
+  readonly #map = new ChurnMap<T, true>()
 
   get size(): number {
     return this.#map.size

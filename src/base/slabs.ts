@@ -2,11 +2,11 @@
 
 import { allocateArena } from './arenas.ts'
 import { EMPTY_BYTES } from './bytes.ts'
-import { GIVE_BACK_MIN, takeSpare } from './give-back.ts'
+import { POOLED_BYTES_MIN, takeSpare } from './give-back.ts'
 
 const SMALL_BYTES_MAX = 4096
 /** Too small ever to be given back, which would take the neighbours' bytes away. */
-const SLAB_BYTES = GIVE_BACK_MIN - SMALL_BYTES_MAX
+const SLAB_BYTES = POOLED_BYTES_MIN - SMALL_BYTES_MAX
 
 class Slabs {
   #slab: ArrayBufferLike = new ArrayBuffer(0)
@@ -22,23 +22,23 @@ class Slabs {
     return bytes
   }
 }
-const passing = new Slabs()
-const staying = new Slabs()
+const shortLived = new Slabs()
+const longLived = new Slabs()
 
 /** Not zeroed: whoever asks fills it before anybody sees it. */
 export function allocateBytes(length: number): Uint8Array {
-  if (length >= GIVE_BACK_MIN) return new Uint8Array(takeSpare(length) ?? Buffer.allocUnsafeSlow(length).buffer)
-  return length === 0 || length > SMALL_BYTES_MAX ? new Uint8Array(Buffer.allocUnsafeSlow(length).buffer) : passing.cut(length)
+  if (length >= POOLED_BYTES_MIN) return new Uint8Array(takeSpare(length) ?? Buffer.allocUnsafeSlow(length).buffer)
+  return length === 0 || length > SMALL_BYTES_MAX ? new Uint8Array(Buffer.allocUnsafeSlow(length).buffer) : shortLived.cut(length)
 }
 
 /** The same for data that comes from a disk or goes to one. Its buffer may be longer, and cannot be moved to a thread: not for users' data. */
 export const allocateForDisk = (length: number): Uint8Array => allocateArena(length) ?? allocateBytes(length)
 
 /** For bytes that stay a while. Small ones move in among their like: where they are, they would keep a buffer of things that are long done with. */
-export function toStay(bytes: Uint8Array): Uint8Array {
+export function toLongLived(bytes: Uint8Array): Uint8Array {
   if (bytes.length === 0) return EMPTY_BYTES
   if (bytes.length > SMALL_BYTES_MAX) return bytes
-  const copy = staying.cut(bytes.length)
+  const copy = longLived.cut(bytes.length)
   copy.set(bytes)
   return copy
 }

@@ -138,12 +138,12 @@ export async function main(
 
 /** Rejects when a command that is connected is not to be waited for any longer. */
 async function watch(rados: Rados, words: readonly string[], { dir, mon }: Globals, io: CliIo, over: AbortSignal): Promise<void> {
-  const [{ giveUp, OF_COMMAND, OF_SERVER }, directory] = await Promise.all([
+  const [{ runWatchdog, COMMAND_LIMITS, SERVER_LIMITS }, directory] = await Promise.all([
     import('./common/give-up.ts'),
     mon === undefined ? import('../../cluster/directory/access.ts') : undefined,
   ])
   const fate = directory?.followFate(dir) ?? (async () => 'there' as const)
-  return giveUp({ rados, dir, fate }, io, words.includes('serve') ? OF_SERVER : OF_COMMAND, over)
+  return runWatchdog({ rados, dir, fate }, io, words.includes('serve') ? SERVER_LIMITS : COMMAND_LIMITS, over)
 }
 
 async function run(words: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {

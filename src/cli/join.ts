@@ -4,7 +4,7 @@ import { hasCluster, type Invitation, joinCluster, leave, readToken } from '../.
 import { parseMonHosts, SepiolaError, textOf } from '../base/mod.ts'
 import { type Globals, parseFlags } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
-import { asUsage, checkUsage, machineFlags, machineOptions, progressLine, serve, turned } from './up.ts'
+import { asUsage, checkUsage, machineFlags, machineOptions, progressLine, serve, toggleFlag } from './up.ts'
 
 const joinUsage =
   'sepiola join (--token TOKEN | --token-file FILE | --mon HOST:PORT,... --keyring FILE) [--dir D] [--osds 3] [--mons 0] [--mds 0] [--rgw 0] [--host ADDRESS] [--machine NAME] [--port-base 6789] [--s3-port 9000] [--s3-host ADDRESS] [--tls-cert F --tls-key F] [--option NAME=VALUE]... [--restart] [--detach]'
@@ -56,7 +56,7 @@ export async function runJoin(argv: readonly string[], globals: Globals, io: Cli
   const { 'tls-cert': cert, 'tls-key': key } = values
   if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key are given together')
   // The cluster's CA comes from the monitors.
-  const tls = cert !== undefined && key !== undefined ? { cert, key, ca: cert } : turned(values, 'tls')
+  const tls = cert !== undefined && key !== undefined ? { cert, key, ca: cert } : toggleFlag(values, 'tls')
   const dir = resolve(globals.dir)
   const token = await tokenOf(values, globals, io)
   const isNew = !hasCluster(dir)

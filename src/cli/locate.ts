@@ -4,13 +4,13 @@
 import { SepiolaError } from '../base/mod.ts'
 import { ITEM_NONE } from '../crush/mod.ts'
 import type { IoCtx, ObjectPlacement, Rados } from '../librados/mod.ts'
-import { type Located, locate, locateUsage, type ObjectRange, parseTarget } from '../locate/mod.ts'
+import { type LocateResult, locate, locateUsage, type ObjectRange, parseTarget } from '../locate/mod.ts'
 import { type Globals, parseFlags } from './common/globals.ts'
 import type { CliIo, Connect } from './common/io.ts'
 
 export { locateUsage } from '../locate/mod.ts'
 
-const SHOWN = 8
+const DEFAULT_OBJECTS_SHOWN = 8
 /** More than this of one object is not read for a trace. */
 const TRACE_BYTES_MAX = 4 << 20
 
@@ -25,7 +25,7 @@ interface Hop {
   readonly what: string
   readonly ms: number
 }
-interface Shown extends ObjectRange {
+interface PlacedRange extends ObjectRange {
   readonly placement: ObjectPlacement
   readonly readMs?: number
 }
@@ -39,14 +39,14 @@ export async function runLocate(argv: readonly string[], _globals: Globals, io: 
     fs: values.fs,
     namespace: values.namespace ?? '',
     signal: io.signal,
-    shown: values.all ? Number.MAX_SAFE_INTEGER : SHOWN,
+    shown: values.all ? Number.MAX_SAFE_INTEGER : DEFAULT_OBJECTS_SHOWN,
   }
   const found = await locate(rados, text, options)
   try {
     const hops = values.trace ? await trace(rados, found) : undefined
-    const ranges = values.all ? found.objects : found.objects.slice(0, SHOWN)
-    const shown: Shown[] = []
-    for (const range of ranges) shown.push(await look(rados, range, values.trace ?? false, io.signal))
+    const ranges = values.all ? found.objects : found.objects.slice(0, DEFAULT_OBJECTS_SHOWN)
+    const shown: PlacedRange[] = []
+    for (const range of ranges) shown.push(await describeRange(rados, range, values.trace ?? false, io.signal))
     io.out(
       io.format === 'plain'
         ? plain(rados, found, shown, hops)
@@ -63,13 +63,13 @@ async function timed(rados: Rados, run: () => Promise<unknown>): Promise<number>
   await run()
   return rados.env.clock.monotonic() - began
 }
-async function trace(rados: Rados, { steps }: Located): Promise<Hop[]> {
+async function trace(rados: Rados, { steps }: LocateResult): Promise<Hop[]> {
   const hops: Hop[] = []
   for (const { what, run } of steps) if (run) hops.push({ what, ms: await timed(rados, run) })
   return hops
 }
 
-async function look(rados: Rados, range: ObjectRange, read: boolean, signal: AbortSignal): Promise<Shown> {
+async function describeRange(rados: Rados, range: ObjectRange, read: boolean, signal: AbortSignal): Promise<PlacedRange> {
   const { pool, namespace, oid, snap, offset, length, absent } = range
   const placement = await rados.describeObject(pool, oid, { namespace, snap, signal })
   if (!read || absent || length === 0) return { ...range, placement }
@@ -90,7 +90,12 @@ const hex = (hash: number): string => `0x${hash.toString(16).padStart(8, '0')}`
 const ms = (value: number): string => `${value.toFixed(2)} ms`
 const pgName = ({ pg }: ObjectPlacement): string => `${pg.pool}.${pg.seed.toString(16)}`
 
-function json(rados: Rados, { name, size, steps, count }: Located, shown: readonly Shown[], hops: readonly Hop[] | undefined): object {
+function json(
+  rados: Rados,
+  { name, size, steps, count }: LocateResult,
+  shown: readonly PlacedRange[],
+  hops: readonly Hop[] | undefined,
+): object {
   return {
     name,
     size,
@@ -115,7 +120,7 @@ function json(rados: Rados, { name, size, steps, count }: Located, shown: readon
   }
 }
 
-function plain(rados: Rados, found: Located, shown: readonly Shown[], hops: readonly Hop[] | undefined): string {
+function plain(rados: Rados, found: LocateResult, shown: readonly PlacedRange[], hops: readonly Hop[] | undefined): string {
   const { name, size, steps } = found
   const lines = [`${name}   ${size} bytes`, '']
   let timeAt = 0
@@ -132,7 +137,7 @@ function plain(rados: Rados, found: Located, shown: readonly Shown[], hops: read
   return `${lines.join('\n')}\n`
 }
 
-function objectLines(rados: Rados, { placement, ...range }: Shown): string[] {
+function objectLines(rados: Rados, { placement, ...range }: PlacedRange): string[] {
   const { pool, namespace, oid, snap, offset, length, at, of, absent, readMs } = range
   const where = `${pool}/${namespace === '' ? '' : `${namespace}/`}${oid}${snap === 0 ? '' : ` at snapshot ${snap}`}`
   const pgNum = rados.osdMap.pools.get(placement.pg.pool)?.pgNum ?? 0

@@ -11,7 +11,7 @@ export interface JoinToken {
   readonly token: string
   readonly expires: string
 }
-export interface Machines {
+export interface MachinesReport {
   readonly invitation?: JoinToken | undefined
   readonly notes: readonly string[]
 }
@@ -44,7 +44,7 @@ export function assertMayHoldToken(file: string): void {
 }
 
 /** What cannot be had is a note: the daemons run all the same. @param tokenFile takes the token, which is then not shown. */
-export async function lookAtMachines(cluster: Cluster, wantsToken: boolean, tokenFile: string | undefined): Promise<Machines> {
+export async function inspectMachines(cluster: Cluster, wantsToken: boolean, tokenFile: string | undefined): Promise<MachinesReport> {
   const { dir, layout } = cluster
   const isAmong = isAmongOthers(dir, layout)
   const invites = (wantsToken || tokenFile !== undefined) && hasAdminKey(dir, layout)

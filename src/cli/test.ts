@@ -86,14 +86,14 @@ export async function runTest(argv: readonly string[], globals: Globals, io: Cli
   const callOff = values.processes ? undefined : removeAfterKill(cluster.dir)
   try {
     if (cluster.hasDashboard) for (const line of dashboardLines(cluster.dashboard)) io.err(line)
-    return await runBeside(cluster, command, io)
+    return await runWithCluster(cluster, command, io)
   } finally {
     await cluster.stop()
     await callOff?.()
   }
 }
 
-async function runBeside(cluster: Cluster, command: readonly string[], io: CliIo): Promise<number> {
+async function runWithCluster(cluster: Cluster, command: readonly string[], io: CliIo): Promise<number> {
   const env = { ...process.env }
   const control = await serveControl(cluster)
   applyVariables(env, { ...cluster.env, [CONTROL_VARIABLE]: control.url })

@@ -29,7 +29,7 @@ import { commandWord, setVariables } from '../env/node/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { dashboardFlags, dashboardFlagsHelp, dashboardLines, dashboardOptions } from './dashboard.ts'
-import { assertMayHoldToken, type JoinToken, lookAtMachines } from './machines.ts'
+import { assertMayHoldToken, inspectMachines, type JoinToken } from './machines.ts'
 
 const upUsage =
   'sepiola up [--dir D] [--host ADDRESS [--machine NAME] [--token-file F]] [--mons 3] [--osds 3 | --topology FILE] [--mds 1] [--rgw 1] [--size 3] [--port-base 6789] [--s3-port 9000] [--access-key A --secret-key S] [S3-ENDPOINT] [DASHBOARD | --no-dashboard] [--store block|memory] [--tls | --no-tls | --tls-cert F --tls-key F --tls-ca F] [--no-ceph-protocol] [--option NAME=VALUE]... [--restart] [--detach]'
@@ -126,11 +126,11 @@ export async function runUp(argv: readonly string[], globals: Globals, io: CliIo
     secretKey: values['secret-key'],
     ...s3Options(values),
     dashboard: dashboard ?? !(values['no-dashboard'] || isJoined),
-    cephProtocol: turned(values, 'ceph-protocol'),
+    cephProtocol: toggleFlag(values, 'ceph-protocol'),
     tls: tlsChoice(values, globals.tlsCa),
   }
   await checkUsage(given)
-  const start: Start = (more) => Cluster.start({ ...withDefaults(dir, given), mode: 'processes', ...more })
+  const start: StartFunction = (more) => Cluster.start({ ...withDefaults(dir, given), mode: 'processes', ...more })
   return serve(start, { ...values, invites: values.host !== undefined && !isJoined, tokenFile: values['token-file'] }, globals, io)
 }
 
@@ -170,23 +170,23 @@ export async function asUsage(check: () => unknown): Promise<void> {
 /** Values that are wrong whatever the machine and its files are. @throws UsageError. */
 export const checkUsage = (given: ClusterOptions): Promise<void> => asUsage(() => checkWords(given))
 
-type Start = (more: Pick<ClusterOptions, 'onProgress' | 'onWarning' | 'signal'> & { readonly dir: string }) => Promise<Cluster>
-interface Serving extends Pick<MachineFlags, 'detach' | 'restart'> {
+type StartFunction = (more: Pick<ClusterOptions, 'onProgress' | 'onWarning' | 'signal'> & { readonly dir: string }) => Promise<Cluster>
+interface ServeOptions extends Pick<MachineFlags, 'detach' | 'restart'> {
   /** With the line by which another machine joins. */
   readonly invites?: boolean
   readonly tokenFile?: string | undefined
 }
 
 /** Starts the daemons, says how they are reached, and stays with them unless it is to detach. */
-export async function serve(start: Start, values: Serving, globals: Globals, io: CliIo): Promise<number> {
+export async function serve(start: StartFunction, values: ServeOptions, globals: Globals, io: CliIo): Promise<number> {
   const dir = resolve(globals.dir)
   if (values.tokenFile !== undefined) assertMayHoldToken(values.tokenFile)
-  tellFaults(dir, io)
+  reportFaults(dir, io)
   const progress = progressLine(io)
   const warnings: string[] = []
   const onWarning = (text: string): void => void warnings.push(text)
   const cluster = await start({ dir, onProgress: progress.show, onWarning, signal: io.signal }).finally(progress.clear)
-  const { invitation, notes } = await lookAtMachines(cluster, values.invites === true, values.tokenFile)
+  const { invitation, notes } = await inspectMachines(cluster, values.invites === true, values.tokenFile)
   printReady(cluster, invitation, globals, io)
   for (const note of [...cluster.notes, ...notes]) io.err(`note: ${note}`)
   for (const warning of warnings) io.err(warning)
@@ -200,7 +200,7 @@ export async function serve(start: Start, values: Serving, globals: Globals, io:
 }
 
 /** Faults on purpose last from one `up` to the next, and may hold that up for a minute. */
-function tellFaults(dir: string, io: CliIo): void {
+function reportFaults(dir: string, io: CliIo): void {
   const runner = processRunner(dir, () => readLayout(dir))
   for (const line of faultAdvice(dir, runner)) io.err(`note: ${line}`)
 }
@@ -213,7 +213,7 @@ function withDefaults(dir: string, given: ClusterOptions): ClusterOptions {
 
 function tlsChoice(values: MachineFlags, ca: string | undefined): ClusterOptions['tls'] {
   const { 'tls-cert': cert, 'tls-key': key } = values
-  const isTls = turned(values, 'tls')
+  const isTls = toggleFlag(values, 'tls')
   if (cert === undefined && key === undefined && ca === undefined) return isTls
   if (isTls === false) throw new UsageError('--no-tls takes no certificate')
   if (cert === undefined || key === undefined || ca === undefined)
@@ -239,7 +239,7 @@ const listOf = (values: readonly string[] | undefined): string[] | undefined =>
   values?.flatMap((value) => value.split(',')).filter((value) => value !== '')
 
 /** Of a flag and its --no- form; undefined: neither is given. @throws UsageError. */
-export function turned<F extends string>(values: NoInfer<{ [K in F | `no-${F}`]?: string | boolean }>, flag: F): boolean | undefined {
+export function toggleFlag<F extends string>(values: NoInfer<{ [K in F | `no-${F}`]?: string | boolean }>, flag: F): boolean | undefined {
   if (values[flag] && values[`no-${flag}`]) throw new UsageError(`--${flag} or --no-${flag}, not both`)
   return values[flag] === undefined && !values[`no-${flag}`] ? undefined : Boolean(values[flag])
 }
@@ -247,7 +247,7 @@ export function turned<F extends string>(values: NoInfer<{ [K in F | `no-${F}`]?
 /** @throws UsageError. */
 export function s3Options(values: S3Flags): Partial<ClusterOptions> {
   const { 's3-tls-cert': cert, 's3-tls-key': key, 's3-tls-ca': ca, 's3-anonymous': open = '' } = values
-  const isTls = turned(values, 's3-tls')
+  const isTls = toggleFlag(values, 's3-tls')
   const hasFiles = cert !== undefined || key !== undefined || ca !== undefined
   if (hasFiles && (cert === undefined || key === undefined)) throw new UsageError('--s3-tls-cert and --s3-tls-key are given together')
   if (hasFiles && isTls === false) throw new UsageError('--no-s3-tls takes no certificate')
@@ -255,7 +255,7 @@ export function s3Options(values: S3Flags): Partial<ClusterOptions> {
     s3Region: values['s3-region'],
     s3Domains: listOf(values['s3-domain']),
     s3Tls: cert !== undefined && key !== undefined ? { cert, key, ca } : isTls,
-    s3Anonymous: turned(values, 's3-anonymous') && (open === '*' || listOf([open])),
+    s3Anonymous: toggleFlag(values, 's3-anonymous') && (open === '*' || listOf([open])),
     buckets: listOf(values.bucket),
     users: values['s3-user']?.map((text) => {
       const [uid = '', accessKey, ...secret] = text.split(',')
@@ -280,7 +280,7 @@ export function progressLine(io: CliIo): { show(text: string): void; clear(): vo
 }
 
 /** With these on three machines, any one of them may fail. The line has no npx, which would fetch a package of that name and hand it the token. */
-const JOINS_WITH = '--mons 1 --osds 3 --mds 1 --rgw 1'
+const SUGGESTED_JOIN_FLAGS = '--mons 1 --osds 3 --mds 1 --rgw 1'
 
 function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals: Globals, io: CliIo): void {
   const { layout, startedInMs, startedHealth } = cluster
@@ -373,7 +373,7 @@ function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals
     ...(invitation
       ? [
           `On each further machine that has Sepiola, until ${invitation.expires}:`,
-          `  sepiola join --token ${invitation.token} ${JOINS_WITH}`,
+          `  sepiola join --token ${invitation.token} ${SUGGESTED_JOIN_FLAGS}`,
           '',
         ]
       : []),
@@ -400,7 +400,7 @@ async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Pr
   }
   io.err('stopping')
   await cluster.stop()
-  tellFaults(cluster.dir, io)
+  reportFaults(cluster.dir, io)
 }
 
 export async function runDown(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
@@ -415,6 +415,6 @@ export async function runDown(argv: readonly string[], globals: Globals, io: Cli
     processRunner(dir, () => layout),
   )
   io.err(alive.length > 0 ? `stopped ${alive.map((d) => d.name).join(', ')}` : 'nothing was running')
-  tellFaults(dir, io)
+  reportFaults(dir, io)
   return 0
 }

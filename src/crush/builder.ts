@@ -95,7 +95,7 @@ export function addBucket(map: CrushMap, name: string, type: string, options: { 
 }
 
 /** Puts other items and weights into a bucket and carries its new weight up to every root above it. */
-function refill(map: CrushMap, bucket: Bucket, items: readonly number[], weights: readonly number[]): void {
+function replaceItems(map: CrushMap, bucket: Bucket, items: readonly number[], weights: readonly number[]): void {
   const next = makeBucket(
     { id: bucket.id, type: bucket.type, alg: bucket.alg, hash: bucket.hash, items, weights },
     map.tunables.strawCalcVersion,
@@ -106,7 +106,7 @@ function refill(map: CrushMap, bucket: Bucket, items: readonly number[], weights
     if (map.isShadow(above.id)) continue
     const at = above.items.indexOf(bucket.id)
     if (at >= 0 && above.weights[at] !== next.weight)
-      refill(
+      replaceItems(
         map,
         above,
         [...above.items],
@@ -134,11 +134,11 @@ function followChooseArgs(map: CrushMap, before: Bucket, after: Bucket): void {
 function attach(map: CrushMap, parent: number, item: number, weight: number): void {
   const bucket = map.bucket(parent) as Bucket
   const uniform = bucket.alg === BucketAlg.uniform && bucket.items.length > 0
-  refill(map, bucket, [...bucket.items, item], [...bucket.weights, uniform ? (bucket.weights[0] as number) : weight])
+  replaceItems(map, bucket, [...bucket.items, item], [...bucket.weights, uniform ? (bucket.weights[0] as number) : weight])
 }
 function detach(map: CrushMap, parent: Bucket, item: number): void {
   const keep = [...parent.items.keys()].filter((i) => parent.items[i] !== item)
-  refill(
+  replaceItems(
     map,
     parent,
     keep.map((i) => parent.items[i] as number),
@@ -244,7 +244,7 @@ function setWeight(map: CrushMap, id: number, weight: number): number {
     const at = bucket.items.indexOf(id)
     if (at < 0) continue
     const uniform = bucket.alg === BucketAlg.uniform
-    refill(
+    replaceItems(
       map,
       map.bucket(bucket.id) as Bucket,
       [...bucket.items],

@@ -235,7 +235,7 @@ class Writer {
   #buffer = new Uint8Array(1024)
   #view = new DataView(this.#buffer.buffer)
   #at = 0
-  #room(size: number): number {
+  #reserve(size: number): number {
     if (this.#at + size > this.#buffer.length) {
       const bigger = new Uint8Array(Math.max(this.#buffer.length * 2, this.#at + size))
       bigger.set(this.#buffer)
@@ -246,25 +246,25 @@ class Writer {
     return this.#at - size
   }
   u8(n: number): void {
-    const at = this.#room(1)
+    const at = this.#reserve(1)
     this.#view.setUint8(at, n)
   }
   u16(n: number): void {
-    const at = this.#room(2)
+    const at = this.#reserve(2)
     this.#view.setUint16(at, n, true)
   }
   u32(n: number): void {
-    const at = this.#room(4)
+    const at = this.#reserve(4)
     this.#view.setUint32(at, n, true)
   }
   s64(n: number): void {
-    const at = this.#room(8)
+    const at = this.#reserve(8)
     this.#view.setBigInt64(at, BigInt(n), true)
   }
   text(text: string): void {
     const bytes = new TextEncoder().encode(text)
     this.u32(bytes.length)
-    const at = this.#room(bytes.length)
+    const at = this.#reserve(bytes.length)
     this.#buffer.set(bytes, at)
   }
   finish(): Uint8Array {

@@ -56,7 +56,7 @@ const rh = lh.map((_, k) => Number((2n ** 55n + BigInt(128 + k) - 1n) / BigInt(1
 const known = new Float64Array(65536)
 
 /** With doubles alone: the one product that needs 66 bits is split in two of at most 42. */
-function learn(u: number): number {
+function computeNegLn(u: number): number {
   let x = u + 1
   let exponent = 15
   if ((x & 0x18000) === 0) {
@@ -74,4 +74,4 @@ function learn(u: number): number {
 }
 
 /** 2^48 - crush_ln(u) for a 16-bit u: the (positive) exponent of straw2's draw, exact in a double since it is at most 2^48. */
-export const negLn = (u: number): number => known[u] || learn(u)
+export const negLn = (u: number): number => known[u] || computeNegLn(u)

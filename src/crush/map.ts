@@ -18,11 +18,11 @@ const SHADOW = '~'
 export const isValidCrushName = (name: string): boolean => /^[A-Za-z0-9_.-]+$/.test(name)
 
 /** Ids of the buckets that hold an item, by device and by -1 - bucket; 0: none does. */
-interface Parents {
+interface ParentIndex {
   readonly ofDevices: Int32Array
   readonly ofBuckets: Int32Array
 }
-function parentsIn(map: CrushMap): Parents {
+function parentsIn(map: CrushMap): ParentIndex {
   const buckets = [...map.buckets()].filter(({ id }) => !map.isShadow(id))
   const devices = buckets.reduce((most, { items }) => items.reduce((a, b) => Math.max(a, b), most), -1) + 1
   const parents = { ofDevices: new Int32Array(devices), ofBuckets: new Int32Array(map.bucketTable.length) }
@@ -53,7 +53,7 @@ export class CrushMap {
   classBucket = new Map<number, Map<number, number>>()
   chooseArgs = new Map<number, Map<number, ChooseArg>>()
   /** Found when it is asked for, until a bucket changes. */
-  #parents: Parents | undefined
+  #parents: ParentIndex | undefined
 
   clone(): CrushMap {
     const copy = new CrushMap()

@@ -5,7 +5,7 @@
 // (link.ts). A request moves along that line, and is answered with the frame of the step at which it ends.
 
 /** A text in both languages of the page. Plain text, never markup. */
-export interface Words {
+export interface LocalizedText {
   readonly en: string
   readonly zh: string
 }
@@ -104,7 +104,7 @@ export interface Laboratory {
 }
 /** A request or link that is refused. A clone of an error loses `words`: send them by themselves. */
 export class LabRefusal extends Error {
-  readonly words: Words
+  readonly words: LocalizedText
   constructor(en: string, zh: string) {
     super(en)
     this.words = { en, zh }
@@ -240,7 +240,7 @@ export interface LabMessage {
 export type LabValue = string | number | boolean | readonly LabValue[] | { readonly [field: string]: LabValue }
 export interface LabMessageDetail extends LabMessage {
   /** What such a message is for. */
-  readonly about: Words
+  readonly about: LocalizedText
   /** Decoded, without empty fields. Long lists and bytes are cut short. */
   readonly fields: { readonly [field: string]: LabValue }
 }
@@ -250,7 +250,7 @@ export interface LabEvent {
   readonly timeMs: number
   /** `fault` and `violation`: what a run of `npm run sim` injects, and what its checks find. */
   readonly kind: 'action' | 'process' | 'network' | 'election' | 'map' | 'phase' | 'operation' | 'fault' | 'violation'
-  readonly text: Words
+  readonly text: LocalizedText
   readonly node?: string
   readonly pg?: string
 }
@@ -287,8 +287,8 @@ export interface LabVerdict {
 /** A lesson in a menu. `lessonCatalogue` of dashboard/lab/lessons/catalogue.ts lists them, and imports no simulator. */
 export interface LessonCard {
   readonly id: LessonId
-  readonly title: Words
-  readonly question: Words
+  readonly title: LocalizedText
+  readonly question: LocalizedText
 }
 /** A lesson is run to its end as it opens, so its chapters are places on the line of steps: `seek` goes to one, `forward` plays up to one. */
 export interface LabLesson extends LessonCard {
@@ -298,13 +298,13 @@ export interface LabLesson extends LessonCard {
   readonly chapter: number
   readonly isTakenOver: boolean
   /** Something to try by oneself afterwards. */
-  readonly challenge: Words
+  readonly challenge: LocalizedText
 }
 export interface LabChapter {
   readonly step: number
-  readonly title: Words
+  readonly title: LocalizedText
   /** What has happened on the way to `step`, and why. */
-  readonly text: Words
+  readonly text: LocalizedText
   /** Names of nodes and ids of PGs to look at. */
   readonly focus: readonly string[]
 }

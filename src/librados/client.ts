@@ -18,13 +18,13 @@ import type { Endpoint, Env } from '../env/mod.ts'
 import { ANY_HOST, FSMap, instanceString, OSDMap, parseInstance } from '../maps/mod.ts'
 import { createMessenger, type Message, type Messenger, MonClient, type MonClientApi, parseKey } from '../msg/mod.ts'
 import { Tracer } from '../trace/mod.ts'
-import { type ConnectOptions, type Surroundings, surroundings } from './connect.ts'
+import { type ConnectContext, type ConnectOptions, prepareConnect } from './connect.ts'
 import { type DescribeOptions, describeObject } from './describe-object.ts'
 import { ClusterLog, type LogLine } from './monitors/cluster-log.ts'
 import { Registration } from './monitors/registration.ts'
 import { clusterStats } from './monitors/stats.ts'
 import { tellMon } from './monitors/tell-mon.ts'
-import { type Anchor, Awaited } from './objecter/keep-alive.ts'
+import { type Anchor, KeepAlive } from './objecter/keep-alive.ts'
 import { Objecter, type ObjectTarget } from './objecter/objecter.ts'
 import { OpenedPools } from './pool/opened-pools.ts'
 import { RadosPoolIoCtx } from './pool/rados-ioctx.ts'
@@ -49,7 +49,7 @@ export type TellCommand = Readonly<Record<string, unknown>> & { readonly prefix:
 const TELL_TIMEOUT_MS = 30_000
 
 /** @throws RadosError that the OSD answered with. */
-function told({ body, data }: Message): TellResult {
+function tellResultOf({ body, data }: Message): TellResult {
   const { result, text } = body as MessageBody<'OsdCommandReply'>
   if (result < 0) throw new RadosError(errorCodeOf(result), text)
   return { text, json: data.length === 0 ? undefined : JSON.parse(new TextDecoder().decode(data)) }
@@ -63,7 +63,7 @@ function rethrow(error: unknown): never {
   throw error
 }
 
-const FIRST_MAP_PATIENCE_MS = 500
+const FIRST_MAP_WAIT_MS = 500
 
 export class Rados implements RadosClient, AsyncDisposable {
   readonly #env: Env
@@ -85,10 +85,10 @@ export class Rados implements RadosClient, AsyncDisposable {
   readonly caches = new Set<ClientCache>()
   #closed = false
   /** @internal */
-  readonly awaited: Awaited
+  readonly awaited: KeepAlive
 
   private constructor(
-    { env, anchor }: Pick<Surroundings, 'env' | 'anchor'>,
+    { env, anchor }: Pick<ConnectContext, 'env' | 'anchor'>,
     monHosts: readonly Endpoint[],
     name: string,
     key: Uint8Array,
@@ -99,7 +99,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     this.#log = log
     this.#onWait = onWait
     this.#env = env
-    this.awaited = new Awaited(anchor, () => this.fsid)
+    this.awaited = new KeepAlive(anchor, () => this.fsid)
     this.#options = options
     this.#tracer = serversTracer ?? new Tracer({ env, options, log }, name)
     const self = entity(name)
@@ -170,7 +170,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     })
     checkOptions(inject, { env: 'object', tracer: 'object', anchor: 'object' })
     const asked = connect.name ?? 'client.admin'
-    const around = await surroundings(connect, asked, inject)
+    const around = await prepareConnect(connect, asked, inject)
     const { found, explain, over } = around
     const { name = asked } = found
     try {
@@ -184,7 +184,7 @@ export class Rados implements RadosClient, AsyncDisposable {
       over()
     }
   }
-  async #open({ name = 'client.admin', signal, timeoutMs }: ConnectOptions, explain: Surroundings['explain']): Promise<this> {
+  async #open({ name = 'client.admin', signal, timeoutMs }: ConnectOptions, explain: ConnectContext['explain']): Promise<this> {
     try {
       this.#monitors.subscribe('osdmap', 0)
       await this.#monitors.start({ signal, timeoutMs: timeoutMs ?? this.#options.get('rados_mon_op_timeout_ms') })
@@ -205,7 +205,7 @@ export class Rados implements RadosClient, AsyncDisposable {
       const ask = (): void => {
         if (!this.#objecter.map && !this.#closed) this.#monitors.getVersion('osdmap').then(undefined, reject)
       }
-      this.#env.timers.after(FIRST_MAP_PATIENCE_MS, ask)
+      this.#env.timers.after(FIRST_MAP_WAIT_MS, ask)
     })
     await Promise.race([this.#objecter.mapAtLeast(1), refused])
   }
@@ -394,7 +394,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     checkOptions(options, CALL_OPTIONS)
     const map = this.osdMap
     if (!map.exists(osd)) throw new RadosError('ENOENT', `there is no osd.${osd}`)
-    return told(await this.#objecter.command({ osd }, JSON.stringify(command), { timeoutMs: TELL_TIMEOUT_MS, ...options }))
+    return tellResultOf(await this.#objecter.command({ osd }, JSON.stringify(command), { timeoutMs: TELL_TIMEOUT_MS, ...options }))
   }
   /** The same to a monitor, by name (`ceph tell mon.a`). @throws RadosError ENOENT, EINVAL, EACCES; SepiolaError ECONNRESET, ETIMEDOUT. */
   async tellMon(name: string, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
@@ -408,7 +408,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     const pg = parsePgId(pgid)
     const pool = pg && this.osdMap.pools.get(pg.pool)
     if (!pg || !pool || pg.seed >= pool.pgNum) throw new RadosError('ENOENT', `there is no PG ${pgid}`)
-    return told(await this.#objecter.command({ pg }, JSON.stringify(command), { timeoutMs: TELL_TIMEOUT_MS, ...options }))
+    return tellResultOf(await this.#objecter.command({ pg }, JSON.stringify(command), { timeoutMs: TELL_TIMEOUT_MS, ...options }))
   }
 
   /** Where the newest map puts an object. @throws RadosError ENOENT. */

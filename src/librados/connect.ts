@@ -26,7 +26,7 @@ export interface ConnectOptions {
 }
 
 /** What a connection is made with. */
-export interface Surroundings {
+export interface ConnectContext {
   readonly env: Env
   /** What the directory says, if one was named. */
   readonly found: Partial<Pick<ConnectOptions, 'monHosts' | 'name' | 'key'>>
@@ -39,11 +39,11 @@ export interface Surroundings {
 }
 
 /** An Env that is given has its network already, and keeps its program alive by itself or by the anchor given. @throws RadosError. */
-export async function surroundings(
+export async function prepareConnect(
   connect: ConnectOptions,
   name: string,
   { env: given, anchor }: { env?: Env; anchor?: Anchor },
-): Promise<Surroundings> {
+): Promise<ConnectContext> {
   const { dir } = connect
   const [node, directory] = await Promise.all([
     given ? undefined : import('../env/node/mod.ts'),

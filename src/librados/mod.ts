@@ -1,11 +1,12 @@
 // librados: the client of a cluster (after Ceph's librados). `Rados.connect`, pools, and the operations on their objects.
 
-export { keptName, nameBytes } from '../base/mod.ts'
+export { decodeName, nameBytes } from '../base/mod.ts'
 export { type PoolVariable, Rados, type TellCommand } from './client.ts'
 export type { ConnectOptions } from './connect.ts'
+export * from './deprecated.ts'
 export type { LogLine } from './monitors/cluster-log.ts'
 export { noMonitor } from './monitors/tell-mon.ts'
-export { type Anchor, Awaited } from './objecter/keep-alive.ts'
+export { type Anchor, KeepAlive } from './objecter/keep-alive.ts'
 export { BYTES_IN_FLIGHT_MAX, OPS_IN_FLIGHT_MAX } from './objecter/objecter.ts'
 export { OBJECT_NAME_BYTES_MAX, XATTR_NAME_BYTES_MAX } from './pool/checks.ts'
 export { exportObjects, type ImportOptions, importObjects } from './pool/dump.ts'

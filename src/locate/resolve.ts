@@ -27,7 +27,7 @@ export interface ObjectRange {
   /** Known not to be there: the range reads as zeros, or from the parent that follows. */
   readonly absent?: boolean
 }
-export interface Located {
+export interface LocateResult {
   /** What was asked for, in full. */
   readonly name: string
   readonly size: number
@@ -38,7 +38,7 @@ export interface Located {
   readonly count: number
   close?(): Promise<void>
 }
-export interface DoorOptions {
+export interface LocateOptions {
   readonly fs: string | undefined
   readonly namespace: string
   readonly signal: AbortSignal
@@ -46,7 +46,7 @@ export interface DoorOptions {
   /** Of an image or a file without an offset: the byte from which on objects are wanted. */
   readonly from?: number
 }
-type DoorTarget<D extends Target['door']> = Extract<Target, { door: D }>
+type TargetOf<D extends Target['door']> = Extract<Target, { door: D }>
 
 const step = (what: string, text: string, details: Readonly<Record<string, unknown>>, run?: () => Promise<unknown>): Step => ({
   what,
@@ -57,8 +57,8 @@ const step = (what: string, text: string, details: Readonly<Record<string, unkno
 const quoted = (text: string): string => JSON.stringify(text)
 
 /** A name that ends as an offset does is taken whole first. `target`: how it was understood. */
-export async function locate(rados: Rados, text: string, options: DoorOptions): Promise<Located & { readonly target: Target }> {
-  const open = async (target: Target) => ({ ...(await openDoor(rados, target, options)), target })
+export async function locate(rados: Rados, text: string, options: LocateOptions): Promise<LocateResult & { readonly target: Target }> {
+  const open = async (target: Target) => ({ ...(await resolveTarget(rados, target, options)), target })
   const target = parseTarget(text)
   if (target.door === 'rados' || splitOffset(text) === undefined) return open(target)
   try {
@@ -70,20 +70,20 @@ export async function locate(rados: Rados, text: string, options: DoorOptions): 
   }
 }
 
-export function openDoor(rados: Rados, target: Target, options: DoorOptions): Promise<Located> {
+export function resolveTarget(rados: Rados, target: Target, options: LocateOptions): Promise<LocateResult> {
   switch (target.door) {
     case 'rados':
-      return radosDoor(rados, target, options)
+      return resolveRados(rados, target, options)
     case 's3':
-      return s3Door(rados, target)
+      return resolveS3(rados, target)
     case 'rbd':
-      return rbdDoor(rados, target, options)
+      return resolveRbd(rados, target, options)
     case 'cephfs':
-      return cephfsDoor(rados, target, options)
+      return resolveCephfs(rados, target, options)
   }
 }
 
-async function radosDoor(rados: Rados, { pool, oid }: DoorTarget<'rados'>, { namespace, signal }: DoorOptions): Promise<Located> {
+async function resolveRados(rados: Rados, { pool, oid }: TargetOf<'rados'>, { namespace, signal }: LocateOptions): Promise<LocateResult> {
   const io = await rados.openPool(pool, { namespace })
   const stat = await absent(io.stat(oid, { signal }))
   const size = stat?.size ?? 0
@@ -97,7 +97,7 @@ async function radosDoor(rados: Rados, { pool, oid }: DoorTarget<'rados'>, { nam
   }
 }
 
-async function s3Door(rados: Rados, { bucket, key, offset }: DoorTarget<'s3'>): Promise<Located> {
+async function resolveS3(rados: Rados, { bucket, key, offset }: TargetOf<'s3'>): Promise<LocateResult> {
   const { openStore, whereIsS3Object } = await import('../rgw/mod.ts')
   if (!rados.listPools().some(({ name }) => name === 'default.rgw.meta')) {
     throw new RadosError('ENOENT', 'no S3 gateway has ever run in this cluster')
@@ -149,7 +149,7 @@ async function s3Door(rados: Rados, { bucket, key, offset }: DoorTarget<'s3'>): 
   }
 }
 
-async function rbdDoor(rados: Rados, { image, offset }: DoorTarget<'rbd'>, { shown, from = 0 }: DoorOptions): Promise<Located> {
+async function resolveRbd(rados: Rados, { image, offset }: TargetOf<'rbd'>, { shown, from = 0 }: LocateOptions): Promise<LocateResult> {
   const { imageSpecName, parseImageSpec, whereInImage } = await import('../rbd/mod.ts')
   const spec = parseImageSpec(image)
   const io = await rados.openPool(spec.pool, { namespace: spec.namespace })
@@ -199,11 +199,11 @@ async function rbdDoor(rados: Rados, { image, offset }: DoorTarget<'rbd'>, { sho
   }
 }
 
-async function cephfsDoor(
+async function resolveCephfs(
   rados: Rados,
-  { path, offset }: DoorTarget<'cephfs'>,
-  { fs, signal, shown, from = 0 }: DoorOptions,
-): Promise<Located> {
+  { path, offset }: TargetOf<'cephfs'>,
+  { fs, signal, shown, from = 0 }: LocateOptions,
+): Promise<LocateResult> {
   const [{ FileSystem, tellMds }, { dentryPlace }] = await Promise.all([import('../cephfs/mod.ts'), import('../mds/mod.ts')])
   const mounted = await FileSystem.mount(rados, { ...(fs === undefined ? {} : { fs }), signal })
   unmountOnAbort(mounted, signal)

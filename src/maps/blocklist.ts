@@ -17,7 +17,7 @@ export function parseInstance(text: string): MapAddr | undefined {
 }
 export const instanceString = ({ host, port, nonce }: MapAddr): string => `${host.includes(':') ? `[${host}]` : host}:${port}/${nonce}`
 /** Whether an entry fences anybody at all. */
-export const namesSomebody = ({ host, port, nonce }: MapAddr): boolean => nonce !== 0 || (port === 0 && !isAny(host))
+export const isFenceable = ({ host, port, nonce }: MapAddr): boolean => nonce !== 0 || (port === 0 && !isAny(host))
 
 const RANGE = 'cidr:'
 export const isRange = (entry: string): boolean => entry.startsWith(RANGE)
@@ -25,7 +25,7 @@ export const isRange = (entry: string): boolean => entry.startsWith(RANGE)
 export const rangeString = (network: string): string => `${RANGE}${network.replace('/', ':0/')}`
 const parseRange = (entry: string): NetworkRange | undefined => parseNetwork(entry.slice(RANGE.length).replace(':0/', '/'))
 
-class Index {
+class BlocklistIndex {
   readonly #byNonce = new Map<number, string[]>()
   readonly #hosts = new Set<string>()
   readonly #networks: NetworkRange[] = []
@@ -35,7 +35,7 @@ class Index {
       const network = isRange(text) ? parseRange(text) : undefined
       if (network) this.#networks.push(network)
       const entry = parseInstance(text)
-      if (!entry || !namesSomebody(entry)) continue
+      if (!entry || !isFenceable(entry)) continue
       if (entry.nonce === 0) this.#hosts.add(entry.host)
       else this.#byNonce.set(entry.nonce, [...(this.#byNonce.get(entry.nonce) ?? []), entry.host])
     }
@@ -48,12 +48,12 @@ class Index {
 }
 
 /** Epochs that do not change the blocklist share its map, and so its index. */
-const indexes = new WeakMap<ReadonlyMap<string, number>, Index>()
+const indexes = new WeakMap<ReadonlyMap<string, number>, BlocklistIndex>()
 export function blocklistHas(blocklist: ReadonlyMap<string, number>, instance: MapAddr): boolean {
   if (blocklist.size === 0) return false
   let index = indexes.get(blocklist)
   if (!index) {
-    index = new Index(blocklist.keys())
+    index = new BlocklistIndex(blocklist.keys())
     indexes.set(blocklist, index)
   }
   return index.has(instance)

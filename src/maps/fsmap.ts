@@ -63,7 +63,7 @@ export interface MdsMap {
   readonly options: Readonly<Record<string, string>>
 }
 
-interface Parts {
+interface FsMapFields {
   readonly fsid: string
   readonly epoch: number
   readonly modifiedMs: number
@@ -74,7 +74,7 @@ interface Parts {
 
 const NOT_JOINABLE = 1
 
-export class FSMap implements Parts {
+export class FSMap implements FsMapFields {
   readonly fsid: string
   readonly epoch: number
   readonly modifiedMs: number
@@ -83,7 +83,7 @@ export class FSMap implements Parts {
   readonly filesystems: readonly MdsMap[]
   readonly daemons: readonly MdsInfo[]
 
-  constructor(parts: Parts) {
+  constructor(parts: FsMapFields) {
     this.fsid = parts.fsid
     this.epoch = parts.epoch
     this.modifiedMs = parts.modifiedMs

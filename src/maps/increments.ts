@@ -56,7 +56,7 @@ export function without<V>(old: ReadonlyMap<number, V>, pgs: readonly pb.PgId.$P
 }
 
 /** Entries set or (undefined) removed; those of pools that are gone go too. */
-export function edited<V, E>(
+export function withEdits<V, E>(
   old: ReadonlyMap<number, V>,
   entries: readonly E[] | null | undefined,
   read: (entry: E) => [PgId, V | undefined],

@@ -1,6 +1,7 @@
 // Cluster maps: where everything is, at one epoch. Pure.
-export { ANY_HOST, instanceString, isRange, namesSomebody, parseInstance, rangeString } from './blocklist.ts'
+export { ANY_HOST, instanceString, isFenceable, isRange, parseInstance, rangeString } from './blocklist.ts'
 export * from './crush.ts'
+export * from './deprecated.ts'
 export * from './fsmap.ts'
 export * from './monmap.ts'
 export * from './osdmap.ts'

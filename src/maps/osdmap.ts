@@ -5,7 +5,7 @@ import { pb } from '../../proto/mod.ts'
 import type { Epoch, PgId } from '../base/mod.ts'
 import { type CrushMap, decodeCrushMap, doRule, hash32_2, ITEM_NONE } from '../crush/mod.ts'
 import { blocklistHas, parseInstance } from './blocklist.ts'
-import { edited, nextBlocklist, nextOsds, nextPools, nextProfiles, type PbIncremental, without } from './increments.ts'
+import { nextBlocklist, nextOsds, nextPools, nextProfiles, type PbIncremental, withEdits, without } from './increments.ts'
 import { OsdTable } from './osd-table.ts'
 import { objectHash, pgKey, pgOfKey, placementSeed, stableMod } from './placement.ts'
 import {
@@ -29,7 +29,7 @@ import {
 type PbMap = pb.OsdMap.$Properties
 
 /** Everything a map is made of; what an epoch does not change is the previous one's own object. */
-interface Parts {
+interface OsdMapFields {
   readonly epoch: Epoch
   readonly fsid: string
   readonly createdMs: number
@@ -57,13 +57,13 @@ interface Parts {
 const NONE: UpActing = { up: [], upPrimary: -1, acting: [], actingPrimary: -1 }
 
 export class OSDMap {
-  readonly #parts: Parts
+  readonly #parts: OsdMapFields
   /** What CRUSH answers, by PG: shared with the next epoch as long as crush, pools and weights stay. */
   readonly #raw: Map<number, readonly number[]>
   readonly #placed: Map<number, UpActing>
   readonly #byName = new Map<string, Pool>()
 
-  private constructor(parts: Parts, raw = new Map<number, readonly number[]>(), placed = new Map<number, UpActing>()) {
+  private constructor(parts: OsdMapFields, raw = new Map<number, readonly number[]>(), placed = new Map<number, UpActing>()) {
     this.#parts = parts
     this.#raw = raw
     this.#placed = placed
@@ -303,7 +303,7 @@ export class OSDMap {
     const osdTable = nextOsds(old.osdTable, inc)
     const crushChanged = inc.crush != null && inc.crush.length > 0
     const pools = nextPools(old.pools, inc)
-    const parts: Parts = {
+    const parts: OsdMapFields = {
       epoch: epochFromPb(inc.epoch),
       fsid: old.fsid || (inc.fsid ?? ''),
       createdMs: old.createdMs,
@@ -315,16 +315,22 @@ export class OSDMap {
       crush: crushChanged ? decodeCrushMap(inc.crush as Uint8Array) : old.crush,
       crushBytes: crushChanged ? new Uint8Array(inc.crush as Uint8Array) : old.crushBytes,
       crushVersion: old.crushVersion + (crushChanged ? 1 : 0),
-      pgTemp: edited(old.pgTemp, inc.newPgTemp, (e) => [pgFromPb(e.pg), e.osds?.length ? [...e.osds] : undefined], pools, old.pools),
-      primaryTemp: edited(
+      pgTemp: withEdits(old.pgTemp, inc.newPgTemp, (e) => [pgFromPb(e.pg), e.osds?.length ? [...e.osds] : undefined], pools, old.pools),
+      primaryTemp: withEdits(
         old.primaryTemp,
         inc.newPrimaryTemp,
         (e) => [pgFromPb(e.pg), (e.osd ?? -1) < 0 ? undefined : (e.osd ?? 0)],
         pools,
         old.pools,
       ),
-      pgUpmap: edited(without(old.pgUpmap, inc.oldPgUpmap), inc.newPgUpmap, (e) => [pgFromPb(e.pg), [...(e.osds ?? [])]], pools, old.pools),
-      pgUpmapItems: edited(
+      pgUpmap: withEdits(
+        without(old.pgUpmap, inc.oldPgUpmap),
+        inc.newPgUpmap,
+        (e) => [pgFromPb(e.pg), [...(e.osds ?? [])]],
+        pools,
+        old.pools,
+      ),
+      pgUpmapItems: withEdits(
         without(old.pgUpmapItems, inc.oldPgUpmapItems),
         inc.newPgUpmapItems,
         (e) => [pgFromPb(e.pg), pairs(e)],
@@ -340,8 +346,8 @@ export class OSDMap {
     }
     const osds = osdTable.changedFrom(old.osdTable).map((id) => [old.osdTable.get(id), osdTable.get(id)] as const)
     const sameWeights = osdTable.length === old.osdTable.length && osds.every(([was, is]) => weightOf(was) === weightOf(is))
-    const sameRaw = !crushChanged && sameWeights && placedAlike(old.pools, pools)
-    const same = sameRaw && sameExceptions(old, parts) && osds.every(([was, is]) => servesAlike(was, is))
+    const sameRaw = !crushChanged && sameWeights && haveSamePlacement(old.pools, pools)
+    const same = sameRaw && sameExceptions(old, parts) && osds.every(([was, is]) => hasSameServingState(was, is))
     return new OSDMap(parts, sameRaw ? this.#raw : undefined, same ? this.#placed : undefined)
   }
 
@@ -432,15 +438,15 @@ function pairs(e: pb.UpmapItems.$Properties): [number, number][] {
 
 const weightOf = (osd: OsdInfo | undefined): number => (osd?.exists ? osd.weight : 0)
 
-const PLACING = ['type', 'size', 'crushRule', 'pgNum', 'pgpNum', 'flags'] as const satisfies readonly (keyof Pool)[]
+const PLACEMENT_FIELDS = ['type', 'size', 'crushRule', 'pgNum', 'pgpNum', 'flags'] as const satisfies readonly (keyof Pool)[]
 /** Whether pools have changed in nothing that CRUSH looks at: a snapshot moves no PG. */
-function placedAlike(a: ReadonlyMap<number, Pool>, b: ReadonlyMap<number, Pool>): boolean {
+function haveSamePlacement(a: ReadonlyMap<number, Pool>, b: ReadonlyMap<number, Pool>): boolean {
   if (a === b) return true
-  return a.size === b.size && [...a].every(([id, pool]) => PLACING.every((field) => b.get(id)?.[field] === pool[field]))
+  return a.size === b.size && [...a].every(([id, pool]) => PLACEMENT_FIELDS.every((field) => b.get(id)?.[field] === pool[field]))
 }
 
-const EXCEPTIONS = ['pgTemp', 'primaryTemp', 'pgUpmap', 'pgUpmapItems'] as const satisfies readonly (keyof Parts)[]
-const sameExceptions = (a: Parts, b: Parts): boolean => EXCEPTIONS.every((field) => a[field] === b[field])
+const EXCEPTIONS = ['pgTemp', 'primaryTemp', 'pgUpmap', 'pgUpmapItems'] as const satisfies readonly (keyof OsdMapFields)[]
+const sameExceptions = (a: OsdMapFields, b: OsdMapFields): boolean => EXCEPTIONS.every((field) => a[field] === b[field])
 /** Whether an OSD has changed in nothing that places PGs. */
-const servesAlike = (a: OsdInfo | undefined, b: OsdInfo | undefined): boolean =>
+const hasSameServingState = (a: OsdInfo | undefined, b: OsdInfo | undefined): boolean =>
   a?.exists === b?.exists && a?.up === b?.up && a?.primaryAffinity === b?.primaryAffinity

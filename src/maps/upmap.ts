@@ -7,7 +7,7 @@ import { pgKey, pgOfKey } from './placement.ts'
 
 type Pairs = readonly (readonly [from: number, to: number])[]
 
-export interface Stale {
+export interface StaleMappings {
   readonly upmaps: readonly PgId[]
   /** What remains of each; empty: nothing. */
   readonly items: readonly { readonly pg: PgId; readonly pairs: Pairs }[]
@@ -36,7 +36,7 @@ function fitsRule(map: OSDMap, pool: number, osds: readonly number[]): boolean {
   })
 }
 
-function upmapHolds(map: OSDMap, pg: PgId, osds: readonly number[]): boolean {
+function isUpmapValid(map: OSDMap, pg: PgId, osds: readonly number[]): boolean {
   if (!hasPg(map, pg) || !osds.every((osd) => osd === ITEM_NONE || (map.exists(osd) && !isOut(map, osd)))) return false
   const raw = map.pgToRaw(pg)
   const redundant = raw.length === osds.length && raw.every((osd, i) => osd === osds[i])
@@ -44,7 +44,7 @@ function upmapHolds(map: OSDMap, pg: PgId, osds: readonly number[]): boolean {
 }
 
 /** The pairs that still move something to somewhere, as long as the outcome fits. */
-function pairsThatHold(map: OSDMap, pg: PgId, pairs: Pairs): Pairs {
+function validPairs(map: OSDMap, pg: PgId, pairs: Pairs): Pairs {
   if (!hasPg(map, pg)) return []
   const raw = map.pgToRaw(pg)
   const left = pairs.filter(([from, to]) => raw.includes(from) && map.exists(to) && !isOut(map, to) && !raw.includes(to))
@@ -55,11 +55,11 @@ function pairsThatHold(map: OSDMap, pg: PgId, pairs: Pairs): Pairs {
 const equal = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((osd, i) => osd === b[i])
 
 /** `upmaps`: also look at those, which only pools, CRUSH and OSDs that are removed or out can make stale. */
-export function staleExceptions(map: OSDMap, { upmaps }: { upmaps: boolean }): Stale {
+export function staleExceptions(map: OSDMap, { upmaps }: { upmaps: boolean }): StaleMappings {
   const each = <V>(entries: ReadonlyMap<number, V>): [PgId, V][] => [...entries].map(([key, value]) => [pgOfKey(key), value])
-  const items = each(map.pgUpmapItems).map(([pg, pairs]) => ({ pg, pairs, left: upmaps ? pairsThatHold(map, pg, pairs) : pairs }))
+  const items = each(map.pgUpmapItems).map(([pg, pairs]) => ({ pg, pairs, left: upmaps ? validPairs(map, pg, pairs) : pairs }))
   return {
-    upmaps: upmaps ? each(map.pgUpmap).flatMap(([pg, osds]) => (upmapHolds(map, pg, osds) ? [] : [pg])) : [],
+    upmaps: upmaps ? each(map.pgUpmap).flatMap(([pg, osds]) => (isUpmapValid(map, pg, osds) ? [] : [pg])) : [],
     items: items.filter(({ pairs, left }) => left.length !== pairs.length).map(({ pg, left }) => ({ pg, pairs: left })),
     pgTemps: each(map.pgTemp).flatMap(([pg, osds]) => {
       const { up } = map.pgToUpActing(pg)

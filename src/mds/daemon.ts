@@ -8,7 +8,7 @@ import { FSMap } from '../maps/mod.ts'
 import type { Addr, Dispatcher, Message, Session } from '../msg/mod.ts'
 import type { MdsCore } from './core/core.ts'
 import type { ClientMessage, Connection, OutMessage } from './core/effects.ts'
-import { type OwnState, ownAnswer } from './own-commands.ts'
+import { type DaemonState, daemonCommandReply } from './own-commands.ts'
 import { Rank, type RankHost } from './rank.ts'
 
 /** What it uses of its MonClient. */
@@ -62,7 +62,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
   #seq = 0
   readonly #sentAt = new Map<number, number>()
   /** When the newest beacon that was answered had been sent: until the grace has passed from then on, nobody has replaced us. */
-  #heardUntil = Number.POSITIVE_INFINITY
+  #inContactUntil = Number.POSITIVE_INFINITY
   #damage = ''
   #ended = false
   #onStopKnown: (() => void) | undefined
@@ -149,7 +149,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
       this.lost(new Error('the monitors have this MDS in their map no more'))
       return
     }
-    this.#heardUntil = sentAt + this.options.get('mds_beacon_grace_ms')
+    this.#inContactUntil = sentAt + this.options.get('mds_beacon_grace_ms')
     this.#release()
   }
   onFsMap(from: NonNullable<MessageBody<'FsMaps'>['map']>): void {
@@ -218,20 +218,20 @@ export class MdsDaemon implements Dispatcher, RankHost {
     }
     const connection = this.#connectionOf(session)
     if (message.type === 'ClientRequest') this.#requests++
-    const own = message.type === 'MdsCommand' ? ownAnswer(this.#own, connection, message.body) : undefined
+    const own = message.type === 'MdsCommand' ? daemonCommandReply(this.#own, connection, message.body) : undefined
     if (own) {
       session.send('MdsCommandReply', own.body, [own.data])
       return
     }
-    this.#whenHeard(() => this.#rank?.event({ type: 'message', connection, message: message as unknown as ClientMessage }))
+    this.#whenInContact(() => this.#rank?.event({ type: 'message', connection, message: message as unknown as ClientMessage }))
     if (!this.core && message.type === 'ClientSession')
       session.send('ClientSession', { op: SessionOp.reject, error: `EAGAIN: mds.${this.name} is ${this.#state}` })
     if (!this.core && message.type === 'ClientReconnect') session.close()
   }
   get isHeard(): boolean {
-    return this.env.clock.monotonic() < this.#heardUntil
+    return this.env.clock.monotonic() < this.#inContactUntil
   }
-  get #own(): OwnState {
+  get #own(): DaemonState {
     const { reads, writes, opsInFlight } = this.rados.counters
     const me = this.#map?.daemon(this.gid)
     return {
@@ -271,14 +271,14 @@ export class MdsDaemon implements Dispatcher, RankHost {
     const connection = session.context as Connection | undefined
     if (!connection || !this.#connections.delete(connection.id)) return
     const isLast = session.peerEnded ?? false
-    this.#whenHeard(() => this.#rank?.event({ type: 'gone', connection: connection.id, isLast }))
+    this.#whenInContact(() => this.#rank?.event({ type: 'gone', connection: connection.id, isLast }))
   }
   onDisconnect(session: Session): void {
     const connection = session.context as Connection | undefined
-    if (connection) this.#whenHeard(() => this.#rank?.event({ type: 'interrupted', connection: connection.id }))
+    if (connection) this.#whenInContact(() => this.#rank?.event({ type: 'interrupted', connection: connection.id }))
   }
   /** Without the monitors for the grace another may have our rank: nothing is answered until they are heard again. */
-  #whenHeard(run: () => void): void {
+  #whenInContact(run: () => void): void {
     if (this.#held.length === 0 && this.isHeard) run()
     else if (this.#held.length < HELD_MAX) this.#held.push(run)
     else this.lost(new Error('too much came in while the monitors were not heard'))

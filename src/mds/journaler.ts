@@ -13,7 +13,7 @@ import {
   journalOid,
   PAYLOAD_MAX,
 } from './core/journal.ts'
-import { Corrupt } from './core/records.ts'
+import { CorruptRecord } from './core/records.ts'
 
 /** Events of one append, in bytes, unless one alone is larger. */
 const BATCH_BYTES = 1 << 20
@@ -106,7 +106,7 @@ export class Journaler {
       if (frame.kind === 'frame') {
         for (const event of frame.events) {
           if (event.seq <= seq)
-            throw new Corrupt(journalOid(Math.floor(position / objectSize)), at(), `event ${event.seq} comes after ${seq}`)
+            throw new CorruptRecord(journalOid(Math.floor(position / objectSize)), at(), `event ${event.seq} comes after ${seq}`)
           seq = event.seq
           take(event)
         }
@@ -117,16 +117,16 @@ export class Journaler {
         continue
       }
       const oid = journalOid(Math.floor(position / objectSize))
-      if (frame.kind === 'bad') throw new Corrupt(oid, at(), frame.why)
+      if (frame.kind === 'bad') throw new CorruptRecord(oid, at(), frame.why)
       if (!ended) {
         await more()
         continue
       }
       if (position < this.#header.writePos)
-        throw new Corrupt(oid, at(), `the journal ends here, ${this.#header.writePos - position} bytes early`)
+        throw new CorruptRecord(oid, at(), `the journal ends here, ${this.#header.writePos - position} bytes early`)
       // What comes after an unfinished append was never written: anything there means that this was no append's end.
       const beyond = await this.#read(Math.floor(readTo / objectSize) + 1, 0)
-      if (beyond.byteLength > 0) throw new Corrupt(oid, at(), 'there is more behind a frame that is not whole')
+      if (beyond.byteLength > 0) throw new CorruptRecord(oid, at(), 'there is more behind a frame that is not whole')
       break
     }
     if (buffer.byteLength > 0) this.#log.info({ position, bytes: buffer.byteLength }, 'an append that was not completed is cut off')

@@ -12,7 +12,7 @@ import {
 } from '../base/mod.ts'
 import { rankCommands } from './core/commands.ts'
 
-export interface OwnState {
+export interface DaemonState {
   readonly name: string
   readonly gid: number
   /** As the map has it: "up:standby". */
@@ -25,13 +25,13 @@ export interface OwnState {
   readonly serves: boolean
   readonly counters: MdsPerfDump
 }
-type Words = Readonly<Record<string, unknown>>
-interface Answer {
+type CommandArgs = Readonly<Record<string, unknown>>
+interface CommandReply {
   readonly body: MessageBody<'MdsCommandReply'>
   readonly data: Uint8Array
 }
 
-const commands: Readonly<Record<string, (me: OwnState, words: Words) => unknown>> = {
+const commands: Readonly<Record<string, (me: DaemonState, words: CommandArgs) => unknown>> = {
   help: () => [...Object.keys(commands), ...rankCommands].sort(),
   version: () => ({ version }),
   'perf dump': ({ counters }, words) => perfSelection(counters, words),
@@ -45,7 +45,7 @@ const commands: Readonly<Record<string, (me: OwnState, words: Words) => unknown>
   }),
 }
 
-function wordsOf(cmd: string): Words {
+function argsOf(cmd: string): CommandArgs {
   try {
     return parseCommandJson(cmd)
   } catch {
@@ -54,12 +54,16 @@ function wordsOf(cmd: string): Words {
 }
 
 /** Undefined: the rank answers. */
-export function ownAnswer(me: OwnState, from: { peer: string; caps: string }, { tid, cmd }: pb.MdsCommand): Answer | undefined {
-  const answer = (rc: number, outs: string, out?: unknown): Answer => ({
+export function daemonCommandReply(
+  me: DaemonState,
+  from: { peer: string; caps: string },
+  { tid, cmd }: pb.MdsCommand,
+): CommandReply | undefined {
+  const answer = (rc: number, outs: string, out?: unknown): CommandReply => ({
     body: { tid, rc, outs },
     data: out === undefined ? new Uint8Array(0) : utf8(JSON.stringify(out)),
   })
-  const words = wordsOf(cmd)
+  const words = argsOf(cmd)
   const prefix = String(words['prefix'])
   const command = Object.hasOwn(commands, prefix) ? commands[prefix] : undefined
   if (!command && me.serves) return undefined

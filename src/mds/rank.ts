@@ -6,7 +6,7 @@ import { type MdsMap, PoolFlag } from '../maps/mod.ts'
 import { MdsCore } from './core/core.ts'
 import type { Effect, Event, OutMessage, ServingState } from './core/effects.ts'
 import { createFileSystem } from './core/new-file-system.ts'
-import { Corrupt } from './core/records.ts'
+import { CorruptRecord } from './core/records.ts'
 import { Journaler } from './journaler.ts'
 import { Storage } from './storage.ts'
 
@@ -71,7 +71,7 @@ export class Rank {
       await this.#open()
     } catch (error) {
       if (this.#stopped) return
-      if (error instanceof Corrupt) this.#host.damaged(error.text)
+      if (error instanceof CorruptRecord) this.#host.damaged(error.text)
       else this.#host.lost(error as Error)
     }
   }
@@ -104,7 +104,7 @@ export class Rank {
     let journal = await Journaler.open(journalOptions)
     let isNew = false
     if (!journal) {
-      if (!this.#creating) throw new Corrupt('200.00000000', '', "the journal's header is missing")
+      if (!this.#creating) throw new CorruptRecord('200.00000000', '', "the journal's header is missing")
       isNew = true
       journal = await Journaler.create(journalOptions, options.get('mds_log_object_size_bytes'), this.#incarnation)
     }

@@ -37,10 +37,10 @@ export interface Mds {
   stop(): Promise<void>
 }
 
-const AGAIN_MS = 500
-const CONNECT_AGAIN_MS = 1000
+const RESPAWN_MS = 500
+const CONNECT_RETRY_MS = 1000
 
-interface Life {
+interface DaemonInstance {
   readonly daemon: MdsDaemon
   readonly rados: Rados
   readonly mon: MonClient
@@ -75,7 +75,7 @@ class Runner implements Mds {
   hasHadClients = false
   #start: StartMdsOptions
   #addr: Addr | undefined
-  #life: Life | undefined
+  #instance: DaemonInstance | undefined
   #messenger: Messenger | undefined
   #mon: MonClient | undefined
   #stopped = false
@@ -90,23 +90,23 @@ class Runner implements Mds {
     return this.#addr as Addr
   }
   get state(): string {
-    return this.#life?.daemon.state ?? (this.#stopped ? 'stopped' : 'up:boot')
+    return this.#instance?.daemon.state ?? (this.#stopped ? 'stopped' : 'up:boot')
   }
   get isJournaled(): boolean {
-    const core = this.#life?.daemon.core
+    const core = this.#instance?.daemon.core
     return !core || core.durable >= core.seq
   }
   journalNow(): void {
-    if (!this.isJournaled) this.#life?.daemon.rank?.journalNow()
+    if (!this.isJournaled) this.#instance?.daemon.rank?.journalNow()
   }
   get daemon(): MdsDaemon | undefined {
-    return this.#life?.daemon
+    return this.#instance?.daemon
   }
 
   useSecret(secret: Uint8Array): void {
     this.#start = { ...this.#start, secret }
     this.#mon?.useSecret(secret)
-    this.#life?.rados.monClient.useSecret(secret)
+    this.#instance?.rados.monClient.useSecret(secret)
   }
 
   /** A new life: its own nonces, so that what knew the last one notices. */
@@ -123,8 +123,8 @@ class Runner implements Mds {
       nonce,
       services: ['osd', 'mds'],
       isChatty: true,
-      onFsMap: (map) => this.#life?.daemon.onFsMap(map),
-      onMessage: (message) => this.#life?.daemon.onMessageOfMonitor(message),
+      onFsMap: (map) => this.#instance?.daemon.onFsMap(map),
+      onMessage: (message) => this.#instance?.daemon.onMessageOfMonitor(message),
     })
     const messenger = createMessenger({
       env,
@@ -135,11 +135,11 @@ class Runner implements Mds {
         // Until it has a connection to the OSDs it is nobody's MDS.
         onMessage: (session, message) => {
           this.hasHadClients = true
-          if (this.#life) this.#life.daemon.onMessage(session, message)
+          if (this.#instance) this.#instance.daemon.onMessage(session, message)
           else session.close()
         },
-        onReset: (session) => this.#life?.daemon.onReset(session),
-        onDisconnect: (session) => this.#life?.daemon.onDisconnect(session),
+        onReset: (session) => this.#instance?.daemon.onReset(session),
+        onDisconnect: (session) => this.#instance?.daemon.onDisconnect(session),
       },
       options,
       log,
@@ -181,10 +181,10 @@ class Runner implements Mds {
           rados,
           options,
           log,
-          onLost: () => this.#again(),
+          onLost: () => this.#respawn(),
           onFatal: (error) => this.#fatal(error),
         })
-        this.#life = { daemon, rados, mon, messenger }
+        this.#instance = { daemon, rados, mon, messenger }
         daemon.start(mon, this.addr)
         return
       } catch (error) {
@@ -195,7 +195,7 @@ class Runner implements Mds {
           return
         }
         log.warn({ mds: this.name, err: String(error) }, 'no connection to the cluster yet')
-        await new Promise<void>((resolve) => env.timers.after(CONNECT_AGAIN_MS, resolve))
+        await new Promise<void>((resolve) => env.timers.after(CONNECT_RETRY_MS, resolve))
       }
     }
   }
@@ -205,25 +205,25 @@ class Runner implements Mds {
     void this.#close()
     this.#start.onFatal?.(error)
   }
-  #again(): void {
+  #respawn(): void {
     this.#ending = this.#ending.then(async () => {
       await this.#close()
-      await new Promise<void>((resolve) => this.#start.env.timers.after(AGAIN_MS, resolve))
+      await new Promise<void>((resolve) => this.#start.env.timers.after(RESPAWN_MS, resolve))
       while (!this.#stopped) {
         try {
           await this.listen()
           return
         } catch (error) {
           this.#start.log.warn({ mds: this.name, err: String(error) }, 'cannot listen again')
-          await new Promise<void>((resolve) => this.#start.env.timers.after(CONNECT_AGAIN_MS, resolve))
+          await new Promise<void>((resolve) => this.#start.env.timers.after(CONNECT_RETRY_MS, resolve))
         }
       }
     })
   }
   async #close(): Promise<void> {
-    const life = this.#life
+    const life = this.#instance
     const [messenger, mon] = [this.#messenger, this.#mon]
-    this.#life = undefined
+    this.#instance = undefined
     this.#messenger = undefined
     this.#mon = undefined
     await Promise.all([messenger?.close(), mon?.stop(), life?.rados.close()])
@@ -231,7 +231,7 @@ class Runner implements Mds {
   async stop(): Promise<void> {
     if (this.#stopped) return
     this.#stopped = true
-    await this.#life?.daemon.stop()
+    await this.#instance?.daemon.stop()
     await this.#close()
     await this.#ending
   }

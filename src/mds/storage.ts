@@ -19,7 +19,7 @@ const NO_SNAPS: SnapSet = { seq: 0, snaps: [] }
 
 type Load = Extract<Effect, { type: 'load' }>
 /** What a job was to find out, see the event `done`. */
-type Found = Pick<Extract<Event, { type: 'done' }>, 'value' | 'mtimeMs' | 'data'>
+type JobResult = Pick<Extract<Event, { type: 'done' }>, 'value' | 'mtimeMs' | 'data'>
 
 export const dataOid = (ino: number, n: number): string => `${ino.toString(16)}.${n.toString(16).padStart(8, '0')}`
 
@@ -127,7 +127,7 @@ export class Storage {
   }
 
   // --- jobs ---
-  async job(job: Job): Promise<number | Found> {
+  async job(job: Job): Promise<number | JobResult> {
     switch (job.kind) {
       case 'removeData':
         await this.#removeData(await this.#data(job.layout, job.snaps), job.ino, 0, objectsOfSets(job.layout, job.bytes))
@@ -204,7 +204,7 @@ export class Storage {
     if (size > length) await io.operate(oid, (op) => op.assertExists().truncate(length))
   }
   /** From the last object set down: the first that has anything tells the size. */
-  async #probe({ ino, layout, from, to }: Extract<Job, { kind: 'probe' }>): Promise<Found> {
+  async #probe({ ino, layout, from, to }: Extract<Job, { kind: 'probe' }>): Promise<JobResult> {
     const io = await this.#data(layout, NO_SNAPS)
     const sets = objectsOfSets(layout, to) / layout.stripeCount
     const lowest = Math.floor(from / (layout.objectSize * layout.stripeCount))
@@ -224,7 +224,7 @@ export class Storage {
     }
     return { value: from, mtimeMs }
   }
-  async #voucher({ ino, layout }: Extract<Job, { kind: 'voucher' }>): Promise<Found> {
+  async #voucher({ ino, layout }: Extract<Job, { kind: 'voucher' }>): Promise<JobResult> {
     const io = await this.#data(layout, NO_SNAPS)
     const [{ size }, xattrs] = await io.operateRead(dataOid(ino, 0), (op) => op.stat().getXattrs())
     const data = xattrs.get(VOUCHER_XATTR)

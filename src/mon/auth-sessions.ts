@@ -9,7 +9,7 @@ import type { ClientSession } from './client-session.ts'
 
 type Lookup = AuthServer['lookupKey']
 /** By way of a peon an answer comes a little after the commit. */
-const LAST_WORDS_MS = 500
+const CLOSE_DELAY_MS = 500
 
 export class AuthSessions {
   readonly #lookup: Lookup
@@ -52,7 +52,7 @@ export class AuthSessions {
         this.#ending.delete(session)
         this.#end(session)
       }
-      this.#ending.set(session, this.#timers.after(LAST_WORDS_MS, end))
+      this.#ending.set(session, this.#timers.after(CLOSE_DELAY_MS, end))
     }
   }
 }

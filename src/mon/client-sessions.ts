@@ -31,7 +31,7 @@ export class ClientSessions {
   readonly #keys: AuthSessions
   readonly #requesters = new Map<ClientSession, Requester>()
   /** Who has been given tickets stays, and is told of other monitors without having asked. */
-  readonly #staying = new Set<ClientSession>()
+  readonly #ticketHolders = new Set<ClientSession>()
 
   constructor(host: ClientSessionsHost) {
     this.#host = host
@@ -41,7 +41,7 @@ export class ClientSessions {
   opened(session: ClientSession): void {
     this.#keys.opened(session)
   }
-  keyCounts(session: ClientSession): boolean {
+  isKeyValid(session: ClientSession): boolean {
     return !this.#keys.isEnding(session)
   }
   /** Keys may have changed. */
@@ -51,9 +51,9 @@ export class ClientSessions {
 
   /** @throws SepiolaError for what no client may send. */
   handle(session: ClientSession, message: Message): void {
-    if (!this.keyCounts(session)) return
+    if (!this.isKeyValid(session)) return
     const requester = this.#requester(session)
-    if (message.type === 'OsdFailure') this.#host.subscriptions.waits(session)
+    if (message.type === 'OsdFailure') this.#host.subscriptions.markWaiting(session)
     if (message.type === 'MonSubscribe') this.#onSubscribe(session, message.body)
     else this.#host.dispatch({ requester, message })
   }
@@ -94,9 +94,9 @@ export class ClientSessions {
       },
       send: (type, body, data = EMPTY_BYTES) => {
         session.send(type, body, data.length > 0 ? [data] : undefined)
-        if (type !== 'AuthTickets' || this.#staying.has(session) || session.closed) return
-        this.#staying.add(session)
-        this.tellMonMap([session])
+        if (type !== 'AuthTickets' || this.#ticketHolders.has(session) || session.closed) return
+        this.#ticketHolders.add(session)
+        this.sendMonMap([session])
       },
       done: () => {},
     }
@@ -104,7 +104,7 @@ export class ClientSessions {
     return requester
   }
 
-  tellMonMap(sessions: Iterable<ClientSession> = this.#staying): void {
+  sendMonMap(sessions: Iterable<ClientSession> = this.#ticketHolders): void {
     const map = this.#host.changedMonMap()
     if (map) for (const session of sessions) session.send('MonMaps', { map })
   }
@@ -133,7 +133,7 @@ export class ClientSessions {
 
   ended(session: ClientSession): void {
     this.#requesters.delete(session)
-    this.#staying.delete(session)
+    this.#ticketHolders.delete(session)
     this.#keys.closed(session)
     this.#host.subscriptions.drop(session)
   }

@@ -18,12 +18,12 @@ import {
 } from '../base/mod.ts'
 import type { Message } from '../msg/mod.ts'
 import { mayAll, mayRead, mayReport, mayRun, parseMonCaps, topicService } from './core/auth/caps.ts'
-import type { AnswerService, CommandId } from './core/cluster/answers.ts'
+import type { CommandId, CommandResultService } from './core/cluster/answers.ts'
 import { auditedCommand } from './core/cluster/audit.ts'
 import { checkArguments } from './core/common/command-line.ts'
 import type { Command, CommandRequest, CommandResult, DaemonMessage, DaemonReply, MonContext, MonService } from './core/common/service.ts'
 import type { Waiter } from './proposals.ts'
-import { ownCommands } from './tell-commands.ts'
+import { tellCommands } from './tell-commands.ts'
 import { decodeMessage, encodeMessage } from './wire.ts'
 
 /** Whoever asked: a session of ours, a peon on behalf of one of its own, or the gRPC service. */
@@ -53,7 +53,7 @@ export interface DispatchHost {
   readonly isReadable: boolean
   /** Leader, no round under way, lease valid. */
   readonly isWriteable: boolean
-  readonly answers: Pick<AnswerService, 'once'>
+  readonly answers: Pick<CommandResultService, 'once'>
   context(): MonContext
   /** Something may be pending now: propose it soon. With `waiter`, tell when it is committed, or that this reign ended first. */
   changed(waiter?: Waiter): void
@@ -71,7 +71,7 @@ const WAITING_MAX = 10_000
 const FORWARDED_MAX = 10_000
 const REQUEST_CHARS_MAX = 64
 // The field that says for which daemon a report speaks; others speak about somebody else.
-const CLAIMS: ReadonlySet<string> = new Set([
+const OSD_SELF_REPORTS: ReadonlySet<string> = new Set([
   'OsdBoot',
   'OsdBeacon',
   'OsdAlive',
@@ -97,7 +97,7 @@ export class Dispatch {
     this.#host = host
     this.#log = log
     this.#commands = new Map(services.flatMap((s) => s.commands ?? []).map((c) => [c.prefix, c]))
-    this.#own = new Map(ownCommands(services, () => host.sessions()).map((c) => [c.prefix, c]))
+    this.#own = new Map(tellCommands(services, () => host.sessions()).map((c) => [c.prefix, c]))
     for (const service of services) {
       for (const type of service.messages ?? [])
         this.#handlers.set(type, { service, everywhere: service.everywhere?.includes(type) ?? false })
@@ -139,7 +139,7 @@ export class Dispatch {
   }
 
   /** A reign has ended: take back what its leader had; what others passed on to this monitor, they take back. */
-  reignEnded(): void {
+  termEnded(): void {
     this.#waiting = this.#waiting.filter(({ requester }) => requester.isLocal)
     this.#waiting.push(...this.#forwarded.values())
     this.#forwarded.clear()
@@ -169,7 +169,7 @@ export class Dispatch {
     request.requester.done()
   }
 
-  #again(request: Request): void {
+  #retry(request: Request): void {
     if (request.requester.isLocal) this.#wait(request)
   }
 
@@ -252,7 +252,7 @@ export class Dispatch {
     // Also what a monitor sees for itself.
     if (message.type === 'MdsFailure') return who.type === 'mds' || who.type === 'mon'
     if (message.type === 'MonJoin') return who.type === 'mon'
-    if (!CLAIMS.has(message.type)) return who.type === 'osd'
+    if (!OSD_SELF_REPORTS.has(message.type)) return who.type === 'osd'
     return requester.name === `osd.${(message.body as { osd?: number }).osd}`
   }
 
@@ -281,7 +281,7 @@ export class Dispatch {
       end()
       return
     }
-    this.#host.changed({ committed: end, failed: () => this.#again(request) })
+    this.#host.changed({ committed: end, failed: () => this.#retry(request) })
   }
 
   #send(requester: Requester, replies: readonly DaemonReply[]): void {
@@ -363,7 +363,7 @@ export class Dispatch {
     const result = id ? this.#host.answers.once(id, run) : run()
     const answer = (): void => this.#reply(requester, tid, result)
     if (command.permission === 'rw' && result.afterCommit && this.#host.hasPending()) {
-      this.#host.changed({ committed: answer, failed: () => this.#again(request) })
+      this.#host.changed({ committed: answer, failed: () => this.#retry(request) })
     } else {
       answer()
       if (this.#host.isLeader) this.#host.changed()

@@ -18,8 +18,8 @@ import type { Request } from './dispatch.ts'
 import { reportRequest } from './local-requests.ts'
 import type { OpenedStore } from './mkfs.ts'
 import { type Member, monitorsOf, PeerLinks } from './peers.ts'
-import type { Reign } from './reign.ts'
-import { decodeTransaction, dismissed, encodeTransaction, forgotten, seatEntry } from './store.ts'
+import type { Leadership } from './reign.ts'
+import { decodeTransaction, encodeTransaction, lostPromisesEntry, removedEntry, seatEntry } from './store.ts'
 
 /** Above every rank. */
 const FIRST_STRANGER = 1000
@@ -33,7 +33,7 @@ export interface MembersHost extends OpenedStore {
   readonly log: Logger
   messenger(): Messenger
   node(): PaxosNode
-  reign(): Reign
+  leadership(): Leadership
   step(event: PaxosEvent): void
   dispatch(request: Request): void
   /** Another one has been committed. */
@@ -62,7 +62,7 @@ export class Members {
     this.#host = host
     this.#monmap = host.services.monmap
     this.#self = { name, seat }
-    if (host.store.get(dismissed.prefix, dismissed.key)) throw this.#removal()
+    if (host.store.get(removedEntry.prefix, removedEntry.key)) throw this.#removal()
     this.#map = this.#monmap.map
     this.#all = monitorsOf(this.#map)
     const addr = place ?? this.#all[this.rank]
@@ -77,7 +77,7 @@ export class Members {
       log,
       onConnected: (rank) => host.step({ type: 'connected', rank }),
       onLost: (rank, dead) => {
-        host.reign().lost(rank)
+        host.leadership().lost(rank)
         host.step({ type: 'lost', rank, dead })
       },
     })
@@ -117,7 +117,7 @@ export class Members {
   }
 
   #renumber(forgot: boolean): void {
-    this.#host.reign().renumber()
+    this.#host.leadership().renumber()
     this.#host.step({ type: 'members', rank: this.rank, count: this.#all.length, dead: this.links.dead, forgot })
   }
 
@@ -125,13 +125,13 @@ export class Members {
   tick(): void {
     const own = entryOf(this.#monmap.committed, this.#self)
     if (!own) this.#seekSeat()
-    else if (!isAt(own, this)) this.#ask()
-    this.#giveUpSecondMonitor()
-    this.#callAbsent()
+    else if (!isAt(own, this)) this.#requestJoin()
+    this.#rollBackSecondMonitor()
+    this.#probeAbsentMonitors()
   }
 
   /** One that has been away may know none of today's monitors. */
-  #callAbsent(): void {
+  #probeAbsentMonitors(): void {
     const { role, quorum, epoch } = this.#host.node()
     if (role !== 'leader' || this.#map.membersEpoch === 0) return
     for (const { rank } of this.#all) if (!quorum.includes(rank)) this.sendPaxos(rank, { op: 'probe', epoch })
@@ -141,22 +141,22 @@ export class Members {
     const { name, store } = this.#host
     if (this.#host.node().lastCommitted === 0 || this.#monmap.isRemoved(this.#self)) return
     const namesake = this.#all.find((member) => member.name === name)
-    if (!namesake) this.#ask()
+    if (!namesake) this.#requestJoin()
     else if (addressText(namesake) !== addressText(this.addr)) {
       this.#host.end(
         new SepiolaError('EEXIST', `mon.${name} cannot join: the cluster has a monitor of that name, at ${addressText(namesake)}`),
       )
     } else {
       this.#self = { name, seat: namesake.seat }
-      void store.seed([seatEntry(namesake.seat), forgotten])
+      void store.seed([seatEntry(namesake.seat), lostPromisesEntry])
       this.#renumber(true)
     }
   }
 
   /** Of all, for it does not know who leads. */
-  #ask(): void {
+  #requestJoin(): void {
     const body = { seat: this.#self.seat, addr: this.addr, grpcAddr: this.grpcAddr }
-    if (this.#host.reign().isOn) this.#toLeader(this.#self.name, body)
+    if (this.#host.leadership().isLeading) this.#toLeader(this.#self.name, body)
     else for (const { rank } of this.#all) this.links.send(rank, 'MonJoin', body)
   }
   #toLeader(name: string, body: pb.MonJoin.$Properties, session?: Session): void {
@@ -165,10 +165,10 @@ export class Members {
   }
 
   /** A leader's first act is a commit, so the two have never had a quorum while the last value is the one that added the second. */
-  #giveUpSecondMonitor(): void {
+  #rollBackSecondMonitor(): void {
     const { env, options, store, log } = this.#host
     const map = this.#monmap.committed
-    const { outSince } = this.#host.reign()
+    const { outSince } = this.#host.leadership()
     const patienceMs = SECOND_MONITOR_LEASES * options.get('mon_lease_ms')
     if (this.#all.length !== 2 || this.rank !== 0 || outSince === undefined || env.clock.monotonic() - outSince < patienceMs) return
     const last = store.value(this.#host.node().lastCommitted)
@@ -211,7 +211,7 @@ export class Members {
     if (message.type === 'MonPaxos') this.#onPaxos(session, { name, seat: message.body.seat }, message.body)
     else if (message.type === 'MonRefusal') this.#onRefusal(message.body)
     else if (message.type !== 'MonJoin') return false
-    else if (this.#host.reign().isOn) this.#toLeader(name, message.body, session)
+    else if (this.#host.leadership().isLeading) this.#toLeader(name, message.body, session)
     return true
   }
 
@@ -235,7 +235,7 @@ export class Members {
   }
 
   #onRefusal({ why, isRemoved }: pb.MonRefusal): void {
-    if (isRemoved) void this.#host.store.seed([dismissed]).then(() => this.#host.end(this.#removal()))
+    if (isRemoved) void this.#host.store.seed([removedEntry]).then(() => this.#host.end(this.#removal()))
     else if (why !== this.#lastRefusal) this.#host.log.warn({}, `mon.${this.#self.name} waits for its seat: ${why}`)
     this.#lastRefusal = why
   }

@@ -6,10 +6,10 @@ import type { Env } from '../env/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseKeyring } from '../msg/mod.ts'
 import { openWithReserve } from '../store/mod.ts'
 import { newSeat } from './core/cluster/membership.ts'
-import { type MonPlace, placesThatCount } from './core/cluster/places.ts'
+import { applicablePlaces, type MonPlace } from './core/cluster/places.ts'
 import type { Certify } from './core/machines/types.ts'
 import { createServices, type Services } from './core/services.ts'
-import { forgotten, MON_PREFIX, MonStore, seatEntry, storePath } from './store.ts'
+import { lostPromisesEntry, MON_PREFIX, MonStore, seatEntry, storePath } from './store.ts'
 import { MonVolume } from './volume.ts'
 
 const IDENTITY_VERSION = 1
@@ -89,7 +89,7 @@ export async function mkfsMonitor(options: MkfsMonitorOptions): Promise<void> {
       { prefix: MON_PREFIX, key: 'keyring', value: utf8(formatKeyring(keyring)) },
       { prefix: MON_PREFIX, key: 'config', value: utf8(JSON.stringify(initialConfig)) },
       ...(seat ? [seatEntry(seat)] : []),
-      ...(hasForgotten ? [forgotten] : []),
+      ...(hasForgotten ? [lostPromisesEntry] : []),
     ])
     if (failed) throw failed
   } finally {
@@ -153,7 +153,7 @@ export async function openMonitorStore(
     const newest = decoded('monmap', () => pb.MonMap.decode(store.newestMonMap() as Uint8Array))
     const services = createServices({
       monmap,
-      places: placesThatCount(newest, options.places ?? [], { name, seat }),
+      places: applicablePlaces(newest, options.places ?? [], { name, seat }),
       certify: options.certify,
       keyring,
       config,

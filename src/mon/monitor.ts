@@ -6,7 +6,7 @@ import { EMPTY_BYTES, type EntityName, entity, type Logger, type Options, parseE
 import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
 import { createMessenger, type Dispatcher, type Message, type Messenger, type Session } from '../msg/mod.ts'
 import type { PaxosNode } from '../paxos/mod.ts'
-import { cephDoor } from './ceph/door.ts'
+import { createCephListener } from './ceph/door.ts'
 import { ClientSessions } from './client-sessions.ts'
 import type { Entity } from './core/auth/service.ts'
 import type { MonContext, MonPeer } from './core/common/service.ts'
@@ -19,7 +19,7 @@ import { Members } from './members.ts'
 import type { OpenedStore } from './mkfs.ts'
 import { type Changes, PaxosDriver } from './paxos-driver.ts'
 import { Proposals } from './proposals.ts'
-import { Reign } from './reign.ts'
+import { Leadership } from './reign.ts'
 import type { MonStore } from './store.ts'
 import { Subscriptions } from './subscriptions.ts'
 import { issueTickets } from './tickets.ts'
@@ -27,7 +27,7 @@ import { encodeMessage } from './wire.ts'
 
 const TICK_MS = 1000
 /** A monitor this long out of quorum closes its clients' sessions, so that they find another. */
-const ZAP_AFTER_MS = 2000
+const CLOSE_SESSIONS_AFTER_MS = 2000
 
 export interface MonitorParts extends OpenedStore {
   readonly env: Env
@@ -53,13 +53,13 @@ export class MonitorDaemon {
   readonly #dispatch: Dispatch
   readonly #localCommands: LocalCommands
   readonly #subscriptions: Subscriptions
-  #willTellAll = false
+  #isPushScheduled = false
   readonly #mdsProbe: MdsProbe
   readonly #clients: ClientSessions
   readonly #proposals: Proposals
   #ticker: TimerHandle | undefined
   #stopped = false
-  readonly #reign: Reign
+  readonly #leadership: Leadership
   #tickMissed = false
   readonly #lowDisks: LowDisks
 
@@ -82,9 +82,9 @@ export class MonitorDaemon {
       messenger: () => this.#messenger,
       node: () => this.#node,
       step: (event) => this.#paxos.step(event),
-      reign: () => this.#reign,
+      leadership: () => this.#leadership,
       dispatch: (request) => this.#dispatch.handle(request),
-      onMonMap: () => this.#clients.tellMonMap(),
+      onMonMap: () => this.#clients.sendMonMap(),
       end: (error) => this.#fatal(error, error.message),
     })
     this.#paxos = new PaxosDriver({
@@ -131,7 +131,7 @@ export class MonitorDaemon {
         server: { lookupKey: (name) => this.lookupKey(name), openTicket: () => undefined },
       },
       dispatcher: this.#dispatcher(),
-      other: cephDoor(parts, this, this.#clients),
+      other: createCephListener(parts, this, this.#clients),
       options: parts.options,
       log,
     })
@@ -142,7 +142,7 @@ export class MonitorDaemon {
     )
     this.#dispatch = new Dispatch(this.#dispatchHost(), services.all, log)
     this.#localCommands = new LocalCommands(`${self}/${this.#messenger.nonce}/${Math.floor(env.clock.now())}`)
-    this.#reign = new Reign({
+    this.#leadership = new Leadership({
       name: parts.name,
       clock: env.clock,
       node: this.#node,
@@ -153,7 +153,7 @@ export class MonitorDaemon {
       quorum: () => this.quorum,
       isNew: (service) => store.keys(service).length === 0,
       sendMemory: (to, service, state) => this.#members.links.send(to, 'MonMemory', { service, state }),
-      requestsLostLeader: () => this.#dispatch.reignEnded(),
+      requestsLostLeader: () => this.#dispatch.termEnded(),
     })
   }
 
@@ -170,7 +170,7 @@ export class MonitorDaemon {
     return this.#members.rank
   }
   get isLeader(): boolean {
-    return this.#reign.isOn
+    return this.#leadership.isLeading
   }
   get role(): PaxosNode['role'] {
     return this.#node.role
@@ -228,7 +228,7 @@ export class MonitorDaemon {
     this.#refresh()
     await this.#messenger.listen(this.addr)
     this.#members.links.open()
-    this.#reign.start()
+    this.#leadership.start()
     this.#ticker = this.#env.timers.every(TICK_MS, () => this.#tick())
     this.#paxos.step({ type: 'start' })
   }
@@ -253,34 +253,34 @@ export class MonitorDaemon {
     this.#onFatal(error)
   }
 
-  #onChanges({ role, commits, canGoOn }: Changes): void {
+  #onChanges({ role, commits, canResume: canGoOn }: Changes): void {
     if (this.#stopped) return
     if (commits) this.#refresh()
-    if (role) this.#reign.onRole()
+    if (role) this.#leadership.onRole()
     this.#proposals.settle()
     if (commits) this.#members.follow()
-    if (this.#node.isActive && !this.#reign.isCurrent) this.#reign.begin()
-    if (commits || canGoOn) this.#goOn()
+    if (this.#node.isActive && !this.#leadership.isCurrent) this.#leadership.begin()
+    if (commits || canGoOn) this.#resume()
   }
 
   #isWriteable(): boolean {
-    return this.#reign.isCurrent && this.#node.isWriteable && this.isReadable
+    return this.#leadership.isCurrent && this.#node.isWriteable && this.isReadable
   }
 
-  #goOn(): void {
-    if (this.isReadable) this.#tellSubscribers()
+  #resume(): void {
+    if (this.isReadable) this.#notifySubscribers()
     this.#dispatch.wake()
     if (this.#tickMissed && this.#isWriteable()) this.#tickServices()
     if (this.#proposals.hasPending()) this.#proposals.soon()
   }
 
   /** The others once what is for those who wait is on its way. */
-  #tellSubscribers(): void {
+  #notifySubscribers(): void {
     this.#guarded('subscriptions', () => this.#subscriptions.pushToWaiting(this.#context()))
-    if (this.#willTellAll) return
-    this.#willTellAll = true
+    if (this.#isPushScheduled) return
+    this.#isPushScheduled = true
     this.#env.timers.soon(() => {
-      this.#willTellAll = false
+      this.#isPushScheduled = false
       if (!this.#stopped && this.isReadable) this.#guarded('subscriptions', () => this.#subscriptions.push(this.#context()))
     })
   }
@@ -313,16 +313,16 @@ export class MonitorDaemon {
     if (this.#stopped) return
     this.#members.tick()
     this.#reportDisk()
-    const { outSince } = this.#reign
-    if (outSince !== undefined && this.#env.clock.monotonic() - outSince > ZAP_AFTER_MS) {
+    const { outSince } = this.#leadership
+    if (outSince !== undefined && this.#env.clock.monotonic() - outSince > CLOSE_SESSIONS_AFTER_MS) {
       this.#clients.closeAll()
       return
     }
     if (!this.isReadable) return
     this.#guarded('subscriptions', () => this.#subscriptions.push(this.#context()))
-    if (!this.#reign.isOn || this.#isWriteable()) this.#tickServices()
+    if (!this.#leadership.isLeading || this.#isWriteable()) this.#tickServices()
     else this.#tickMissed = true
-    if (!this.#reign.isOn) this.#sendLog()
+    if (!this.#leadership.isLeading) this.#sendLog()
   }
 
   /** Also out of quorum, which a full disk can be the reason for. */
@@ -338,7 +338,7 @@ export class MonitorDaemon {
     this.#tickMissed = false
     const context = this.#context()
     for (const service of this.#services.all) this.#guarded(`the tick of ${service.name}`, () => service.tick?.(context))
-    if (this.#reign.isOn) for (const mds of this.#services.fsmap.suspects(context)) this.#mdsProbe.suspect(mds)
+    if (this.#leadership.isLeading) for (const mds of this.#services.fsmap.suspects(context)) this.#mdsProbe.suspect(mds)
     if (this.#proposals.hasPending()) this.#proposals.soon()
   }
 
@@ -362,14 +362,14 @@ export class MonitorDaemon {
       name: this.name,
       machine: env.machine ?? {},
       fsid: this.#services.monmap.map.fsid,
-      isLeader: this.#reign.isOn,
+      isLeader: this.#leadership.isLeading,
       leader: node.leader === undefined ? undefined : this.#members.all[node.leader]?.name,
       quorum: this.quorum,
       mons: this.#members.all,
       lowDisks: this.#lowDisks.freeBytes,
       monmapEpoch: this.#services.monmap.map.epoch,
       electionEpoch: node.epoch,
-      quorumSinceMs: this.#reign.quorumSinceMs,
+      quorumSinceMs: this.#leadership.quorumSinceMs,
       options: this.#options,
       log: this.#log,
       randomBytes: (length) => env.random.bytes(length),

@@ -9,7 +9,7 @@ export interface Changes {
   /** The store has newly committed state. */
   readonly commits: boolean
   /** A lease has come, or a round has ended: what waited may go on. */
-  readonly canGoOn: boolean
+  readonly canResume: boolean
 }
 
 const RARE_LATE_MS = 100
@@ -47,7 +47,7 @@ export class PaxosDriver {
     if (this.#stopped) return
     if (event.type === 'members') this.#numbering++
     try {
-      this.#carryOut(this.node.step(event, this.#env.clock.monotonic()))
+      this.#applyEffects(this.node.step(event, this.#env.clock.monotonic()))
       this.#armTimer()
     } catch (error) {
       // The core is one transition short: nothing it says from here on can be trusted.
@@ -60,8 +60,8 @@ export class PaxosDriver {
     this.#timer?.cancel()
   }
 
-  #carryOut(effects: readonly Effect[]): void {
-    const changes = { role: false, commits: false, canGoOn: false }
+  #applyEffects(effects: readonly Effect[]): void {
+    const changes = { role: false, commits: false, canResume: false }
     for (const effect of effects) {
       switch (effect.kind) {
         case 'send':
@@ -76,7 +76,7 @@ export class PaxosDriver {
           break
         case 'writeable':
         case 'readable':
-          changes.canGoOn = true
+          changes.canResume = true
           break
       }
     }

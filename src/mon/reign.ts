@@ -6,7 +6,7 @@ import type { PaxosNode } from '../paxos/mod.ts'
 import type { MonContext, MonService } from './core/common/service.ts'
 import type { Proposals } from './proposals.ts'
 
-export interface ReignHost {
+export interface LeadershipHost {
   readonly name: string
   readonly clock: Clock
   readonly node: PaxosNode
@@ -23,20 +23,20 @@ export interface ReignHost {
   requestsLostLeader(): void
 }
 
-export class Reign {
-  readonly #host: ReignHost
+export class Leadership {
+  readonly #host: LeadershipHost
   /** The election epoch in which this monitor has begun to lead, if it leads. */
   #epoch: number | undefined
   #quorumSinceMs = 0
   #outSince: number | undefined
   #lastQuorum: readonly number[] = []
 
-  constructor(host: ReignHost) {
+  constructor(host: LeadershipHost) {
     this.#host = host
   }
 
   /** The services have been told that this monitor leads, and not yet that it no longer does. */
-  get isOn(): boolean {
+  get isLeading(): boolean {
     return this.#epoch !== undefined
   }
   /** Of the election that is over, not of one before it. */

@@ -21,11 +21,11 @@ const VALUE_PREFIX = '%value'
 /** The key of a monitor that has lost what it had promised (store-check.ts). */
 const FORGOT = 'forgot'
 /** In a store, until a copy of what others know takes its place. */
-export const forgotten = { prefix: PAXOS_PREFIX, key: FORGOT, value: utf8('1') }
+export const lostPromisesEntry = { prefix: PAXOS_PREFIX, key: FORGOT, value: utf8('1') }
 /** Which entry of the monmap is this monitor's. Those that the cluster was made with have none. */
 export const seatEntry = (seat: string): StoreEntry => ({ prefix: MON_PREFIX, key: 'seat', value: utf8(seat) })
 /** A monitor that has been removed is no longer needed by those that are left. */
-export const dismissed: StoreEntry = { prefix: MON_PREFIX, key: 'dismissed', value: utf8('1') }
+export const removedEntry: StoreEntry = { prefix: MON_PREFIX, key: 'dismissed', value: utf8('1') }
 const isOwn = (prefix: string): boolean => prefix.startsWith('%')
 
 const storeKey = (prefix: string, key: string): Uint8Array => utf8(`${prefix}\0${key}`)
@@ -128,7 +128,7 @@ export class MonStore implements StoreReader, PaxosStorage {
           for (const key of values.keys()) ops.push({ type: 'del', key: storeKey(prefix, key) })
       }
       for (const key of ['first_committed', 'last_committed', 'pending']) ops.push({ type: 'del', key: storeKey(PAXOS_PREFIX, key) })
-      ops.push({ type: 'put', key: storeKey(PAXOS_PREFIX, FORGOT), value: forgotten.value })
+      ops.push({ type: 'put', key: storeKey(PAXOS_PREFIX, FORGOT), value: lostPromisesEntry.value })
     }
     await this.#kv.batch(ops, { sync: true })
   }

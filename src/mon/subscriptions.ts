@@ -36,7 +36,7 @@ export class Subscriptions {
     this.#waiting.add(session)
   }
   /** It told of something that will be news. */
-  waits(session: ClientSession): void {
+  markWaiting(session: ClientSession): void {
     if (this.#sessions.has(session)) this.#waiting.add(session)
   }
 

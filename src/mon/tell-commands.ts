@@ -3,12 +3,12 @@ import { configCommands, injectArgs, SepiolaError } from '../base/mod.ts'
 import type { Command, CommandRequest, CommandResult, MonService } from './core/common/service.ts'
 
 /** Of the monitors' commands, those that need no quorum: each tells of the monitor that is asked. */
-const ALSO_ALONE: ReadonlySet<string> = new Set(['mon_status', 'quorum_status', 'version'])
+const NO_QUORUM_COMMANDS: ReadonlySet<string> = new Set(['mon_status', 'quorum_status', 'version'])
 
 const json = (value: unknown): CommandResult => ({ rc: 0, outs: '', out: JSON.stringify(value) })
 
-export function ownCommands(services: readonly MonService[], sessions: () => object[]): Command[] {
-  const shared = services.flatMap(({ commands = [] }) => commands.filter(({ prefix }) => ALSO_ALONE.has(prefix)))
+export function tellCommands(services: readonly MonService[], sessions: () => object[]): Command[] {
+  const shared = services.flatMap(({ commands = [] }) => commands.filter(({ prefix }) => NO_QUORUM_COMMANDS.has(prefix)))
   const own: Command[] = [
     ...shared.map((command) => ({
       ...command,

@@ -23,7 +23,7 @@ const PROCESS_CHARS_MAX = 200
 const SCARCE_TIMEOUT_MS = 2000
 
 /** A peer that has proved who it is, and what it asked for. */
-export interface Accepted {
+export interface AcceptedHandshake {
   readonly link: Link
   readonly name: EntityName
   readonly nonce: number
@@ -53,7 +53,7 @@ export interface AcceptorOptions {
   readonly timers: Timers
   readonly timeoutMs: number
   readonly log: Logger
-  onAccepted(accepted: Accepted): void
+  onAccepted(accepted: AcceptedHandshake): void
   /** The handshake is over, one way or the other. Before onAccepted. */
   onDone(link: Link): void
 }
@@ -204,9 +204,9 @@ function readHello(frame: InFrame, self: EntityName): Hello | string {
   }
 }
 
-type Known = NonNullable<ReturnType<AuthServer['lookupKey']>> & { readonly isGood?: () => boolean }
+type PeerCredentials = NonNullable<ReturnType<AuthServer['lookupKey']>> & { readonly isGood?: () => boolean }
 
-function identify(hello: Hello, { auth }: AcceptorOptions): Known | 'not yet' | undefined {
+function identify(hello: Hello, { auth }: AcceptorOptions): PeerCredentials | 'not yet' | undefined {
   if (hello.auth === AuthKind.key) return auth?.lookupKey(hello.name)
   try {
     const ticket = auth?.openTicket(hello.ticket)

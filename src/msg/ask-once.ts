@@ -4,7 +4,7 @@ import { SepiolaError } from '../base/mod.ts'
 import type { Endpoint, Timers } from '../env/mod.ts'
 import type { Dispatcher, Message, Messenger } from './types.ts'
 
-export interface Asked<T> {
+export interface SingleRequest<T> {
   /** "mds.a", for errors. */
   readonly who: string
   readonly addr: Endpoint
@@ -17,7 +17,7 @@ export interface Asked<T> {
 }
 
 /** @throws SepiolaError ECONNRESET (it refuses connections, or ended this one), ETIMEDOUT; the signal's reason. */
-export async function askOnce<T>(timers: Timers, connect: (dispatcher: Dispatcher) => Messenger, asked: Asked<T>): Promise<T> {
+export async function requestOnce<T>(timers: Timers, connect: (dispatcher: Dispatcher) => Messenger, asked: SingleRequest<T>): Promise<T> {
   const { who, addr, peerType, question, timeoutMs, signal } = asked
   signal?.throwIfAborted()
   const { promise, resolve, reject } = Promise.withResolvers<T>()

@@ -18,12 +18,12 @@ const NO_VIEW = new DataView(EMPTY_BYTES.buffer)
 /** Not zeroed: every byte is written before anyone sees it. */
 const allocate = (length: number): ArrayBufferLike => Buffer.allocUnsafeSlow(length).buffer
 
-const landing = new Uint8Array(allocate(READ_BYTES))
-const landingView = new DataView(landing.buffer)
+const readBuffer = new Uint8Array(allocate(READ_BYTES))
+const readBufferView = new DataView(readBuffer.buffer)
 let slab: ArrayBufferLike = EMPTY_BYTES.buffer
 let slabUsed = SLAB_BYTES
 
-function roomFor(length: number): Uint8Array {
+function allocatePiece(length: number): Uint8Array {
   if (length > SLAB_PIECE_BYTES_MAX) return allocateBytes(length)
   if (slabUsed + length > SLAB_BYTES) {
     slab = allocate(SLAB_BYTES)
@@ -37,7 +37,7 @@ export class ByteQueue {
   readonly #chunks: Uint8Array[] = []
   #at = 0 // in the first chunk
   /** The last chunk, while it lies in the landing. */
-  #landed: Uint8Array | undefined
+  #sharedChunk: Uint8Array | undefined
   /** What began in an earlier chunk, and how much of it there is. */
   #partial: Uint8Array | undefined
   #filled = 0
@@ -52,20 +52,20 @@ export class ByteQueue {
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return
     this.#chunks.push(chunk)
-    if (chunk.buffer === landingView.buffer) this.#landed = chunk
+    if (chunk.buffer === readBufferView.buffer) this.#sharedChunk = chunk
   }
 
   /** Where the next bytes are best read to: whoever does saves a copy. */
   place(): Uint8Array {
     const partial = this.#partial
-    if (!partial || this.#chunks.length > 0 || partial.length - this.#filled < PLACE_BYTES_MIN) return landing
+    if (!partial || this.#chunks.length > 0 || partial.length - this.#filled < PLACE_BYTES_MIN) return readBuffer
     return partial.subarray(this.#filled, this.#filled + READ_BYTES)
   }
 
   /** Copies what has not been taken out of the landing. */
   keep(): void {
-    const landed = this.#landed
-    this.#landed = undefined
+    const landed = this.#sharedChunk
+    this.#sharedChunk = undefined
     if (landed && this.#chunks.length > 0) this.#chunks[this.#chunks.length - 1] = landed.slice()
   }
 
@@ -79,9 +79,9 @@ export class ByteQueue {
     if (length === 0) return EMPTY_BYTES
     const first = this.#chunks[0]
     if (!first) return undefined
-    if (!this.#partial && first !== this.#landed && first.length - this.#at >= length)
+    if (!this.#partial && first !== this.#sharedChunk && first.length - this.#at >= length)
       return new Uint8Array(first.buffer, first.byteOffset + this.#advance(length), length)
-    return this.#fill((this.#partial ??= roomFor(length)))
+    return this.#fill((this.#partial ??= allocatePiece(length)))
   }
 
   /** As `take`, for large data, which gets a buffer of its own. */
@@ -96,7 +96,7 @@ export class ByteQueue {
     const bytes = isInFirst ? first : this.take(length)
     // An idle connection holds no receive buffer.
     if (!bytes) this.view = NO_VIEW
-    else if (bytes === this.#landed) this.view = landingView
+    else if (bytes === this.#sharedChunk) this.view = readBufferView
     else if (bytes !== this.#viewed) this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     this.#viewed = bytes
     return isInFirst ? this.#advance(length) : bytes && 0
@@ -108,7 +108,7 @@ export class ByteQueue {
       if (!chunk) return undefined
       const n = Math.min(target.length - this.#filled, chunk.length - this.#at)
       const isThere =
-        chunk !== this.#landed && chunk.buffer === target.buffer && chunk.byteOffset + this.#at === target.byteOffset + this.#filled
+        chunk !== this.#sharedChunk && chunk.buffer === target.buffer && chunk.byteOffset + this.#at === target.byteOffset + this.#filled
       if (!isThere) target.set(n === chunk.length ? chunk : chunk.subarray(this.#at, this.#at + n), this.#filled)
       this.#filled += n
       this.#advance(n)

@@ -39,7 +39,7 @@ export class BadFrame extends SepiolaError {
 }
 
 /** A TLS alert or handshake record begins so: whoever speaks plain TCP to a TLS port is told in time. */
-const notOurs = (first: Uint8Array): SepiolaError =>
+const bannerError = (first: Uint8Array): SepiolaError =>
   (first[0] === 0x15 || first[0] === 0x16) && first[1] === 0x03
     ? new SepiolaError('EACCES', 'TLS is spoken there, and not here: connect with the CA of the cluster (tls: { ca }, --tls-ca)')
     : new BadFrame('this is not a sepiola messenger')
@@ -237,10 +237,10 @@ export class FrameParser {
     const banner = this.#input.take(BANNER.length)
     if (!banner) {
       const { begun } = this.#input
-      if (begun.some((byte, i) => byte !== BANNER[i])) throw notOurs(begun)
+      if (begun.some((byte, i) => byte !== BANNER[i])) throw bannerError(begun)
       return false
     }
-    for (let i = 0; i < BANNER.length - 1; i++) if (banner[i] !== BANNER[i]) throw notOurs(banner)
+    for (let i = 0; i < BANNER.length - 1; i++) if (banner[i] !== BANNER[i]) throw bannerError(banner)
     if (banner[7] !== BANNER[7]) throw new BadFrame(`messenger version ${banner[7]} is not supported`)
     this.#bannerSeen = true
     return true

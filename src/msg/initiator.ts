@@ -7,7 +7,7 @@ import { AuthKind, CHALLENGE_BYTES, HANDSHAKE_FRAME_BYTES_MAX, HANDSHAKE_VERSION
 import { Link } from './link.ts'
 import type { Credential, SessionPolicy } from './types.ts'
 
-export interface Approach {
+export interface HandshakeOptions {
   readonly self: EntityName
   readonly nonce: number
   readonly to: Endpoint
@@ -24,7 +24,7 @@ export interface Approach {
   readonly connectTimeoutMs: number
   readonly handshakeTimeoutMs: number
 }
-export interface Approached {
+export interface HandshakeResult {
   readonly link: Link
   readonly peer: EntityName
   readonly peerNonce: number
@@ -49,7 +49,12 @@ export class NotAuthenticated extends SepiolaError {
  * Connects and shakes hands. `onReady` runs in the turn in which the acceptor's proof came, before any frame behind it is read: it must take the link.
  * Settles after it. @throws NotAuthenticated, PeerRestarted; SepiolaError ESTALE: the acceptor has dropped the session; ECONNREFUSED, ETIMEDOUT, ECONNRESET.
  */
-export async function approach(env: Env, options: Approach, cancelled: () => boolean, onReady: (done: Approached) => void): Promise<void> {
+export async function initiateHandshake(
+  env: Env,
+  options: HandshakeOptions,
+  cancelled: () => boolean,
+  onReady: (done: HandshakeResult) => void,
+): Promise<void> {
   const connection = await env.network.connect(options.to, { timeoutMs: options.connectTimeoutMs })
   const link = new Link(connection, HANDSHAKE_FRAME_BYTES_MAX)
   if (cancelled()) {
@@ -71,7 +76,7 @@ export async function approach(env: Env, options: Approach, cancelled: () => boo
   })
 }
 
-function shakeHands(env: Env, options: Approach, link: Link, onReady: (done: Approached) => void): void {
+function shakeHands(env: Env, options: HandshakeOptions, link: Link, onReady: (done: HandshakeResult) => void): void {
   const { credential } = options
   const secret = credential.kind === 'key' ? credential.secret : credential.sessionKey
   const hello = pb.MsgrHello.encode({

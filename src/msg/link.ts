@@ -5,8 +5,8 @@ import { BANNER, encodeFrames, FrameBuffer, FrameParser, type InFrame, type OutF
 
 const FINISH_MS = 1000
 /** What one turn writes is gathered here, whoever writes it: a connection that takes it at once leaves the room to the next. */
-const ROOM_BYTES = 256 << 10
-let room: FrameBuffer | undefined
+const WRITE_BUFFER_BYTES = 256 << 10
+let writeBuffer: FrameBuffer | undefined
 
 function sentOf(frames: readonly OutFrame[]): (() => void) | undefined {
   if (!frames.some(({ sent }) => sent)) return undefined
@@ -22,7 +22,7 @@ export class Link {
   #paused = false
   #draining = false
   /** Whether the last write was taken at once, so that its buffer was free again. */
-  #takesAtOnce = true
+  #writesSynchronously = true
   /** Chunks that have come so far: tells a silent peer from a busy one. */
   received = 0
   onFrame: ((frame: InFrame) => void) | undefined
@@ -58,16 +58,16 @@ export class Link {
   write(frames: readonly OutFrame[], ack: number): void {
     if (this.#ended) return
     const { connection } = this
-    if (!this.#takesAtOnce) {
+    if (!this.#writesSynchronously) {
       connection.write(encodeFrames(frames, ack), sentOf(frames))
-      this.#takesAtOnce = connection.bufferedBytes === 0
+      this.#writesSynchronously = connection.bufferedBytes === 0
       return
     }
-    room ??= new FrameBuffer(ROOM_BYTES)
-    connection.write(encodeFrames(frames, ack, room), sentOf(frames))
+    writeBuffer ??= new FrameBuffer(WRITE_BUFFER_BYTES)
+    connection.write(encodeFrames(frames, ack, writeBuffer), sentOf(frames))
     if (connection.bufferedBytes === 0) return
-    this.#takesAtOnce = false
-    room = undefined // the connection's until it has been sent
+    this.#writesSynchronously = false
+    writeBuffer = undefined // the connection's until it has been sent
   }
   /** The first of a handshake goes out behind the banner. */
   writeFrame(frame: OutFrame, withBanner = false): void {

@@ -5,9 +5,9 @@
 // Only the initiator reconnects; the acceptor keeps its end and waits.
 import { checkOptions, type EntityName, type Logger, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
 import type { Connection, Endpoint, Env, Listener, TimerHandle } from '../env/mod.ts'
-import { type Accepted, acceptHandshake } from './acceptor.ts'
+import { type AcceptedHandshake, acceptHandshake } from './acceptor.ts'
 import { SESSION_ID_BYTES } from './handshake.ts'
-import { approach, NotAuthenticated, PeerRestarted } from './initiator.ts'
+import { initiateHandshake, NotAuthenticated, PeerRestarted } from './initiator.ts'
 import type { Link } from './link.ts'
 import { type SessionHost, SessionImpl } from './session.ts'
 import type { Addr, AuthClient, AuthServer, Credential, Dispatcher, Messenger, OtherProtocol, Session, SessionPolicy } from './types.ts'
@@ -54,7 +54,7 @@ export const createMessenger = (options: MessengerOptions): Messenger => {
 }
 
 /** What the initiator of a session knows beyond the session itself. */
-interface Outgoing {
+interface OutgoingSession {
   readonly session: SessionImpl
   readonly to: Endpoint
   readonly peerType: 'mon' | 'osd' | 'mds'
@@ -77,9 +77,9 @@ class MessengerImpl implements Messenger, SessionHost {
   #listener: Listener | undefined
   #addr: Addr | undefined
   #closed = false
-  readonly #outgoing = new Map<SessionImpl, Outgoing>()
+  readonly #outgoing = new Map<SessionImpl, OutgoingSession>()
   /** By peer type, policy and endpoint. */
-  readonly #byTarget = new Map<string, Outgoing>()
+  readonly #byTarget = new Map<string, OutgoingSession>()
   readonly #accepted = new Map<string, SessionImpl>()
   readonly #orphans = new Map<SessionImpl, TimerHandle>()
   /** Accepted sessions whose peers have shown tickets. */
@@ -103,12 +103,12 @@ class MessengerImpl implements Messenger, SessionHost {
     this.#auth = options.auth
     this.#other = options.other
     // A daemon's peers find out by its port, which tells them more.
-    if (parseEntity(options.self)?.type === 'client') this.#forgetExit = options.env.processes?.onExit(() => this.#takeLeave())
+    if (parseEntity(options.self)?.type === 'client') this.#forgetExit = options.env.processes?.onExit(() => this.#closeOnExit())
   }
   /** Peers hold things for a client that may come back: this one will not. */
-  #takeLeave(): void {
+  #closeOnExit(): void {
     this.#closed = true
-    for (const session of this.#outgoing.keys()) session.takeLeave()
+    for (const session of this.#outgoing.keys()) session.closeOnExit()
   }
 
   get addr(): Addr | undefined {
@@ -152,7 +152,14 @@ class MessengerImpl implements Messenger, SessionHost {
       peerSecret: undefined,
       id: hex(this.env.random.bytes(SESSION_ID_BYTES)),
     })
-    const outgoing: Outgoing = { session, to: { host, port }, peerType: to.peerType, expect: to.expect, failures: 0, retry: undefined }
+    const outgoing: OutgoingSession = {
+      session,
+      to: { host, port },
+      peerType: to.peerType,
+      expect: to.expect,
+      failures: 0,
+      retry: undefined,
+    }
     this.#outgoing.set(session, outgoing)
     this.#byTarget.set(target, outgoing)
     if (to.policy === 'lossless') this.#watchStalls()
@@ -217,7 +224,7 @@ class MessengerImpl implements Messenger, SessionHost {
 
   // --- connecting ---
 
-  async #attempt(outgoing: Outgoing): Promise<void> {
+  async #attempt(outgoing: OutgoingSession): Promise<void> {
     const { session } = outgoing
     const attempt = ++session.attempt
     const cancelled = (): boolean => session.closed || session.attempt !== attempt
@@ -227,7 +234,7 @@ class MessengerImpl implements Messenger, SessionHost {
       credential = await this.#auth.client.credentialFor(outgoing.peerType)
       if (cancelled()) return
       const { to, peerType, expect } = outgoing
-      await approach(
+      await initiateHandshake(
         this.env,
         {
           self: this.self,
@@ -258,7 +265,7 @@ class MessengerImpl implements Messenger, SessionHost {
     }
   }
 
-  #attemptFailed(outgoing: Outgoing, error: Error, credential: Credential | undefined): void {
+  #attemptFailed(outgoing: OutgoingSession, error: Error, credential: Credential | undefined): void {
     const { session } = outgoing
     const code = error instanceof SepiolaError ? error.code : undefined
     this.log.debug({ peer: session.peer, to: outgoing.to, err: error.message }, 'cannot connect')
@@ -281,7 +288,7 @@ class MessengerImpl implements Messenger, SessionHost {
   }
 
   /** At once after a connection that worked, then in growing steps, apart from others that wait for the same peer. */
-  #retry(outgoing: Outgoing): void {
+  #retry(outgoing: OutgoingSession): void {
     const n = outgoing.failures++
     const step = Math.min(RETRY_MAX_MS, RETRY_FIRST_MS * 2 ** (n - 1))
     const delayMs = n === 0 ? 0 : step * (0.75 + this.env.random.float() / 4)
@@ -326,7 +333,7 @@ class MessengerImpl implements Messenger, SessionHost {
     this.#handshakes.add(link)
   }
 
-  #acceptSession(accepted: Accepted): void {
+  #acceptSession(accepted: AcceptedHandshake): void {
     const { link, name, nonce, sessionId } = accepted
     const key = acceptedKey(name, nonce, sessionId)
     const existing = this.#accepted.get(key)
@@ -367,7 +374,7 @@ class MessengerImpl implements Messenger, SessionHost {
     if (!session.closed) this.dispatcher.onConnect?.(session)
   }
 
-  #open(session: SessionImpl, accepted: Accepted): void {
+  #open(session: SessionImpl, accepted: AcceptedHandshake): void {
     accepted.ready(session.inSeq)
     this.#watchTicket(session, accepted.isGood)
     try {

@@ -1,8 +1,9 @@
 // The messenger: typed messages over authenticated sessions; keyrings and tickets; the client's link to the monitors.
-export { type Asked, askOnce } from './ask-once.ts'
+export { requestOnce, type SingleRequest } from './ask-once.ts'
 export * from './auth.ts'
 export * from './byte-queue.ts'
 export * from './ceph-key.ts'
+export * from './deprecated.ts'
 export * from './keyring.ts'
 export { LargeData } from './large-data.ts'
 export { createMessenger, type MessengerOptions, randomNonce } from './messenger.ts'

@@ -6,15 +6,15 @@ import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
 import { Hunt, hostKey } from './hunt.ts'
 import { createMessenger, randomNonce } from './messenger.ts'
 import type { CommandReply, MonClientApi, MonClientOptions } from './monclient-api.ts'
-import { limit, Questions, shutDown } from './questions.ts'
-import { TicketBox } from './tickets.ts'
+import { MonRequests, shutDown, watchDeadline } from './questions.ts'
+import { TicketCache } from './tickets.ts'
 import type { AuthServer, Credential, Message, Messenger, Session } from './types.ts'
 
 /** Between two looks at whether the monitor still talks. */
-const LOOK_MS = 1000
+const CHECK_INTERVAL_MS = 1000
 /** Looks without a word before an idle monitor is asked, and with something asked before it is given up. */
-const QUIET_LOOKS_IDLE = 3
-const QUIET_LOOKS_GIVE_UP = 2
+const SILENT_CHECKS_BEFORE_PING = 3
+const SILENT_CHECKS_AFTER_PING = 2
 /** A monitor that is doubted has so long to say anything. */
 const DOUBT_MS = 700
 const TICKET_FETCH_GAP_MS = 1000
@@ -41,7 +41,7 @@ export class MonClient implements MonClientApi {
   #doubted: Session | undefined
   readonly #messenger: Messenger
   readonly #hunt: Hunt
-  readonly #tickets: TicketBox
+  readonly #tickets: TicketCache
   #hosts: Endpoint[]
   readonly #initialHosts: readonly Endpoint[]
   #monMapEpoch = 0
@@ -52,14 +52,14 @@ export class MonClient implements MonClientApi {
   #stopped = false
   #startWaiters: { resolve(): void; reject(error: Error): void }[] = []
 
-  readonly #questions: Questions
+  readonly #requests: MonRequests
   readonly #subscriptions = new Map<string, { start: number; onetime: boolean }>()
   readonly #kept = new Map<string, { type: MessageName; body: object }>()
   #queue: { type: MessageName; body: object }[] = []
 
-  #looking: TimerHandle | undefined
+  #checkTimer: TimerHandle | undefined
   #heard = false
-  #quietLooks = 0
+  #silentChecks = 0
   #pingTid = 0
   #renewal: TimerHandle | undefined
   #lastFetch = Number.NEGATIVE_INFINITY
@@ -100,14 +100,14 @@ export class MonClient implements MonClientApi {
     this.#initialHosts = dedupe(options.monHosts)
     this.#hosts = [...this.#initialHosts]
     const nonce = options.nonce ?? randomNonce(options.env)
-    this.#questions = new Questions(
+    this.#requests = new MonRequests(
       this.#env,
       // Monitors keep the results of thousands of sessions, so 32 random bits alone would collide.
       `${nonce}/${Math.floor(options.env.clock.now())}`,
       () => this.#active,
       () => this.#options.get('rados_mon_op_timeout_ms'),
     )
-    this.#tickets = new TicketBox(this.#env, this.name, this.#secret, this.#log, () => this.#fetchTickets())
+    this.#tickets = new TicketCache(this.#env, this.name, this.#secret, this.#log, () => this.#fetchTickets())
     this.#messenger = createMessenger({
       env: options.env,
       self: options.name,
@@ -129,7 +129,7 @@ export class MonClient implements MonClientApi {
       probe: (session) => session.send('AuthGetTickets', { tid: 0, services: [...this.#services] }),
       onAllRefused: (error) => {
         this.#settleStart(error)
-        this.#questions.failAll(error)
+        this.#requests.failAll(error)
       },
     })
   }
@@ -156,7 +156,7 @@ export class MonClient implements MonClientApi {
         this.#startWaiters = this.#startWaiters.filter((w) => w !== waiter)
         reject(error)
       }
-      const release = limit(
+      const release = watchDeadline(
         this.#env,
         options.signal,
         options.timeoutMs ?? 0,
@@ -179,12 +179,12 @@ export class MonClient implements MonClientApi {
   async stop(): Promise<void> {
     if (this.#stopped) return
     this.#stopped = true
-    this.#looking?.cancel()
+    this.#checkTimer?.cancel()
     this.#renewal?.cancel()
     this.#hunt.stop()
     this.#active = undefined
     this.#settleStart(shutDown())
-    this.#questions.close()
+    this.#requests.close()
     this.#tickets.close()
     await this.#messenger.close()
   }
@@ -196,15 +196,15 @@ export class MonClient implements MonClientApi {
     data: Uint8Array = EMPTY_BYTES,
     options: { signal?: AbortSignal; timeoutMs?: number } = {},
   ): Promise<CommandReply> {
-    return this.#questions.command(args, data, options)
+    return this.#requests.command(args, data, options)
   }
   getVersion(what: string, options: { signal?: AbortSignal; timeoutMs?: number } = {}): Promise<{ version: number; oldest: number }> {
-    return this.#questions.getVersion(what, options)
+    return this.#requests.getVersion(what, options)
   }
 
   #answer(tid: number, message: Message): void {
     if (tid !== this.#pingTid) {
-      this.#questions.answer(tid, message)
+      this.#requests.answer(tid, message)
       return
     }
     this.#pingTid = 0
@@ -245,7 +245,7 @@ export class MonClient implements MonClientApi {
     if (!session || this.#doubted === session) return
     this.#doubted = session
     const since = this.#env.clock.monotonic()
-    session.send('MonGetVersion', { tid: this.#questions.nextTid(), what: 'monmap' })
+    session.send('MonGetVersion', { tid: this.#requests.nextTid(), what: 'monmap' })
     this.#env.timers.after(DOUBT_MS, () => {
       this.#doubted = undefined
       if (this.#active === session && this.#heardAt <= since && !this.#stopped) this.#abandon('is silent')
@@ -359,39 +359,39 @@ export class MonClient implements MonClientApi {
     this.#log.debug({ monitor: session.peer }, 'monitor found')
     this.#renewIn(this.#tickets.take(tickets))
     this.#heard = true
-    this.#quietLooks = 0
+    this.#silentChecks = 0
     this.#pingTid = 0
-    this.#looking?.cancel()
-    this.#looking = this.#env.timers.every(LOOK_MS, () => this.#look())
+    this.#checkTimer?.cancel()
+    this.#checkTimer = this.#env.timers.every(CHECK_INTERVAL_MS, () => this.#checkMonitor())
     if (this.#subscriptions.size > 0) {
       session.send('MonSubscribe', { what: [...this.#subscriptions].map(([what, s]) => ({ what, ...s })) })
     }
     for (const { type, body } of this.#kept.values()) session.send(type, body)
     for (const { type, body } of this.#queue) session.send(type, body)
     this.#queue = []
-    this.#questions.sendAll()
+    this.#requests.sendAll()
     this.#settleStart(undefined)
     this.onConnected?.(session.peer)
   }
 
   /** A monitor that is paused, cut off or out of quorum says nothing: it is asked, then left. */
-  #look(): void {
+  #checkMonitor(): void {
     if (this.#heard) {
       this.#heard = false
-      this.#quietLooks = 0
+      this.#silentChecks = 0
       this.#pingTid = 0
-    } else this.#quietLooks++
-    if (this.#questions.isOneLeftOpen()) {
+    } else this.#silentChecks++
+    if (this.#requests.hasStalledRequest()) {
       this.#abandon('leaves a question open')
       return
     }
-    const isWaiting = this.#questions.size > 0 || this.#isChatty
+    const isWaiting = this.#requests.size > 0 || this.#isChatty
     if (this.#pingTid === 0) {
-      if (this.#quietLooks < (isWaiting ? 1 : QUIET_LOOKS_IDLE)) return
-      this.#pingTid = this.#questions.nextTid()
-      this.#quietLooks = 0
+      if (this.#silentChecks < (isWaiting ? 1 : SILENT_CHECKS_BEFORE_PING)) return
+      this.#pingTid = this.#requests.nextTid()
+      this.#silentChecks = 0
       this.#active?.send('MonGetVersion', { tid: this.#pingTid, what: 'monmap' })
-    } else if (this.#quietLooks >= (isWaiting ? 1 : QUIET_LOOKS_GIVE_UP)) this.#abandon('is silent')
+    } else if (this.#silentChecks >= (isWaiting ? 1 : SILENT_CHECKS_AFTER_PING)) this.#abandon('is silent')
   }
 
   #abandon(why: string): void {
@@ -411,8 +411,8 @@ export class MonClient implements MonClientApi {
 
   #seek(): void {
     this.#active = undefined
-    this.#looking?.cancel()
-    this.#looking = undefined
+    this.#checkTimer?.cancel()
+    this.#checkTimer = undefined
     this.#renewal?.cancel()
     if (this.#started && !this.#stopped) this.#hunt.start(this.#activeHost)
   }

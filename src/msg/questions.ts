@@ -5,11 +5,11 @@ import type { CommandReply } from './monclient-api.ts'
 import type { Message, Session } from './types.ts'
 
 /** A question that a living monitor leaves open for this long is put to another. */
-const OPEN_QUESTION_MS = 10_000
+const REQUEST_STALL_MS = 10_000
 /** A command that a monitor cannot take now is asked again. */
 const EAGAIN_RETRY_MS = 200
 
-interface Question {
+interface MonRequest {
   readonly type: 'MonCommand' | 'MonGetVersion'
   readonly body: object
   readonly data: Uint8Array
@@ -18,19 +18,19 @@ interface Question {
   fail(error: Error): void
 }
 
-export class Questions {
+export class MonRequests {
   readonly #env: Env
-  readonly #asker: string
+  readonly #clientId: string
   readonly #session: () => Session | undefined
   readonly #timeoutMs: () => number
-  readonly #pending = new Map<number, Question>()
+  readonly #pending = new Map<number, MonRequest>()
   #lastTid = 0
   #closed = false
 
   /** @param asker names this life of the client in its commands. */
   constructor(env: Env, asker: string, session: () => Session | undefined, timeoutMs: () => number) {
     this.#env = env
-    this.#asker = asker
+    this.#clientId = asker
     this.#session = session
     this.#timeoutMs = timeoutMs
   }
@@ -49,8 +49,8 @@ export class Questions {
   ): Promise<CommandReply> {
     const tid = this.nextTid()
     const [oldestTid = tid] = this.#pending.keys()
-    const body = { tid, cmd: JSON.stringify(args), session: this.#asker, oldestTid }
-    return this.#ask<CommandReply>(tid, 'MonCommand', body, data, options, (message, resolve) => {
+    const body = { tid, cmd: JSON.stringify(args), session: this.#clientId, oldestTid }
+    return this.#submit<CommandReply>(tid, 'MonCommand', body, data, options, (message, resolve) => {
       if (message.type !== 'MonCommandReply') return 'again'
       const { rc, outs } = message.body
       // -EAGAIN without a word: the monitor has no quorum. With a sentence it is the command's own answer.
@@ -62,7 +62,7 @@ export class Questions {
 
   getVersion(what: string, options: { signal?: AbortSignal; timeoutMs?: number }): Promise<{ version: number; oldest: number }> {
     const tid = this.nextTid()
-    return this.#ask<{ version: number; oldest: number }>(
+    return this.#submit<{ version: number; oldest: number }>(
       tid,
       'MonGetVersion',
       { tid, what },
@@ -78,9 +78,9 @@ export class Questions {
     )
   }
 
-  #ask<T>(
+  #submit<T>(
     tid: number,
-    type: Question['type'],
+    type: MonRequest['type'],
     body: object,
     data: Uint8Array,
     options: { signal?: AbortSignal; timeoutMs?: number },
@@ -98,8 +98,8 @@ export class Questions {
         reject(error)
       }
       const timeoutMs = options.timeoutMs ?? this.#timeoutMs()
-      const release = limit(this.#env, options.signal, timeoutMs, () => 'the monitors did not answer in time', fail)
-      const question: Question = {
+      const release = watchDeadline(this.#env, options.signal, timeoutMs, () => 'the monitors did not answer in time', fail)
+      const question: MonRequest = {
         type,
         body,
         data,
@@ -116,11 +116,11 @@ export class Questions {
           ),
       }
       this.#pending.set(tid, question)
-      this.#put(question)
+      this.#send(question)
     })
   }
 
-  #put(question: Question): void {
+  #send(question: MonRequest): void {
     const session = this.#session()
     if (!session) return
     question.sentAt = this.#env.clock.monotonic()
@@ -131,17 +131,17 @@ export class Questions {
     const question = this.#pending.get(tid)
     if (!question || question.answered(message) === 'done') return
     this.#env.timers.after(EAGAIN_RETRY_MS, () => {
-      if (this.#pending.get(tid) === question) this.#put(question)
+      if (this.#pending.get(tid) === question) this.#send(question)
     })
   }
 
-  isOneLeftOpen(): boolean {
+  hasStalledRequest(): boolean {
     const now = this.#env.clock.monotonic()
-    return [...this.#pending.values()].some(({ sentAt }) => now - sentAt > OPEN_QUESTION_MS)
+    return [...this.#pending.values()].some(({ sentAt }) => now - sentAt > REQUEST_STALL_MS)
   }
   /** To a monitor that has just been found. */
   sendAll(): void {
-    for (const question of this.#pending.values()) this.#put(question)
+    for (const question of this.#pending.values()) this.#send(question)
   }
   failAll(error: Error): void {
     for (const question of [...this.#pending.values()]) question.fail(error)
@@ -156,7 +156,7 @@ export class Questions {
 export const shutDown = (): SepiolaError => new SepiolaError('ESHUTDOWN', 'the link to the monitors is closed')
 
 /** Gives up on the signal or after `timeoutMs` (0: never), whichever is first; the function returned stands both down. */
-export function limit(
+export function watchDeadline(
   env: Env,
   signal: AbortSignal | undefined,
   timeoutMs: number,

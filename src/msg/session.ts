@@ -8,8 +8,8 @@ import {
   type EntityName,
   type Logger,
   MESSAGE_ITEMS_MAX,
+  markExclusive,
   markReceived,
-  markSole,
   noteSums,
   SepiolaError,
 } from '../base/mod.ts'
@@ -44,7 +44,7 @@ const ACK_AFTER_BYTES = 1 << 20
 const BAD_FRAMES_MAX = 3
 const ACK = [outFrame(FrameType.ack, 0, EMPTY_BYTES)]
 const BYE = [outFrame(FrameType.bye, 0, EMPTY_BYTES)]
-const LAST_WORD = [outFrame(FrameType.bye, 0, pb.MsgrBye.encode({ processEnds: true }))]
+const BYE_ON_EXIT = [outFrame(FrameType.bye, 0, pb.MsgrBye.encode({ processEnds: true }))]
 
 /** Encodes a message once, for any number of sessions. */
 export function encodeMessage<N extends MessageName>(type: N, body: MessageBody<N> | object, data?: Chunks): EncodedMessage {
@@ -219,8 +219,8 @@ export class SessionImpl implements Session {
     this.#close(BYE)
   }
   /** This process is about to end, and nothing runs any more: all that is to be said is written before this returns. */
-  takeLeave(): void {
-    this.#close(LAST_WORD)
+  closeOnExit(): void {
+    this.#close(BYE_ON_EXIT)
   }
   #close(bye: readonly OutFrame[]): void {
     if (this.#closed) return
@@ -288,7 +288,7 @@ export class SessionImpl implements Session {
     if (frame.sums && this.#host.dataStays) {
       noteSums(frame.data, frame.sums)
       markReceived(frame.data)
-    } else if (frame.sums) markSole(frame.data)
+    } else if (frame.sums) markExclusive(frame.data)
     this.#inSeq = frame.seq
     this.advanced = true
     this.#badFrames = 0

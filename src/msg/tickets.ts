@@ -6,7 +6,7 @@ import type { Env } from '../env/mod.ts'
 import { openSealed, openTicket, ticketSecretId } from './auth.ts'
 import type { AuthServer, Credential } from './types.ts'
 
-interface Held {
+interface CachedTicket {
   readonly ticket: Uint8Array
   readonly sessionKey: Uint8Array
   readonly until: number // monotonic
@@ -18,16 +18,16 @@ const LIFETIME_MIN_MS = 60_000
 const RENEW_MIN_MS = 500
 const RENEW_MAX_MS = 1_800_000
 
-export class TicketBox {
+export class TicketCache {
   readonly #env: Env
   readonly #name: EntityName
   #secret: Uint8Array
   readonly #log: Logger
   /** Asks the monitors for new ones. */
   readonly #fetch: () => void
-  readonly #held = new Map<string, Held>()
+  readonly #held = new Map<string, CachedTicket>()
   readonly #secrets = new Map<number, { readonly secret: Uint8Array; readonly until: number }>()
-  readonly #waiting = new Map<string, { resolve(held: Held): void; reject(error: Error): void }[]>()
+  readonly #waiting = new Map<string, { resolve(held: CachedTicket): void; reject(error: Error): void }[]>()
 
   constructor(env: Env, name: EntityName, secret: Uint8Array, log: Logger, fetch: () => void) {
     this.#env = env
@@ -55,7 +55,7 @@ export class TicketBox {
       const lifetime = t.validForMs || this.#untilMs(t.expiresMs)
       shortest = Math.min(shortest, lifetime)
       // Copies: what came is a view into a receive buffer.
-      const held: Held = { ticket: t.blob.slice(), sessionKey: sessionKey.slice(), until: monotonic + lifetime, refused: false }
+      const held: CachedTicket = { ticket: t.blob.slice(), sessionKey: sessionKey.slice(), until: monotonic + lifetime, refused: false }
       this.#held.set(t.service, held)
       for (const waiter of this.#waiting.get(t.service) ?? []) waiter.resolve(held)
       this.#waiting.delete(t.service)
@@ -92,7 +92,7 @@ export class TicketBox {
     const { ticket, sessionKey } = usable ? held : await this.#wait(service)
     return { kind: 'ticket', name: this.#name, ticket, sessionKey }
   }
-  #wait(service: string): Promise<Held> {
+  #wait(service: string): Promise<CachedTicket> {
     this.#fetch()
     return new Promise((resolve, reject) => {
       const waiting = this.#waiting.get(service) ?? []

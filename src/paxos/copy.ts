@@ -1,7 +1,7 @@
 // A full copy of a monitor's store, and the pieces in which it travels.
 import { type PaxosStorage, SHARE_BYTES_MAX, type StoreEntry, type Versions } from './types.ts'
 
-export interface Copy {
+export interface StoreCopy {
   readonly cookie: number
   readonly entries: readonly StoreEntry[]
   readonly valuesFrom: number
@@ -9,7 +9,7 @@ export interface Copy {
   readonly have: Versions
 }
 
-export function makeCopy(storage: PaxosStorage, have: Versions, cookie: number): Copy {
+export function makeCopy(storage: PaxosStorage, have: Versions, cookie: number): StoreCopy {
   const values: Uint8Array[] = []
   for (let v = have.last; v >= Math.max(1, have.first); v--) {
     const value = storage.value(v)
@@ -21,7 +21,7 @@ export function makeCopy(storage: PaxosStorage, have: Versions, cookie: number):
 }
 
 /** The n-th piece of a copy: entries first, then values; pieces hold about SHARE_BYTES_MAX. */
-export function chunkOf(copy: Copy, n: number): { entries: StoreEntry[]; values: Uint8Array[]; end: boolean } {
+export function chunkOf(copy: StoreCopy, n: number): { entries: StoreEntry[]; values: Uint8Array[]; end: boolean } {
   let chunk = 0
   let bytes = 0
   const entries: StoreEntry[] = []

@@ -1,13 +1,13 @@
 // One monitor's protocol core: probing for the others, full copies for those too far behind, elections, Paxos. No I/O and no clock of its
 // own: `step(event, now)` returns what to do, `deadline` says when to call again with 'tick' at the latest.
 import { assert } from '../base/mod.ts'
-import { type Copy, chunkOf, makeCopy } from './copy.ts'
+import { chunkOf, makeCopy, type StoreCopy } from './copy.ts'
 import { Elector } from './elector.ts'
 import { LeaseMemory } from './lease.ts'
 import { Paxos } from './paxos.ts'
 import type { PaxosDeadline } from './paxos-host.ts'
 import { majorityOf } from './quorum.ts'
-import { QuorumOfOthers } from './quorum-of-others.ts'
+import { RecoverySource } from './quorum-of-others.ts'
 import {
   type Effect,
   NO_RANK,
@@ -25,7 +25,7 @@ import {
 
 type Deadline = PaxosDeadline | 'election' | 'probe' | 'sync'
 
-interface Incoming {
+interface IncomingCopy {
   readonly provider: number
   readonly cookie: number
   /** The provider knows all that this monitor has forgotten. */
@@ -46,10 +46,10 @@ export class PaxosNode {
   readonly #deadlines = new Map<Deadline, number>()
   readonly #dead = new Set<number>()
   readonly #heard = new Set<number>()
-  readonly #copies = new Map<number, Copy>()
+  readonly #copies = new Map<number, StoreCopy>()
   /** Set while this monitor has forgotten what it had promised, and may not take part. */
-  #others: QuorumOfOthers | undefined
-  #incoming: Incoming | undefined
+  #recovery: RecoverySource | undefined
+  #incoming: IncomingCopy | undefined
   #cookie = 0
   #now: number
   #effects: Effect[] = []
@@ -71,7 +71,7 @@ export class PaxosNode {
     this.#memory = new LeaseMemory(config.leaseMs, state.electionEpoch, now)
     this.#storage = storage
     this.#now = now
-    if (state.forgot) this.#others = new QuorumOfOthers(config.rank)
+    if (state.forgot) this.#recovery = new RecoverySource(config.rank)
     const node = this
     const common = {
       send: (to: number, message: PaxosMessage): void => void this.#effects.push({ kind: 'send', to, message }),
@@ -246,7 +246,7 @@ export class PaxosNode {
   }
 
   #mayVote(): boolean {
-    return this.#role !== 'synchronizing' && !this.#others && this.config.rank !== NO_RANK
+    return this.#role !== 'synchronizing' && !this.#recovery && this.config.rank !== NO_RANK
   }
 
   // ---- a change of members
@@ -254,7 +254,7 @@ export class PaxosNode {
   #onMembers({ rank, count, dead, forgot }: Extract<PaxosEvent, { type: 'members' }>): void {
     this.#config.rank = rank
     this.#config.count = count
-    if (forgot || this.#others) this.#others = new QuorumOfOthers(rank)
+    if (forgot || this.#recovery) this.#recovery = new RecoverySource(rank)
     this.#dead.clear()
     for (const peer of dead) this.#dead.add(peer)
     this.#copies.clear()
@@ -302,8 +302,8 @@ export class PaxosNode {
       if (this.#paxos.last === 0 && m.have.last > 0) this.#startSync(from)
       return
     }
-    if (this.#others) {
-      const leader = this.#others.heard(from, m)
+    if (this.#recovery) {
+      const leader = this.#recovery.heard(from, m)
       if (leader !== undefined) this.#startSync(leader, true)
       return
     }
@@ -353,13 +353,13 @@ export class PaxosNode {
   }
 
   #requestChunk(): void {
-    const incoming = this.#incoming as Incoming
+    const incoming = this.#incoming as IncomingCopy
     this.#setDeadline('sync', this.#now + 4 * this.config.electionTimeoutMs)
     this.#send(incoming.provider, { op: 'sync-get', cookie: incoming.cookie, chunk: incoming.chunk })
   }
 
   #onSyncGet(from: number, m: Extract<PaxosMessage, { op: 'sync-get' }>): void {
-    if (this.#role === 'synchronizing' || (this.#others && this.#paxos.last === 0)) {
+    if (this.#role === 'synchronizing' || (this.#recovery && this.#paxos.last === 0)) {
       this.#send(from, { op: 'sync-gone', cookie: m.cookie })
       return
     }
@@ -399,11 +399,11 @@ export class PaxosNode {
       this.#requestChunk()
       return
     }
-    const others = incoming.restores ? this.#others : undefined
+    const others = incoming.restores ? this.#recovery : undefined
     if ((others || m.have.last > this.#paxos.last) && m.valuesFrom + incoming.values.length - 1 === m.have.last) {
       if (others) {
         this.#elector.skipTo(others.nextEpoch)
-        this.#others = undefined
+        this.#recovery = undefined
       }
       const replace = { entries: incoming.entries, valuesFrom: m.valuesFrom, values: incoming.values }
       const write: PersistWrite = { electionEpoch: this.epoch, replace, ...(others && { forgot: false }) }

@@ -20,7 +20,7 @@ import {
 
 type Of<Op extends PaxosMessage['op']> = Extract<PaxosMessage, { op: Op }>
 
-interface Reign {
+interface LeaderState {
   readonly lease: LeaderLease
   collecting:
     | {
@@ -47,7 +47,7 @@ export class Paxos {
   readonly #storage: PaxosStorage
   readonly #host: PaxosHost
   readonly #memory: LeaseMemory
-  #reign: Reign | undefined
+  #leading: LeaderState | undefined
   #following: { leader: number; lease: PeonLease; updating: boolean; ackedRound: number; guard: GuardReport } | undefined
   #token = 0
   /** The token of the write after which `pending` is chosen by this monitor alone. */
@@ -73,21 +73,21 @@ export class Paxos {
   }
 
   get isActive(): boolean {
-    return this.#reign !== undefined && !this.#reign.recovering
+    return this.#leading !== undefined && !this.#leading.recovering
   }
 
   get isWriteable(): boolean {
-    return this.isActive && this.#reign?.proposing === undefined
+    return this.isActive && this.#leading?.proposing === undefined
   }
 
   isReadable(now: number): boolean {
-    if (this.#reign) return !this.#reign.recovering && this.#reign.lease.isValid(now)
+    if (this.#leading) return !this.#leading.recovering && this.#leading.lease.isValid(now)
     return this.#following !== undefined && !this.#following.updating && this.#following.lease.isValid(now)
   }
 
   /** No longer leader or peon. */
   reset(): void {
-    this.#reign = undefined
+    this.#leading = undefined
     this.#following = undefined
     this.#wasReadable = false
     for (const name of ['collect', 'accept', 'renew', 'guard', 'lease'] as const) this.#host.setDeadline(name, undefined)
@@ -103,7 +103,7 @@ export class Paxos {
     for (const [rank, { stamp }] of votes) if (rank !== this.#config.rank) lease.hear(rank, stamp, now)
     const own = { report: this.#memory.report(this.#outside(), now), at: now }
     this.#memory.leads(epoch, lease)
-    this.#reign = { lease, collecting: undefined, proposing: undefined, guardUntil: Number.NEGATIVE_INFINITY, recovering: true }
+    this.#leading = { lease, collecting: undefined, proposing: undefined, guardUntil: Number.NEGATIVE_INFINITY, recovering: true }
     this.#collect(0, [own])
   }
 
@@ -131,7 +131,7 @@ export class Paxos {
   }
 
   #collect(atLeastPn: number, guards: { report: GuardReport; at: number }[]): void {
-    const reign = this.#reign as Reign
+    const reign = this.#leading as LeaderState
     const pn = this.#takePn(atLeastPn)
     reign.collecting = { pn, heard: new Set([this.#config.rank]), peers: new Map(), best: this.#ownPending(), guards }
     reign.lease.beginRound(this.#host.now)
@@ -148,7 +148,7 @@ export class Paxos {
   }
 
   handleLast(from: number, m: Of<'last'>): void {
-    const reign = this.#reign
+    const reign = this.#leading
     const collecting = reign?.collecting
     if (!reign || !collecting || !this.#host.quorum.includes(from)) return
     if (m.have.first > this.last + 1) {
@@ -175,7 +175,7 @@ export class Paxos {
   }
 
   #recoveredIfAllHeard(): void {
-    const reign = this.#reign as Reign
+    const reign = this.#leading as LeaderState
     const collecting = reign.collecting
     if (!collecting || collecting.heard.size < this.#host.quorum.length) return
     this.#host.setDeadline('collect', undefined)
@@ -191,7 +191,7 @@ export class Paxos {
   }
 
   #active(): void {
-    const reign = this.#reign as Reign
+    const reign = this.#leading as LeaderState
     reign.recovering = false
     this.#renew()
     this.#noteReadable()
@@ -200,14 +200,14 @@ export class Paxos {
 
   /** A round that carries nothing but the lease. */
   #renew(): void {
-    const reign = this.#reign as Reign
+    const reign = this.#leading as LeaderState
     reign.lease.beginRound(this.#host.now)
     this.#sendLease()
     this.#host.setDeadline('renew', this.#host.now + leaseRenewMs(this.#config.leaseMs))
   }
 
   #sendLease(): void {
-    const { lease } = this.#reign as Reign
+    const { lease } = this.#leading as LeaderState
     for (const to of this.#peers()) {
       this.#host.send(to, { op: 'lease', epoch: this.#host.epoch, version: this.last, ...lease.grantFor(to) })
     }
@@ -236,7 +236,7 @@ export class Paxos {
   }
 
   propose(value: Uint8Array): void {
-    const reign = this.#reign
+    const reign = this.#leading
     assert(reign && !reign.collecting && !reign.proposing, 'values are proposed by an active leader, one at a time')
     const version = this.last + 1
     const token = ++this.#token
@@ -258,7 +258,7 @@ export class Paxos {
    */
   decideAlone(value: Uint8Array): void {
     const accepted = this.#ownPending()
-    if (this.#config.count !== 2 || this.#reign || this.#following || (accepted && !equalBytes(accepted.value, value))) return
+    if (this.#config.count !== 2 || this.#leading || this.#following || (accepted && !equalBytes(accepted.value, value))) return
     const pn = this.#takePn(0)
     this.pending = { pn, version: this.last + 1, value }
     this.#alone = ++this.#token
@@ -268,14 +268,14 @@ export class Paxos {
   persisted(token: number): void {
     const alone = token === this.#alone ? this.#ownPending() : undefined
     if (alone) this.#store(alone.version, [alone.value])
-    const proposing = this.#reign?.proposing
+    const proposing = this.#leading?.proposing
     if (!proposing || proposing.token !== token) return
     proposing.accepted.add(this.#config.rank)
     this.#commitIfAccepted()
   }
 
   handleAccept(from: number, m: Of<'accept'>): void {
-    const reign = this.#reign
+    const reign = this.#leading
     if (!reign || !this.#host.quorum.includes(from)) return
     if (reign.lease.acked(from, m, this.#host.now)) this.#noteReadable()
     const proposing = reign.proposing
@@ -286,7 +286,7 @@ export class Paxos {
 
   /** All of the quorum, not a majority: who has accepted has suspended its lease, so nobody in the quorum serves the state before. */
   #commitIfAccepted(): void {
-    const reign = this.#reign as Reign
+    const reign = this.#leading as LeaderState
     const proposing = reign.proposing
     if (!proposing || proposing.accepted.size < this.#host.quorum.length) return
     if (this.#host.now < reign.guardUntil && this.#outside().length > 0) {
@@ -318,7 +318,7 @@ export class Paxos {
   }
 
   handleLeaseAck(from: number, m: Of<'lease-ack'>): void {
-    const reign = this.#reign
+    const reign = this.#leading
     if (!reign || !this.#host.quorum.includes(from)) return
     if (!reign.lease.acked(from, m, this.#host.now)) return
     this.#noteReadable()
@@ -326,7 +326,7 @@ export class Paxos {
   }
 
   onDead(): void {
-    if (this.#reign?.proposing?.waitsForGuard) this.#commitIfAccepted()
+    if (this.#leading?.proposing?.waitsForGuard) this.#commitIfAccepted()
   }
 
   // ---- peon
@@ -484,7 +484,7 @@ export class Paxos {
         this.#host.bootstrap('nothing heard from the leader for a lease')
         return
       case 'renew': {
-        const { lease } = this.#reign as Reign
+        const { lease } = this.#leading as LeaderState
         const silent = this.#peers().filter((rank) => this.#host.now - lease.lastHeardAt(rank) > this.#config.leaseMs)
         if (silent.length > 0) {
           this.#host.bootstrap(`rank ${silent.join(', ')} did not answer the lease`)

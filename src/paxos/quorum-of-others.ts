@@ -9,7 +9,7 @@ const EPOCHS_SKIPPED = 1000
 
 type Reply = Extract<PaxosMessage, { op: 'probe-reply' }>
 
-export class QuorumOfOthers {
+export class RecoverySource {
   readonly #self: number
   readonly #replies = new Map<number, Reply>()
 

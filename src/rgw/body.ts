@@ -16,9 +16,9 @@ import {
 } from './checksum/mod.ts'
 import { ChunkList } from './chunk-list.ts'
 import { S3Error } from './errors.ts'
-import { gather } from './gather.ts'
+import { bufferBody } from './gather.ts'
 import type { RawBody } from './request.ts'
-import type { Verified } from './sigv4/authenticate.ts'
+import type { VerifiedSignature } from './sigv4/authenticate.ts'
 import { ChunkedDecoder } from './sigv4/chunked.ts'
 
 const UNSIGNED = 'UNSIGNED-PAYLOAD'
@@ -85,7 +85,7 @@ export function declaredChecksum(headers: ReadonlyMap<string, string>, trailers:
   return { algorithm: named, value: undefined, trailer: true }
 }
 
-function expectationsOf(headers: ReadonlyMap<string, string>, verified: Verified): Expectations {
+function expectationsOf(headers: ReadonlyMap<string, string>, verified: VerifiedSignature): Expectations {
   const declared = verified.claim.payloadHash
   const mode = Object.hasOwn(streaming, declared) ? streaming[declared] : undefined
   // A client sends Content-Length, or Transfer-Encoding and the content's length beside it ("Transferring Payload in Multiple Chunks").
@@ -232,7 +232,7 @@ class CheckedBody implements Upload, Disposable {
 export function openUpload(
   raw: RawBody,
   headers: ReadonlyMap<string, string>,
-  verified: Verified,
+  verified: VerifiedSignature,
   options: UploadOptions,
 ): Upload & Disposable {
   const expect = expectationsOf(headers, verified)
@@ -259,7 +259,7 @@ export function uploadOfBytes(data: Uint8Array): Upload {
 export async function readDocument(
   raw: RawBody,
   headers: ReadonlyMap<string, string>,
-  verified: Verified,
+  verified: VerifiedSignature,
   maxBytes: number,
 ): Promise<{ body: Uint8Array; verifiedBy: 'md5' | 'checksum' | 'sha256' | undefined }> {
   // Without a length there is no body: PUT bucket and the like.
@@ -270,5 +270,5 @@ export async function readDocument(
   if (expect.size > maxBytes) throw new S3Error('MaxMessageLengthExceeded', undefined, { MaxMessageLengthBytes: String(maxBytes) })
   const body = new CheckedBody(raw, expect, {})
   const verifiedBy = expect.md5 !== undefined ? 'md5' : expect.checksum ? 'checksum' : expect.sha256 !== undefined ? 'sha256' : undefined
-  return { body: await gather(body, expect.size, raw), verifiedBy }
+  return { body: await bufferBody(body, expect.size, raw), verifiedBy }
 }

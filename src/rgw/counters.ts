@@ -1,7 +1,7 @@
 // Counts a gateway's requests by operation. Operations and statuses are the gateway's own words, so no client can make the table grow.
 import { perfLatency, RGW_LATENCY_BOUNDS, type RgwPerfDump } from '../base/mod.ts'
 
-export interface Served {
+export interface RequestSample {
   readonly operation: string
   readonly status: number
   readonly tookMs: number
@@ -27,7 +27,7 @@ export class RgwCounters {
     this.#active++
     this.onChange?.()
   }
-  ended({ operation, status, tookMs, receivedBytes, sentBytes }: Served): void {
+  ended({ operation, status, tookMs, receivedBytes, sentBytes }: RequestSample): void {
     this.#active--
     const sums = this.#operations.get(operation) ?? nothing()
     if (sums.count++ === 0) this.#operations.set(operation, sums)

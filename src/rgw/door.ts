@@ -1,9 +1,9 @@
 // The door between the HTTP shell and the gateway: requests wait here until the cluster has answered, and while its pools are put back to a state.
 import { S3Error } from './errors.ts'
-import type { Answer, Handler } from './gateway.ts'
+import type { Handler, PendingResponse } from './gateway.ts'
 import type { WireRequest } from './request.ts'
 
-export class Door implements Handler {
+export class RequestGate implements Handler {
   /** Requests that came while it was closed. */
   waiting = 0
   readonly #before: (() => Promise<void> | undefined) | undefined
@@ -24,7 +24,7 @@ export class Door implements Handler {
     this.waiting = 0
   }
 
-  async handle(wire: WireRequest): Promise<Answer> {
+  async handle(wire: WireRequest): Promise<PendingResponse> {
     const before = this.#before?.()
     if (before) await before
     if (this.#closed) {

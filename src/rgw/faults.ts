@@ -130,7 +130,7 @@ export interface FaultyCall {
   readonly key: string
 }
 
-interface Active {
+interface ActiveFault {
   readonly fault: S3Fault
   readonly operation: Matcher
   readonly target: Matcher
@@ -140,7 +140,7 @@ interface Active {
 /** The faults in force in one gateway. */
 export class FaultPoint {
   readonly #timers: Env['timers']
-  #active: readonly Active[] = []
+  #active: readonly ActiveFault[] = []
   #onUse: (fault: S3Fault) => void = () => {}
 
   constructor(timers: Env['timers']) {

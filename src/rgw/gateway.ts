@@ -4,10 +4,10 @@ import type { Options } from '../base/mod.ts'
 import { S3Error, s3ErrorOf } from './errors.ts'
 import type { FaultPoint } from './faults.ts'
 import { errorOf, isServiceCall, paramsOf, readParams } from './identity/call.ts'
-import type { Holder } from './identity/holder.ts'
+import type { KeyHolder } from './identity/holder.ts'
 import type { FetchJson } from './identity/provider-keys.ts'
 import { STS, serveCall } from './identity/service.ts'
-import type { LogGatherer } from './logs/gatherer.ts'
+import type { LogBatcher } from './logs/gatherer.ts'
 import type { MasterKeys } from './master-keys.ts'
 import { readForm } from './post/form.ts'
 import { formUpload, isForm } from './post/upload.ts'
@@ -30,13 +30,13 @@ import { operationName } from './s3/names.ts'
 import { type Operation, protocolOf, type S3Call, type S3Response } from './s3/operation.ts'
 import { isCharged } from './s3/request-payment.ts'
 import { serveWebsite, siteBucketOf } from './s3/website-endpoint.ts'
-import { bucketOf, type Sender, type SenderOptions, Senders } from './senders.ts'
+import { Authenticator, type AuthenticatorOptions, bucketOf, type Sender } from './senders.ts'
 import { isForSwift, mayBeForSwift } from './swift/paths.ts'
 import { xmlDocument } from './xml.ts'
 
-export interface GatewayOptions extends SenderOptions {
+export interface GatewayOptions extends AuthenticatorOptions {
   readonly keys: MasterKeys
-  readonly logs: LogGatherer
+  readonly logs: LogBatcher
   readonly region: string
   readonly options: Options
   /** Reads what providers of web identities say of themselves. */
@@ -44,18 +44,18 @@ export interface GatewayOptions extends SenderOptions {
   readonly faults: FaultPoint
 }
 
-export interface Answer {
+export interface PendingResponse {
   readonly response: Promise<S3Response>
   /** The shell may keep the client's patience up meanwhile. */
   readonly slow: boolean
 }
 
 /** What a request asks for, and who asks. */
-type Asked = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'>
+type RoutedRequest = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'>
 
 /** What the HTTP shell talks to. */
 export interface Handler {
-  handle(wire: WireRequest): Promise<Answer>
+  handle(wire: WireRequest): Promise<PendingResponse>
 }
 
 /** The memory that is reserved while a page of a listing is made: 1,000 of the longest keys, as records and as text. */
@@ -64,15 +64,15 @@ const isListing = (operation: string): boolean => operation.startsWith('List')
 
 export class Gateway implements Handler {
   readonly #options: GatewayOptions
-  readonly #senders: Senders
+  readonly #authenticator: Authenticator
 
   constructor(options: GatewayOptions) {
     this.#options = options
-    this.#senders = new Senders(options)
+    this.#authenticator = new Authenticator(options)
   }
 
   /** @throws S3Error before an operation was chosen; afterwards `response` rejects. */
-  async handle(wire: WireRequest): Promise<Answer> {
+  async handle(wire: WireRequest): Promise<PendingResponse> {
     const { store, keys, logs, region, domains, options } = this.#options
     const parsed = parseRequest(wire, domains)
     const site = siteOf(parsed, domains)
@@ -84,14 +84,14 @@ export class Gateway implements Handler {
     }
     note(wire, request, site)
     if (request.headers.has('origin') || wire.method === 'OPTIONS') {
-      const call = { ...request, bucket: await bucketOf(store, request), openToAll: this.#isOpenToPages(request) }
+      const call = { ...request, bucket: await bucketOf(store, request), openToAll: this.#allowsAnyOrigin(request) }
       if (wire.method === 'OPTIONS') return { response: Promise.resolve(preflight(call)), slow: false }
       wire.addHeaders(corsHeaders(call))
     }
     if (isServiceCall(request)) return { response: this.#serveCall(request, wire), slow: false }
     const { bucket } = request
     const asked = await (site !== undefined
-      ? this.#readVisit(request, wire)
+      ? this.#readWebsiteRequest(request, wire)
       : isForm(request)
         ? this.#readForm(request, wire)
         : this.#readRequest(request, wire))
@@ -161,16 +161,16 @@ export class Gateway implements Handler {
     }
   }
 
-  async #readRequest(request: ParsedRequest, { method, body }: WireRequest): Promise<Asked> {
+  async #readRequest(request: ParsedRequest, { method, body }: WireRequest): Promise<RoutedRequest> {
     const { bucket, key } = request
     const query = new Query(request.query)
-    const { user, requester, verified, headers } = await this.#senders.ofRequest(request)
+    const { user, requester, verified, headers } = await this.#authenticator.ofRequest(request)
     const { operation, action, slow } = route(method, bucket, key, query, headers)
     return { user, requester, verified, headers, key, query, body, operation, action, slow }
   }
 
-  async #readVisit(request: ParsedRequest, { body }: WireRequest): Promise<Asked> {
-    const visitor = await this.#senders.ofRequest(request)
+  async #readWebsiteRequest(request: ParsedRequest, { body }: WireRequest): Promise<RoutedRequest> {
+    const visitor = await this.#authenticator.ofRequest(request)
     return {
       ...visitor,
       key: request.key,
@@ -183,10 +183,10 @@ export class Gateway implements Handler {
   }
 
   /** A browser's upload: the form brings its own signature, and is a PUT from there on. */
-  async #readForm(request: ParsedRequest, wire: WireRequest): Promise<Asked> {
+  async #readForm(request: ParsedRequest, wire: WireRequest): Promise<RoutedRequest> {
     const form = await readForm(wire.body, request.headers.get('content-type') ?? '')
     const { store } = this.#options
-    const sender = await this.#senders.ofForm(request, form.fields)
+    const sender = await this.#authenticator.ofForm(request, form.fields)
     const { key, headers, body, withTags, answer } = formUpload(
       request,
       form,
@@ -202,7 +202,7 @@ export class Gateway implements Handler {
    * Whether a bucket without CORS rules answers a page from anywhere. It does for what is signed, and for forms, which any page can send anyway: else every web
    * site could read what is public on its visitor's machine. Where requests need no signature it never does.
    */
-  #isOpenToPages(request: ParsedRequest): boolean {
+  #allowsAnyOrigin(request: ParsedRequest): boolean {
     const { bucket, headers, method } = request
     const isPost = (method === 'OPTIONS' ? headers.get('access-control-request-method') : method) === 'POST' && request.query.length === 0
     const willSign = method === 'OPTIONS' && /\bauthorization\b/i.test(headers.get('access-control-request-headers') ?? '')
@@ -215,12 +215,12 @@ export class Gateway implements Handler {
   async #serveCall(request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
     const { store, fetchJson, region, options } = this.#options
     const { id } = wire
-    let sender: Holder & { readonly region?: string }
+    let sender: KeyHolder & { readonly region?: string }
     let form: string
     try {
       const { text, hash } = await readParams(wire.body)
       form = text
-      sender = await this.#senders.ofServiceCall(request, hash)
+      sender = await this.#authenticator.ofServiceCall(request, hash)
     } catch (error) {
       return errorOf(error, STS, id)
     }

@@ -13,7 +13,7 @@ const PROGRESS_BYTES = 256 << 10
  * Memory is reserved only after the client has sent the first part, so announcing a large document costs nothing.
  * @param source must fail beyond `maxBytes`. @param body the request's body, from which `source` reads. @throws S3Error SlowDown.
  */
-export async function gather(source: Pick<RawBody, 'next'>, maxBytes: number, body: RawBody): Promise<Uint8Array> {
+export async function bufferBody(source: Pick<RawBody, 'next'>, maxBytes: number, body: RawBody): Promise<Uint8Array> {
   const { memory } = body
   const list = new ChunkList()
   let reserved = 0

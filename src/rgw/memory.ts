@@ -5,7 +5,7 @@
 // - Work that cannot be split, such as a listing, waits in a queue. Each wait has a timeout, so the budget cannot deadlock.
 // - When memory is short, stalled clients give theirs up: a download drops what it can read again, and an upload writes out what it has.
 //   A client whose memory cannot be freed in this way is evicted, but only while other requests are waiting.
-import { PassingSet } from '../base/mod.ts'
+import { ChurnSet } from '../base/mod.ts'
 import type { Env, TimerHandle } from '../env/mod.ts'
 import { S3Error } from './errors.ts'
 
@@ -46,7 +46,7 @@ export class MemoryBudget {
   usedBytes = 0
   peakBytes = 0
   readonly #env: Pick<Env, 'clock' | 'timers'>
-  readonly #watched = new PassingSet<Reclaimable>()
+  readonly #watched = new ChurnSet<Reclaimable>()
   #queue: Waiter[] = []
   #queuedBytes = 0
   #timer: TimerHandle | undefined

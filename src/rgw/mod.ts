@@ -1,6 +1,7 @@
 // The S3 gateway: `startRgw` serves S3 over a librados connection, `UserStore` manages its users.
 export { type AccessTest, policy, testAccess } from './admin/access.ts'
 export {
+  type BulkOptions,
   checkUser,
   chownBucket,
   linkBucket,
@@ -9,7 +10,6 @@ export {
   removeBucket,
   renameUser,
   unlinkBucket,
-  type Work,
 } from './admin/buckets.ts'
 export { checkBucket } from './admin/check.ts'
 export { garbageList } from './admin/garbage.ts'
@@ -38,7 +38,8 @@ export {
   zoneJson,
   zoneList,
 } from './admin/zone.ts'
-export { type Collected, collectEarly } from './bucket/gc-early.ts'
+export { collectEarly, type GcResult } from './bucket/gc-early.ts'
+export * from './deprecated.ts'
 export type { S3EventListener } from './events/mod.ts'
 export type { S3Event } from './events/record.ts'
 export { checkFault, type S3Fault } from './faults.ts'
@@ -48,5 +49,5 @@ export { isBucketName } from './request.ts'
 export { type Rgw, type RgwOptions, startRgw } from './rgw.ts'
 export type { Store } from './store.ts'
 export { type AccessKey, checkKey, checkUid, type User, type UserChange, UserStore, userJson } from './users.ts'
-export { type WhereExtent, type WhereS3Object, whereIsS3Object } from './where.ts'
-export type { WholeAnswer, WholeRequest } from './whole.ts'
+export { type S3ObjectExtent, type S3ObjectLocation, whereIsS3Object } from './where.ts'
+export type { InProcessRequest, InProcessResponse } from './whole.ts'

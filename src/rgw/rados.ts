@@ -62,7 +62,7 @@ export interface Pools {
   ensure(name: string): Promise<unknown>
 }
 
-export async function isThere(pool: IoCtx, oid: string): Promise<boolean> {
+export async function objectExists(pool: IoCtx, oid: string): Promise<boolean> {
   try {
     await pool.stat(oid)
     return true

@@ -5,23 +5,23 @@ import type { Env } from '../env/mod.ts'
 import type { Tracer } from '../trace/mod.ts'
 import { defaultLimits, type StoreContext, type StoreLimits, sleep } from './bucket/context.ts'
 import { RgwCounters } from './counters.ts'
-import { Door } from './door.ts'
+import { RequestGate } from './door.ts'
 import { isCode, S3Error } from './errors.ts'
 import type { S3EventListener } from './events/mod.ts'
 import { FaultPoint, type S3Fault } from './faults.ts'
 import { Gateway } from './gateway.ts'
 import { defaultHttpLimits, type HttpLimits } from './http/limits.ts'
 import { fetchProviderJson as fetchJson } from './http/provider-json.ts'
-import { HttpShell } from './http/shell.ts'
+import { HttpServer } from './http/shell.ts'
 import { Vault } from './http/vault.ts'
-import { LogGatherer } from './logs/gatherer.ts'
+import { LogBatcher } from './logs/gatherer.ts'
 import { MasterKeys } from './master-keys.ts'
 import { MemoryBudget } from './memory.ts'
 import { ensurePools, type RgwRados } from './rados.ts'
 import { deliverLog } from './s3/logging.ts'
 import { Store } from './store.ts'
 import type { UserStore } from './users.ts'
-import { answerWhole, type WholeAnswer, type WholeRequest } from './whole.ts'
+import { type InProcessRequest, type InProcessResponse, serveInProcess } from './whole.ts'
 
 export interface InitialUser {
   readonly uid: string
@@ -70,7 +70,7 @@ export interface Rgw {
   readonly store: Store
   readonly counters: RgwCounters
   /** Answers a request that has come by another way than its port. */
-  answer(request: WholeRequest): Promise<WholeAnswer>
+  answer(request: InProcessRequest): Promise<InProcessResponse>
   /** Errors on demand, in place of those in force. @param onUse of one with `times`, before the request is answered. */
   setFaults(faults: readonly S3Fault[], onUse: (fault: S3Fault) => void): void
   /** It has made its first users and buckets. */
@@ -121,9 +121,9 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
   const counters = new RgwCounters()
   const memory = new MemoryBudget(env, limits.memoryBytesMax)
-  const door = new Door(given.beforeRequest)
+  const door = new RequestGate(given.beforeRequest)
   const wanted = given.port === 'none' ? 0 : given.port
-  const shell = new HttpShell({ env, gateway: door, host, port: wanted, tls, log, limits, counters, tracer, memory })
+  const shell = new HttpServer({ env, gateway: door, host, port: wanted, tls, log, limits, counters, tracer, memory })
   const port = given.port === 'none' ? 0 : await shell.listen()
   const freePort = (): void => void shell.stop(0)
   given.givenUp?.addEventListener('abort', freePort)
@@ -135,7 +135,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       region,
       memory,
     }
-    let life = new Life(given, parts, true)
+    let life = new GatewayInstance(given, parts, true)
     door.open(life.ready)
     await Promise.race([life.ready, sleep(env.timers, STARTUP_WAIT_MS)])
     const shown = host.includes(':') ? `[${host}]` : host
@@ -149,7 +149,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
         return life.store
       },
       counters,
-      answer: (request) => answerWhole(door, env.random, memory, request),
+      answer: (request) => serveInProcess(door, env.random, memory, request),
       setFaults: (next, onUse) => parts.faults.set(next, onUse),
       get isReady() {
         return life.isReady
@@ -160,7 +160,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
         return life.hasStopped
       },
       renew(): void {
-        life = new Life(given, parts, false)
+        life = new GatewayInstance(given, parts, false)
         door.open(life.ready)
       },
       async stop(): Promise<void> {
@@ -182,12 +182,12 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
 }
 
 /** All that a gateway remembers of its pools, and its work in the background. */
-class Life {
+class GatewayInstance {
   readonly store: Store
   readonly ready: Promise<Gateway>
   isReady = false
   hasStopped = false
-  readonly #logs: LogGatherer
+  readonly #logs: LogBatcher
   #isGivenUp = false
   #stopping: Promise<void> | undefined
 
@@ -200,7 +200,7 @@ class Life {
     const { env, options, log } = context
     const store = new Store(context, { region, memory })
     const keys = new MasterKeys(env.random, given.rados, new Vault(options))
-    const logs = new LogGatherer(context, (batch) => deliverLog({ store, keys, region }, batch))
+    const logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
     const prepare = async (): Promise<Gateway> => {
       for (;;) {
         try {

@@ -3,7 +3,7 @@ import type { Policy } from './access/policy.ts'
 import type { Requester } from './access/principals.ts'
 import type { Bucket } from './bucket/layout.ts'
 import { S3Error } from './errors.ts'
-import { type Holder, holderOf, tokenOf } from './identity/holder.ts'
+import { holderOf, type KeyHolder, tokenOf } from './identity/holder.ts'
 import { formClaim } from './post/claim.ts'
 import { bucketOfHost, isContainerName, type ParsedRequest } from './request.ts'
 import { corsHeaders } from './s3/cors.ts'
@@ -12,10 +12,10 @@ import { checkSingleValues, headersOfSignedUrl } from './signed-query.ts'
 import { parseClaim, SigningKeys, unsigned, verifySignature, withoutPayload } from './sigv4/authenticate.ts'
 import { parseClaimV2, verifySignatureV2 } from './sigv4/version-2.ts'
 import type { Store } from './store.ts'
-import { boundTo, isOfForeignPage } from './unsigned.ts'
+import { boundTo, isCrossSiteRequest } from './unsigned.ts'
 import { anonymous, requesterOf } from './users.ts'
 
-export interface SenderOptions {
+export interface AuthenticatorOptions {
   readonly store: Store
   /** Host names below which a first label is a bucket. */
   readonly domains: readonly string[]
@@ -27,19 +27,19 @@ export interface SenderOptions {
 
 export type Sender = Pick<S3Call, 'user' | 'verified' | 'headers'> & { readonly requester: Requester }
 
-const nobody: Holder = { user: anonymous, requester: requesterOf(anonymous), secret: '' }
+const anonymousHolder: KeyHolder = { user: anonymous, requester: requesterOf(anonymous), secret: '' }
 
 /** Undefined where it is not there, or has no right name: such a request has an answer too. */
 export const bucketOf = async ({ buckets }: Store, { bucket }: ParsedRequest): Promise<Bucket | undefined> =>
   isContainerName(bucket) ? buckets.find(bucket) : undefined
 
 /** Each method throws S3Error for a signature that does not hold. */
-export class Senders {
-  readonly #options: SenderOptions
+export class Authenticator {
+  readonly #options: AuthenticatorOptions
   readonly #unsignedBound: Policy | undefined
   readonly #signingKeys = new SigningKeys()
 
-  constructor(options: SenderOptions) {
+  constructor(options: AuthenticatorOptions) {
     this.#options = options
     this.#unsignedBound = options.unsignedIn?.length ? boundTo(options.unsignedIn) : undefined
   }
@@ -84,26 +84,26 @@ export class Senders {
   }
 
   /** Of a call of IAM, STS or SNS. @param hash of its body. */
-  async ofServiceCall(request: ParsedRequest, hash: string): Promise<Holder & { readonly region?: string }> {
+  async ofServiceCall(request: ParsedRequest, hash: string): Promise<KeyHolder & { readonly region?: string }> {
     const { store } = this.#options
     const claim = parseClaim(request, request.signersNowMs ?? store.context.env.clock.now(), hash, this.#skewMaxMs)
-    if (!claim) return nobody
+    if (!claim) return anonymousHolder
     const holder = await holderOf(store, claim.accessKey, tokenOf(request))
     verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, holder.secret, claim.scope))
     if (claim.payloadHash !== hash) throw new S3Error('XAmzContentSHA256Mismatch')
     return { ...holder, region: claim.scope.region }
   }
 
-  async #unsigned(request: ParsedRequest): Promise<Holder> {
+  async #unsigned(request: ParsedRequest): Promise<KeyHolder> {
     const { store, unsigned, unsignedIn, domains } = this.#options
-    if (unsigned === undefined || unsignedIn?.includes(request.bucket) === false) return nobody
+    if (unsigned === undefined || unsignedIn?.includes(request.bucket) === false) return anonymousHolder
     const { headers } = request
     // Rules count for the request's own method alone, not for one that it asks about.
     const rules =
       headers.has('origin') && !headers.has('access-control-request-method')
         ? corsHeaders({ ...request, bucket: await bucketOf(store, request), openToAll: false })
         : {}
-    if (isOfForeignPage(headers, domains, (rules['access-control-allow-origin'] ?? '*') !== '*')) return nobody
+    if (isCrossSiteRequest(headers, domains, (rules['access-control-allow-origin'] ?? '*') !== '*')) return anonymousHolder
     const holder = await holderOf(store, unsigned, undefined)
     return this.#unsignedBound ? { ...holder, requester: { ...holder.requester, sessionPolicies: [this.#unsignedBound] } } : holder
   }

@@ -26,7 +26,7 @@ function isSameOrigin(origin: string, host: string): boolean {
 }
 
 /** @param isLetIn the bucket's own CORS rules name the page's origin, and not just any. */
-export function isOfForeignPage(headers: ReadonlyMap<string, string>, domains: readonly string[], isLetIn: boolean): boolean {
+export function isCrossSiteRequest(headers: ReadonlyMap<string, string>, domains: readonly string[], isLetIn: boolean): boolean {
   const host = headers.get('host')
   const origin = headers.get('origin')
   if (host !== undefined && !isOwnHost(host, domains)) return true

@@ -5,7 +5,7 @@ import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../base/mod.
 import type { Env } from '../env/mod.ts'
 import { identityPolicies } from './access/identity.ts'
 import type { Requester } from './access/principals.ts'
-import { BriefCache } from './bucket/cache.ts'
+import { TtlCache } from './bucket/cache.ts'
 import { decodeRecord, encodeRecord } from './bucket/layout.ts'
 import { isCode } from './errors.ts'
 import { ensurePools, optionsToReplace, type Pools, type RgwRados } from './rados.ts'
@@ -18,7 +18,7 @@ export interface AccessKey {
   readonly inactive?: boolean | undefined
 }
 /** A name and what it stands for. */
-export interface Named {
+export interface NameValue {
   readonly name: string
   readonly value: string
 }
@@ -33,22 +33,22 @@ export interface User {
   readonly keys: readonly AccessKey[]
   readonly createdMs: number
   /** What it is allowed and denied, as JSON by name. */
-  readonly policies: readonly Named[]
+  readonly policies: readonly NameValue[]
   /** ARNs of AWS's own policies. */
   readonly attached: readonly string[]
   /** What it may do with users, roles and so on, as radosgw-admin gives it: `read`, `write` or `*` by type. */
-  readonly caps: readonly Named[]
+  readonly caps: readonly NameValue[]
   /** Names of its own under it, and what each may do: `read`, `write`, `readwrite` or `full`. */
-  readonly subusers: readonly Named[]
+  readonly subusers: readonly NameValue[]
   /** The secrets with which subusers sign in to Swift, by subuser. */
-  readonly swiftKeys: readonly Named[]
+  readonly swiftKeys: readonly NameValue[]
   /** The metadata of its Swift account. */
   readonly swiftMetadata: readonly pb.RgwSwiftItem.$Properties[]
   /** Undefined in records of earlier releases: use `uniqueIdOf`. */
   readonly uniqueId?: string | undefined
   /** Its IAM path; undefined: '/'. */
   readonly path?: string | undefined
-  readonly tags?: readonly Named[] | undefined
+  readonly tags?: readonly NameValue[] | undefined
 }
 export interface UserChange {
   readonly displayName?: string | undefined
@@ -93,7 +93,7 @@ const DEFAULT_MAX_BUCKETS = 1000
 const KEYS_MAX = 100
 const EMAIL_MAX = 320
 
-export const namedOf = (pairs: readonly pb.RgwPair.$Properties[]): Named[] =>
+export const namedOf = (pairs: readonly pb.RgwPair.$Properties[]): NameValue[] =>
   pairs.map(({ name, value }) => ({ name: name ?? '', value: value ?? '' }))
 
 const decodeUser = (bytes: Uint8Array): User => {
@@ -104,7 +104,7 @@ const decodeUser = (bytes: Uint8Array): User => {
     ...(subuser ? { subuser } : {}),
     ...(inactive ? { inactive } : {}),
   }))
-  const [policies, caps, subusers] = [record.policies, record.caps, record.subusers].map(namedOf) as [Named[], Named[], Named[]]
+  const [policies, caps, subusers] = [record.policies, record.caps, record.subusers].map(namedOf) as [NameValue[], NameValue[], NameValue[]]
   const { uid, displayName, email, suspended, maxBuckets, admin, createdMs, attached } = record
   const swift = { swiftKeys: namedOf(record.swiftKeys), swiftMetadata: record.swiftMetadata }
   const iam = { uniqueId: record.uniqueId || undefined, path: record.path || undefined, tags: namedOf(record.tags) }
@@ -144,12 +144,12 @@ export function checkKey({ accessKey, secretKey }: AccessKey): AccessKey {
 export class UserStore {
   readonly #env: Pick<Env, 'clock' | 'random'>
   readonly #pools: Pick<Pools, 'users' | 'keys'>
-  readonly #byKey: BriefCache<User | undefined>
+  readonly #byKey: TtlCache<User | undefined>
 
   constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'keys'>) {
     this.#env = env
     this.#pools = pools
-    this.#byKey = new BriefCache(env.clock)
+    this.#byKey = new TtlCache(env.clock)
   }
 
   /** Over a connection; makes the gateway's pools when no gateway has run yet. */
@@ -175,7 +175,7 @@ export class UserStore {
     /** It gets its keys later. */
     keyless?: boolean | undefined
     path?: string | undefined
-    tags?: readonly Named[] | undefined
+    tags?: readonly NameValue[] | undefined
   }): Promise<User> {
     checkOptions(options, {
       uid: 'string',

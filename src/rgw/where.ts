@@ -3,10 +3,10 @@ import { SepiolaError } from '../base/mod.ts'
 import { entryKey, historyName, shardName, shardOf } from './bucket/layout.ts'
 import { extentsOf } from './bucket/stripes.ts'
 import { S3Error } from './errors.ts'
-import { isThere } from './rados.ts'
+import { objectExists } from './rados.ts'
 import type { Store } from './store.ts'
 
-export interface WhereExtent {
+export interface S3ObjectExtent {
   readonly pool: string
   readonly oid: string
   /** Bytes: within the RADOS object, and where they lie in the S3 object. */
@@ -14,7 +14,7 @@ export interface WhereExtent {
   readonly length: number
   readonly at: number
 }
-export interface WhereS3Object {
+export interface S3ObjectLocation {
   readonly bucketId: string
   readonly record: { readonly pool: string; readonly namespace: string; readonly oid: string }
   /** Where a listing finds the key; `listed`: it is there now. */
@@ -22,22 +22,22 @@ export interface WhereS3Object {
   /** What names the newest version: of a key with a history. */
   readonly history?: { readonly pool: string; readonly oid: string; readonly version: string } | undefined
   readonly head: { readonly pool: string; readonly oid: string; readonly size: number; readonly etag: string; readonly parts: number }
-  readonly extents: readonly WhereExtent[]
+  readonly extents: readonly S3ObjectExtent[]
 }
 
 /** @throws SepiolaError ENOENT naming what is not there. */
-export async function whereIsS3Object(store: Store, bucketName: string, key: string, versionId?: string): Promise<WhereS3Object> {
+export async function whereIsS3Object(store: Store, bucketName: string, key: string, versionId?: string): Promise<S3ObjectLocation> {
   const { pools } = store.context
   try {
     const bucket = await store.buckets.get(bucketName)
     const { head, pieces, oid: headOid, versionId: version } = await store.objects.open(bucket, key, undefined, undefined, versionId)
     const history = historyName(bucket.id, key)
-    const isNamed = version !== undefined && (await isThere(pools.index, history))
+    const isNamed = version !== undefined && (await objectExists(pools.index, history))
     const shard = shardOf(key, bucket.shards)
     const [indexOid, omapKey] = [shardName(bucket.id, shard), entryKey(key)]
     const entries = await pools.index.omapGetByKeys(indexOid, [omapKey])
     const data = pools.data.poolName
-    const extents: WhereExtent[] = head.headSize > 0 ? [{ pool: data, oid: headOid, offset: 0, length: head.headSize, at: 0 }] : []
+    const extents: S3ObjectExtent[] = head.headSize > 0 ? [{ pool: data, oid: headOid, offset: 0, length: head.headSize, at: 0 }] : []
     let at = head.headSize
     for (const { pool, oid, offset, length } of extentsOf(bucket.id, pieces, head.headSize, head.headSize, head.size)) {
       extents.push({ pool: pool || data, oid, offset, length, at })

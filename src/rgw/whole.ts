@@ -10,12 +10,12 @@ import type { S3Response } from './s3/operation.ts'
 /** A body is handed in by such pieces, as from a socket. */
 const PIECE_BYTES = 64 << 10
 
-export interface WholeRequest extends Pick<WireRequest, 'method' | 'url' | 'signal' | 'signersNowMs'> {
+export interface InProcessRequest extends Pick<WireRequest, 'method' | 'url' | 'signal' | 'signersNowMs'> {
   /** Names in lower case. */
   readonly headers: Readonly<Record<string, string>>
   readonly body: Uint8Array
 }
-export interface WholeAnswer {
+export interface InProcessResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
   readonly body: Uint8Array
@@ -23,7 +23,12 @@ export interface WholeAnswer {
   readonly cut?: 'whole' | 'half' | undefined
 }
 
-export async function answerWhole(gateway: Handler, random: Random, budget: MemoryBudget, request: WholeRequest): Promise<WholeAnswer> {
+export async function serveInProcess(
+  gateway: Handler,
+  random: Random,
+  budget: MemoryBudget,
+  request: InProcessRequest,
+): Promise<InProcessResponse> {
   using memory = budget.open()
   const id = newRequestId(random)
   const headers: Record<string, string> = { 'x-amz-request-id': id, 'x-amz-id-2': id, server: 'Sepiola' }

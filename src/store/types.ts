@@ -12,7 +12,7 @@
 //   splitCollection into what is likewise, and mergeCollection into what is not with ENOENT.
 // - A write over a part of what is damaged applies; what it leaves of that stays damaged.
 // - Bytes handed in must not change until the store lets go of them; bytes handed out may be the store's own and must not be changed.
-import type { Chunks, Later } from '../base/mod.ts'
+import type { Chunks, MaybePromise } from '../base/mod.ts'
 
 /** Name of a collection: a PG ("3.1f") or "meta". */
 export type CollectionId = string
@@ -75,7 +75,7 @@ export type StoreOp =
 export type Transaction = readonly StoreOp[]
 
 /** A message that says what a transaction begins with: a store that logs transactions logs these bytes in place of those ops. */
-export interface Travelled {
+export interface WireBytes {
   /** Its field 4 has them as StoreChanges (changes.ts); no other field is looked at. */
   readonly header: Uint8Array
   readonly ops: number
@@ -125,7 +125,7 @@ export interface ObjectStore {
   close(): Promise<void>
 
   /** `letGo` is called once it is durable, but only where the store holds no part of its writes' data by then, and has handed out none. */
-  queueTransaction(transaction: Transaction, letGo?: () => void, travelled?: Travelled): Promise<void>
+  queueTransaction(transaction: Transaction, letGo?: () => void, travelled?: WireBytes): Promise<void>
   /**
    * Writes a large write's data before its transaction is queued, so that nothing queued behind that waits for the writing. Resolves
    * with what one write op takes along, or gives back; undefined where there is nothing to be won. Changes nothing that can be read.
@@ -150,7 +150,7 @@ export interface ObjectStore {
   /** undefined when the object or the attribute is not there. */
   getAttr(cid: CollectionId, oid: ObjectKey, name: string): Promise<Uint8Array | undefined>
   /** The same, at once where that can be: every operation on an object begins with one. */
-  getAttrSoon?(cid: CollectionId, oid: ObjectKey, name: string): Later<Uint8Array | undefined>
+  getAttrSoon?(cid: CollectionId, oid: ObjectKey, name: string): MaybePromise<Uint8Array | undefined>
   /** @throws SepiolaError ENOENT. */
   getAttrs(cid: CollectionId, oid: ObjectKey): Promise<Map<string, Uint8Array>>
   omapHeader(cid: CollectionId, oid: ObjectKey): Promise<Uint8Array | undefined>

@@ -8,19 +8,19 @@ const TEXT_MAX = 1024
 /** Other codes are answers that callers reckon with, such as "no such object". */
 const FAILURES: ReadonlySet<string> = new Set(['EIO', 'ENOSPC', 'EDQUOT', 'EPERM', 'EACCES', 'ESHUTDOWN', 'ETIMEDOUT', 'EINVAL'])
 
-type Begun = Pick<SpanRecord, 'traceId' | 'spanId' | 'parentId' | 'kind' | 'startMs'>
+type SpanStart = Pick<SpanRecord, 'traceId' | 'spanId' | 'parentId' | 'kind' | 'startMs'>
 type Attributes = Readonly<Record<string, string | number | undefined>>
 type OnEnd = (span: Omit<SpanRecord, 'endMs'>) => void
 
 export class Span {
   /** For the spans that are part of this one. */
   readonly traceparent: string
-  readonly #begun: Begun
+  readonly #begun: SpanStart
   readonly #attributes: Record<string, string | number> = {}
   #name = ''
   #onEnd: OnEnd | undefined
 
-  constructor(begun: Begun, onEnd: OnEnd) {
+  constructor(begun: SpanStart, onEnd: OnEnd) {
     this.#begun = begun
     this.#onEnd = onEnd
     this.traceparent = formatTraceparent({ ...begun, isSampled: true })

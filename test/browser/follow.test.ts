@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { Lookup, Placement, Spot, Suggestion, Timing, Way } from '../../dashboard/contract/follow.ts'
+import type { DataPath, Lookup, ObjectPosition, Placement, Suggestion, Timing } from '../../dashboard/contract/follow.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { type CliIo, main } from '../../src/cli/mod.ts'
 import { Cluster } from '../../src/entry/library.ts'
@@ -36,9 +36,10 @@ async function call<T>(route: string, query: object): Promise<T> {
   if (!response.ok) throw new Error(`${response.status} ${await response.text()}`)
   return (await response.json()) as T
 }
-const wayOf = async (name: string, more = {}): Promise<Way> => (await call<Lookup>('GET way', { name, ...more })).way as Way
-const spotOf = ({ objects }: Way): Spot => objects.findLast(({ hasByte }) => hasByte)?.spot as Spot
-const textAt = async (way: Way): Promise<string> => String.fromCharCode(...((await call<Timing>('POST read', spotOf(way))).bytes ?? []))
+const wayOf = async (name: string, more = {}): Promise<DataPath> => (await call<Lookup>('GET way', { name, ...more })).way as DataPath
+const spotOf = ({ objects }: DataPath): ObjectPosition => objects.findLast(({ hasByte }) => hasByte)?.spot as ObjectPosition
+const textAt = async (way: DataPath): Promise<string> =>
+  String.fromCharCode(...((await call<Timing>('POST read', spotOf(way))).bytes ?? []))
 const suggested = async (typed: string) => (await call<Suggestion[]>('GET suggestions', { typed })).map(({ name }) => name)
 
 /** What `sepiola locate` prints of a name's first object. */

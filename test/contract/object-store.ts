@@ -1,7 +1,7 @@
 // Tests of the promises of every ObjectStore (src/store/types.ts). `run` hands a fresh store to a body and takes it away afterwards; `reopen` closes it
 // in order and opens it again.
 import { describe, expect, it } from 'vitest'
-import { keptName, SepiolaError } from '../../src/base/mod.ts'
+import { decodeName, SepiolaError } from '../../src/base/mod.ts'
 import type { ObjectKey, ObjectStore, StoreOp } from '../../src/store/mod.ts'
 import { awkwardKeys } from '../support/awkward-bytes.ts'
 import { applyToModel, dice, dumpModel, dumpStore, type Model, randomOp, staged } from './store-model.ts'
@@ -85,8 +85,8 @@ export function objectStoreContract(name: string, harness: StoreHarness): void {
 
     test('keeps names and keys of any bytes in their order; prefixes and ranges may end inside a character', async (first, under) => {
       const keys = awkwardKeys(1, 120)
-      const names = keys.map(keptName)
-      const pairs = keys.map((key) => [keptName(key), key] as const).reverse()
+      const names = keys.map(decodeName)
+      const pairs = keys.map((key) => [decodeName(key), key] as const).reverse()
       const oid = o(names[0] as string)
       await first.queueTransaction([
         ...pairs.map(([name]): StoreOp => ({ op: 'touch', cid, oid: o(name) })),
@@ -99,9 +99,9 @@ export function objectStoreContract(name: string, harness: StoreHarness): void {
       const found = async (range: object) => (await store.omapRange(cid, oid, { max: 1000, ...range })).pairs.map(([key]) => key)
       const those = (fits: (key: Buffer) => boolean) => names.filter((_, i) => fits(keys[i] as Buffer))
       for (const cut of [Buffer.of(0xff), ...keys.filter((_, i) => i % 4 === 0).map((key, i) => key.subarray(0, 1 + (i % 3)))]) {
-        expect(await found({ prefix: keptName(cut) })).toEqual(those((key) => key.indexOf(cut) === 0))
-        expect(await found({ after: keptName(cut) })).toEqual(those((key) => key.compare(cut) > 0))
-        expect(await found({ lt: keptName(cut) })).toEqual(those((key) => key.compare(cut) < 0))
+        expect(await found({ prefix: decodeName(cut) })).toEqual(those((key) => key.indexOf(cut) === 0))
+        expect(await found({ after: decodeName(cut) })).toEqual(those((key) => key.compare(cut) > 0))
+        expect(await found({ lt: decodeName(cut) })).toEqual(those((key) => key.compare(cut) < 0))
       }
     })
 

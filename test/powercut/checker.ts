@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Cluster } from '../../cluster/mod.ts'
-import { Account } from '../../cluster/thrash/account.ts'
+import { RunStats } from '../../cluster/thrash/account.ts'
 import { scrubAll } from '../../cluster/thrash/settle.ts'
 import type { Logger } from '../../src/base/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
@@ -103,7 +103,7 @@ async function check({ dir, doors, promised }: CheckRequest): Promise<CheckResul
     await timed('read', async () => {
       const rados = await cluster.connect()
       // What clients read are primaries' copies: a scrub looks at the others.
-      const scrubbed = new Account()
+      const scrubbed = new RunStats()
       const scrubbing = scrubAll(scrubbed, rados, 0, SCRUB_MS)
       const found = await Promise.all(doors.map((name) => checkDoor(name, rados, cluster, byDoor.get(name) ?? [])))
       await scrubbing

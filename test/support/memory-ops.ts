@@ -1,6 +1,6 @@
 // Compound operations on objects in memory: steps, guards and versions as RADOS has them.
 import { OpCode, type pb } from '../../proto/mod.ts'
-import { joinChunks, keptName, markSole, textOrBytes, utf8 } from '../../src/base/mod.ts'
+import { decodeName, joinChunks, markExclusive, textOrBytes, utf8 } from '../../src/base/mod.ts'
 import {
   type Comparison,
   NO_SNAPS,
@@ -15,13 +15,13 @@ import {
   type WriteResult,
 } from '../../src/librados/types.ts'
 import { findMethod } from '../../src/osd/ops/classes/registry.ts'
-import { ClassObject, type RunningSteps } from '../../src/osd/ops/classes/types.ts'
+import { ClassObject, type ClassOpContext } from '../../src/osd/ops/classes/types.ts'
 import type { StepResult } from '../../src/osd/ops/result.ts'
 import { fail, type MemoryPool, type StoredObject } from './memory-state.ts'
 
 const bytesOf = (value: Uint8Array | string): Uint8Array => (typeof value === 'string' ? utf8(value) : Uint8Array.from(value))
 const orderKey = (key: string): string => Buffer.from(textOrBytes(key)).toString('latin1')
-const keyOf = (order: string): string => keptName(Buffer.from(order, 'latin1'))
+const keyOf = (order: string): string => decodeName(Buffer.from(order, 'latin1'))
 const payloadBytes = (payload: Payload): Uint8Array => Uint8Array.from(payload instanceof Uint8Array ? payload : joinChunks(payload))
 const payloadSize = (payload: Payload): number =>
   payload instanceof Uint8Array ? payload.byteLength : payload.reduce((n, c) => n + c.byteLength, 0)
@@ -288,7 +288,7 @@ export class Reader implements ReadOp<readonly unknown[]> {
     const end = length === undefined ? object.size : Math.min(object.size, offset + length)
     if (object.data.byteLength < object.size) return this.#push(new Uint8Array(Math.max(0, end - offset)))
     // The reader's alone, as what comes over a connection: who uses it after having given it back finds nothing there.
-    return this.#push(markSole(object.data.slice(offset, Math.max(offset, end))))
+    return this.#push(markExclusive(object.data.slice(offset, Math.max(offset, end))))
   }
   getXattr(name: string) {
     return this.#push(this.#must().xattrs.get(name) ?? fail('ENODATA', name))
@@ -358,7 +358,7 @@ export class Reader implements ReadOp<readonly unknown[]> {
       const { entries, more } = this.results.pop() as OmapPage
       return { result: { pairs: entries.map(([key, value]) => ({ key, value })), more }, data: [] }
     }
-    const run = { exists: this.#object !== undefined, size: this.#object?.size ?? 0, origin: { caller: {} } as RunningSteps['origin'] }
+    const run = { exists: this.#object !== undefined, size: this.#object?.size ?? 0, origin: { caller: {} } as ClassOpContext['origin'] }
     return this.#push(known.run(new ClassObject(run, perform, false), input))
   }
   sparseRead(offset = 0, length?: number) {

@@ -16,12 +16,12 @@ const CHANCES_AT_CALL = [0.05, 0.15, 0.4]
 const CHANCE_OF_KIND = 0.6
 const TICK_MS = 1000
 /** A fault begins up to so long after a call: before it has arrived, or in the middle of it. */
-const AIM_MS = 8
-const AT_ONCE_MAX = 2
+const START_DELAY_MS_MAX = 8
+const CONCURRENT_FAULTS_MAX = 2
 /** By how much faults are shorter than in the project's own runs. */
-const HURRY = 2
+const SPEED_UP = 2
 
-type Named = readonly [words: string, fault: Fault]
+type NamedFault = readonly [words: string, fault: Fault]
 
 const crashMds: Fault = (context) =>
   withDaemon(context, 'mds', async (daemon) => {
@@ -30,7 +30,7 @@ const crashMds: Fault = (context) =>
     context.cluster.start(daemon)
   })
 
-const ofCluster: Readonly<Record<ClusterFaultKind, readonly Named[]>> = {
+const ofCluster: Readonly<Record<ClusterFaultKind, readonly NamedFault[]>> = {
   crash: [
     ['power is cut', crash(true)],
     ['kill -9', crash(false)],
@@ -55,7 +55,7 @@ const ofCluster: Readonly<Record<ClusterFaultKind, readonly Named[]>> = {
 }
 const isOfCluster = (kind: FaultKind): kind is ClusterFaultKind => kind in ofCluster
 
-export class Weather {
+export class RandomFaults {
   readonly events: FaultEvent[] = []
   /** Daemons, and NETWORK, that a fault or the test has in its hands. */
   readonly busy = new Set<string>()
@@ -68,7 +68,7 @@ export class Weather {
   readonly #forRequests: SimRandom
   readonly #atRequest: { readonly kinds: readonly S3FaultKind[]; readonly chance: number }
   readonly #atCall: { readonly kinds: readonly ClusterFaultKind[]; readonly chance: number }
-  readonly #moreCrashes: readonly Named[]
+  readonly #moreCrashes: readonly NamedFault[]
   #isCalm = true
   #running = 0
   #spared = 0
@@ -76,7 +76,7 @@ export class Weather {
   constructor(cluster: SimCluster, gateway: GatewayProcess, { kinds, intensity, mds, rgw }: Settings) {
     const { world } = cluster
     const random = new SimRandom(world.seed, 'weather')
-    this.#context = { cluster, random, sleep: (ms) => world.sleep(ms / HURRY), busy: this.busy, beside: (work) => this.beside(work) }
+    this.#context = { cluster, random, sleep: (ms) => world.sleep(ms / SPEED_UP), busy: this.busy, beside: (work) => this.beside(work) }
     this.#gateway = gateway
     this.#forRequests = new SimRandom(world.seed, 'requests')
     this.isMild = intensity <= 1
@@ -91,8 +91,8 @@ export class Weather {
       CHANCES_AT_REQUEST,
     )
     this.#atCall = some(kinds.filter(isOfCluster), CHANCES_AT_CALL)
-    const ofMds: Named = ['power is cut', crashMds]
-    const ofGateway: Named = ['kill -9 and a new start', () => this.#crashGateway()]
+    const ofMds: NamedFault = ['power is cut', crashMds]
+    const ofGateway: NamedFault = ['kill -9 and a new start', () => this.#crashGateway()]
     this.#moreCrashes = [...(mds > 0 ? [ofMds, ofMds] : []), ...(rgw > 0 ? [ofGateway, ofGateway] : [])]
   }
   get isOver(): boolean {
@@ -122,9 +122,9 @@ export class Weather {
   }
   onCall(): void {
     const { random, cluster } = this.#context
-    if (this.#isCalm || this.#running >= AT_ONCE_MAX || !random.chance(this.#atCall.chance)) return
+    if (this.#isCalm || this.#running >= CONCURRENT_FAULTS_MAX || !random.chance(this.#atCall.chance)) return
     this.beside(async () => {
-      await cluster.world.sleep(random.float() * AIM_MS)
+      await cluster.world.sleep(random.float() * START_DELAY_MS_MAX)
       if (!this.#isCalm) await this.#strike(random.pick(this.#atCall.kinds))
     })
   }

@@ -1,6 +1,6 @@
 // The lesson of a backfill: a new OSD is filled while the old members go on serving.
 import { and, andZh } from './phrases.ts'
-import { ALICE, certain, type Lesson } from './tutor.ts'
+import { ALICE, expected, type Lesson } from './tutor.ts'
 
 const OBJECTS = 24
 const NEW = 'osd.3'
@@ -54,9 +54,9 @@ export const backfill: Lesson = {
     })
 
     const { from: primary, summary } = await t.untilSent('PgPush')
-    const photo = certain(photos.find(({ pg, object }) => summary.startsWith(`${pg} ${object} `)))
+    const photo = expected(photos.find(({ pg, object }) => summary.startsWith(`${pg} ${object} `)))
     const { id: pg, up } = t.pg(photo.pg)
-    const leaving = certain(old.find((osd) => !up.includes(osd)))
+    const leaving = expected(old.find((osd) => !up.includes(osd)))
     t.chapter([primary, NEW, pg], {
       en: [
         'Object by object',
@@ -94,7 +94,7 @@ export const backfill: Lesson = {
     })
 
     await t.untilClean()
-    const held = moving.reduce((sum, id) => sum + certain(t.copy(id, NEW)).objects, 0)
+    const held = moving.reduce((sum, id) => sum + expected(t.copy(id, NEW)).objects, 0)
     t.chapter([NEW, ...moving], {
       en: [
         'Copy first, delete last',

@@ -1,7 +1,7 @@
 // The lesson of an election: the leader dies, the others vote, the winner collects the past, and a value is committed.
 import { defaultShape } from '../../../src/lab-contract/types.ts'
 import { ADMIN } from '../machine/runs/sandbox.ts'
-import { certain, type Lesson } from './tutor.ts'
+import { expected, type Lesson } from './tutor.ts'
 
 export const election: Lesson = {
   setup: defaultShape,
@@ -10,10 +10,10 @@ export const election: Lesson = {
     zh: '不终止领导者，而是暂停它。它的端口还开着，别人只能从沉默中察觉。这次选举要多花多久？其间 Alice 还能写入吗？',
   },
   async teach(t) {
-    const old = certain(t.scene.leader)
-    const stateOf = (name: string) => certain(t.node(name).mon)
+    const old = expected(t.scene.leader)
+    const stateOf = (name: string) => expected(t.node(name).mon)
     const { quorum: all } = stateOf(old)
-    const [heir, voter] = [certain(all[1]), certain(all[2])]
+    const [heir, voter] = [expected(all[1]), expected(all[2])]
     t.chapter(all, {
       en: [
         'One leads, two follow',

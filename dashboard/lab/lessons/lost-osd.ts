@@ -1,7 +1,7 @@
 // The lesson of a lost OSD: the report, the new map, peering, a degraded write, and recovery from the log.
 import { defaultShape } from '../../../src/lab-contract/types.ts'
 import { and, andZh } from './phrases.ts'
-import { ALICE, BOB, certain, type Lesson } from './tutor.ts'
+import { ALICE, BOB, expected, type Lesson } from './tutor.ts'
 
 export const lostOsd: Lesson = {
   setup: defaultShape,
@@ -12,7 +12,7 @@ export const lostOsd: Lesson = {
   async teach(t) {
     await t.fill(8)
     const { id: pg, acting, primary } = t.pg((await t.write('diary', 'Monday')).pg)
-    const lost = certain(primary)
+    const lost = expected(primary)
     const survivors = acting.slice(1)
     const old = t.copy(pg, lost)?.version
     t.chapter([...acting, pg], {
@@ -41,8 +41,8 @@ export const lostOsd: Lesson = {
     })
 
     await t.until(() => !t.node(lost).osd?.up)
-    const heir = certain(t.pg(pg).primary)
-    t.chapter([certain(t.scene.leader), heir, pg], {
+    const heir = expected(t.pg(pg).primary)
+    t.chapter([expected(t.scene.leader), heir, pg], {
       en: [
         'A new map',
         `The monitors agree on map ${t.scene.epoch}, in which ${lost} is down. Nobody elects a new primary. Whoever gets this map strikes ${lost} from the PG's list, and finds ${heir} in the first place.`,

@@ -1,7 +1,7 @@
 // The lesson of the quorum: a minority decides nothing, and any two majorities have a member in common.
 import { defaultShape } from '../../../src/lab-contract/types.ts'
 import { ADMIN } from '../machine/runs/sandbox.ts'
-import { ALICE, certain, type Lesson } from './tutor.ts'
+import { ALICE, expected, type Lesson } from './tutor.ts'
 
 export const quorum: Lesson = {
   setup: defaultShape,
@@ -11,10 +11,10 @@ export const quorum: Lesson = {
   },
   async teach(t) {
     const { id: pg, acting } = t.pg((await t.write('note', 'first')).pg)
-    const { name: spare } = certain(t.scene.nodes.find(({ kind, name }) => kind === 'osd' && !acting.includes(name)))
-    const alone = certain(t.scene.leader)
-    const all = certain(t.node(alone).mon).quorum
-    const [heir, witness] = [certain(all[1]), certain(all[2])]
+    const { name: spare } = expected(t.scene.nodes.find(({ kind, name }) => kind === 'osd' && !acting.includes(name)))
+    const alone = expected(t.scene.leader)
+    const all = expected(t.node(alone).mon).quorum
+    const [heir, witness] = [expected(all[1]), expected(all[2])]
     t.chapter(all, {
       en: [
         'Why not whoever is left?',

@@ -1,7 +1,7 @@
 // The lesson of a split: pg_num divides PGs where they lie, and pgp_num then moves the new ones.
 import { ADMIN } from '../machine/runs/sandbox.ts'
 import { and, andZh } from './phrases.ts'
-import { BOB, certain, type Lesson } from './tutor.ts'
+import { BOB, expected, type Lesson } from './tutor.ts'
 
 const OBJECTS = 16
 const PARENTS = ['1.0', '1.1']
@@ -67,7 +67,7 @@ export const split: Lesson = {
     })
 
     const { from, to, summary } = await t.untilSent('PgPush')
-    const photo = certain(photos.find(({ object }) => summary.includes(` ${object} `)))
+    const photo = expected(photos.find(({ object }) => summary.includes(` ${object} `)))
     t.chapter([from, to], {
       en: [
         'Only now does data move',
@@ -83,7 +83,7 @@ export const split: Lesson = {
     await t.read(photo.object)
     // The first read may have begun under the old map.
     const { pg, value } = await t.read(photo.object)
-    t.chapter([BOB, certain(pg)], {
+    t.chapter([BOB, expected(pg)], {
       en: [
         'Same name, new place',
         `Four clean PGs lie on ${used().length} OSDs. Alice wrote ${photo.object} to ${photo.pg}. Bob hashes the same name, finds ${pg} by the new map, and reads "${value}". No index of objects had to be changed, because there is none.`,

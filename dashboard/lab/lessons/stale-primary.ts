@@ -1,7 +1,7 @@
 // The lesson of the read lease: a primary that is cut off stops answering before its successor begins.
 import { defaultShape } from '../../../src/lab-contract/types.ts'
 import { and, andZh, duration } from './phrases.ts'
-import { ALICE, BOB, certain, type Lesson } from './tutor.ts'
+import { ALICE, BOB, expected, type Lesson } from './tutor.ts'
 
 /** Longer than the heartbeats' grace, so that the new primary has to wait for it. */
 const LEASE_MS = 6000
@@ -14,9 +14,9 @@ export const stalePrimary: Lesson = {
   },
   async teach(t) {
     const { id: pg, acting, primary } = t.pg((await t.write('price', '10')).pg)
-    const stale = certain(primary)
+    const stale = expected(primary)
     const replicas = acting.slice(1)
-    const leaseLeft = (): string => duration(certain(t.copy(pg, stale)?.leaseUntilMs) - t.scene.timeMs)
+    const leaseLeft = (): string => duration(expected(t.copy(pg, stale)?.leaseUntilMs) - t.scene.timeMs)
     await t.read('price')
     t.chapter([stale, BOB, pg], {
       en: [

@@ -7,10 +7,10 @@ import {
   type LabNode,
   type LabOperation,
   type LabPg,
+  type LocalizedText,
   labClients,
-  type Words,
 } from '../../../src/lab-contract/types.ts'
-import { insist } from '../machine/runs/checks.ts'
+import { checkOrRefuse } from '../machine/runs/checks.ts'
 import type { Setup } from '../machine/runs/sandbox.ts'
 import type { Timeline } from '../machine/timeline.ts'
 import { type Scene, sceneOf } from '../machine/watch/scene.ts'
@@ -19,16 +19,16 @@ import { duration } from './phrases.ts'
 
 export interface Lesson {
   readonly setup: Setup
-  readonly challenge: Words
+  readonly challenge: LocalizedText
   teach(tutor: Tutor): Promise<void>
 }
-type Told = readonly [title: string, text: string]
+type ChapterText = readonly [title: string, text: string]
 
 export const [ALICE, BOB] = labClients
-const PATIENCE_MS = 60_000
+const TIMEOUT_MS = 60_000
 
-export function certain<T>(value: T | undefined | false): T {
-  insist(
+export function expected<T>(value: T | undefined | false): T {
+  checkOrRefuse(
     value,
     'With this seed the cluster goes another way than the lesson. Try another seed.',
     '使用这个种子时，集群的走向与课程不同。请换一个种子。',
@@ -48,7 +48,7 @@ export class Tutor {
     this.#at = timeline.now
   }
 
-  chapter(focus: readonly string[], { en, zh }: { readonly en: Told; readonly zh: Told }): void {
+  chapter(focus: readonly string[], { en, zh }: { readonly en: ChapterText; readonly zh: ChapterText }): void {
     this.chapters.push({ step: this.#at.step, title: { en: en[0], zh: zh[0] }, text: { en: en[1], zh: zh[1] }, focus })
   }
 
@@ -59,10 +59,10 @@ export class Tutor {
     return this.#scene
   }
   node(name: string): LabNode {
-    return certain(this.scene.nodes.find((node) => node.name === name))
+    return expected(this.scene.nodes.find((node) => node.name === name))
   }
   pg(id: string | undefined): LabPg {
-    return certain(this.scene.pgs.find((pg) => pg.id === id))
+    return expected(this.scene.pgs.find((pg) => pg.id === id))
   }
   copy(pg: string, osd: string): LabCopy | undefined {
     return this.pg(pg).copies.find((copy) => copy.osd === osd)
@@ -79,12 +79,12 @@ export class Tutor {
 
   /** Goes on by at least a step, until `find` finds something. */
   async until<T>(find: () => T | undefined | false): Promise<T> {
-    const deadlineMs = this.#at.timeMs + PATIENCE_MS
+    const deadlineMs = this.#at.timeMs + TIMEOUT_MS
     await this.#timeline.forward((step) => {
       this.#at = step
       return Boolean(find()) || step.timeMs > deadlineMs
     })
-    return certain(find())
+    return expected(find())
   }
   async wait(ms: number): Promise<void> {
     const endMs = this.#at.timeMs + ms
@@ -116,7 +116,7 @@ export class Tutor {
   /** Begins a read, a write or a command. */
   async begin(action: LabAction): Promise<LabOperation> {
     await this.act(action)
-    return certain(this.#at.operations.at(-1))
+    return expected(this.#at.operations.at(-1))
   }
   /** Alice writes, and has her answer. */
   async write(object: string, value: string): Promise<LabOperation> {

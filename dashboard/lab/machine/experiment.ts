@@ -3,7 +3,7 @@ import type { LabAction, LabChapter, LabLesson, LabOrigin, LabRun } from '../../
 import { cardOf } from '../lessons/catalogue.ts'
 import { lessons } from '../lessons/mod.ts'
 import { Tutor } from '../lessons/tutor.ts'
-import { checkShape, insist } from './runs/checks.ts'
+import { checkOrRefuse, checkShape } from './runs/checks.ts'
 import { Sandbox } from './runs/sandbox.ts'
 import { workloadOf } from './runs/workload.ts'
 import { Timeline, type TimelineParts } from './timeline.ts'
@@ -13,11 +13,11 @@ export interface ExperimentHost extends Pick<TimelineParts, 'stepsKept' | 'onSte
 }
 
 export function checkStep(step: number): void {
-  insist(Number.isSafeInteger(step) && step >= 0, 'A step is a whole number from 0 on.', '步数须为非负整数。')
+  checkOrRefuse(Number.isSafeInteger(step) && step >= 0, 'A step is a whole number from 0 on.', '步数须为非负整数。')
 }
 
 async function partsOf(origin: LabOrigin): Promise<Pick<TimelineParts, 'simulate' | 'shape'>> {
-  insist(Number.isSafeInteger(origin.seed) && origin.seed >= 0, 'A seed is a whole number from 0 on.', '种子须为非负整数。')
+  checkOrRefuse(Number.isSafeInteger(origin.seed) && origin.seed >= 0, 'A seed is a whole number from 0 on.', '种子须为非负整数。')
   if (origin.kind === 'sim') {
     const workload = await workloadOf(origin)
     return { simulate: () => workload, shape: undefined }
@@ -38,7 +38,7 @@ export class Experiment {
   static async open(run: LabRun, host: ExperimentHost): Promise<Experiment> {
     checkStep(run.step ?? 0)
     const isInOrder = run.actions.every(({ step }, i) => Number.isSafeInteger(step) && step > (run.actions[i - 1]?.step ?? -1))
-    insist(isInOrder, 'The actions are not in the order of their steps.', '操作没有按步数排列。')
+    checkOrRefuse(isInOrder, 'The actions are not in the order of their steps.', '操作没有按步数排列。')
     const experiment = new Experiment(run.origin, await Timeline.open({ ...host, ...(await partsOf(run.origin)) }))
     try {
       await experiment.#repeat(run, host.isInterrupted)

@@ -9,7 +9,7 @@ import {
   type Stride,
 } from '../../../src/lab-contract/types.ts'
 import { checkStep, Experiment } from './experiment.ts'
-import { insist } from './runs/checks.ts'
+import { checkOrRefuse } from './runs/checks.ts'
 import { detailOf, sceneOf } from './watch/scene.ts'
 import type { Step } from './watch/watcher.ts'
 
@@ -42,7 +42,7 @@ export class LabMachine implements Laboratory {
       this.#stepsSinceRequest = 0
       if (request.kind === 'open') await this.#open(request.run)
       const experiment = this.#experiment
-      insist(experiment, 'No run is open.', '尚未打开任何运行。')
+      checkOrRefuse(experiment, 'No run is open.', '尚未打开任何运行。')
       await this.#serve(experiment, request)
       return this.#frameOf(experiment)
     })

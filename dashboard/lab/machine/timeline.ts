@@ -4,7 +4,7 @@
 //   a new playback   at once                   the playback goes on, and repeats the actions
 import type { LabAction, LabShape, LabVerdict, TakenAction } from '../../../src/lab-contract/types.ts'
 import { Playback } from './playback.ts'
-import { checkAction, insist } from './runs/checks.ts'
+import { checkAction, checkOrRefuse } from './runs/checks.ts'
 import type { Simulation } from './runs/types.ts'
 import type { Step } from './watch/watcher.ts'
 
@@ -72,8 +72,8 @@ export class Timeline {
   async act(action: LabAction): Promise<void> {
     const { shape } = this.#parts
     const { step } = this.now
-    insist(shape, 'A run of "npm run sim" brings its own faults, and takes no actions.', '“npm run sim”的运行自带故障，不接受操作。')
-    insist(this.mayAct, 'The cluster is still booting at this step.', '在这一步，集群仍在启动。')
+    checkOrRefuse(shape, 'A run of "npm run sim" brings its own faults, and takes no actions.', '“npm run sim”的运行自带故障，不接受操作。')
+    checkOrRefuse(this.mayAct, 'The cluster is still booting at this step.', '在这一步，集群仍在启动。')
     const earlier = this.actions.filter((taken) => taken.step < step)
     checkAction(action, this.now, shape, earlier)
     if (step < this.#playback.head) await this.#rewind()

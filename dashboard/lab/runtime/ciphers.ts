@@ -1,7 +1,7 @@
 // The ciphers of `node:crypto` for a worker: AES in Node's shape, piece by piece, over a library that takes whole messages.
 // They serve simulated clusters alone, whose keys come from a seed.
 import { cbc, ctr, gcm } from '@noble/ciphers/aes.js'
-import { notHere } from './absent.ts'
+import { unsupportedError } from './absent.ts'
 import { asBuffer, Buffer } from './buffer.ts'
 
 const BLOCK = 16
@@ -22,7 +22,7 @@ class Aes {
 
   constructor(direction: Direction, name: string, key: Uint8Array, iv: Uint8Array | string) {
     const mode = /^aes-\d+-(cbc|ctr|gcm)$/.exec(name)?.[1]
-    if (!mode) throw notHere(`the cipher ${name}`)
+    if (!mode) throw unsupportedError(`the cipher ${name}`)
     this.#mode = mode
     this.#direction = direction
     // Copies: callers count their nonces up in place.

@@ -3,14 +3,14 @@ import { hmac } from '@noble/hashes/hmac.js'
 import { md5, sha1 } from '@noble/hashes/legacy.js'
 import { sha256, sha512 } from '@noble/hashes/sha2.js'
 import type { CHash } from '@noble/hashes/utils.js'
-import { notHere } from './absent.ts'
+import { unsupportedError } from './absent.ts'
 import { asBuffer, Buffer } from './buffer.ts'
 
 export { equalBytes as timingSafeEqual } from '@noble/ciphers/utils.js'
 export { createCipheriv, createDecipheriv } from './ciphers.ts'
 
 type Data = Uint8Array | string
-interface Running {
+interface HashState {
   update(bytes: Uint8Array): unknown
   digest(): Uint8Array
 }
@@ -20,14 +20,14 @@ const bytesOf = (data: Data, encoding?: BufferEncoding): Uint8Array => (typeof d
 
 function algorithm(name: string): CHash {
   const found = algorithms[name]
-  if (!found) throw notHere(`the hash ${name}`)
+  if (!found) throw unsupportedError(`the hash ${name}`)
   return found
 }
 
 class Hash {
-  readonly #running: Running
+  readonly #running: HashState
 
-  constructor(running: Running) {
+  constructor(running: HashState) {
     this.#running = running
   }
   update(data: Data, encoding?: BufferEncoding): this {

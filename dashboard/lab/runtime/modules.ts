@@ -1,5 +1,5 @@
 // Node's modules for a worker: as much of each as simulated runs use. Every other part fails by its name when it is used.
-import { absent } from './absent.ts'
+import { unsupported } from './absent.ts'
 import * as buffer from './buffer.ts'
 import * as crypto from './crypto.ts'
 import * as events from './events.ts'
@@ -14,5 +14,5 @@ const standIns: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
 }
 
 export function getBuiltinModule(module: string): object {
-  return new Proxy({}, { get: (_, name: string) => standIns[module]?.[name] ?? absent(`${name} of ${module}`) })
+  return new Proxy({}, { get: (_, name: string) => standIns[module]?.[name] ?? unsupported(`${name} of ${module}`) })
 }

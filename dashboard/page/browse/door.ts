@@ -7,7 +7,7 @@ export interface Command {
   readonly words: readonly string[]
 }
 export interface Item {
-  readonly door: 'buckets' | 'files' | 'objects'
+  readonly browser: 'buckets' | 'files' | 'objects'
   /** Names it to the routes of its door. */
   readonly query: Query
 }
@@ -15,9 +15,10 @@ export interface Item {
 export const changes = signal(0)
 export const changed = (): void => void changes.value++
 
-export const exists = ({ door, query }: Item, signal?: AbortSignal): Promise<boolean> => get(`browse/${door}/exists`, query, signal)
+export const exists = ({ browser: door, query }: Item, signal?: AbortSignal): Promise<boolean> =>
+  get(`browse/${door}/exists`, query, signal)
 
-export const useAnswer = <T>(route: string, query: Query = {}) =>
+export const useBrowseQuery = <T>(route: string, query: Query = {}) =>
   useFetched((signal) => get<T>(`browse/${route}`, query, signal), [route, JSON.stringify(query)], changes.value)
 
 /** Operands of a command, behind `--` where one could be taken for an option. */

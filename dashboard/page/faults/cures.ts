@@ -4,15 +4,15 @@ import type { Picture } from '../../contract/live.ts'
 import { hasEnded } from '../map/condition.ts'
 import { kindOf } from '../pgs/kinds.ts'
 
-export interface Cure {
+export interface RepairStep {
   readonly verb: 'heal' | 'clear' | 'resume' | 'start' | 'in' | 'repair'
   /** A daemon or a PG; '' for the network. */
   readonly of: string
   readonly words: readonly string[]
 }
 
-export function curesOf({ partition, daemons, osds, pgs }: Pick<Picture, 'partition' | 'daemons' | 'osds' | 'pgs'>): Cure[] {
-  const cure = (verb: Cure['verb'], of: string, words = ['cluster', verb, of]): Cure => ({ verb, of, words })
+export function repairStepsOf({ partition, daemons, osds, pgs }: Pick<Picture, 'partition' | 'daemons' | 'osds' | 'pgs'>): RepairStep[] {
+  const cure = (verb: RepairStep['verb'], of: string, words = ['cluster', verb, of]): RepairStep => ({ verb, of, words })
   const faultNames = (faults: readonly string[]): string[] => [...new Set(faults.map((fault) => fault.split(' ')[0] as string))]
   return [
     ...(partition.length > 0 ? [cure('heal', '', ['cluster', 'heal'])] : []),

@@ -4,7 +4,7 @@ import type { CrushNode, Daemon } from '../../contract/live.ts'
 import { Action, Card, Notice, Segmented } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { hasEnded } from '../map/condition.ts'
-import { InThePresent } from './present.tsx'
+import { LiveOnly } from './present.tsx'
 import { text } from './texts.ts'
 
 const DISK_FAULTS = ['disk-slow', 'disk-full', 'disk-error'] as const
@@ -58,7 +58,7 @@ export function DaemonActions({ name }: { name: string }) {
   const osd = now.osds.find(({ id }) => `osd.${id}` === name)
   const mark = osd?.isIn ? 'out' : 'in'
   return (
-    <InThePresent key={name}>
+    <LiveOnly key={name}>
       {daemon ? <ProcessActions daemon={daemon} /> : <Notice>{text.notHere(name)}</Notice>}
       {osd && <Action label={text.verbs[mark]} tone={osd.isIn ? undefined : 'primary'} words={['osd', mark, String(osd.id)]} />}
       {daemon && <Injections daemon={daemon} />}
@@ -67,26 +67,26 @@ export function DaemonActions({ name }: { name: string }) {
           {name}: {daemon.ended}
         </Notice>
       )}
-    </InThePresent>
+    </LiveOnly>
   )
 }
 
 /** Each OSD is a command of its own, and all are shown. */
-const AT_ONCE_MAX = 16
+const BUCKET_OSDS_MAX = 16
 
 export function BucketActions({ bucket, osds }: { bucket: CrushNode; osds: readonly number[] }) {
   const names = new Set(osds.map((id) => `osd.${id}`))
   const daemons = latest.value?.daemons.filter(({ name }) => names.has(name)) ?? []
-  if (daemons.length === 0 || daemons.length > AT_ONCE_MAX) return null
+  if (daemons.length === 0 || daemons.length > BUCKET_OSDS_MAX) return null
   const alive = daemons.filter((daemon) => !hasEnded(daemon))
   const verb = alive.length > 0 ? 'kill' : 'start'
   const [first = [], ...others] = (alive.length > 0 ? alive : daemons).map(({ name }) => ['cluster', verb, name])
   return (
     <Card title={`${bucket.type} ${bucket.name}`}>
-      <InThePresent>
+      <LiveOnly>
         <Action label={text.ofBucket[verb]} tone={verb === 'kill' ? 'danger' : 'primary'} words={first} andThen={others} />
         {bucket.type === 'host' && <Action label={text.add.osd} words={['cluster', 'add-osd', `--host=${bucket.name}`]} />}
-      </InThePresent>
+      </LiveOnly>
     </Card>
   )
 }

@@ -3,13 +3,13 @@ import { useState } from 'preact/hooks'
 import { shellLine } from '../../contract/commands.ts'
 import type { Picture } from '../../contract/live.ts'
 import { Action, Card, notify, run } from '../kit/mod.ts'
-import { curesOf } from './cures.ts'
+import { repairStepsOf } from './cures.ts'
 import { text } from './texts.ts'
 
 const SHOWN_MAX = 12
 
 export function Heal({ now }: { now: Picture }) {
-  const cures = curesOf(now)
+  const cures = repairStepsOf(now)
   const [isBusy, setBusy] = useState(false)
   async function healAll(): Promise<void> {
     if (isBusy) return

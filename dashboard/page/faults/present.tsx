@@ -5,5 +5,5 @@ import { Notice } from '../kit/mod.ts'
 import { isPast } from '../live/store.ts'
 import { text } from './texts.ts'
 
-export const InThePresent = ({ children }: { children: ComponentChildren }) =>
+export const LiveOnly = ({ children }: { children: ComponentChildren }) =>
   isPast.value ? <Notice>{text.past}</Notice> : <div class="stack tight faults-actions">{children}</div>

@@ -12,7 +12,7 @@ import { Damage } from './damage.tsx'
 import { AddDaemons, Load } from './grow.tsx'
 import { Heal } from './heal.tsx'
 import { Partition } from './partition.tsx'
-import { InThePresent } from './present.tsx'
+import { LiveOnly } from './present.tsx'
 import { text } from './texts.ts'
 
 function Daemons({ now }: { now: Picture }) {
@@ -47,7 +47,7 @@ export function FaultsView() {
   const now = picture.value
   if (!now) return <Connecting />
   return (
-    <InThePresent>
+    <LiveOnly>
       <div class="columns">
         <div class="stack">
           <Daemons now={now} />
@@ -64,6 +64,6 @@ export function FaultsView() {
           <AddDaemons now={now} />
         </div>
       </div>
-    </InThePresent>
+    </LiveOnly>
   )
 }

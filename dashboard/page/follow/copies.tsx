@@ -8,9 +8,9 @@ import { latest } from '../live/store.ts'
 import { text } from './texts/copies.ts'
 
 /** @param serving how many copies a PG that is looked at has now: its row is marked. */
-export function Copies({ pool: name, serving }: { pool: string; serving?: number }) {
+export function RedundancyEditor({ pool: name, serving }: { pool: string; serving?: number }) {
   const pool = latest.value?.pools.find((one) => one.name === name)
-  return pool ? <Dials key={pool.id} pool={pool} serving={serving} /> : <Empty />
+  return pool ? <Sliders key={pool.id} pool={pool} serving={serving} /> : <Empty />
 }
 
 /** Setting the size sets min_size too, so that always follows. */
@@ -23,7 +23,7 @@ function commandsFor({ name, size }: Pool, wanted: Redundancy): [string[], ...st
   return wanted.size === size ? [last] : [set('size', wanted.size, ...(wanted.size === 1 ? ['--yes-i-really-mean-it'] : [])), last]
 }
 
-function Dials({ pool, serving }: { pool: Pool; serving?: number }) {
+function Sliders({ pool, serving }: { pool: Pool; serving?: number }) {
   const [draft, setDraft] = useState<{ size: number; minSize: number }>()
   const { size, minSize } = draft ?? pool
   const isPreview = size !== pool.size || minSize !== pool.minSize
@@ -53,7 +53,7 @@ function Dials({ pool, serving }: { pool: Pool; serving?: number }) {
     <div class="follow-copies stack">
       <div class="columns">
         {pool.erasure ? (
-          <Fixed label={`N = size = k + m = ${size}`} hint={text.fixedSize(needed, size - needed)} />
+          <FixedField label={`N = size = k + m = ${size}`} hint={text.fixedSize(needed, size - needed)} />
         ) : (
           <Field label={`N = size = ${size}`} hint={text.size}>
             {dial(size, 1, POOL_SIZE_MAX, (to) => setDraft({ size: to, minSize: Math.min(minSize, to) }))}
@@ -62,7 +62,7 @@ function Dials({ pool, serving }: { pool: Pool; serving?: number }) {
         <Field label={`W ≥ min_size = ${minSize}`} hint={text.minSize}>
           {dial(minSize, needed, size, (to) => setDraft({ size, minSize: to }))}
         </Field>
-        <Fixed label={pool.erasure ? `R ≤ k = ${needed}` : 'R = 1'} hint={pool.erasure ? text.readShards : text.readOne} />
+        <FixedField label={pool.erasure ? `R ≤ k = ${needed}` : 'R = 1'} hint={pool.erasure ? text.readShards : text.readOne} />
       </div>
       <Losses rows={losses(wanted, places)} needed={needed} serving={isPreview ? undefined : serving} />
       <p>{text.space(formatNumber(factor), formatBytes(pool.storedBytes), formatBytes(pool.storedBytes * factor))}</p>
@@ -90,14 +90,14 @@ function Dials({ pool, serving }: { pool: Pool; serving?: number }) {
   )
 }
 
-const Fixed = ({ label, hint }: { label: string; hint: string }) => (
+const FixedField = ({ label, hint }: { label: string; hint: string }) => (
   <div class="field">
     <b>{label}</b>
     <small>{hint}</small>
   </div>
 )
 
-const Said = ({ tone, children }: { tone: Tone; children: string }) => <span class={`follow-said tone-${tone}`}>{children}</span>
+const Outcome = ({ tone, children }: { tone: Tone; children: string }) => <span class={`follow-said tone-${tone}`}>{children}</span>
 
 function Losses({ rows, needed, serving }: { rows: readonly Loss[]; needed: number; serving?: number }) {
   const lostCell = ({ lost, left }: Loss) => (
@@ -109,12 +109,14 @@ function Losses({ rows, needed, serving }: { rows: readonly Loss[]; needed: numb
       {left === serving && <small>{text.now}</small>}
     </>
   )
-  const served = ({ serves }: Loss, how: string) => <Said tone={serves ? 'ok' : 'error'}>{serves ? `✓ ${how}` : `✕ ${text.wait}`}</Said>
+  const served = ({ serves }: Loss, how: string) => (
+    <Outcome tone={serves ? 'ok' : 'error'}>{serves ? `✓ ${how}` : `✕ ${text.wait}`}</Outcome>
+  )
   const dataCell = ({ keepsData, spare }: Loss) =>
     keepsData ? (
-      <Said tone={spare > 0 ? 'ok' : 'warn'}>{spare > 0 ? `✓ ${text.safe(spare)}` : `! ${text.atRisk}`}</Said>
+      <Outcome tone={spare > 0 ? 'ok' : 'warn'}>{spare > 0 ? `✓ ${text.safe(spare)}` : `! ${text.atRisk}`}</Outcome>
     ) : (
-      <Said tone="error">{`✕ ${text.gone}`}</Said>
+      <Outcome tone="error">{`✕ ${text.gone}`}</Outcome>
     )
   return (
     <Table

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks'
 import type { Descent, Placement, TreeItem } from '../../contract/follow.ts'
 import { Meter } from '../kit/mod.ts'
 import { hex } from './placement.ts'
-import { Station } from './station.tsx'
+import { PathSection } from './station.tsx'
 import { text } from './texts/placement.ts'
 
 /** A deeper tree is indented at every width. */
@@ -27,7 +27,7 @@ export function Crush({ placement: { crush, erasure, pg, raw, size } }: { placem
   const taken = descents.slice(0, at).filter(({ verdict }) => verdict === 'chosen')
   const found = raw.filter((osd) => osd >= 0).length
   return (
-    <Station id="crush" title={text.crushTitle} why={text.crushWhy}>
+    <PathSection id="crush" title={text.crushTitle} why={text.crushWhy}>
       <div>
         <small class="name">{text.rule(crush.rule, pg, hex(crush.input))}</small>
         <ol class="follow-chain">
@@ -72,7 +72,7 @@ export function Crush({ placement: { crush, erasure, pg, raw, size } }: { placem
       )}
       {crush.omitted > 0 && <small>{text.omitted(crush.omitted)}</small>}
       {found < size && <p>{text.tooFew(found, size)}</p>}
-    </Station>
+    </PathSection>
   )
 }
 

@@ -1,24 +1,25 @@
 // The first two stations: the records that a door reads, and the objects that they lead to. Each of either can be chosen and followed.
-import type { DataObject, Spot, Way } from '../../contract/follow.ts'
+import type { DataObject, DataPath, ObjectPosition } from '../../contract/follow.ts'
 import { Badge, CommandLine, formatBytes, formatDuration, href } from '../kit/mod.ts'
-import { Station } from './station.tsx'
+import { PathSection } from './station.tsx'
 import { text } from './texts/doors.ts'
 
 interface Choice {
-  readonly way: Way
-  readonly chosen: Spot | undefined
-  onChoose(spot: Spot): void
+  readonly way: DataPath
+  readonly chosen: ObjectPosition | undefined
+  onChoose(spot: ObjectPosition): void
 }
-const isSame = (a: Spot, b: Spot | undefined): boolean => a.oid === b?.oid && a.pool === b.pool && a.namespace === b.namespace
+const isSame = (a: ObjectPosition, b: ObjectPosition | undefined): boolean =>
+  a.oid === b?.oid && a.pool === b.pool && a.namespace === b.namespace
 
-function locateWords({ door, name, byte, objects }: Way): string[] {
+function locateWords({ door, name, byte, objects }: DataPath): string[] {
   if (door !== 'rados') return ['locate', byte > 0 ? `${name}+${byte}` : name, '--trace']
   const namespace = objects[0]?.spot.namespace
   return ['locate', name, ...(namespace ? [`--namespace=${namespace}`] : []), '--trace']
 }
 
-export const DoorSteps = ({ way, chosen, onChoose }: Choice) => (
-  <Station id="door" title={text.doorTitle[way.door]} why={text.doorWhy[way.door]}>
+export const LookupSteps = ({ way, chosen, onChoose }: Choice) => (
+  <PathSection id="door" title={text.doorTitle[way.door]} why={text.doorWhy[way.door]}>
     <ol class="follow-steps">
       {way.steps.map(({ what, details, spot, ms }, i) => (
         <li key={i}>
@@ -36,10 +37,10 @@ export const DoorSteps = ({ way, chosen, onChoose }: Choice) => (
       ))}
     </ol>
     <CommandLine words={locateWords(way)} />
-  </Station>
+  </PathSection>
 )
 
-function absence(object: DataObject, { door, objects }: Way): string {
+function absence(object: DataObject, { door, objects }: DataPath): string {
   if (door === 'rados') return text.notThere
   const next = objects[objects.indexOf(object) + 1]
   return next?.parent && next.parent !== object.parent ? text.askParent : text.hole
@@ -50,7 +51,7 @@ export function Objects({ way, chosen, onChoose }: Choice) {
   const holder = objects.find(({ hasByte, isAbsent }) => hasByte && !isAbsent)
   const where = holder ? text.byteIsAt(byte, holder.spot.offset) : text.byteInHole(byte)
   return (
-    <Station id="objects" title={text.objectsTitle} why={text.objectsWhy[way.door]}>
+    <PathSection id="objects" title={text.objectsTitle} why={text.objectsWhy[way.door]}>
       <p>{size === 0 || count === 0 ? text.noBytes : `${text.cutInto(formatBytes(size), count)} ${where}`}</p>
       <div class="follow-objects">
         {objects.map((object) => (
@@ -75,6 +76,6 @@ export function Objects({ way, chosen, onChoose }: Choice) {
           {later !== undefined && <a href={href('follow', { name, byte: later })}>{text.later} →</a>}
         </div>
       )}
-    </Station>
+    </PathSection>
   )
 }

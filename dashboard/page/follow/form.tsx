@@ -2,7 +2,7 @@
 
 import { signal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { DOORS, type Door, doorOf, doorPrefix, type Sample, type Suggestion } from '../../contract/follow.ts'
+import { INTERFACES, interfaceOf, interfacePrefix, type Sample, type StorageInterface, type Suggestion } from '../../contract/follow.ts'
 import { Action, Badge, Card, Field, get, go, href, Notice, notify, post, Segmented, useFetched } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { text } from './texts/doors.ts'
@@ -10,11 +10,11 @@ import { text } from './texts/doors.ts'
 const TYPING_PAUSE_MS = 200
 
 export function NameForm({ name, byte, namespace, onFollow }: { name?: string; byte?: string; namespace?: string; onFollow(): void }) {
-  const given = { name: name ?? doorPrefix.s3, byte: byte ?? '', namespace: namespace ?? '' }
+  const given = { name: name ?? interfacePrefix.s3, byte: byte ?? '', namespace: namespace ?? '' }
   const [draft, setDraft] = useState(given)
   useLayoutEffect(() => setDraft(given), [name, byte, namespace])
   const input = useRef<HTMLInputElement>(null)
-  const door = doorOf(draft.name) ?? 's3'
+  const door = interfaceOf(draft.name) ?? 's3'
   const bound = (field: keyof typeof given) => ({
     value: draft[field],
     onInput: ({ currentTarget }: { currentTarget: HTMLInputElement }) => setDraft((old) => ({ ...old, [field]: currentTarget.value })),
@@ -41,8 +41,8 @@ export function NameForm({ name, byte, namespace, onFollow }: { name?: string; b
       <Segmented
         label={text.door}
         value={door}
-        choices={DOORS.map((one) => [one, text.doors[one]])}
-        onChange={(one) => begin(doorPrefix[one])}
+        choices={INTERFACES.map((one) => [one, text.doors[one]])}
+        onChange={(one) => begin(interfacePrefix[one])}
       />
       <form class="follow-form row bottom" onSubmit={submit}>
         <Field label={text.nameOf[door]}>
@@ -91,7 +91,7 @@ function Suggestions({ typed, onPick }: { typed: string; onPick(one: Suggestion)
 /** Kept while the page is open, so that Back leads to them. */
 const samples = signal<readonly Sample[]>([])
 
-export function Doors() {
+export function InterfaceCards() {
   const [isBusy, setBusy] = useState(false)
   const make = async (): Promise<void> => {
     if (isBusy) return
@@ -106,9 +106,9 @@ export function Doors() {
   return (
     <>
       <div class="follow-doors columns">
-        <DoorCard door="s3" needs="rgw" />
-        <DoorCard door="cephfs" needs="mds" />
-        <DoorCard door="rbd" />
+        <InterfaceCard door="s3" needs="rgw" />
+        <InterfaceCard door="cephfs" needs="mds" />
+        <InterfaceCard door="rbd" />
       </div>
       <Card title={text.oneStore}>
         <Chain links={text.chains.rados} />
@@ -134,8 +134,8 @@ const Chain = ({ links }: { links: readonly string[] }) => (
   </ol>
 )
 
-function DoorCard({ door, needs }: { door: Door; needs?: 'rgw' | 'mds' }) {
-  const sample = samples.value.find(({ name }) => doorOf(name) === door)
+function InterfaceCard({ door, needs }: { door: StorageInterface; needs?: 'rgw' | 'mds' }) {
+  const sample = samples.value.find(({ name }) => interfaceOf(name) === door)
   const lacks = needs && latest.value?.daemons.every(({ kind }) => kind !== needs)
   return (
     <Card title={text.doors[door]}>

@@ -1,13 +1,13 @@
 // The station at which an object's name becomes a hash, and the hash's last bits a placement group.
-import type { Placement, Spot } from '../../contract/follow.ts'
+import type { ObjectPosition, Placement } from '../../contract/follow.ts'
 import { Badge, href } from '../kit/mod.ts'
 import { type Changes, hex } from './placement.ts'
-import { Station } from './station.tsx'
+import { PathSection } from './station.tsx'
 import { text } from './texts/placement.ts'
 
 const CELLS_MAX = 32
 
-export function Hash({ spot, placement, changes: { first } }: { spot: Spot; placement: Placement; changes: Changes }) {
+export function Hash({ spot, placement, changes: { first } }: { spot: ObjectPosition; placement: Placement; changes: Changes }) {
   const { hash, pg, pgNum, seed } = placement
   const width = 32 - Math.clz32(pgNum - 1)
   const isFolded = hash % 2 ** width !== seed
@@ -16,7 +16,7 @@ export function Hash({ spot, placement, changes: { first } }: { spot: Spot; plac
   const from = seed - (seed % CELLS_MAX)
   const seeds = Array.from({ length: Math.min(CELLS_MAX, pgNum - from) }, (_, i) => from + i)
   return (
-    <Station id="hash" title={text.hashTitle} why={text.hashWhy}>
+    <PathSection id="hash" title={text.hashTitle} why={text.hashWhy}>
       <div class="stack tight">
         <code class="name">
           rjenkins({spot.namespace && `${spot.namespace}, `}
@@ -36,6 +36,6 @@ export function Hash({ spot, placement, changes: { first } }: { spot: Spot; plac
           {from + CELLS_MAX < pgNum && '…'}
         </div>
       </div>
-    </Station>
+    </PathSection>
   )
 }

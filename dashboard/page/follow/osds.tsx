@@ -3,7 +3,7 @@ import type { Copy, Placement } from '../../contract/follow.ts'
 import { Action, Badge, Facts, formatBytes, href, Notice, type Tone } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { type Changes, isActive, osdName, stateTone } from './placement.ts'
-import { Station } from './station.tsx'
+import { PathSection } from './station.tsx'
 import { text } from './texts/placement.ts'
 
 export const copyTone: Readonly<Record<Copy['state'], Tone>> = {
@@ -35,7 +35,7 @@ export function Osds({ placement, changes }: { placement: Placement; changes: Ch
     ...crush.descents.filter((one) => one.verdict === 'out').map(({ item }) => item),
   ])
   return (
-    <Station
+    <PathSection
       id="osds"
       title={text.osdsTitle}
       why={erasure ? text.shardsWhy(erasure.k, placement.size - erasure.k, formatBytes(erasure.unit)) : text.osdsWhy}
@@ -56,7 +56,7 @@ export function Osds({ placement, changes }: { placement: Placement; changes: Ch
         ))}
       </div>
       {history.length > 1 && <History {...changes} />}
-    </Station>
+    </PathSection>
   )
 }
 

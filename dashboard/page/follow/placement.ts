@@ -1,8 +1,8 @@
 // The placement of one object, asked for again whenever the pushed state tells that it may have changed, and what has changed since the first.
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { Placement, Spot } from '../../contract/follow.ts'
+import type { ObjectPosition, Placement } from '../../contract/follow.ts'
 import type { Picture } from '../../contract/live.ts'
-import { type Fetched, get, type Tone, useFetched } from '../kit/mod.ts'
+import { type FetchState, get, type Tone, useFetched } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 
 const HISTORY_MAX = 8
@@ -34,12 +34,12 @@ function stampOf(picture: Picture | undefined, placement: Placement | undefined)
 
 const outline = ({ pg, acting, up, primary, state }: Placement): string => JSON.stringify([pg, acting, up, primary, state])
 
-export function usePlacement(spot: Spot | undefined): { fetched: Fetched<Placement>; changes: Changes } {
+export function usePlacement(spot: ObjectPosition | undefined): { fetched: FetchState<Placement>; changes: Changes } {
   const subject = JSON.stringify(spot)
   const fetched = useFetched(
     async (signal) => spot && get<Placement>('follow/placement', { ...spot }, signal),
     [subject],
-  ) as Fetched<Placement>
+  ) as FetchState<Placement>
   const now = fetched.value
   const stamp = stampOf(latest.value, now)
   const asked = useRef(stamp)

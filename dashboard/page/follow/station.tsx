@@ -1,9 +1,9 @@
 // Station: one numbered stop on the way, with the reason for it beside its drawing.
 import type { ComponentChildren } from 'preact'
 
-export type StationId = 'door' | 'objects' | 'hash' | 'crush' | 'osds' | 'times' | 'copies'
+export type SectionId = 'door' | 'objects' | 'hash' | 'crush' | 'osds' | 'times' | 'copies'
 
-export const Station = ({ id, title, why, children }: { id: StationId; title: string; why: string; children: ComponentChildren }) => (
+export const PathSection = ({ id, title, why, children }: { id: SectionId; title: string; why: string; children: ComponentChildren }) => (
   <section id={`follow-${id}`} class="follow-station card" aria-label={title} tabIndex={-1}>
     <div class="stack tight">
       <h2>{title}</h2>
@@ -13,7 +13,7 @@ export const Station = ({ id, title, why, children }: { id: StationId; title: st
   </section>
 )
 
-export function showStation(id: StationId): void {
+export function showSection(id: SectionId): void {
   const station = document.getElementById(`follow-${id}`)
   station?.focus({ preventScroll: true })
   station?.scrollIntoView()

@@ -1,16 +1,16 @@
 // Summary: the whole way in one line, which stays in sight. Each stop leads to its station.
 import type { ComponentChildren } from 'preact'
-import type { Placement, Spot, Way } from '../../contract/follow.ts'
+import type { DataPath, ObjectPosition, Placement } from '../../contract/follow.ts'
 import { Badge } from '../kit/mod.ts'
 import { copyTone } from './osds.tsx'
 import { type Changes, hex, osdName, stateTone } from './placement.ts'
-import { type StationId, showStation } from './station.tsx'
+import { type SectionId, showSection } from './station.tsx'
 import { text as doorText } from './texts/doors.ts'
 import { text } from './texts/placement.ts'
 
-const Stop = ({ to, label, isChanged, children }: { to: StationId; label: string; isChanged?: boolean; children: ComponentChildren }) => (
+const Stop = ({ to, label, isChanged, children }: { to: SectionId; label: string; isChanged?: boolean; children: ComponentChildren }) => (
   <li data-to={to}>
-    <button type="button" class={isChanged ? 'follow-changed' : undefined} onClick={() => showStation(to)}>
+    <button type="button" class={isChanged ? 'follow-changed' : undefined} onClick={() => showSection(to)}>
       <small>
         {label}
         {isChanged && ` · ${text.changed}`}
@@ -20,7 +20,17 @@ const Stop = ({ to, label, isChanged, children }: { to: StationId; label: string
   </li>
 )
 
-export function Summary({ way, spot, placement, changes: { first } }: { way?: Way; spot: Spot; placement?: Placement; changes: Changes }) {
+export function Summary({
+  way,
+  spot,
+  placement,
+  changes: { first },
+}: {
+  way?: DataPath
+  spot: ObjectPosition
+  placement?: Placement
+  changes: Changes
+}) {
   return (
     <ol class="follow-summary" aria-label={text.summary}>
       {way && way.door !== 'rados' && (

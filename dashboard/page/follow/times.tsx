@@ -1,10 +1,10 @@
 // The station of times: a real read or write, with a lane for the client and one for each OSD.
 import './times.css'
 import { useEffect, useState } from 'preact/hooks'
-import { type Placement, PROBE_BYTES, PROBE_NAMESPACE, type Spot, type Stage, type Timing } from '../../contract/follow.ts'
+import { type ObjectPosition, type Placement, PROBE_BYTES, PROBE_NAMESPACE, type Stage, type Timing } from '../../contract/follow.ts'
 import { ApiError, formatBytes, formatDuration, Loaded, request, type Tone, useFetched } from '../kit/mod.ts'
 import { isActive, osdName } from './placement.ts'
-import { Station } from './station.tsx'
+import { PathSection } from './station.tsx'
 import { text } from './texts/times.ts'
 
 /** Of the stages that are half of a round trip. */
@@ -20,7 +20,7 @@ const tones: Readonly<Record<Stage['what'], Tone>> = {
   reply: TRAVEL,
 }
 
-export function Times({ spot, placement }: { spot: Spot; placement: Placement }) {
+export function Times({ spot, placement }: { spot: ObjectPosition; placement: Placement }) {
   // A read changes nothing, so the first is not asked for.
   const [wanted, want] = useState<{ kind: Timing['kind']; epoch: number }>({ kind: 'read', epoch: placement.epoch })
   const take = async (signal: AbortSignal): Promise<Timing> => {
@@ -36,7 +36,7 @@ export function Times({ spot, placement }: { spot: Spot; placement: Placement })
     if (mayWorkNow) want({ kind: 'read', epoch: placement.epoch })
   }, [mayWorkNow])
   return (
-    <Station id="times" title={text.title} why={placement.erasure ? text.shardsWhy : text.why}>
+    <PathSection id="times" title={text.title} why={placement.erasure ? text.shardsWhy : text.why}>
       <div class="row">
         {(['read', 'write'] as const).map((kind) => (
           <button
@@ -51,7 +51,7 @@ export function Times({ spot, placement }: { spot: Spot; placement: Placement })
       </div>
       <small>{text.probe(formatBytes(PROBE_BYTES), PROBE_NAMESPACE)}</small>
       <Loaded from={timing}>{(taken) => <Lanes timing={taken} isOld={wanted.epoch !== placement.epoch} />}</Loaded>
-    </Station>
+    </PathSection>
   )
 }
 

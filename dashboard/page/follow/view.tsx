@@ -2,24 +2,24 @@
 import './follow.css'
 import { useComputed } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
-import type { Lookup, Spot } from '../../contract/follow.ts'
+import type { Lookup, ObjectPosition } from '../../contract/follow.ts'
 import { get, Loaded, Notice, route, useFetched } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
-import { Copies } from './copies.tsx'
+import { RedundancyEditor } from './copies.tsx'
 import { Crush } from './crush.tsx'
-import { DoorSteps, Objects } from './door.tsx'
-import { Doors, NameForm } from './form.tsx'
+import { LookupSteps, Objects } from './door.tsx'
+import { InterfaceCards, NameForm } from './form.tsx'
 import { Hash } from './hash.tsx'
 import { Osds } from './osds.tsx'
 import { isActive, usePlacement } from './placement.ts'
-import { Station } from './station.tsx'
+import { PathSection } from './station.tsx'
 import { Summary } from './summary.tsx'
 import { text as copiesText } from './texts/copies.ts'
 import { text } from './texts/doors.ts'
 import { Times } from './times.tsx'
 
 /** For a cluster that is slow, not stuck. */
-const LONG_PATIENCE_MS = 30_000
+const LONG_TIMEOUT_MS = 30_000
 
 export function Follow() {
   const { params } = route.value
@@ -28,12 +28,12 @@ export function Follow() {
   return (
     <>
       <NameForm name={name} byte={byte} namespace={namespace} onFollow={() => setRound(round + 1)} />
-      {name ? <Found key={`${round} ${params}`} name={name} byte={byte} namespace={namespace} /> : <Doors />}
+      {name ? <LookupResult key={`${round} ${params}`} name={name} byte={byte} namespace={namespace} /> : <InterfaceCards />}
     </>
   )
 }
 
-function Found({ name, byte, namespace }: { name: string; byte?: string; namespace?: string }) {
+function LookupResult({ name, byte, namespace }: { name: string; byte?: string; namespace?: string }) {
   const [patienceMs, setPatience] = useState<number>()
   const lookup = useFetched((signal) => get<Lookup>('follow/way', { name, byte, namespace, patienceMs }, signal), [])
   const { stuck, way } = lookup.value ?? {}
@@ -48,7 +48,7 @@ function Found({ name, byte, namespace }: { name: string; byte?: string; namespa
     lookup.reload()
   })
   const waitLonger = (): void => {
-    setPatience(LONG_PATIENCE_MS)
+    setPatience(LONG_TIMEOUT_MS)
     lookup.reload()
   }
   return (
@@ -61,27 +61,27 @@ function Found({ name, byte, namespace }: { name: string; byte?: string; namespa
           </button>
         </Notice>
       )}
-      <Loaded from={lookup}>{(found) => <Stations {...found} />}</Loaded>
+      <Loaded from={lookup}>{(found) => <PathSections {...found} />}</Loaded>
     </>
   )
 }
 
 /** The object that has the byte: of a clone, the last of the chain. Without any bytes, the last that the door reads. */
-function firstSpot({ way, stuck }: Lookup): Spot | undefined {
+function initialPosition({ way, stuck }: Lookup): ObjectPosition | undefined {
   if (!way) return stuck?.at
   const holders = way.objects.filter(({ hasByte }) => hasByte)
   return (holders.find(({ isAbsent }) => !isAbsent) ?? holders[0] ?? way.objects[0] ?? way.steps.findLast(({ spot }) => spot))?.spot
 }
 
-function Stations(lookup: Lookup) {
+function PathSections(lookup: Lookup) {
   const { way } = lookup
-  const [chosen, choose] = useState<Spot>()
-  const spot = chosen ?? firstSpot(lookup)
+  const [chosen, choose] = useState<ObjectPosition>()
+  const spot = chosen ?? initialPosition(lookup)
   const { fetched, changes } = usePlacement(spot)
   return (
     <div class="follow-way">
       {spot && <Summary way={way} spot={spot} placement={fetched.value} changes={changes} />}
-      {way && <DoorSteps way={way} chosen={spot} onChoose={choose} />}
+      {way && <LookupSteps way={way} chosen={spot} onChoose={choose} />}
       {way && <Objects way={way} chosen={spot} onChoose={choose} />}
       {spot && (
         <Loaded key={JSON.stringify(spot)} from={fetched}>
@@ -91,9 +91,9 @@ function Stations(lookup: Lookup) {
               <Crush placement={placement} />
               <Osds placement={placement} changes={changes} />
               <Times spot={spot} placement={placement} />
-              <Station id="copies" title={copiesText.title} why={copiesText.why(spot.pool)}>
-                <Copies pool={spot.pool} serving={placement.acting.filter((osd) => osd >= 0).length} />
-              </Station>
+              <PathSection id="copies" title={copiesText.title} why={copiesText.why(spot.pool)}>
+                <RedundancyEditor pool={spot.pool} serving={placement.acting.filter((osd) => osd >= 0).length} />
+              </PathSection>
             </>
           )}
         </Loaded>

@@ -83,9 +83,9 @@ interface ActionProps extends Command {
   onDone?(outcome: CommandOutcome | undefined): void
 }
 
-const PATIENCE_MS = 6000
+const SLOW_NOTICE_MS = 6000
 
-const StillRuns = ({ takesMs = 0 }) => (useIsLate(takesMs + PATIENCE_MS) ? <Notice>{kitText.stillRuns}</Notice> : null)
+const StillRuns = ({ takesMs = 0 }) => (useIsLate(takesMs + SLOW_NOTICE_MS) ? <Notice>{kitText.stillRuns}</Notice> : null)
 
 export function Action(props: ActionProps) {
   const { label, words, input, program, andThen = [] } = props

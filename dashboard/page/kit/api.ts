@@ -1,7 +1,7 @@
 // Calls to the dashboard's server, and the session in which they are made. Paths are those behind api/.
 import { signal } from '@preact/signals'
 import type { CommandOutcome } from '../../contract/commands.ts'
-import { type ClusterFacts, type Refusal, type SessionState, TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
+import { type ClusterInfo, type ErrorResponse, type SessionState, TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
 import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { stored } from './stored.ts'
 import { kitText } from './texts.ts'
@@ -13,7 +13,7 @@ export class ApiError extends Error {
   /** 0: no answer came. */
   readonly status: number
   readonly code: string | undefined
-  constructor(status: number, { error, code }: Refusal) {
+  constructor(status: number, { error, code }: ErrorResponse) {
     super(error)
     this.status = status
     this.code = code
@@ -88,7 +88,7 @@ export async function checkSession(): Promise<void> {
 addEventListener('storage', () => checkSession().catch(() => {}))
 
 export async function signIn(password: string): Promise<void> {
-  const opened = await post<{ token: string; cluster: ClusterFacts }>('session', { password })
+  const opened = await post<{ token: string; cluster: ClusterInfo }>('session', { password })
   token.value = opened.token
   session.value = { hasCluster: true, cluster: opened.cluster }
 }

@@ -4,7 +4,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks'
 import { Notice } from './components.tsx'
 import { kitText } from './texts.ts'
 
-export interface Fetched<T> {
+export interface FetchState<T> {
   readonly value?: T
   readonly error?: Error
   readonly isLoading: boolean
@@ -16,7 +16,7 @@ export interface Fetched<T> {
  * @param subject what is asked for: the value of another is never shown.
  * @param version reloads when it changes.
  */
-export function useFetched<T>(load: (signal: AbortSignal) => Promise<T>, subject: readonly unknown[], version?: unknown): Fetched<T> {
+export function useFetched<T>(load: (signal: AbortSignal) => Promise<T>, subject: readonly unknown[], version?: unknown): FetchState<T> {
   const [round, setRound] = useState(0)
   const asked = useMemo(() => ({}), subject)
   const attempt = useMemo(() => new AbortController(), [asked, round, version])
@@ -34,7 +34,7 @@ export function useFetched<T>(load: (signal: AbortSignal) => Promise<T>, subject
   return { value: known?.value, error: known?.error, isLoading: known?.attempt !== attempt, reload: () => setRound((n) => n + 1) }
 }
 
-const PATIENCE_MS = 4000
+const SLOW_NOTICE_MS = 4000
 
 /** Whether the component has been shown for that long. */
 export function useIsLate(afterMs: number): boolean {
@@ -47,11 +47,11 @@ export function useIsLate(afterMs: number): boolean {
 }
 
 function Loading() {
-  const isLate = useIsLate(PATIENCE_MS)
+  const isLate = useIsLate(SLOW_NOTICE_MS)
   return <output class="empty">{isLate ? kitText.waiting : kitText.loading}</output>
 }
 
-export function Loaded<T>({ from, children }: { from: Fetched<T>; children: (value: T) => ComponentChildren }) {
+export function Loaded<T>({ from, children }: { from: FetchState<T>; children: (value: T) => ComponentChildren }) {
   if (from.value !== undefined) return <>{children(from.value)}</>
   if (!from.error || from.isLoading) return <Loading />
   return (

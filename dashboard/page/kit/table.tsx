@@ -12,7 +12,7 @@ export interface Column<Row> {
   readonly isMinor?: boolean
 }
 
-const ROWS_AT_ONCE = 200
+const INITIAL_ROWS = 200
 
 export function Table<Row>(props: {
   label: string
@@ -23,7 +23,7 @@ export function Table<Row>(props: {
   empty?: ComponentChildren
 }) {
   const { columns, rows } = props
-  const [shown, setShown] = useState(ROWS_AT_ONCE)
+  const [shown, setShown] = useState(INITIAL_ROWS)
   if (rows.length === 0) return <Empty>{props.empty}</Empty>
   const classOf = ({ isNumber, isMinor }: Column<Row>): string => `${isNumber ? 'number' : ''} ${isMinor ? 'minor' : ''}`
   return (

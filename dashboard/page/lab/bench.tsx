@@ -12,7 +12,7 @@ import { NodePanel } from './panels/node.tsx'
 import { Phases } from './panels/phases.tsx'
 import { Sequence } from './panels/sequence.tsx'
 import { Verdict } from './panels/verdict.tsx'
-import type { Shown } from './player.ts'
+import type { RunProps } from './player.ts'
 import { Stage } from './stage/stage.tsx'
 import { say, text } from './texts.ts'
 import { Transport } from './transport.tsx'
@@ -34,7 +34,7 @@ function titleOf({ lesson, run: { origin } }: LabFrame): string {
   return origin.kind === 'sim' ? `${text.testRun}: ${origin.workload}` : text.ownCluster
 }
 
-export function Bench({ trace, ...shown }: Shown & { trace: string | undefined }) {
+export function Workbench({ trace, ...shown }: RunProps & { trace: string | undefined }) {
   const { player, frame } = shown
   const { lesson, run } = frame
   const [wantsControls, setWantsControls] = useState(false)

@@ -15,7 +15,7 @@ export type Speed = keyof typeof speeds
 const STAY_MS_MIN = 30
 
 /** The props of whatever shows a part of a run. */
-export interface Shown {
+export interface RunProps {
   readonly player: Player
   readonly frame: LabFrame
 }
@@ -32,7 +32,7 @@ export class Player {
   /** Counts the messages that were clicked: each is scrolled into view once. */
   readonly inspections = signal(0)
   /** Counts wishes: what an earlier one began ends. */
-  #wish = 0
+  #generation = 0
   #moving: Promise<unknown> | undefined
 
   async open(run: LabRun, toVerdict: boolean): Promise<void> {
@@ -40,7 +40,7 @@ export class Player {
   }
 
   pause(): void {
-    this.#wish++
+    this.#generation++
     this.isPlaying.value = false
     if (this.#moving && this.simulator.progress.peek()) this.simulator.interrupt()
   }
@@ -63,8 +63,8 @@ export class Player {
   /** Acts, and plays what follows from it. An action never gives way to a newer wish. */
   async act(action: LabAction): Promise<void> {
     this.pause()
-    const wish = this.#wish
-    if ((await this.simulator.ask({ kind: 'act', action })) && wish === this.#wish) await this.play()
+    const wish = this.#generation
+    if ((await this.simulator.ask({ kind: 'act', action })) && wish === this.#generation) await this.play()
   }
 
   async inspect(message: number): Promise<void> {
@@ -81,11 +81,11 @@ export class Player {
   /** Up to the next chapter, the end of the run, or until nothing happens any more. */
   async play(): Promise<void> {
     this.pause()
-    const wish = this.#wish
+    const wish = this.#generation
     let frame = this.simulator.frame.peek()
     const limit = frame && nextChapter(frame)
     this.isPlaying.value = true
-    for (let moves = 0; frame && wish === this.#wish; moves++) {
+    for (let moves = 0; frame && wish === this.#generation; moves++) {
       const { by, stayMs, haste } = speeds[this.speed.peek()]
       const stayed = new Promise((resolve) => setTimeout(resolve, Math.max(STAY_MS_MIN, stayMs * haste ** moves)))
       const before = frame
@@ -96,18 +96,18 @@ export class Player {
       // A hidden page is not drawn, so its run waits.
       if (document.hidden) await new Promise(requestAnimationFrame)
     }
-    if (wish === this.#wish) this.isPlaying.value = false
+    if (wish === this.#generation) this.isPlaying.value = false
   }
 
   /** Undefined also where a newer wish has come meanwhile. */
   async #inTurn(request: LabRequest): Promise<LabFrame | undefined> {
-    const wish = this.#wish
+    const wish = this.#generation
     await this.#moving
-    if (wish !== this.#wish) return undefined
+    if (wish !== this.#generation) return undefined
     const moving = this.simulator.ask(request)
     this.#moving = moving
     const frame = await moving
     this.#moving = undefined
-    return wish === this.#wish ? frame : undefined
+    return wish === this.#generation ? frame : undefined
   }
 }

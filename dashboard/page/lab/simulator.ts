@@ -1,6 +1,6 @@
 // Simulator: the page's end of the worker in which one run lives.
 import { signal } from '@preact/signals'
-import type { LabFrame, LabProgress, LabRequest, Words } from '../../../src/lab-contract/types.ts'
+import type { LabFrame, LabProgress, LabRequest, LocalizedText } from '../../../src/lab-contract/types.ts'
 import { type FromWorker, type ToWorker, WORKER_FILE } from '../../contract/lab-worker.ts'
 
 export class Simulator {
@@ -8,7 +8,7 @@ export class Simulator {
   /** Of a request that takes long. */
   readonly progress = signal<LabProgress | undefined>(undefined)
   /** Why the last request was not served. */
-  readonly refusal = signal<Words | undefined>(undefined)
+  readonly refusal = signal<LocalizedText | undefined>(undefined)
   /** The step of the frame before this one. */
   stepBefore = 0
   readonly #worker = new Worker(WORKER_FILE, { type: 'module' })

@@ -1,8 +1,8 @@
 // The laboratory's words. Those of lessons, events and messages come with the frames.
-import type { Words } from '../../../src/lab-contract/types.ts'
+import type { LocalizedText } from '../../../src/lab-contract/types.ts'
 import { language, texts } from '../kit/mod.ts'
 
-export const say = (words: Words): string => words[language.value]
+export const say = (words: LocalizedText): string => words[language.value]
 
 export const text = texts(
   {

@@ -1,7 +1,7 @@
 // Transport: the buttons, keys and slider that move through a run.
 import { useEffect, useState } from 'preact/hooks'
 import { clock } from './look.ts'
-import { type Player, type Shown, type Speed, speeds } from './player.ts'
+import { type Player, type RunProps, type Speed, speeds } from './player.ts'
 import { text } from './texts.ts'
 
 interface Control {
@@ -36,7 +36,7 @@ function controlOf(event: KeyboardEvent): Control | undefined {
   return controls.find(({ keys }) => keys === (event.shiftKey ? `Shift+${key}` : key))
 }
 
-function Scrubber({ player, frame }: Shown) {
+function Scrubber({ player, frame }: RunProps) {
   // The thumb stays under the finger while the simulator is on its way.
   const [wanted, setWanted] = useState<number>()
   async function seek(step: number): Promise<void> {
@@ -57,7 +57,7 @@ function Scrubber({ player, frame }: Shown) {
   )
 }
 
-export function Transport({ player, frame }: Shown) {
+export function Transport({ player, frame }: RunProps) {
   useEffect(() => {
     function onKey(event: KeyboardEvent): void {
       const control = controlOf(event)

@@ -4,7 +4,7 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import { runOf } from '../../../src/lab-contract/link.ts'
 import { LabRefusal, type LabRun } from '../../../src/lab-contract/types.ts'
 import { Empty, href, Notice, route } from '../kit/mod.ts'
-import { Bench } from './bench.tsx'
+import { Workbench } from './bench.tsx'
 import { clock } from './look.ts'
 import { Picker } from './picker.tsx'
 import { Player } from './player.ts'
@@ -22,8 +22,8 @@ function Run({ run, params }: { run: LabRun; params: URLSearchParams }) {
   }, [params])
   if (!player) return null
   const { frame, refusal, progress } = player.simulator
-  if (frame.value) return <Bench player={player} frame={frame.value} trace={trace} />
-  if (refusal.value) return <Refused why={say(refusal.value)} />
+  if (frame.value) return <Workbench player={player} frame={frame.value} trace={trace} />
+  if (refusal.value) return <RefusalNotice why={say(refusal.value)} />
   return (
     <Empty>
       <p role="status">{text.starting}</p>
@@ -33,7 +33,7 @@ function Run({ run, params }: { run: LabRun; params: URLSearchParams }) {
   )
 }
 
-const Refused = ({ why }: { why: string }) => (
+const RefusalNotice = ({ why }: { why: string }) => (
   <>
     <Notice tone="error">{why}</Notice>
     <Picker />
@@ -46,7 +46,7 @@ export function Laboratory() {
     const run = runOf(params.toString())
     return run ? <Run run={run} params={params} /> : <Picker />
   } catch (error) {
-    if (error instanceof LabRefusal) return <Refused why={say(error.words)} />
+    if (error instanceof LabRefusal) return <RefusalNotice why={say(error.words)} />
     throw error
   }
 }

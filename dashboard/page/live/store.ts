@@ -1,8 +1,16 @@
 // The state that the server pushes, as signals, and the moment that the user has gone back to.
 import { batch, computed, signal } from '@preact/signals'
 import type { Picture } from '../../contract/live.ts'
-import { patched, sharing } from '../../contract/patch.ts'
-import { type ClusterEvent, EVENTS_MAX, LINES_MAX, type Line, type Numbered, type Sample, type Update } from '../../contract/recording.ts'
+import { patched, withSharedParts } from '../../contract/patch.ts'
+import {
+  type ClusterEvent,
+  EVENTS_MAX,
+  LINES_MAX,
+  type Line,
+  type Sample,
+  type SequencedEntry,
+  type Update,
+} from '../../contract/recording.ts'
 import { ApiError, get, notify } from '../kit/mod.ts'
 import { listen } from './listen.ts'
 import { text } from './texts.ts'
@@ -19,9 +27,9 @@ export const isPast = computed(() => past.value !== undefined)
 /** The time that the user has asked for; its picture may still be on its way. */
 export const moment = signal<number>()
 
-export const lines = signal<readonly Numbered<Line>[]>([])
+export const lines = signal<readonly SequencedEntry<Line>[]>([])
 /** In the order of their times. */
-export const events = signal<readonly Numbered<ClusterEvent>[]>([])
+export const events = signal<readonly SequencedEntry<ClusterEvent>[]>([])
 export const sample = signal<Sample>()
 export const isLost = signal(false)
 /** Counts the connections: between two of them, samples were missed. */
@@ -72,7 +80,7 @@ export async function goBackTo(ms: number): Promise<void> {
   isFetching = true
   try {
     const found = await get<Picture>('live/moment', { at })
-    if (moment.peek() !== undefined) past.value = sharing(picture.peek(), found)
+    if (moment.peek() !== undefined) past.value = withSharedParts(picture.peek(), found)
   } catch (error) {
     if (moment.peek() === at) {
       notify(error instanceof ApiError && error.status === 404 ? text.forgotten : (error as Error).message, 'warn')

@@ -9,14 +9,14 @@ import { latest, lines, moment } from '../live/store.ts'
 import { formatMoment } from '../live/time-bar.tsx'
 import { text } from './texts.ts'
 
-const LINES_AT_ONCE = 250
+const INITIAL_LINES = 250
 const AT_END_PX = 24
 const TONES = { debug: 'neutral', info: 'neutral', sec: 'info', warn: 'warn', error: 'error' } as const
 const hasBegun = computed(() => latest.value !== undefined)
 
 function Lines({ matches }: { matches(line: Line): boolean }) {
   const [held, hold] = useState<typeof lines.value>()
-  const [count, setCount] = useState(LINES_AT_ONCE)
+  const [count, setCount] = useState(INITIAL_LINES)
   const box = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
     if (!held) box.current?.scrollTo(0, box.current.scrollHeight)

@@ -7,7 +7,7 @@ export const withNames = (command: string, ...names: readonly string[]): string[
   ...names,
 ]
 
-export interface Place {
+export interface ImageLocation {
   readonly pool: string
   readonly namespace: string
 }
@@ -18,10 +18,10 @@ export const placeFlags = (pool: string, namespace = ''): string[] => [
   ...(namespace || pool.includes('/') ? [`--namespace=${namespace}`] : []),
 ]
 
-export const imageSpec = ({ pool, namespace }: Place, image: string): string => `${pool}/${namespace && `${namespace}/`}${image}`
+export const imageSpec = ({ pool, namespace }: ImageLocation, image: string): string => `${pool}/${namespace && `${namespace}/`}${image}`
 
 /** `rbd VERB` of images (NAME or NAME@SNAP) in one place. A pool's name may hold what separates the parts of a spec. */
-export function rbdWords(verb: string, place: Place, images: readonly string[], flags: readonly string[] = []): string[] {
+export function rbdWords(verb: string, place: ImageLocation, images: readonly string[], flags: readonly string[] = []): string[] {
   const isPlain = !/^-|[/@]/.test(place.pool + place.namespace)
   const target = images.length > 1 ? [`--dest-pool=${place.pool}`, `--dest-namespace=${place.namespace}`] : []
   const rest = isPlain

@@ -10,7 +10,7 @@ export function pgsByOsd(pgs: readonly Pg[], osds: readonly number[]): Map<numbe
   return held
 }
 
-export function HeldPgs({ pgs }: { pgs: readonly Pg[] }) {
+export function OsdPgs({ pgs }: { pgs: readonly Pg[] }) {
   if (pgs.length === 0) return null
   const columns = Math.max(COLUMNS_MIN, Math.ceil(Math.sqrt(3 * pgs.length)))
   const specks = pgs.map(({ state }, i) => ({

@@ -2,7 +2,7 @@
 import type { Osd, Pg } from '../../contract/live.ts'
 import { formatBytes, formatNumber, href } from '../kit/mod.ts'
 import { type Condition, conditions } from './condition.ts'
-import { HeldPgs } from './held.tsx'
+import { OsdPgs } from './held.tsx'
 import { text } from './texts.ts'
 import type { Part } from './tree.ts'
 
@@ -74,7 +74,7 @@ function osdTile(id: number, scene: Scene, isNested: boolean) {
           <span>
             {sign} {text.conditions[condition]}
           </span>
-          <HeldPgs pgs={scene.held?.get(id) ?? []} />
+          <OsdPgs pgs={scene.held?.get(id) ?? []} />
           <small>{text.pgCount(formatNumber(osd.pgs))}</small>
           <small>{spaceText(osd)}</small>
         </>

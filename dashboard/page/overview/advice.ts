@@ -154,11 +154,11 @@ export const advices = {
   },
 } satisfies Record<string, Advice>
 
-export type Trouble = keyof typeof advices
+export type HealthProblem = keyof typeof advices
 
 /** undefined: a code that this page does not know. */
-export function troubleOf(code: string): Trouble | undefined {
+export function problemOf(code: string): HealthProblem | undefined {
   // Each type of CRUSH bucket has a code, and users name types.
   const general = code.replace(/^OSD_.+_DOWN$/, 'OSD_*_DOWN')
-  return (Object.keys(advices) as Trouble[]).find((trouble) => advices[trouble].codes.includes(general))
+  return (Object.keys(advices) as HealthProblem[]).find((trouble) => advices[trouble].codes.includes(general))
 }

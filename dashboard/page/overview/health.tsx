@@ -4,7 +4,7 @@ import { Action, Badge, Card, CommandLine, language } from '../kit/mod.ts'
 import { HealthBadge } from '../live/status.tsx'
 import { isPast } from '../live/store.ts'
 import { healthOf, healthTones } from '../live/tones.ts'
-import { advices, troubleOf } from './advice.ts'
+import { advices, problemOf } from './advice.ts'
 import { Hints } from './hints.tsx'
 import { type Remedy, remediesOf, reviveAll } from './remedies.ts'
 import { text } from './texts.ts'
@@ -22,7 +22,7 @@ const Remedies = ({ remedies }: { remedies: readonly Remedy[] }) => (
 )
 
 function Check({ check, picture }: { check: HealthCheck; picture: Picture }) {
-  const trouble = troubleOf(check.code)
+  const trouble = problemOf(check.code)
   const tone = check.isMuted ? 'neutral' : healthTones[check.severity]
   return (
     <div class={`overview-check stack tight tone-${tone}`}>

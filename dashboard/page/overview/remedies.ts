@@ -1,13 +1,13 @@
 // The commands that help against a trouble, for the daemons, pools and PGs that have it now.
 import type { Daemon, HealthCheck, Picture } from '../../contract/live.ts'
-import { type Cure, curesOf } from '../faults/cures.ts'
-import type { Trouble } from './advice.ts'
+import { type RepairStep, repairStepsOf } from '../faults/cures.ts'
+import type { HealthProblem } from './advice.ts'
 
 export interface Remedy {
   /** Behind `sepiola`. A word in capitals is for the user to fill in. */
   readonly words: readonly string[]
   /** Names its button. One that only informs, or that wants thought, has none. */
-  readonly verb?: Cure['verb'] | 'out' | 'add' | 'unset' | 'scrub'
+  readonly verb?: RepairStep['verb'] | 'out' | 'add' | 'unset' | 'scrub'
   readonly of?: string
 }
 
@@ -27,7 +27,7 @@ const inconsistent = ({ pgs }: Picture): string[] => pgs.filter(({ state }) => s
 function revive({ daemons, partition }: Picture, which: (daemon: Daemon) => boolean): Remedy[] {
   const chosen = daemons.filter(which)
   const isCutOff = chosen.some(({ name }) => partition.some((group) => group.includes(name)))
-  return curesOf({ daemons: chosen, partition: isCutOff ? partition : [], osds: [], pgs: [] })
+  return repairStepsOf({ daemons: chosen, partition: isCutOff ? partition : [], osds: [], pgs: [] })
 }
 export const reviveAll = (picture: Picture, kind: Daemon['kind']): Remedy[] => revive(picture, (daemon) => daemon.kind === kind)
 const reviveNamed = (picture: Picture, check: HealthCheck): Remedy[] => {
@@ -35,7 +35,7 @@ const reviveNamed = (picture: Picture, check: HealthCheck): Remedy[] => {
   return revive(picture, ({ name }) => names.includes(name))
 }
 
-const remedies: Readonly<Partial<Record<Trouble, (picture: Picture, check: HealthCheck) => Remedy[]>>> = {
+const remedies: Readonly<Partial<Record<HealthProblem, (picture: Picture, check: HealthCheck) => Remedy[]>>> = {
   monitorDown: (picture) => reviveAll(picture, 'mon'),
   osdDown: (picture, check) => [...reviveNamed(picture, check), ...osdsIn(check).map((osd) => click('out', osd, `osd out ${osd}`))],
   fewOsds: () => [addOsd],
@@ -53,7 +53,7 @@ const remedies: Readonly<Partial<Record<Trouble, (picture: Picture, check: Healt
   degraded: (picture) =>
     picture.health.checks.some(({ code }) => code === 'OSD_DOWN')
       ? []
-      : curesOf({ ...picture, pgs: [], daemons: picture.daemons.filter(({ kind }) => kind === 'osd') }),
+      : repairStepsOf({ ...picture, pgs: [], daemons: picture.daemons.filter(({ kind }) => kind === 'osd') }),
   noRoom: () => [addOsd],
   damaged: (picture) => inconsistent(picture).map((pg) => click('repair', pg, `pg repair ${pg}`)),
   scrubErrors: (picture) => typed(`rados list-inconsistent-obj ${inconsistent(picture)[0] ?? 'PGID'}`),
@@ -69,5 +69,5 @@ const remedies: Readonly<Partial<Record<Trouble, (picture: Picture, check: Healt
   slowClient: () => typed('tell mds.0 session ls', 'tell mds.0 client evict ID'),
 }
 
-export const remediesOf = (trouble: Trouble, picture: Picture, check: HealthCheck): Remedy[] =>
+export const remediesOf = (trouble: HealthProblem, picture: Picture, check: HealthCheck): Remedy[] =>
   remedies[trouble]?.(picture, check).slice(0, REMEDIES_MAX) ?? []

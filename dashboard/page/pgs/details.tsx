@@ -1,9 +1,9 @@
 // One PG: its state word by word, its members, what a scrub has found, and what can be asked of it.
 import { NO_OSD, type Pg, type Pool } from '../../contract/live.ts'
-import { InThePresent } from '../faults/present.tsx'
+import { LiveOnly } from '../faults/present.tsx'
 import { Action, ask, CommandLine, Facts, formatBytes, formatNumber, href, Loaded, Notice, useFetched } from '../kit/mod.ts'
 import { StateBadge } from './legend.tsx'
-import { stateWords } from './state-words.ts'
+import { stateTexts } from './state-words.ts'
 import { text } from './texts.ts'
 
 const FINDINGS_MAX = 20
@@ -67,7 +67,7 @@ export function PgDetails({ pg, pool }: { pg: Pg; pool: Pool }) {
       <p>
         <StateBadge state={pg.state} />
       </p>
-      <Facts items={words.map((word) => [word, stateWords[word as keyof typeof stateWords]])} />
+      <Facts items={words.map((word) => [word, stateTexts[word as keyof typeof stateTexts]])} />
       <Members pg={pg} pool={pool} />
       <Facts
         items={[
@@ -84,12 +84,12 @@ export function PgDetails({ pg, pool }: { pg: Pg; pool: Pool }) {
           [text.unfound, ifAny(pg.unfound)],
         ]}
       />
-      <InThePresent>
+      <LiveOnly>
         {words.includes('inconsistent') && <Findings pg={pg} />}
         {(['scrub', 'deep-scrub', 'repair'] as const).map((verb) => (
           <Action key={verb} label={text.verbs[verb]} words={['pg', verb, pg.id]} />
         ))}
-      </InThePresent>
+      </LiveOnly>
     </>
   )
 }

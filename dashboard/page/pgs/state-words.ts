@@ -1,7 +1,7 @@
 // The meaning of each word in a PG's state.
 import { texts } from '../kit/mod.ts'
 
-export const stateWords = texts(
+export const stateTexts = texts(
   {
     stale: 'Its primary has stopped reporting: the rest is old news.',
     creating: 'It is being made.',

@@ -1,13 +1,13 @@
 // Events in words, the newest first. Choosing one goes back to its moment.
 import './timeline.css'
-import type { ClusterEvent, Numbered } from '../../contract/recording.ts'
+import type { ClusterEvent, SequencedEntry } from '../../contract/recording.ts'
 import { Badge, Empty } from '../kit/mod.ts'
 import { goBackTo, moment } from '../live/store.ts'
 import { formatMoment } from '../live/time-bar.tsx'
 import { eventTone } from '../live/tones.ts'
 import { changeText, text } from './texts.ts'
 
-export function EventList({ events }: { events: readonly Numbered<ClusterEvent>[] }) {
+export function EventList({ events }: { events: readonly SequencedEntry<ClusterEvent>[] }) {
   if (events.length === 0) return <Empty />
   const currentMs = events.findLast(({ atMs }) => atMs <= (moment.value ?? 0))?.atMs
   return (

@@ -9,11 +9,11 @@ import { PgCells } from '../pgs/cells.tsx'
 import { EventList } from './event-list.tsx'
 import { text } from './texts.ts'
 
-const EVENTS_AT_ONCE = 100
+const INITIAL_EVENTS = 100
 
 function Events() {
   const [kind, setKind] = useState<ClusterEvent['kind'] | 'all'>('all')
-  const [count, setCount] = useState(EVENTS_AT_ONCE)
+  const [count, setCount] = useState(INITIAL_EVENTS)
   const chosen = events.value.filter((event) => kind === 'all' || event.kind === kind)
   const choices = (['all', ...EVENT_KINDS] as const).map((one) => [one, text.kinds[one]] as const)
   return (

@@ -1,6 +1,6 @@
 // Takes the body of an upload in pieces, within a bound on the memory that all uploads hold together.
 import { type Call, HttpError } from '../http/route.ts'
-import { WRITE_MS, within } from '../patience.ts'
+import { WRITE_MS, withTimeout } from '../patience.ts'
 
 const HELD_BYTES_MAX = 256 << 20
 let heldBytes = 0
@@ -14,7 +14,7 @@ export interface Upload {
 }
 
 /** The page asks its user when it gets this status. */
-export const isThereAlready = (name: string): HttpError => new HttpError(412, `${name} is there already`)
+export const alreadyExists = (name: string): HttpError => new HttpError(412, `${name} is there already`)
 
 export function uploadOf({ request, query, signal }: Call): Upload {
   const size = Number(request.headers['content-length'])
@@ -26,7 +26,7 @@ export function uploadOf({ request, query, signal }: Call): Upload {
     const piece = Buffer.allocUnsafe(length)
     for (let filled = 0; filled < length; ) {
       if (rest.length === 0) {
-        const next = await within(WRITE_MS, 'the browser has stopped sending', signal, () => chunks.next())
+        const next = await withTimeout(WRITE_MS, 'the browser has stopped sending', signal, () => chunks.next())
         if (next.done) throw new HttpError(400, 'the upload was broken off')
         rest = next.value
       }

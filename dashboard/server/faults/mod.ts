@@ -5,11 +5,11 @@ import { absent, type Rados } from '../../../src/librados/mod.ts'
 import type { PlacedObject } from '../../contract/faults.ts'
 import type { ClusterHost } from '../host.ts'
 import type { Routes } from '../http/route.ts'
-import { READ_MS, within } from '../patience.ts'
+import { READ_MS, withTimeout } from '../patience.ts'
 
 const LOOKED_AT_MAX = 200
 const OFFERED_MAX = 30
-const SILENCE = 'the pool cannot be listed: some of its PGs do not answer'
+const TIMEOUT_MESSAGE = 'the pool cannot be listed: some of its PGs do not answer'
 
 async function objectsOf(rados: Rados, pool: string, signal: AbortSignal): Promise<PlacedObject[]> {
   const io = await rados.openPool(pool)
@@ -25,5 +25,5 @@ async function objectsOf(rados: Rados, pool: string, signal: AbortSignal): Promi
 
 export const routes = (host: ClusterHost): Routes => ({
   'GET objects': ({ query, signal }) =>
-    within(READ_MS, SILENCE, signal, async (wait) => objectsOf(await host.rados(), query.get('pool') ?? '', wait)),
+    withTimeout(READ_MS, TIMEOUT_MESSAGE, signal, async (wait) => objectsOf(await host.rados(), query.get('pool') ?? '', wait)),
 })

@@ -1,35 +1,35 @@
 // Looks a name up through its door with the code of `sepiola locate`, and remembers the way for when the door gets no answer.
 import { SepiolaError } from '../../../src/base/mod.ts'
 import { isCode, type Rados } from '../../../src/librados/mod.ts'
-import { type Located, locate, locateUsage, type ObjectRange, openDoor, type Step } from '../../../src/locate/mod.ts'
-import type { DataObject, DoorStep, Lookup, Question, StepKind, Way } from '../../contract/follow.ts'
-import type { Stuck, Visits } from './visits.ts'
+import { type LocateResult, locate, locateUsage, type ObjectRange, resolveTarget, type Step } from '../../../src/locate/mod.ts'
+import type { DataObject, DataPath, Lookup, LookupQuery, LookupStep, StepKind } from '../../contract/follow.ts'
+import type { LookupConnections, LookupTimeoutError } from './visits.ts'
 
 const REMEMBERED_MAX = 64
 /** Objects on one page of the strip; with parents and wide stripes, OBJECTS_MAX. */
 const PAGE = 8
 const OBJECTS_MAX = 48
-const HOLE_PATIENCE_MS = 500
+const HOLE_TIMEOUT_MS = 500
 
 export class Lookups {
-  readonly #visits: Visits
+  readonly #visits: LookupConnections
   /** The oldest first. */
-  readonly #remembered = new Map<string, Way>()
+  readonly #remembered = new Map<string, DataPath>()
 
-  constructor(visits: Visits) {
+  constructor(visits: LookupConnections) {
     this.#visits = visits
   }
 
-  async find(question: Question, patienceMs: number): Promise<Lookup> {
+  async find(question: LookupQuery, patienceMs: number): Promise<Lookup> {
     const key = JSON.stringify([question.name, question.byte, question.namespace])
     try {
-      const way = await this.#visits.run(question.name, patienceMs, (rados, signal) => wayOf(rados, question, signal))
+      const way = await this.#visits.run(question.name, patienceMs, (rados, signal) => dataPathOf(rados, question, signal))
       this.#remembered.delete(key)
       this.#remembered.set(key, way)
       for (const old of [...this.#remembered.keys()].slice(0, -REMEMBERED_MAX)) this.#remembered.delete(old)
       return { way }
     } catch (error) {
-      const { code, syscall, at } = error as Partial<Stuck> & { syscall?: string }
+      const { code, syscall, at } = error as Partial<LookupTimeoutError> & { syscall?: string }
       // ESHUTDOWN: no monitor runs.
       if (code === 'ETIMEDOUT' || code === 'ESHUTDOWN') return { way: this.#remembered.get(key), stuck: { at } }
       if (code === 'ENOENT') this.#remembered.delete(key)
@@ -41,7 +41,7 @@ export class Lookups {
   }
 }
 
-async function wayOf(rados: Rados, question: Question, signal: AbortSignal): Promise<Way> {
+async function dataPathOf(rados: Rados, question: LookupQuery, signal: AbortSignal): Promise<DataPath> {
   const options = { fs: undefined, namespace: question.namespace ?? '', signal, shown: PAGE }
   const { target, ...first } = await locate(rados, question.name, options)
   await first.close?.()
@@ -50,17 +50,17 @@ async function wayOf(rados: Rados, question: Question, signal: AbortSignal): Pro
   const byte = question.byte ?? named ?? 0
   if (byte > 0 && byte >= size) throw new SepiolaError('EINVAL', `byte ${byte} is beyond the end of ${name}: it has ${size}`)
 
-  let found: Located = first
+  let found: LocateResult = first
   const from = pageStart(first.steps, byte)
   if (target.door !== 'rados' && (named !== undefined || from > 0)) {
-    found = await openDoor(rados, { ...target, offset: undefined }, { ...options, from })
+    found = await resolveTarget(rados, { ...target, offset: undefined }, { ...options, from })
     await found.close?.()
   }
   const ranges = target.door === 's3' ? pageAround(found.objects, byte) : found.objects
   const start = ranges[0]?.at ?? 0
   const end = ranges.reduce((most, { at, length }) => Math.max(most, at + length), 0)
   const objects = objectsOf(ranges, byte)
-  const steps: DoorStep[] = []
+  const steps: LookupStep[] = []
   for (const step of found.steps) steps.push(await timedStep(rados, step, target.door === 'rbd' ? (ranges[0]?.namespace ?? '') : ''))
   return {
     door: target.door,
@@ -115,13 +115,13 @@ function objectsOf(ranges: readonly ObjectRange[], byte: number): DataObject[] {
 async function withHole(rados: Rados, object: DataObject): Promise<DataObject> {
   const { pool, namespace, oid, snap } = object.spot
   const io = (await rados.openPool(pool, { namespace })).withSnap(snap)
-  return io.stat(oid, { timeoutMs: HOLE_PATIENCE_MS }).then(
+  return io.stat(oid, { timeoutMs: HOLE_TIMEOUT_MS }).then(
     () => object,
     (error) => ({ ...object, isAbsent: isCode(error, 'ENOENT') }),
   )
 }
 
-async function timedStep({ env }: Rados, { what, details, run }: Step, doorNamespace: string): Promise<DoorStep> {
+async function timedStep({ env }: Rados, { what, details, run }: Step, doorNamespace: string): Promise<LookupStep> {
   const step = { what: what as StepKind, details }
   if (!run) return step
   const began = env.clock.monotonic()

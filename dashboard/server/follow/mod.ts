@@ -1,6 +1,6 @@
 // The routes that follow a byte: from a name to its objects, from an object to its disks, and how long that takes.
 
-import type { Spot } from '../../contract/follow.ts'
+import type { ObjectPosition } from '../../contract/follow.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, type Routes, required } from '../http/route.ts'
 import { count, optional } from '../parameters.ts'
@@ -10,13 +10,13 @@ import { placementOf, poolNamed } from './placement.ts'
 import { makeSamples } from './samples.ts'
 import { suggest } from './suggestions.ts'
 import { Timings } from './timing.ts'
-import { Visits } from './visits.ts'
+import { LookupConnections } from './visits.ts'
 
-const PATIENCE_MS = 4000
-const PATIENCE_MAX_MS = 30_000
+const TIMEOUT_MS = 4000
+const TIMEOUT_MAX_MS = 30_000
 
-const patienceOf = (call: Call): number => Math.min(count(call, 'patienceMs') || PATIENCE_MS, PATIENCE_MAX_MS)
-const spotOf = (call: Call): Spot => ({
+const timeoutOf = (call: Call): number => Math.min(count(call, 'patienceMs') || TIMEOUT_MS, TIMEOUT_MAX_MS)
+const positionOf = (call: Call): ObjectPosition => ({
   pool: required(call, 'pool'),
   namespace: optional(call, 'namespace'),
   oid: required(call, 'oid'),
@@ -25,14 +25,14 @@ const spotOf = (call: Call): Spot => ({
 })
 
 export function routes(host: ClusterHost): Routes {
-  const visits = new Visits(host.dir)
+  const visits = new LookupConnections(host.dir)
   const lookups = new Lookups(visits)
   const timings = new Timings()
   host.onStop(() => visits.stop())
   return {
     'GET suggestions': (call) => {
       const typed = required(call, 'typed')
-      return visits.run(typed, PATIENCE_MS, (rados, signal) => suggest(rados, typed, signal))
+      return visits.run(typed, TIMEOUT_MS, (rados, signal) => suggest(rados, typed, signal))
     },
     'POST samples': () => makeSamples(visits, host.layout()),
     'GET way': (call) =>
@@ -42,11 +42,11 @@ export function routes(host: ClusterHost): Routes {
           byte: call.query.has('byte') ? count(call, 'byte') : undefined,
           namespace: optional(call, 'namespace'),
         },
-        patienceOf(call),
+        timeoutOf(call),
       ),
-    'GET placement': async (call) => placementOf(await host.rados(), spotOf(call)),
-    'POST read': async (call) => timings.take(await host.rados(), 'read', spotOf(call), patienceOf(call)),
-    'POST write': async (call) => timings.take(await host.rados(), 'write', spotOf(call), patienceOf(call)),
+    'GET placement': async (call) => placementOf(await host.rados(), positionOf(call)),
+    'POST read': async (call) => timings.take(await host.rados(), 'read', positionOf(call), timeoutOf(call)),
+    'POST write': async (call) => timings.take(await host.rados(), 'write', positionOf(call), timeoutOf(call)),
     'GET places': async (call) => {
       const { osdMap } = await host.rados()
       return placesFor(osdMap, poolNamed(osdMap, required(call, 'pool')))

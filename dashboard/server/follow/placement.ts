@@ -3,11 +3,11 @@ import { pgIdString, SepiolaError } from '../../../src/base/mod.ts'
 import { ITEM_NONE } from '../../../src/crush/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { OSDMap, Pool } from '../../../src/maps/mod.ts'
-import type { Copy, Placement, Spot } from '../../contract/follow.ts'
+import type { Copy, ObjectPosition, Placement } from '../../contract/follow.ts'
 import { members } from '../live/map-picture.ts'
 import { crushTrace } from './crush.ts'
 
-const COPY_PATIENCE_MS = 1500
+const COPY_TIMEOUT_MS = 1500
 
 /** @throws SepiolaError ENOENT. */
 export function poolNamed(map: OSDMap, name: string): Pool {
@@ -23,11 +23,11 @@ function inShards({ dataChunks: k, stripeWidth }: Pool, offset: number): { erasu
   return { erasure: { k, unit, shard: Math.floor(offset / unit) % k }, byte: Math.floor(offset / stripeWidth) * unit + (offset % unit) }
 }
 
-export async function placementOf(rados: Rados, { pool: poolName, namespace, oid, snap, offset }: Spot): Promise<Placement> {
+export async function placementOf(rados: Rados, { pool: poolName, namespace, oid, snap, offset }: ObjectPosition): Promise<Placement> {
   const map = rados.osdMap
   const pool = poolNamed(map, poolName)
   const { erasure, byte } = inShards(pool, offset)
-  const found = await rados.describeObject(poolName, oid, { namespace, snap, byte, timeoutMs: COPY_PATIENCE_MS })
+  const found = await rados.describeObject(poolName, oid, { namespace, snap, byte, timeoutMs: COPY_TIMEOUT_MS })
   const { pg, acting, actingPrimary: primary } = found
   const upmapped = map.pgToUpmapped(pg)
 

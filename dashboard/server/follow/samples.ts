@@ -5,7 +5,7 @@ import { DEFAULT_POOL, Image, RBD } from '../../../src/rbd/mod.ts'
 import { openStore, putObject, whereIsS3Object } from '../../../src/rgw/mod.ts'
 import type { Sample } from '../../contract/follow.ts'
 import { withFiles } from './suggestions.ts'
-import type { Visits } from './visits.ts'
+import type { LookupConnections } from './visits.ts'
 
 const NAME = 'follow-sample'
 const KEY = 'hello.txt'
@@ -13,7 +13,7 @@ const MIB = 2 ** 20
 const GREETING = Buffer.from('Hello, Sepiola!\n')
 /** The first and the third object: the second stays a hole. */
 const WRITTEN_AT = [0, 8 * MIB]
-const PATIENCE_MS = 30_000
+const TIMEOUT_MS = 30_000
 
 async function makeKey(rados: Rados): Promise<void> {
   const store = await openStore(rados.env, rados)
@@ -45,9 +45,9 @@ async function makeImage(rados: Rados): Promise<void> {
 }
 
 /** For the doors that the cluster has. */
-export function makeSamples(visits: Visits, { rgws, mdss }: Pick<ClusterLayout, 'rgws' | 'mdss'>): Promise<Sample[]> {
+export function makeSamples(visits: LookupConnections, { rgws, mdss }: Pick<ClusterLayout, 'rgws' | 'mdss'>): Promise<Sample[]> {
   const made = (name: string, make: (rados: Rados, signal: AbortSignal) => Promise<void>): Promise<Sample> =>
-    visits.run(name, PATIENCE_MS, make).then(
+    visits.run(name, TIMEOUT_MS, make).then(
       () => ({ name }),
       (error) => (error.code === 'EEXIST' ? { name } : { name, failure: String(error.message) }),
     )

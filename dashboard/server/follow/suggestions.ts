@@ -5,7 +5,7 @@ import { unmountOnAbort } from '../../../src/cephfs/unmount-on-abort.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { listBucket, openStore } from '../../../src/rgw/mod.ts'
-import { type Door, doorOf, doorPrefix, type Suggestion } from '../../contract/follow.ts'
+import { interfaceOf, interfacePrefix, type StorageInterface, type Suggestion } from '../../contract/follow.ts'
 
 const SUGGESTED_MAX = 12
 /** Of a pool, a bucket or a directory, no more names are looked at. */
@@ -22,7 +22,7 @@ export async function withFiles<T>(rados: Rados, signal: AbortSignal, use: (fs: 
   return use(fs).finally(() => fs.unmount())
 }
 
-const behind: Readonly<Record<Door, (rados: Rados, typed: string, signal: AbortSignal) => Promise<Suggestion[]>>> = {
+const listers: Readonly<Record<StorageInterface, (rados: Rados, typed: string, signal: AbortSignal) => Promise<Suggestion[]>>> = {
   async s3(rados, typed) {
     // Opening the store would make its pools.
     if (!rados.osdMap.poolByName('default.rgw.meta')) return []
@@ -86,10 +86,10 @@ function justBefore(key: string): string {
 }
 
 export async function suggest(rados: Rados, typed: string, signal: AbortSignal): Promise<Suggestion[]> {
-  const door = doorOf(typed)
+  const door = interfaceOf(typed)
   if (!door) return []
-  const prefix = doorPrefix[door]
-  const found = await behind[door](rados, typed.slice(prefix.length), signal).catch((error) => {
+  const prefix = interfacePrefix[door]
+  const found = await listers[door](rados, typed.slice(prefix.length), signal).catch((error) => {
     if (['ENOENT', 'ENOTDIR', 'EINVAL', 'ENAMETOOLONG'].includes(error?.code)) return []
     throw error
   })

@@ -8,10 +8,10 @@ import { pgIdString, SepiolaError } from '../../../src/base/mod.ts'
 import { absent, isCode, type Rados } from '../../../src/librados/mod.ts'
 import { parseInstance } from '../../../src/maps/mod.ts'
 import type { OpEvent } from '../../../src/osd/mod.ts'
-import { PROBE_BYTES, PROBE_NAMESPACE, type Spot, type Timing } from '../../contract/follow.ts'
+import { type ObjectPosition, PROBE_BYTES, PROBE_NAMESPACE, type Timing } from '../../contract/follow.ts'
 import { stagesOf } from './stages.ts'
 
-const TELL_PATIENCE_MS = 1500
+const TELL_TIMEOUT_MS = 1500
 const WAITING_MAX = 4
 const REMOVALS_MAX = 16
 const BYTES_SHOWN = 16
@@ -23,7 +23,7 @@ export class Timings {
   #removals = 0
 
   /** @throws SepiolaError ETIMEDOUT, EBUSY, or the OSD's refusal. */
-  async take(rados: Rados, kind: Timing['kind'], spot: Spot, timeoutMs: number): Promise<Timing> {
+  async take(rados: Rados, kind: Timing['kind'], spot: ObjectPosition, timeoutMs: number): Promise<Timing> {
     if (this.#waiting >= WAITING_MAX) throw new SepiolaError('EBUSY', 'other operations are being timed')
     this.#waiting++
     const timing = this.#last.then(() => (kind === 'read' ? read(rados, spot, timeoutMs) : this.#write(rados, spot, timeoutMs)))
@@ -31,7 +31,7 @@ export class Timings {
     return timing
   }
 
-  async #write(rados: Rados, spot: Spot, timeoutMs: number): Promise<Timing> {
+  async #write(rados: Rados, spot: ObjectPosition, timeoutMs: number): Promise<Timing> {
     if (this.#removals >= REMOVALS_MAX) throw new SepiolaError('EBUSY', 'earlier probes still wait for their PGs')
     const probe = probeBeside(rados, spot)
     const { oid } = probe
@@ -52,7 +52,7 @@ export class Timings {
   }
 }
 
-async function read(rados: Rados, spot: Spot, timeoutMs: number): Promise<Timing> {
+async function read(rados: Rados, spot: ObjectPosition, timeoutMs: number): Promise<Timing> {
   const { pool, namespace, oid, snap, offset } = spot
   const io = (await rados.openPool(pool, { namespace })).withSnap(snap)
   const { result, ...times } = await timed(rados, spot, () => absent(io.read(oid, { offset, length: PROBE_BYTES, timeoutMs })))
@@ -60,7 +60,7 @@ async function read(rados: Rados, spot: Spot, timeoutMs: number): Promise<Timing
 }
 
 /** Takes about as many tries as the pool has PGs. */
-function probeBeside(rados: Rados, { pool, namespace, oid }: Spot): Spot {
+function probeBeside(rados: Rados, { pool, namespace, oid }: ObjectPosition): ObjectPosition {
   const { pg } = rados.locate(pool, oid, namespace)
   for (let n = 0; ; n++) {
     const name = `probe.${n}`
@@ -69,11 +69,11 @@ function probeBeside(rados: Rados, { pool, namespace, oid }: Spot): Spot {
   }
 }
 
-async function timed<T>(rados: Rados, { pool, namespace, oid }: Spot, operate: () => Promise<T>) {
+async function timed<T>(rados: Rados, { pool, namespace, oid }: ObjectPosition, operate: () => Promise<T>) {
   const { pg, acting, up } = rados.locate(pool, oid, namespace)
   const osds = [...new Set([...acting, ...up])].filter((osd) => rados.osdMap.isUp(osd))
   const tellAll = (prefix: string, args = {}) =>
-    Promise.all(osds.map((osd) => rados.tellOsd(osd, { prefix, ...args }, { timeoutMs: TELL_PATIENCE_MS }).catch(() => undefined)))
+    Promise.all(osds.map((osd) => rados.tellOsd(osd, { prefix, ...args }, { timeoutMs: TELL_TIMEOUT_MS }).catch(() => undefined)))
   // This opens the connections too, which would else count as the operation's time.
   await tellAll('stopwatch start', { objname: oid, nonce: parseInstance(rados.addr)?.nonce })
   const began = rados.env.clock.monotonic()

@@ -6,28 +6,28 @@ import { clearTimeout, setTimeout } from 'node:timers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SepiolaError } from '../../../src/base/mod.ts'
 import { Rados } from '../../../src/librados/mod.ts'
-import { doorOf, type Spot } from '../../contract/follow.ts'
+import { interfaceOf, type ObjectPosition } from '../../contract/follow.ts'
 import { GRACE_MS } from '../patience.ts'
 
-const AT_ONCE_MAX = 24
+const CONCURRENT_MAX = 24
 /** With so many, no further one begins. */
 const OVERDUE_MOUNTS_MAX = 3
 
-export class Stuck extends SepiolaError {
-  readonly at: Spot | undefined
-  constructor(at: Spot | undefined) {
+export class LookupTimeoutError extends SepiolaError {
+  readonly at: ObjectPosition | undefined
+  constructor(at: ObjectPosition | undefined) {
     super('ETIMEDOUT', at ? `no OSD answers for object ${at.oid} of pool ${at.pool}` : 'the monitors or the metadata server do not answer')
     this.at = at
   }
 }
 
-function awaitedBy(rados: Rados): Spot | undefined {
+function awaitedBy(rados: Rados): ObjectPosition | undefined {
   const [oldest] = rados.unanswered()
   const pool = oldest && rados.osdMap.pools.get(oldest.pool)
   return pool && { pool: pool.name, namespace: oldest.namespace, oid: oldest.name, snap: oldest.snap, offset: 0 }
 }
 
-export class Visits {
+export class LookupConnections {
   readonly #dir: string
   readonly #running = new Map<AbortController, Promise<unknown>>()
   readonly #overdueMounts = new Set<Promise<unknown>>()
@@ -39,14 +39,14 @@ export class Visits {
   /** @param name tells the door. @throws Stuck once the patience is used up; SepiolaError EBUSY. */
   run<T>(name: string, patienceMs: number, work: (rados: Rados, signal: AbortSignal) => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      if (this.#running.size >= AT_ONCE_MAX) throw new SepiolaError('EBUSY', 'too many lookups wait for the cluster already')
-      const mounts = doorOf(name) === 'cephfs'
+      if (this.#running.size >= CONCURRENT_MAX) throw new SepiolaError('EBUSY', 'too many lookups wait for the cluster already')
+      const mounts = interfaceOf(name) === 'cephfs'
       const ending = new AbortController()
       const { signal } = ending
       const givenUp = once(signal, 'abort').then(() => reject(signal.reason))
       let rados: Rados | undefined
       const timer = setTimeout(() => {
-        reject(new Stuck(rados && awaitedBy(rados)))
+        reject(new LookupTimeoutError(rados && awaitedBy(rados)))
         if (mounts && rados) this.#overdueMounts.add(over)
         else ending.abort()
       }, patienceMs)

@@ -1,6 +1,6 @@
 // Route: one call of the page's API, with the ways to read a request and to refuse it.
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { Refusal } from '../../contract/session.ts'
+import type { ErrorResponse } from '../../contract/session.ts'
 
 export interface Call {
   readonly request: IncomingMessage
@@ -75,7 +75,7 @@ const statusOfCode: Readonly<Record<string, number>> = {
   EDQUOT: 507,
 }
 
-export function refusalOf(error: unknown): { readonly status: number; readonly refusal: Refusal } {
+export function refusalOf(error: unknown): { readonly status: number; readonly refusal: ErrorResponse } {
   if (!(error instanceof Error)) return { status: 500, refusal: { error: String(error) } }
   if (error instanceof HttpError) return { status: error.status, refusal: { error: error.message } }
   if (error.name === 'UsageError') return { status: 400, refusal: { error: error.message } }

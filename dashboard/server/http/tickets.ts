@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { type Call, HttpError, type Route, type Routes, required, sendJson } from './route.ts'
 
-const PATIENCE_MS = 1000
+const TICKET_AFTER_MS = 1000
 /** Results wait so long for their callers. A hidden tab may ask only once a minute. */
 const KEPT_MS = 600_000
 const PENDING = Symbol('pending')
@@ -31,7 +31,7 @@ export function withTickets(routes: Routes): Routes {
     const expire = () => setTimeout(() => results.delete(ticket), KEPT_MS).unref()
     result.then(expire, expire)
     results.set(ticket, result)
-    return answer(call, ticket, PATIENCE_MS)
+    return answer(call, ticket, TICKET_AFTER_MS)
   }
 
   return {

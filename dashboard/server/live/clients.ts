@@ -16,10 +16,10 @@ import {
   ROWS_MAX,
 } from '../../contract/clients.ts'
 import type { Picture } from '../../contract/live.ts'
-import { within } from '../patience.ts'
+import { withTimeout } from '../patience.ts'
 import { ask } from './monitors.ts'
 
-const PATIENCE_MS = 3000
+const TIMEOUT_MS = 3000
 const IMAGES_AT_A_TIME = 8
 
 async function listing<Row>(
@@ -28,7 +28,7 @@ async function listing<Row>(
 ): Promise<Listing<Row>> {
   const problems: string[] = []
   const answers = sources.map((source) =>
-    within(PATIENCE_MS, `no answer in ${PATIENCE_MS / 1000} s`, undefined, (signal) => rowsOf(source, signal)).catch((error: Error) => {
+    withTimeout(TIMEOUT_MS, `no answer in ${TIMEOUT_MS / 1000} s`, undefined, (signal) => rowsOf(source, signal)).catch((error: Error) => {
       problems.push(`${source}: ${error.message}`)
       return []
     }),

@@ -8,7 +8,7 @@ const ROUND_MS = 700
 const SILENT_MS = 1500
 const TIMEOUT_MS = 5000
 
-interface Asked {
+interface PollState {
   isOpen: boolean
   unansweredSinceMs?: number
   /** An answer that comes late counts in the next round. */
@@ -19,7 +19,7 @@ interface Asked {
 }
 
 export class Counters {
-  readonly #osds = new Map<number, Asked>()
+  readonly #osds = new Map<number, PollState>()
   #lastRoundMs: number | undefined
 
   isSilent(osd: number): boolean {
@@ -43,7 +43,7 @@ export class Counters {
   }
 }
 
-async function read(rados: Rados, id: number, nonce: number, asked: Asked): Promise<void> {
+async function read(rados: Rados, id: number, nonce: number, asked: PollState): Promise<void> {
   asked.isOpen = true
   asked.unansweredSinceMs ??= performance.now()
   const answer = await rados.tellOsd(id, { prefix: 'perf dump' }, { timeoutMs: TIMEOUT_MS }).catch(() => undefined)
@@ -54,7 +54,7 @@ async function read(rados: Rados, id: number, nonce: number, asked: Asked): Prom
   asked.unansweredSinceMs = undefined
 }
 
-function takeSpan(osd: number, asked: Asked): Span | undefined {
+function takeSpan(osd: number, asked: PollState): Span | undefined {
   const { last, fresh, absentAtMs } = asked
   if (!fresh) return undefined
   asked.last = fresh

@@ -6,7 +6,7 @@ const NAMES_MAX = 8
 const CHANGES_MAX = 20
 
 /** Makes one change of those that differ in `who` alone. */
-export function gathered(changes: Iterable<Change>): Change[] {
+export function mergeChanges(changes: Iterable<Change>): Change[] {
   const groups = Map.groupBy(changes, ({ what, detail }) => `${what} ${detail}`)
   return [...groups.values()].slice(0, CHANGES_MAX).map((group) => {
     const names = group.slice(0, NAMES_MAX).map(({ who }) => who)
@@ -15,7 +15,7 @@ export function gathered(changes: Iterable<Change>): Change[] {
   })
 }
 
-export function* comeAndGone(
+export function* addedAndRemoved(
   before: readonly string[],
   after: readonly string[],
   come: Change['what'],
@@ -37,7 +37,7 @@ function* faultChanges(before: Picture, after: Picture): Generator<Change> {
     const was = known.get(who)?.state ?? 'stopped'
     if (isAlive(state) !== isAlive(was)) yield isAlive(state) ? { what: 'started', who } : { what: 'ended', who, detail: ended }
     if (isAlive(state) && (state === 'paused') !== (was === 'paused')) yield { what: state === 'paused' ? 'paused' : 'resumed', who }
-    for (const fault of comeAndGone(faultsOf(known.get(who)), faultsOf(daemon), 'injected', 'relieved')) {
+    for (const fault of addedAndRemoved(faultsOf(known.get(who)), faultsOf(daemon), 'injected', 'relieved')) {
       yield { what: fault.what, who, detail: fault.who }
     }
   }
@@ -56,16 +56,16 @@ function* healthChanges({ health: before }: Picture, { health: after }: Picture)
   if (before.status === 'unknown') return
   const codes = ({ checks }: Picture['health']): string[] => checks.map(({ code }) => code)
   if (after.status === 'HEALTH_OK' && before.status !== 'HEALTH_OK') yield { what: 'healthy', who: '' }
-  yield* comeAndGone(codes(before), codes(after), 'raised', 'cleared')
+  yield* addedAndRemoved(codes(before), codes(after), 'raised', 'cleared')
 }
 
 /** Causes come before their effects. @param epochs those that have come between the two. */
 export function eventsBetween(before: Picture, after: Picture, epochs: readonly ClusterEvent[]): ClusterEvent[] {
   const events: Omit<ClusterEvent, 'atMs'>[] = [
-    { kind: 'fault', changes: gathered(faultChanges(before, after)) },
-    { kind: 'quorum', changes: gathered(quorumChanges(before, after)) },
+    { kind: 'fault', changes: mergeChanges(faultChanges(before, after)) },
+    { kind: 'quorum', changes: mergeChanges(quorumChanges(before, after)) },
     ...epochs,
-    { kind: 'health', changes: gathered(healthChanges(before, after)) },
+    { kind: 'health', changes: mergeChanges(healthChanges(before, after)) },
   ]
   return events.filter(({ changes }) => changes.length > 0).map((event) => ({ ...event, atMs: after.atMs }))
 }

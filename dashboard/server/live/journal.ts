@@ -1,8 +1,8 @@
 // A list that keeps its last entries and numbers them, so that each reader can ask for what is new to it.
-import type { Numbered } from '../../contract/recording.ts'
+import type { SequencedEntry } from '../../contract/recording.ts'
 
 export class Journal<T extends object> {
-  readonly #entries: Numbered<T>[] = []
+  readonly #entries: SequencedEntry<T>[] = []
   readonly #max: number
   #seq = 0
 
@@ -17,7 +17,7 @@ export class Journal<T extends object> {
     for (const entry of entries) this.#entries.push({ ...entry, seq: ++this.#seq })
     this.#entries.splice(0, this.#entries.length - this.#max)
   }
-  after(seq: number): Numbered<T>[] {
+  after(seq: number): SequencedEntry<T>[] {
     return seq < this.#seq ? this.#entries.slice(seq - this.#seq) : []
   }
 }

@@ -1,7 +1,7 @@
 // The changes from one OSD map to the next, for the timeline.
 import { OSD_IN, type OSDMap, type OsdInfo, osdStateNames, type Pool } from '../../../src/maps/mod.ts'
 import type { Change } from '../../contract/recording.ts'
-import { comeAndGone, gathered } from './events.ts'
+import { addedAndRemoved, mergeChanges } from './events.ts'
 import { flagsOf } from './map-picture.ts'
 
 type Settings = Readonly<Record<string, string | number>>
@@ -35,7 +35,7 @@ const poolSettings = (pool: Pool): Settings => ({
 
 function* osdChanges(before: OSDMap, after: OSDMap): Generator<Change> {
   const names = (map: OSDMap): string[] => map.osds.map(({ id }) => `osd.${id}`)
-  yield* comeAndGone(names(before), names(after), 'added', 'removed')
+  yield* addedAndRemoved(names(before), names(after), 'added', 'removed')
   for (const now of after.osds) {
     const { id } = now
     const who = `osd.${id}`
@@ -80,12 +80,12 @@ function* placementChanges(before: OSDMap, after: OSDMap): Generator<Change> {
 export function mapChanges(before: OSDMap | undefined, after: OSDMap): Change[] {
   const other: Change = { what: after.epoch === 1 ? 'created' : 'other', who: '' }
   if (!before) return [other]
-  const changes = gathered([
+  const changes = mergeChanges([
     ...osdChanges(before, after),
     ...poolChanges(before, after),
-    ...comeAndGone(flagsOf(before), flagsOf(after), 'flagSet', 'flagUnset'),
+    ...addedAndRemoved(flagsOf(before), flagsOf(after), 'flagSet', 'flagUnset'),
     ...placementChanges(before, after),
-    ...comeAndGone([...before.blocklist.keys()], [...after.blocklist.keys()], 'fenced', 'unfenced'),
+    ...addedAndRemoved([...before.blocklist.keys()], [...after.blocklist.keys()], 'fenced', 'unfenced'),
   ])
   return changes.length > 0 ? changes : [other]
 }

@@ -1,7 +1,7 @@
 // The routes of the live views (contract/recording.ts, contract/clients.ts). The first call begins the recording.
 
 import type { Clients } from '../../contract/clients.ts'
-import { sharing } from '../../contract/patch.ts'
+import { withSharedParts } from '../../contract/patch.ts'
 import type { ClusterHost } from '../host.ts'
 import { eventStream } from '../http/event-stream.ts'
 import { type Call, HttpError, type Routes, required } from '../http/route.ts'
@@ -33,7 +33,7 @@ function clientsRoute(host: ClusterHost, recorder: Recorder): (call: Call) => vo
     if (viewers.size === 0) clients = undefined
     if (viewers.size === 0 || !picture?.epoch) return
     const { surveyClients } = await import('./clients.ts')
-    clients = sharing(clients, await surveyClients(await host.rados(), picture))
+    clients = withSharedParts(clients, await surveyClients(await host.rados(), picture))
     for (const push of viewers) push()
   }
   const wake = repeat(survey, () => SURVEY_PACE, host)

@@ -8,8 +8,8 @@
 import { faultTexts, parseDaemonId } from '../../../cluster/mod.ts'
 import { absent, type Rados } from '../../../src/librados/mod.ts'
 import type { FSMap } from '../../../src/maps/mod.ts'
-import type { Daemon, Flow, Picture, Silence } from '../../contract/live.ts'
-import { sharing } from '../../contract/patch.ts'
+import type { Daemon, Flow, MonitorOutage, Picture } from '../../contract/live.ts'
+import { withSharedParts } from '../../contract/patch.ts'
 import { type ClusterEvent, EVENTS_MAX, LINES_MAX, type Line } from '../../contract/recording.ts'
 import type { ClusterHost } from '../host.ts'
 import { Counters } from './counters.ts'
@@ -26,7 +26,7 @@ import { Series } from './series.ts'
 const WATCHED_MS = 1000
 const UNWATCHED_MS = 10_000
 /** Monitors that leave a question open for so long are shown as silent. */
-const PATIENCE_MS = 2500
+const MONITOR_TIMEOUT_MS = 2500
 const REST_MS = { least: 150, perPg: 0.5, perOsd: 10 }
 
 const keyOf = ({ atMs, who, text }: Line): string => `${atMs} ${who} ${text}`
@@ -46,7 +46,7 @@ export class Recorder {
   #parts: MonitorParts = BLANK
   #fsMap: FSMap | undefined
   #flows: readonly Flow[] = []
-  #unanswered: Silence | undefined
+  #unanswered: MonitorOutage | undefined
   /** Lines that have come by subscription; undefined once the earlier ones have been put before them. */
   #heldLines: Journal<Line> | undefined = new Journal(LINES_MAX)
 
@@ -136,7 +136,7 @@ export class Recorder {
       this.#unanswered = undefined
       const held = this.#heldLines
       const epochs = held ? [] : await this.#epochs.upTo(rados, parts.epoch)
-      this.#parts = sharing(this.#parts, parts)
+      this.#parts = withSharedParts(this.#parts, parts)
       this.#publish(epochs)
       if (!held) return
       this.#wake.osds()
@@ -164,9 +164,9 @@ export class Recorder {
       return { name, kind, state, ended, faults: faultTexts(faults[name] ?? {}), rankState: mds && mds.rank >= 0 ? mds.state : undefined }
     })
   }
-  #silence(): Silence | undefined {
+  #silence(): MonitorOutage | undefined {
     const waitedMs = this.#unanswered ? Date.now() - this.#unanswered.sinceMs : 0
-    const patienceMs = Math.max(PATIENCE_MS, this.#parts.pgs.length * REST_MS.perPg)
+    const patienceMs = Math.max(MONITOR_TIMEOUT_MS, this.#parts.pgs.length * REST_MS.perPg)
     // Ours may be the only one that is frozen: the connection then turns to another.
     if (waitedMs > patienceMs / 3) this.#rados?.monClient.doubt()
     return waitedMs > patienceMs ? this.#unanswered : undefined
@@ -176,7 +176,7 @@ export class Recorder {
     const [before, silence] = [this.#picture, this.#silence()]
     if (this.#parts === BLANK && !silence) return
     const atMs = before?.atMs ?? 0
-    const now = sharing<Picture>(before, {
+    const now = withSharedParts<Picture>(before, {
       ...this.#parts,
       atMs,
       silence,

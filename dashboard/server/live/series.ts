@@ -1,5 +1,5 @@
 // The samples of the last hour, packed: four bytes a value.
-import { sharing } from '../../contract/patch.ts'
+import { withSharedParts } from '../../contract/patch.ts'
 import { MEASURES, type Point, SAMPLES_KEPT_MS, type Sample } from '../../contract/recording.ts'
 
 /** Without the digits that packing and division add. */
@@ -15,7 +15,7 @@ export class Series {
   add(sample: Sample): void {
     const { atMs, of } = sample
     const values = Float32Array.from(Object.values(of).flat(), (value) => value ?? Number.NaN)
-    this.#rows.push({ atMs, subjects: sharing(this.#rows.at(-1)?.subjects, Object.keys(of)), values })
+    this.#rows.push({ atMs, subjects: withSharedParts(this.#rows.at(-1)?.subjects, Object.keys(of)), values })
     const firstKept = this.#rows.findIndex((row) => row.atMs >= atMs - SAMPLES_KEPT_MS)
     this.#rows.splice(0, firstKept)
     this.#last = sample

@@ -5,13 +5,13 @@ import { CONTENT_TYPE, type Exposition } from './exposition.ts'
 import { scrapeFileSystems } from './file-systems.ts'
 import { scrapeGateways } from './gateways.ts'
 import { scrapeHealth, scrapeQuorum } from './monitors.ts'
-import { OsdWork } from './osd-work.ts'
+import { OsdCounters } from './osd-work.ts'
 import { scrapeOsdMap } from './osdmap.ts'
 import { scrapePgs, scrapeSpace } from './pools.ts'
 import { Scrape } from './scrape.ts'
 
 export function routes(host: ClusterHost): Routes {
-  const work = new OsdWork()
+  const work = new OsdCounters()
   const checksSeen = new Map<string, string>()
   let underWay: Promise<Exposition> | undefined
 

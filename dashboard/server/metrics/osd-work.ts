@@ -76,7 +76,7 @@ async function imagesIn(rados: Rados, place: string, signal: AbortSignal): Promi
   return images.map(({ id, name }) => ({ key: `${place}/${id}`, labels: { pool, namespace, image: name } }))
 }
 
-export class OsdWork {
+export class OsdCounters {
   readonly #pools = new Totals<keyof Row>()
   readonly #images = new Totals<keyof Row>()
 

@@ -5,7 +5,7 @@ import type { ClusterHost } from '../host.ts'
 import { Exposition } from './exposition.ts'
 
 /** No part asks more than three times in a row, so a scrape ends well within Prometheus' 10 s. */
-const PATIENCE_MS = 2000
+const TIMEOUT_MS = 2000
 
 /** A daemon's own words of itself. */
 export interface Metadata {
@@ -32,7 +32,7 @@ export class Scrape {
   /** Undefined: the source has failed, or was too slow. */
   async from<T>(source: string, ask: (rados: Rados, signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
     const late = new AbortController()
-    const timer = setTimeout(() => late.abort(), PATIENCE_MS).unref()
+    const timer = setTimeout(() => late.abort(), TIMEOUT_MS).unref()
     const answer = await new Promise<T>((resolve, reject) => {
       late.signal.addEventListener('abort', reject)
       this.#host
@@ -51,6 +51,6 @@ export class Scrape {
   }
 
   monitors<T>(prefix: string, args: object = {}): Promise<T | undefined> {
-    return this.from('monitors', () => this.#host.ask<T>({ prefix, ...args }, PATIENCE_MS))
+    return this.from('monitors', () => this.#host.ask<T>({ prefix, ...args }, TIMEOUT_MS))
   }
 }

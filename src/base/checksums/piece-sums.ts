@@ -2,7 +2,7 @@
 // What has been summed once is noted with its memory, so that a write is hashed once by each OSD that has it, and so is what an OSD reads.
 
 import { arenaOf, newArena } from '../arenas.ts'
-import { notesFor, notesOf } from '../buffer-notes.ts'
+import { ensureMetadata, metadataOf } from '../buffer-notes.ts'
 import { type Chunks, chunksLength, joinChunks } from '../bytes.ts'
 import { xxh32 } from './xxhash.ts'
 
@@ -10,12 +10,12 @@ export const PIECE_BYTES = 4096
 
 /** Only for data that nobody will change: whoever hands it on hands on these sums, unseen. */
 export function noteSums(data: Uint8Array, sums: Uint32Array): void {
-  notesFor(data.buffer).summed = { from: data.byteOffset, length: data.byteLength, sums }
+  ensureMetadata(data.buffer).summed = { from: data.byteOffset, length: data.byteLength, sums }
 }
 
 /** Of a part of what was noted that is cut where its pieces are. */
 function notedSums({ buffer, byteOffset, byteLength }: Uint8Array): Uint32Array | undefined {
-  const found = notesOf(buffer)?.summed
+  const found = metadataOf(buffer)?.summed
   if (!found) return undefined
   const start = byteOffset - found.from
   if (start === 0 && byteLength === found.length) return found.sums

@@ -7,8 +7,8 @@ import { type AuthServer, isFormOf, type TicketContents } from '../../msg/mod.ts
 import { bits64, bytes, decode, EntityKind, encode, type Input, raw, s32, str, struct, timeOf, u16, u32, u64 } from '../encoding/mod.ts'
 import type { MessageKind, ServeCeph } from '../types.ts'
 import * as cephx from './cephx.ts'
-import { believeAnybody } from './none.ts'
-import { type Authenticator, AuthMethod, type AuthStep, type Proved } from './types.ts'
+import { acceptAnyClient } from './none.ts'
+import { type Authenticator, AuthMethod, type AuthResult, type AuthStep } from './types.ts'
 
 const AUTH_TYPE = 17
 const AUTH_REPLY: MessageKind = { type: 18, version: 1, compat: 1 }
@@ -30,13 +30,13 @@ export interface KeyHost extends Pick<AuthServer, 'lookupKey'> {
   sealForOsds(contents: TicketContents): Uint8Array
   sealForManagers?(contents: TicketContents): Uint8Array
 }
-type Holder = Pick<Proved, 'name' | 'globalId' | 'caps'> & { readonly secret: Uint8Array; readonly sessionKey: Uint8Array }
+type TicketHolder = Pick<AuthResult, 'name' | 'globalId' | 'caps'> & { readonly secret: Uint8Array; readonly sessionKey: Uint8Array }
 
 export const authenticateByKey =
   (host: KeyHost): Authenticator =>
   (method, connectionSecret) => {
     const { clock, random } = host.env
-    const first = method === AuthMethod.none ? believeAnybody(random) : challengeClient(host, connectionSecret)
+    const first = method === AuthMethod.none ? acceptAnyClient(random) : challengeClient(host, connectionSecret)
     const untilMs = clock.monotonic() + HEAD_START_MS
     return (payload) => (host.isCurrent() || clock.monotonic() >= untilMs ? first(payload) : 'later')
   }
@@ -53,7 +53,7 @@ const challengeClient =
   }
 
 const checkProof =
-  (host: KeyHost, claimed: Pick<Holder, 'name' | 'globalId'>, asked: bigint, connectionSecret: Uint8Array): AuthStep =>
+  (host: KeyHost, claimed: Pick<TicketHolder, 'name' | 'globalId'>, asked: bigint, connectionSecret: Uint8Array): AuthStep =>
   (payload) => {
     const { name } = claimed
     const { challenge, proof, oldTicket, services } = decode(cephx.keyProof, payload)
@@ -71,26 +71,26 @@ const checkProof =
       return { refused: `${name} claims a global id without its ticket` }
     }
     const holder = { name, globalId, caps: known.caps, secret, sessionKey: random.bytes(cephx.SESSION_KEY_BYTES) }
-    const all = [granted(EntityKind.auth, cephx.aesKeyOf(secret), holder.sessionKey, OWN_TICKET_MS, own)]
+    const all = [grantTicket(EntityKind.auth, cephx.aesKeyOf(secret), holder.sessionKey, OWN_TICKET_MS, own)]
     const reply = encode(cephx.keyProofReply, {
       first: { request: cephx.Request.sessionKey, tickets: { all } },
       connectionSecret: encode(bytes, cephx.box(holder.sessionKey, bytes, connectionSecret)),
       otherTickets: encode(cephx.tickets, serviceTickets(host, holder, services)),
     })
-    return { ...holder, reply, around: (serve) => renewing(host, holder, serve) }
+    return { ...holder, reply, wrapHandler: (serve) => withTicketRenewal(host, holder, serve) }
   }
 
 const ownTicket = ({ monSecret }: KeyHost, name: EntityName, globalId: number): Uint8Array =>
   createHmac('sha256', monSecret).update(`sepiola global id ${globalId} ${name}`).digest()
 
-const granted = (service: number, boxKey: Uint8Array, sessionKey: Uint8Array, lifeMs: number, blob: Uint8Array) => ({
+const grantTicket = (service: number, boxKey: Uint8Array, sessionKey: Uint8Array, lifeMs: number, blob: Uint8Array) => ({
   service,
   grant: cephx.box(boxKey, cephx.grant, { key: { secret: sessionKey }, validity: timeOf(lifeMs) }),
   ticket: encode(cephx.ticket, { secretId: 1, blob }),
 })
 
 /** A client insists on a ticket for each service that it names. Only OSDs and managers take one from it, so the others are empty. */
-function serviceTickets(host: KeyHost, holder: Holder, wanted: number): Input<typeof cephx.tickets> {
+function serviceTickets(host: KeyHost, holder: TicketHolder, wanted: number): Input<typeof cephx.tickets> {
   const { name, globalId, caps } = holder
   const lifeMs = host.ticketLifeMs()
   const expiresMs = host.env.clock.now() + lifeMs
@@ -99,13 +99,13 @@ function serviceTickets(host: KeyHost, holder: Holder, wanted: number): Input<ty
     const sessionKey = host.env.random.bytes(cephx.SESSION_KEY_BYTES)
     const seal = { [EntityKind.osd]: host.sealForOsds, [EntityKind.mgr]: host.sealForManagers }[service as number]
     const blob = seal?.({ name, globalId, caps, sessionKey, expiresMs }) ?? EMPTY_BYTES
-    return granted(service, holder.sessionKey, sessionKey, lifeMs, blob)
+    return grantTicket(service, holder.sessionKey, sessionKey, lifeMs, blob)
   })
   return { all }
 }
 
-const renewing =
-  (host: KeyHost, holder: Holder, serve: ServeCeph): ServeCeph =>
+const withTicketRenewal =
+  (host: KeyHost, holder: TicketHolder, serve: ServeCeph): ServeCeph =>
   (session) => {
     const handler = serve(session)
     return {
@@ -113,13 +113,14 @@ const renewing =
       onMessage(message) {
         if (message.type !== AUTH_TYPE) handler.onMessage(message)
         // The client asks again until it is answered.
-        else if (host.isCurrent()) session.send(AUTH_REPLY, message.tid, renewed(host, holder, decode(authMessage, message.front).payload))
+        else if (host.isCurrent())
+          session.send(AUTH_REPLY, message.tid, renewTickets(host, holder, decode(authMessage, message.front).payload))
       },
     }
   }
 
 /** With the capabilities of today. @throws SepiolaError EACCES, which ends the session. */
-function renewed(host: KeyHost, holder: Holder, request: Uint8Array): Uint8Array {
+function renewTickets(host: KeyHost, holder: TicketHolder, request: Uint8Array): Uint8Array {
   const known = host.lookupKey(holder.name)
   const keyCounts = known && (isFormOf(known.secret, holder.secret) || isFormOf(known.pendingSecret, holder.secret))
   if (!keyCounts || decode(u16, request) !== cephx.Request.tickets)

@@ -4,7 +4,7 @@ import type { Random } from '../../env/mod.ts'
 import type { AuthServer, OpenedTicket } from '../../msg/mod.ts'
 import { bits64, bytes, decode, encode } from '../encoding/mod.ts'
 import { authorizer, box, challenge, claim, claimReply, unbox } from './cephx.ts'
-import { believeAnybody } from './none.ts'
+import { acceptAnyClient } from './none.ts'
 import { type Authenticator, AuthMethod, type AuthStep } from './types.ts'
 
 export function authenticateByTicket(server: Pick<AuthServer, 'openTicket'>, random: Random): Authenticator {
@@ -17,7 +17,7 @@ export function authenticateByTicket(server: Pick<AuthServer, 'openTicket'>, ran
     }
   }
   return (method, connectionSecret) => {
-    if (method === AuthMethod.none) return believeAnybody(random)
+    if (method === AuthMethod.none) return acceptAnyClient(random)
     return (payload) => {
       const shown = decode(authorizer, payload)
       const ticket = open(shown.ticket.blob)

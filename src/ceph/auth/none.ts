@@ -5,7 +5,7 @@ import { decode } from '../encoding/mod.ts'
 import { introduction } from './cephx.ts'
 import type { AuthStep } from './types.ts'
 
-export const believeAnybody =
+export const acceptAnyClient =
   (random: Random): AuthStep =>
   (payload) => {
     const { globalId } = decode(introduction, payload)

@@ -44,7 +44,7 @@ function writeSocket(writer: Writer, { host, port }: Pick<EntityAddr, 'host' | '
   return ip.bits === 32 ? begin(16, IPV4).raw(bytes).zeros(8) : begin(28, IPV6).zeros(4).raw(bytes).zeros(4)
 }
 
-function readBehind(marker: number, reader: Reader): EntityAddr {
+function readAfterMarker(marker: number, reader: Reader): EntityAddr {
   if (marker === Marker.single) {
     return reader.section(1, () => ({ kind: reader.u32(), nonce: reader.u32(), ...readSocket(reader, reader.u32() && reader.u16()) }))
   }
@@ -59,7 +59,7 @@ function readBehind(marker: number, reader: Reader): EntityAddr {
 
 export const addr: Codec<EntityAddr> = {
   absent: { kind: AddrKind.none, host: '', port: 0, nonce: 0 },
-  read: (r) => readBehind(r.u8(), r),
+  read: (r) => readAfterMarker(r.u8(), r),
   write: (w, value) => w.u8(Marker.single).section(1, 1, () => writeSocket(w.u32(value.kind).u32(value.nonce), value)),
 }
 
@@ -74,7 +74,7 @@ export const addrs: Codec<readonly EntityAddr[]> = {
   absent: [],
   read(r) {
     const marker = r.u8()
-    return marker === Marker.vector ? r.list(addr.read) : [readBehind(marker, r)]
+    return marker === Marker.vector ? r.list(addr.read) : [readAfterMarker(marker, r)]
   },
   write: (w, values) => w.u8(Marker.vector).list(values, (value) => addr.write(w, value)),
 }

@@ -1,5 +1,5 @@
 // Reads Ceph's encoding: little-endian numbers, bytes behind their length, and sections with a version.
-import { keptNameAt, MESSAGE_ITEMS_MAX, SepiolaError } from '../../base/mod.ts'
+import { decodeNameAt, MESSAGE_ITEMS_MAX, SepiolaError } from '../../base/mod.ts'
 
 /** Bytes that are not what they should encode. */
 export class BadEncoding extends SepiolaError {
@@ -80,7 +80,7 @@ export class Reader {
   str(): string {
     const length = this.u32()
     const at = this.skip(length)
-    return keptNameAt(this.#bytes, at, at + length)
+    return decodeNameAt(this.#bytes, at, at + length)
   }
   /** An item takes at least one byte, and the items of all lists together are limited. */
   list<T>(item: (reader: Reader) => T): T[] {

@@ -28,7 +28,7 @@ import { f32 } from './floats.ts'
 import { poolTable, snapIntervals } from './pool-table.ts'
 
 /** A section with a checksum of all its other bytes, `fromEnd` bytes before its end. It is all that is left of its input. */
-function summed<T, In>(codec: Codec<T, In>, fromEnd: number): Codec<T, In> {
+function withChecksum<T, In>(codec: Codec<T, In>, fromEnd: number): Codec<T, In> {
   const sumOf = (all: Uint8Array): number => ~crc32c(all.subarray(all.length - fromEnd + 4), crc32c(all.subarray(0, -fromEnd))) >>> 0
   return {
     absent: codec.absent,
@@ -110,7 +110,7 @@ export const osdPart = section(9, 1, {
   crushNodeFlags: numbersById,
   deviceClassFlags: numbersById,
 })
-export const osdMapTable = summed(section(8, 7, { forClients: clientPart, forOsds: osdPart, checksum: u32 }), 4)
+export const osdMapTable = withChecksum(section(8, 7, { forClients: clientPart, forOsds: osdPart, checksum: u32 }), 4)
 
 const clientChanges = section(8, 1, {
   fsid: uuid,
@@ -155,7 +155,7 @@ const osdChanges = section(9, 1, {
   crushNodeFlags: numbersById,
   deviceClassFlags: numbersById,
 })
-export const incrementalTable = summed(
+export const incrementalTable = withChecksum(
   section(8, 7, { forClients: clientChanges, forOsds: osdChanges, checksum: u32, checksumOfResult: u32 }),
   8,
 )

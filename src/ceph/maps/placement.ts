@@ -8,7 +8,7 @@ import { encodeCrushMap, type OSDMap, type Pool, pgKey, pgOfKey } from '../../ma
 import type { Input } from '../encoding/mod.ts'
 import type { clientPart } from './osdmap-table.ts'
 
-function mendedCrush(map: OSDMap, pools: readonly Pool[]): Uint8Array {
+function compatibleCrush(map: OSDMap, pools: readonly Pool[]): Uint8Array {
   const rules = map.crush.rules.map((rule, id) => {
     if (!rule) return rule
     const sizes = pools.filter(({ crushRule }) => crushRule === id).map(({ size }) => size)
@@ -35,7 +35,7 @@ export function placementOf(map: OSDMap): Input<typeof clientPart> {
     }
   }
   return {
-    crush: mendedCrush(map, pools),
+    crush: compatibleCrush(map, pools),
     pgTemp: byPg(map.pgTemp),
     primaryTemp: byPg(map.primaryTemp).filter(([pg, osd]) => map.pgToUpActing(pg).actingPrimary === osd),
     pgUpmap: byPg(upmap),

@@ -4,7 +4,7 @@ import type { Connection, Env, TimerHandle } from '../../env/mod.ts'
 import { ByteQueue, type OtherProtocol } from '../../msg/mod.ts'
 import { type Authenticator, AuthMethod } from '../auth/types.ts'
 import type { ServeCeph } from '../types.ts'
-import { type Established, HANDSHAKE_BYTES_MAX, Handshake, type HandshakeTerms, Mode, TURN_AWAY_MS } from './handshake.ts'
+import { HANDSHAKE_BYTES_MAX, Handshake, type HandshakeResult, type HandshakeTerms, Mode, REJECT_DELAY_MS } from './handshake.ts'
 import { OpenSession, type SessionHost } from './session.ts'
 
 const HANDSHAKE_TIMEOUT_MS = 10_000
@@ -12,24 +12,24 @@ const HANDSHAKES_MAX = 512
 const TICKET_CHECK_MS = 1000
 const WARN_EVERY_MS = 1000
 
-export interface DoorParts {
+export interface CephListenerOptions {
   readonly env: Env
   readonly options: Options
   readonly log: Logger
   readonly self: HandshakeTerms['self']
   readonly auth: Authenticator
   readonly serve: ServeCeph
-  readonly signpost?: HandshakeTerms['signpost']
+  readonly v1Redirect?: HandshakeTerms['v1Redirect']
   /** As the messenger's: large data is to be stored. */
   readonly dataStays?: boolean
   /** A second daemon on this port, with a nonce of its own. */
-  readonly also?: Pick<DoorParts, 'self' | 'auth' | 'serve'>
+  readonly also?: Pick<CephListenerOptions, 'self' | 'auth' | 'serve'>
 }
 
-export class CephDoor implements OtherProtocol {
+export class CephListener implements OtherProtocol {
   /** Of both versions. */
   readonly banner = utf8('ceph v')
-  readonly #parts: DoorParts
+  readonly #parts: CephListenerOptions
   readonly #host: SessionHost
   /** Oldest first. */
   readonly #handshakes = new Set<Connection>()
@@ -38,7 +38,7 @@ export class CephDoor implements OtherProtocol {
   #ticketCheck: TimerHandle | undefined
   #silentUntilMs = Number.NEGATIVE_INFINITY
 
-  constructor(parts: DoorParts) {
+  constructor(parts: CephListenerOptions) {
     this.#parts = parts
     this.#host = {
       timers: parts.env.timers,
@@ -77,7 +77,7 @@ export class CephDoor implements OtherProtocol {
       } catch (error) {
         if (error instanceof AssertionFailed) throw error
         this.#warn(connection, (error as Error).message)
-        pause = env.timers.after(TURN_AWAY_MS, () => this.#cut(connection))
+        pause = env.timers.after(REJECT_DELAY_MS, () => this.#cut(connection))
       }
     }
     // The oldest has had its time; whoever holds connections open does not keep others out.
@@ -106,13 +106,13 @@ export class CephDoor implements OtherProtocol {
   }
 
   #terms(connection: Connection): HandshakeTerms {
-    const { env, options, self, auth, also, signpost } = this.#parts
+    const { env, options, self, auth, also, v1Redirect: signpost } = this.#parts
     const modes = optionWords(options.get('ms_service_mode')).map((word) => Mode[word as keyof typeof Mode])
     return {
       self,
       auth,
       also,
-      signpost,
+      v1Redirect: signpost,
       random: env.random,
       methods: optionWords(options.get('auth_service_required')).map((word) => AuthMethod[word as keyof typeof AuthMethod]),
       modes: connection.mustEncrypt ? [Mode.secure] : modes,
@@ -120,10 +120,10 @@ export class CephDoor implements OtherProtocol {
     }
   }
 
-  #open(connection: Connection, input: ByteQueue, established: Established): void {
+  #open(connection: Connection, input: ByteQueue, established: HandshakeResult): void {
     const { env, also } = this.#parts
     const { serve } = established.dialled === also?.self ? also : this.#parts
-    const { isGood, around } = established.proved
+    const { isGood, wrapHandler: around } = established.authResult
     const session = new OpenSession(this.#host, connection, input, established)
     this.#sessions.set(session, isGood)
     if (isGood) this.#ticketCheck ??= env.timers.every(TICKET_CHECK_MS, () => this.#endExpired())

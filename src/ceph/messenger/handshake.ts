@@ -6,7 +6,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto'
 import { type Chunks, EMPTY_BYTES, equalBytes, errno, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Connection, Random } from '../../env/mod.ts'
 import type { ByteQueue } from '../../msg/mod.ts'
-import { type Authenticator, AuthMethod, type AuthStep, type Proved } from '../auth/types.ts'
+import { type Authenticator, AuthMethod, type AuthResult, type AuthStep } from '../auth/types.ts'
 import { AddrKind, BadEncoding, type Codec, decode, encode, type Input, u16, type Value, Writer } from '../encoding/mod.ts'
 import type { CephPeer } from '../types.ts'
 import { bannerFeatures, control, FEATURES, LOSSY } from './control.ts'
@@ -23,11 +23,11 @@ const FEATURES_REQUIRED = [2n, 21n, 28n, 57n, 59n].reduce((all, bit) => all | (1
 /** All that a peer may send before it has a session. */
 export const HANDSHAKE_BYTES_MAX = 128 << 10
 const AUTH_ATTEMPTS_MAX = 4
-const ASK_AGAIN_MS = 50
+const AUTH_RETRY_MS = 50
 /** A client that can follow a signpost has hung up by then. */
-const FOLLOW_MS = 2000
+const REDIRECT_WAIT_MS = 2000
 /** A client that is turned away comes again at once, hundreds of times a second unless it is made to wait. */
-export const TURN_AWAY_MS = 200
+export const REJECT_DELAY_MS = 200
 
 export interface HandshakeTerms {
   /** An EntityKind, the daemon's rank or id, and the nonce of its address in the maps. */
@@ -38,18 +38,18 @@ export interface HandshakeTerms {
   /** A second daemon on this port, for clients that have dialled its nonce. */
   readonly also?: Pick<HandshakeTerms, 'self' | 'auth'> | undefined
   /** The answer to a client of messenger v1. */
-  readonly signpost?: ((client: Connection['remote']) => Uint8Array) | undefined
+  readonly v1Redirect?: ((client: Connection['remote']) => Uint8Array) | undefined
   readonly random: Random
   onRefused(why: string): void
 }
-export interface Established {
+export interface HandshakeResult {
   readonly dialled: HandshakeTerms['self']
   readonly peer: CephPeer
-  readonly proved: Proved
+  readonly authResult: AuthResult
   readonly framing: Framing
 }
 /** Yields 'bytes' to go on when more have come, or milliseconds to go on after them. */
-export type Waiting<T> = Generator<'bytes' | number, T, void>
+export type HandshakeSteps<T> = Generator<'bytes' | number, T, void>
 type Control = typeof control
 
 export class Handshake {
@@ -73,7 +73,7 @@ export class Handshake {
   }
 
   /** @throws SepiolaError with the reason why there is no session. */
-  *run(): Waiting<Established> {
+  *run(): HandshakeSteps<HandshakeResult> {
     const { remote } = this.#connection
     yield* this.#exchangeBanners()
     const hello = yield* this.#expect('hello')
@@ -85,14 +85,14 @@ export class Handshake {
     const { addrs, supported } = yield* this.#exchangeIdentities()
     const { name, globalId, caps, secret } = proved
     const peer = { name, globalId, caps, secret, nonce: addrs[0]?.nonce ?? 0, remote, features: supported }
-    return { dialled: this.#terms.self, peer, proved, framing: this.#framing }
+    return { dialled: this.#terms.self, peer, authResult: proved, framing: this.#framing }
   }
 
-  *#exchangeBanners(): Waiting<void> {
+  *#exchangeBanners(): HandshakeSteps<void> {
     if (!equalBytes(yield* this.#wait(() => this.#input.take(BANNER.length)), BANNER)) {
-      const { signpost } = this.#terms
+      const { v1Redirect: signpost } = this.#terms
       if (signpost) this.#write([signpost(this.#connection.remote)])
-      yield FOLLOW_MS
+      yield REDIRECT_WAIT_MS
       throw new SepiolaError('EOPNOTSUPP', 'it speaks messenger v1, and does not go over to v2')
     }
     const length = decode(u16, yield* this.#wait(() => this.#input.take(2)))
@@ -104,14 +104,14 @@ export class Handshake {
     }
   }
 
-  *#authenticate(): Waiting<Proved> {
+  *#authenticate(): HandshakeSteps<AuthResult> {
     const { methods, modes, auth, random } = this.#terms
     for (let attempt = 0; attempt < AUTH_ATTEMPTS_MAX; attempt++) {
       const { method, modes: wanted, payload } = yield* this.#expect('authRequest')
       const mode = wanted.find((each) => modes.includes(each) && (each === Mode.crc || method === AuthMethod.cephx))
       if (!methods.includes(method) || mode === undefined) {
         this.#terms.onRefused('its method or mode is not allowed (auth_service_required, ms_service_mode)')
-        yield TURN_AWAY_MS
+        yield REJECT_DELAY_MS
         this.#send('authBadMethod', { method, result: -errno.EOPNOTSUPP, methods, modes })
         continue
       }
@@ -122,16 +122,16 @@ export class Handshake {
         if (mode === Mode.secure) this.#framing = new SecureMode(secret)
         return proved
       }
-      yield TURN_AWAY_MS
+      yield REJECT_DELAY_MS
       this.#send('authBadMethod', { method, result: -errno.EACCES, methods, modes })
     }
     throw new SepiolaError('EACCES', `it has not authenticated in ${AUTH_ATTEMPTS_MAX} attempts`)
   }
 
-  *#converse(first: AuthStep, request: Uint8Array): Waiting<Proved | undefined> {
+  *#converse(first: AuthStep, request: Uint8Array): HandshakeSteps<AuthResult | undefined> {
     for (let step = first, payload = request; ; ) {
       const answer = step(payload)
-      if (answer === 'later') yield ASK_AGAIN_MS
+      if (answer === 'later') yield AUTH_RETRY_MS
       else if ('refused' in answer) return void this.#terms.onRefused(answer.refused)
       else if ('next' in answer) {
         this.#send('authReplyMore', answer.challenge)
@@ -141,7 +141,7 @@ export class Handshake {
     }
   }
 
-  *#exchangeSignatures(key: Uint8Array | undefined): Waiting<void> {
+  *#exchangeSignatures(key: Uint8Array | undefined): HandshakeSteps<void> {
     const sign = (said: Chunks): Uint8Array => (key ? createHmac('sha256', key).update(Buffer.concat(said)).digest() : new Uint8Array(32))
     const expected = sign(this.#sent)
     this.#send('authSignature', sign(this.#received))
@@ -150,7 +150,7 @@ export class Handshake {
     }
   }
 
-  *#exchangeIdentities(): Waiting<Value<Control['clientIdent']>> {
+  *#exchangeIdentities(): HandshakeSteps<Value<Control['clientIdent']>> {
     let frame = yield* this.#frame()
     if (frame.tag === Tag.sessionReconnect) {
       this.#send('sessionReset', true)
@@ -169,17 +169,17 @@ export class Handshake {
     return ident
   }
 
-  *#wait<T>(attempt: () => T | undefined): Waiting<T> {
+  *#wait<T>(attempt: () => T | undefined): HandshakeSteps<T> {
     for (;;) {
       const value = attempt()
       if (value !== undefined) return value
       yield 'bytes'
     }
   }
-  #frame(): Waiting<Frame> {
+  #frame(): HandshakeSteps<Frame> {
     return this.#wait(() => this.#framing.read(this.#input, HANDSHAKE_BYTES_MAX))
   }
-  *#expect<N extends keyof Control>(name: N): Waiting<Value<Control[N]>> {
+  *#expect<N extends keyof Control>(name: N): HandshakeSteps<Value<Control[N]>> {
     return payloadOf(name, yield* this.#frame())
   }
   #send<N extends keyof Control>(name: N, value: Input<Control[N]>): void {

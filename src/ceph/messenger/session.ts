@@ -16,7 +16,7 @@ import { BadEncoding, Reader, Writer } from '../encoding/mod.ts'
 import type { CephPeer, CephSession, CephSessionHandler, MessageKind, ServeCeph } from '../types.ts'
 import { PRIORITY } from './control.ts'
 import { type Frame, type Framing, LARGE_BYTES, PREAMBLE_BYTES, Tag } from './frames.ts'
-import { type Established, TURN_AWAY_MS } from './handshake.ts'
+import { type HandshakeResult, REJECT_DELAY_MS } from './handshake.ts'
 
 const HEADER_BYTES = 41
 /** Complete, and without checksums of its own. */
@@ -24,8 +24,8 @@ const HEADER_FLAGS = 3
 const FINISH_MS = 1000
 const NO_DATA: Chunks = []
 /** All sessions gather their frames here; a connection that does not take them at once keeps it. */
-const ROOM_BYTES = 256 << 10
-let sharedRoom: Writer | undefined
+const SEND_BUFFER_BYTES = 256 << 10
+let sharedSendBuffer: Writer | undefined
 
 export type EndReason = Parameters<CephSessionHandler['onEnd']>[0]
 export interface SessionHost {
@@ -45,14 +45,14 @@ export class OpenSession implements CephSession {
   #queue: Frame<Chunks>[] = []
   #queuedBytes = 0
   #whenSent: (() => void)[] | undefined
-  #takesAtOnce = true
+  #isDrained = true
   #inSeq = 0
   #outSeq = 0
   #closed = false
   #paused = false
   #draining = false
 
-  constructor(host: SessionHost, connection: Connection, input: ByteQueue, { peer, framing }: Established) {
+  constructor(host: SessionHost, connection: Connection, input: ByteQueue, { peer, framing }: HandshakeResult) {
     this.peer = peer
     this.#host = host
     this.#connection = connection
@@ -119,7 +119,7 @@ export class OpenSession implements CephSession {
     if (this.#closed) return
     this.#closed = true
     this.#queue = []
-    if (reason === 'bad-frame') this.#cutAfter(TURN_AWAY_MS)
+    if (reason === 'bad-frame') this.#cutAfter(REJECT_DELAY_MS)
     else this.#connection.destroy()
     this.#host.ended(this, reason, error)
     this.#handler?.onEnd(reason, error)
@@ -144,15 +144,15 @@ export class OpenSession implements CephSession {
   }
   #write(): void {
     if (this.#queue.length === 0) return
-    const room = this.#takesAtOnce ? (sharedRoom ??= new Writer(ROOM_BYTES)).clear() : new Writer()
+    const room = this.#isDrained ? (sharedSendBuffer ??= new Writer(SEND_BUFFER_BYTES)).clear() : new Writer()
     const chunks = this.#framing.write(this.#queue, room)
     const whenSent = this.#whenSent
     this.#queue = []
     this.#queuedBytes = 0
     this.#whenSent = undefined
     this.#connection.write(chunks, whenSent && (() => whenSent.forEach((sent) => void sent())))
-    this.#takesAtOnce = this.#connection.bufferedBytes === 0
-    if (room === sharedRoom && (!this.#takesAtOnce || room.length > ROOM_BYTES)) sharedRoom = undefined
+    this.#isDrained = this.#connection.bufferedBytes === 0
+    if (room === sharedSendBuffer && (!this.#isDrained || room.length > SEND_BUFFER_BYTES)) sharedSendBuffer = undefined
   }
 
   #drain(): void {

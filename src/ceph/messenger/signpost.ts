@@ -12,7 +12,7 @@ const V1Tag = { ready: 1, message: 7 } as const
 const MON_CLIENT_PROTOCOL = 15
 const FOOTER_COMPLETE = 1
 
-export function signpost(monitor: Endpoint, rank: number, client: Endpoint, monMap: Uint8Array): Uint8Array {
+export function v1Redirect(monitor: Endpoint, rank: number, client: Endpoint, monMap: Uint8Array): Uint8Array {
   const out = new Writer().raw(BANNER)
   writeLegacyAddr(out, monitor)
   writeLegacyAddr(out, client)

@@ -66,7 +66,7 @@ export class FsClient {
       onReconnected: () => this.caps.onReconnected(),
       onTrusted: () => this.caps.onTrusted(),
       onWait: (ino, what) => this.caps.waitsFor(ino, what),
-      onExit: () => this.caps.takeLeave(),
+      onExit: () => this.caps.flushBeforeExit(),
       onDead: (error) => {
         this.caps.onDead(error)
         for (const listener of [...this.onDead]) listener(error)
@@ -93,7 +93,7 @@ export class FsClient {
   /** The file system's own root. A key for a part of the tree may not read it, and finds that part below it all the same. */
   async #findTop(signal?: AbortSignal): Promise<{ top: Inode; isReadable: boolean }> {
     try {
-      const reply = await this.requests.ask({ op: MdsOp.getattr, ino: ROOT_INO, mask: STAT_CAPS }, { signal })
+      const reply = await this.requests.send({ op: MdsOp.getattr, ino: ROOT_INO, mask: STAT_CAPS }, { signal })
       return { top: this.requests.target(reply), isReadable: true }
     } catch (error) {
       if (!isErrno(error, 'EACCES')) throw error
@@ -113,7 +113,7 @@ export class FsClient {
     // A writer's own size and times are the newest there are.
     const own = mask & Cap.fileShared && this.caps.has(inode, (mask & ~Cap.fileShared) | Cap.fileExcl)
     if (own) return inode
-    const reply = await this.requests.ask({ op: MdsOp.getattr, ino: inode.ino, snapid: inode.snapid, mask }, { signal })
+    const reply = await this.requests.send({ op: MdsOp.getattr, ino: inode.ino, snapid: inode.snapid, mask }, { signal })
     return this.requests.target(reply)
   }
 
@@ -147,7 +147,7 @@ export class FsClient {
       request.size = change.size
     }
     if (mask === 0) return
-    await this.requests.ask({ ...request, mask }, { signal })
+    await this.requests.send({ ...request, mask }, { signal })
   }
 
   /** Resolves when all changes so far are durable. @throws Errno ESHUTDOWN. */

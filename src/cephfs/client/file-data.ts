@@ -23,7 +23,7 @@ export interface DataHost {
   readonly caps: Pick<CapTable, 'acquire' | 'release'>
   readonly updates: Pick<CapUpdates, 'wrote' | 'flushUnderQuota'>
   readonly inodes: Pick<InodeCache, 'pagesOf'>
-  readonly requests: Pick<Requests, 'ask'>
+  readonly requests: Pick<Requests, 'send'>
   readonly session: { readonly maxFileSize: number }
   readonly filer: Filer
   readonly ahead: ReadAhead
@@ -46,14 +46,14 @@ export async function readData(
   try {
     const length = Math.min(into.byteLength, Math.max(0, inode.size - position))
     if (length === 0) return 0
-    await client.behind.past(inode, position, position + length)
+    await client.behind.waitForOverlapping(inode, position, position + length)
     const target = into.subarray(0, length)
     const sequential = position === cursor.next
     cursor.next = position + length
     const cached = (inode.issued & Cap.fileCache) !== 0
     const pageable = cached && (sequential || hasPages(inode, position, length)) && length <= READ_AHEAD_BYTES
     // Who reads like that does not come back to it: it is not kept.
-    if (cached && sequential && client.ahead.takes(length)) await client.ahead.read(inode, position, target, cursor, signal)
+    if (cached && sequential && client.ahead.accepts(length)) await client.ahead.read(inode, position, target, cursor, signal)
     else if (pageable) await readPages(client, inode, position, target, sequential, signal)
     else await client.filer.read(inode, position, target, signal)
     return length
@@ -138,7 +138,7 @@ export function writeData(client: DataHost, inode: Inode, position: number | 'en
 }
 
 async function writeAt(client: DataHost, inode: Inode, where: () => number, data: Uint8Array): Promise<number> {
-  client.behind.mustBeWell(inode)
+  client.behind.throwPendingError(inode)
   await client.behind.room(data.byteLength)
   let maxSize = where() + data.byteLength
   for (;;) {
@@ -156,9 +156,9 @@ async function writeAt(client: DataHost, inode: Inode, where: () => number, data
     const position = where()
     const end = position + data.byteLength
     if (end > inode.size) await checkQuota(client, inode, end - inode.size)
-    await client.behind.past(inode, position, end)
+    await client.behind.waitForOverlapping(inode, position, end)
     inode.dataVersion++
-    if (client.behind.takes(data.byteLength)) {
+    if (client.behind.accepts(data.byteLength)) {
       isBehind = true
       client.behind.add(inode, position, data, (copy) => writeBehind(client, inode, position, copy))
       return data.byteLength
@@ -201,7 +201,7 @@ async function checkQuota(client: DataHost, inode: Inode, growth: number): Promi
   if (inode.quotaIno === 0) return
   // What this client has written goes first, so that the sum counts it.
   client.updates.flushUnderQuota(inode.quotaIno)
-  const { target } = await client.requests.ask({ op: MdsOp.getattr, ino: inode.quotaIno, path: '', mask: Cap.fileShared })
+  const { target } = await client.requests.send({ op: MdsOp.getattr, ino: inode.quotaIno, path: '', mask: Cap.fileShared })
   const maxBytes = target?.quotaMaxBytes ?? 0
   if (maxBytes > 0 && (target?.rstat?.rbytes ?? 0) + growth > maxBytes) throw new Errno('EDQUOT')
 }

@@ -57,9 +57,9 @@ export interface CapWaiter {
   /** Bytes up to which the holder of fileWr must be allowed to write. */
   readonly maxSize: number
   /** What the MDS has been asked for since something was last taken: the caps, or with them room to write in. */
-  asked: '' | 'caps' | 'room'
+  requested: '' | 'caps' | 'room'
   /** Answers to that with less room than was asked for. */
-  short: number
+  shortGrants: number
   /** Who keeps them, once it takes a moment. */
   waitsFor?: string
   grant(): void
@@ -79,7 +79,7 @@ export class Inode {
   size = 0
   maxSize = 0
   /** The `maxSize` beyond which room was last asked for ahead of need. */
-  askedBeyond = 0
+  requestedBeyond = 0
   mtime: Time = ZERO_TIME
   ctime: Time = ZERO_TIME
   atime: Time = ZERO_TIME
@@ -115,7 +115,7 @@ export class Inode {
   flushing: { tid: number; dirty: number } | undefined
   flushWaiters: (() => void)[] = []
   /** The caps to write were given back along with the flush: until it is acknowledged, what the MDS tells is from before it. */
-  gaveUp = false
+  releasedWriteCaps = false
   /** Open handles by what they may do. */
   openReads = 0
   openWrites = 0
@@ -187,7 +187,7 @@ export class Inode {
     this.btime = timeOf(stat.btime)
     const truncated = (stat.truncateSeq ?? 0) > this.truncateSeq
     const unflushed = (this.dirty | (this.flushing?.dirty ?? 0)) !== 0
-    const mine = unflushed && ((this.issued & (Cap.fileWr | Cap.fileExcl)) !== 0 || this.gaveUp)
+    const mine = unflushed && ((this.issued & (Cap.fileWr | Cap.fileExcl)) !== 0 || this.releasedWriteCaps)
     if (!mine || truncated) {
       this.size = stat.size ?? 0
       this.mtime = timeOf(stat.mtime)

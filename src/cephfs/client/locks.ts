@@ -20,7 +20,7 @@ export interface LockRange {
 }
 
 export interface LocksHost {
-  readonly requests: Pick<Requests, 'ask'>
+  readonly requests: Pick<Requests, 'send'>
   readonly session: Pick<MdsSession, 'clientId'>
   /** Held by any handle of the mount. */
   readonly locks: Set<pb.FileLock.$Properties>
@@ -64,7 +64,7 @@ export class HandleLocks {
     range: LockRange,
   ): Promise<{ type: 'shared' | 'exclusive'; start: number; length: number } | undefined> {
     const lock = this.#lock(LockRule.fcntl, type, range)
-    const { lock: found } = await this.#client.requests.ask({ op: MdsOp.getFileLock, ino: this.#inode.ino, lock })
+    const { lock: found } = await this.#client.requests.send({ op: MdsOp.getFileLock, ino: this.#inode.ino, lock })
     if (!found?.type || found.type === LockType.unlock) return undefined
     return { type: found.type === LockType.shared ? 'shared' : 'exclusive', start: found.start ?? 0, length: found.length ?? 0 }
   }
@@ -84,11 +84,11 @@ export class HandleLocks {
       this.#keep(rule, (type === 'unlock' ? withoutRange : withRange)(this.#rangesOf(rule), changed))
     }
     try {
-      await requests.ask({ ...request, lock }, { signal, after })
+      await requests.send({ ...request, lock }, { signal, after })
     } catch (error) {
       if (!isAbort(error) || !wait) throw error
       // When the MDS answers the cancellation, it has answered the request, one way or the other.
-      await requests.ask({ ...request, lock: { ...lock, type: LockType.unlock, wait: false } })
+      await requests.send({ ...request, lock: { ...lock, type: LockType.unlock, wait: false } })
       if (!isDone) throw error
     }
   }

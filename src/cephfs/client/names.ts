@@ -10,7 +10,7 @@ import type { Permissions } from './permissions.ts'
 import type { Requests } from './requests.ts'
 import type { Request } from './session/types.ts'
 import { SNAP_DIR_ID } from './snap-directory.ts'
-import type { Place } from './walk.ts'
+import type { NameLocation } from './walk.ts'
 
 export interface Entry {
   readonly name: string
@@ -27,7 +27,7 @@ export interface NamesParts {
 const READDIR_PAGE = 1000
 
 /** Snapshots stay as they are. @throws Errno EROFS. */
-export function mustBeOfPresent(inode: Inode): void {
+export function checkNotSnapshot(inode: Inode): void {
   if (inode.snapid !== 0) throw new Errno('EROFS')
 }
 
@@ -46,19 +46,19 @@ export class Names {
     this.#permissions = permissions
   }
 
-  async mkdir({ directory, name }: Place, mode: number): Promise<void> {
+  async mkdir({ directory, name }: NameLocation, mode: number): Promise<void> {
     if (directory.snapid === SNAP_DIR_ID) {
-      await this.#requests.ask({ op: MdsOp.mkSnap, ino: directory.ino, name })
+      await this.#requests.send({ op: MdsOp.mkSnap, ino: directory.ino, name })
       return
     }
     await this.#create(MdsOp.mkdir, directory, name, { mode: (mode & 0o7777) | constants.S_IFDIR })
   }
-  async symlink(target: string, { directory, name }: Place): Promise<void> {
+  async symlink(target: string, { directory, name }: NameLocation): Promise<void> {
     await this.#create(MdsOp.symlink, directory, name, { name: target, mode: 0o777 | constants.S_IFLNK })
   }
   async #create(op: MdsOp, directory: Inode, name: string, more: Partial<Request>): Promise<void> {
-    mustBeOfPresent(directory)
-    await this.#requests.ask({ op, ino: directory.ino, path: name, ...more } as Request, {
+    checkNotSnapshot(directory)
+    await this.#requests.send({ op, ino: directory.ino, path: name, ...more } as Request, {
       after: (reply) => {
         const child = this.#requests.learned(reply).target
         if (child) this.#inodes.setName(directory, name, child)
@@ -66,39 +66,39 @@ export class Names {
       },
     })
   }
-  async link(inode: Inode, { directory, name }: Place): Promise<void> {
-    mustBeOfPresent(directory)
+  async link(inode: Inode, { directory, name }: NameLocation): Promise<void> {
+    checkNotSnapshot(directory)
     if (inode.snapid !== 0) throw new Errno('EXDEV')
-    await this.#requests.ask(
+    await this.#requests.send(
       { op: MdsOp.link, ino: directory.ino, path: name, ino2: inode.ino, path2: '' },
       { after: () => this.#inodes.setName(directory, name, inode) },
     )
   }
-  async unlink({ directory, name }: Place): Promise<void> {
+  async unlink({ directory, name }: NameLocation): Promise<void> {
     await this.#remove(MdsOp.unlink, directory, name)
   }
-  async rmdir({ directory, name }: Place): Promise<void> {
+  async rmdir({ directory, name }: NameLocation): Promise<void> {
     if (directory.snapid === SNAP_DIR_ID) {
-      await this.#requests.ask({ op: MdsOp.rmSnap, ino: directory.ino, name })
+      await this.#requests.send({ op: MdsOp.rmSnap, ino: directory.ino, name })
       return
     }
     await this.#remove(MdsOp.rmdir, directory, name)
   }
   async #remove(op: MdsOp, directory: Inode, name: string): Promise<void> {
-    mustBeOfPresent(directory)
-    this.#tellWanted(directory, name)
-    await this.#requests.ask({ op, ino: directory.ino, path: name }, { after: () => this.#inodes.setName(directory, name, null) })
+    checkNotSnapshot(directory)
+    this.#reportWanted(directory, name)
+    await this.#requests.send({ op, ino: directory.ino, path: name }, { after: () => this.#inodes.setName(directory, name, null) })
   }
-  async rename(from: Place, to: Place, flags = 0): Promise<void> {
+  async rename(from: NameLocation, to: NameLocation, flags = 0): Promise<void> {
     if (from.directory.snapid === SNAP_DIR_ID || to.directory.snapid === SNAP_DIR_ID) {
       if (from.directory.snapid !== to.directory.snapid || from.directory.ino !== to.directory.ino) throw new Errno('EXDEV')
-      await this.#requests.ask({ op: MdsOp.renameSnap, ino: from.directory.ino, name: from.name, path2: to.name })
+      await this.#requests.send({ op: MdsOp.renameSnap, ino: from.directory.ino, name: from.name, path2: to.name })
       return
     }
-    mustBeOfPresent(from.directory)
-    mustBeOfPresent(to.directory)
-    this.#tellWanted(to.directory, to.name)
-    await this.#requests.ask(
+    checkNotSnapshot(from.directory)
+    checkNotSnapshot(to.directory)
+    this.#reportWanted(to.directory, to.name)
+    await this.#requests.send(
       { op: MdsOp.rename, ino: to.directory.ino, path: to.name, ino2: from.directory.ino, path2: from.name, flags },
       {
         after: (reply) => {
@@ -115,9 +115,9 @@ export class Names {
       },
     )
   }
-  #tellWanted(directory: Inode, name: string): void {
+  #reportWanted(directory: Inode, name: string): void {
     const inode = directory.dentries.get(name)
-    if (inode?.isFile) this.#updates.tellWanted(inode)
+    if (inode?.isFile) this.#updates.reportWanted(inode)
   }
 
   // --- directories ---
@@ -138,7 +138,7 @@ export class Names {
     let complete = true
     for (let after = '', frag = 0; ; ) {
       const page: Entry[] = []
-      const reply = await this.#requests.ask(
+      const reply = await this.#requests.send(
         { op: MdsOp.readdir, ino: directory.ino, snapid: directory.snapid, path: '', after, frag, max: pageSize, mask: SHARED_CAPS },
         {
           after: ({ entries, dirEnd, dirComplete }) => {
@@ -161,7 +161,7 @@ export class Names {
     }
   }
   async #listSnaps(directory: Inode): Promise<Entry[]> {
-    const { snaps } = await this.#requests.ask({ op: MdsOp.lsSnap, ino: directory.ino })
+    const { snaps } = await this.#requests.send({ op: MdsOp.lsSnap, ino: directory.ino })
     return snaps.map(({ name }) => ({ name: name ?? '', inode: directory }))
   }
 }

@@ -7,13 +7,13 @@ import { constants, SYMLINKS_MAX } from './constants.ts'
 import type { WriteBehind } from './data/write-behind.ts'
 import { Errno, isErrno } from './errors.ts'
 import { type Inode, READER_CAPS, WRITER_CAPS } from './inode.ts'
-import { mustBeOfPresent, type NamesParts } from './names.ts'
+import { checkNotSnapshot, type NamesParts } from './names.ts'
 import { parsePath } from './paths.ts'
 import type { Permissions } from './permissions.ts'
 import type { Requests } from './requests.ts'
 import type { MdsSession } from './session/session.ts'
 import type { Reply, Request } from './session/types.ts'
-import type { PathWalker, Place } from './walk.ts'
+import type { NameLocation, PathWalker } from './walk.ts'
 
 export interface OpenFilesParts extends NamesParts {
   readonly session: MdsSession
@@ -86,19 +86,19 @@ export class OpenFiles {
       place = await this.#placeOfLink(place, inode)
     }
   }
-  #placeOfLink({ names }: Place, link: Inode): Promise<Place> {
+  #placeOfLink({ names }: NameLocation, link: Inode): Promise<NameLocation> {
     const target = parsePath(link.symlink)
     const name = target.names.pop()
     if (name === undefined || name === '..') throw new Errno('EISDIR')
     return this.#paths.placeIn([...(target.absolute ? [] : names), ...target.names], name, target.directory)
   }
 
-  async #openCreate({ directory, name }: Place, flags: number, mode: number): Promise<Inode> {
-    mustBeOfPresent(directory)
+  async #openCreate({ directory, name }: NameLocation, flags: number, mode: number): Promise<Inode> {
+    checkNotSnapshot(directory)
     let opened: Inode | undefined
     let symlink: Inode | undefined
     const isSyncExpected = this.#syncsExpected > 0
-    const vouch = isSyncExpected && this.#session.isAlone({ ino: directory.ino, path: name })
+    const vouch = isSyncExpected && this.#session.isIndependent({ ino: directory.ino, path: name })
     const request: Request = {
       op: MdsOp.create,
       ino: directory.ino,
@@ -122,7 +122,7 @@ export class OpenFiles {
           this.#inodes.setName(directory, name, inode)
         }
       }
-      await this.#requests.ask(request, { onAnswer })
+      await this.#requests.send(request, { onAnswer })
     } catch (error) {
       if (!symlink || !isErrno(error, 'ELOOP')) throw error
     }
@@ -148,7 +148,7 @@ export class OpenFiles {
     }
     if ((flags & constants.O_TRUNC) !== 0) this.#updates.sendFlush(inode)
     let opened = inode
-    await this.#requests.ask(
+    await this.#requests.send(
       { op: MdsOp.open, ino: inode.ino, path: '', flags, wanted: inode.isDirectory ? Cap.pin : this.#wantedBy(flags) },
       {
         after: (reply) => {
@@ -175,7 +175,7 @@ export class OpenFiles {
   /** Asks again for an inode that is open here and that the MDS does not count so any more. */
   async regain(inode: Inode): Promise<void> {
     const flags = inode.openWrites > 0 ? constants.O_RDWR : constants.O_RDONLY
-    await this.#requests.ask({ op: MdsOp.open, ino: inode.ino, path: '', flags, wanted: this.#wantedBy(flags) })
+    await this.#requests.send({ op: MdsOp.open, ino: inode.ino, path: '', flags, wanted: this.#wantedBy(flags) })
     if (inode.capId === 0) throw new Errno('ESTALE')
   }
 }

@@ -10,11 +10,11 @@ import type { Reply, Request } from './session/types.ts'
 import { SNAP_DIR } from './snap-directory.ts'
 
 /** The inodes of an answer's path, null for an absent name, and its target. */
-interface Learned {
+interface ReplyInodes {
   readonly children: readonly (Inode | null)[]
   readonly target: Inode | undefined
 }
-export interface AskOptions {
+export interface RequestOptions {
   signal?: AbortSignal | undefined
   /** Runs in the turn in which the answer comes; `onAnswer` for errors, too. */
   after?: (reply: Reply) => void
@@ -27,7 +27,7 @@ export class Requests {
   readonly #caps: CapTable
   readonly #credentials: Credentials
   /** What an answer told, as it was taken when it came: taking it again would undo what has come since. */
-  readonly #learned = new WeakMap<Reply, Learned>()
+  readonly #replyInodes = new WeakMap<Reply, ReplyInodes>()
 
   constructor(session: MdsSession, inodes: InodeCache, caps: CapTable, credentials: Credentials) {
     this.#session = session
@@ -36,12 +36,12 @@ export class Requests {
     this.#credentials = credentials
   }
   /** @throws Errno of the answer; ESHUTDOWN when the session is lost; AbortError: the request may still take effect. */
-  ask(request: Request, { signal, after, onAnswer }: AskOptions = {}): Promise<Reply> {
+  send(request: Request, { signal, after, onAnswer }: RequestOptions = {}): Promise<Reply> {
     const { uid, gid, gids } = this.#credentials
     return this.#session.request(
       { ...request, uid, gid, gids: [...gids] },
       (reply) => {
-        this.#learn(request, reply)
+        this.#applyReply(request, reply)
         onAnswer?.(reply)
         if (reply.result >= 0) after?.(reply)
         this.#caps.trim()
@@ -49,13 +49,13 @@ export class Requests {
       signal,
     )
   }
-  #learn(request: Request, reply: Reply): void {
+  #applyReply(request: Request, reply: Reply): void {
     const base = reply.base ? this.#caps.take(reply.base) : this.#inodes.get(request.ino ?? 0, request.snapid ?? 0)
     const children = reply.trace.map(({ inode }) => (inode ? this.#caps.take(inode) : null))
     const target = reply.target ? this.#caps.take(reply.target) : undefined
     const dirs = [reply.dir, reply.dir2].flatMap((dir) => (dir ? this.#caps.take(dir) : []))
     if (reply.event > reply.safe) for (const inode of target ? [target, ...dirs] : dirs) inode.unsafeTid = reply.tid
-    this.#learned.set(reply, { children, target })
+    this.#replyInodes.set(reply, { children, target })
     let directory: Inode | null | undefined = base
     for (const [i, { name }] of reply.trace.entries()) {
       const child = children[i] as Inode | null
@@ -63,8 +63,8 @@ export class Requests {
       directory = child
     }
   }
-  learned(reply: Reply): Learned {
-    return this.#learned.get(reply) as Learned
+  learned(reply: Reply): ReplyInodes {
+    return this.#replyInodes.get(reply) as ReplyInodes
   }
   /** The inode that was asked for. @throws Errno EIO. */
   target(reply: Reply): Inode {

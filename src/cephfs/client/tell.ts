@@ -2,7 +2,7 @@
 import { SepiolaError } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { FSMap, MdsInfo } from '../../maps/mod.ts'
-import { askOnce } from '../../msg/mod.ts'
+import { requestOnce } from '../../msg/mod.ts'
 import { portOf } from './rados-port.ts'
 
 export interface TellReply {
@@ -60,7 +60,7 @@ export async function tellMds(rados: Rados, who: string, command: object, signal
     throw new SepiolaError('ENOENT', `there is no mds.${who}: there is ${map.daemons.map((d) => `mds.${d.name}`).join(', ') || 'none'}`)
   const { addr, name } = found
   if (!addr) throw new SepiolaError('ENOENT', `mds.${name} has no address`)
-  return askOnce(port.env.timers, port.createMessenger, {
+  return requestOnce(port.env.timers, port.createMessenger, {
     who: `mds.${name}`,
     addr,
     peerType: 'mds',

@@ -13,7 +13,7 @@ import type { Reply, Request } from './session/types.ts'
 import { SNAP_DIR, SNAP_DIR_ID, snapDirectory } from './snap-directory.ts'
 
 /** Where a path led. */
-export interface Found {
+export interface WalkResult {
   readonly inode: Inode
   /** The directory it is in, and its name there; the root has none. */
   readonly parent: Inode
@@ -22,7 +22,7 @@ export interface Found {
   readonly names: readonly string[]
 }
 /** A place for a new name, or of a name to change. */
-export interface Place {
+export interface NameLocation {
   readonly directory: Inode
   readonly name: string
   /** Of the directory, from the mount's root, without symlinks and dots. */
@@ -34,7 +34,7 @@ export interface Place {
  * How often a call looks its path up. Whenever somebody replaces what is on it, or another MDS takes over, between a look and what follows from it, the inode that
  * was found may be gone, and the path is there all the same: that can happen many times in a row. The bound is for a mount whose own directory is gone, and for damage.
  */
-const LOOKS_MAX = 100
+const LOOKUPS_MAX = 100
 
 export class PathWalker {
   readonly #requests: Requests
@@ -52,14 +52,14 @@ export class PathWalker {
   }
 
   /** @throws Errno ENOENT, ENOTDIR, ELOOP, EACCES, ENAMETOOLONG. */
-  async walk(path: string, { follow = true, signal }: { follow?: boolean; signal?: AbortSignal | undefined } = {}): Promise<Found> {
+  async walk(path: string, { follow = true, signal }: { follow?: boolean; signal?: AbortSignal | undefined } = {}): Promise<WalkResult> {
     const { names, directory } = parsePath(path)
     const found = await this.#walkFrom(names, { follow: follow || directory, signal })
     if (directory && !found.inode.isDirectory) throw new Errno('ENOTDIR')
     return found
   }
   /** Walks to the directory of a path's last name. `dots` is thrown for one that ends in a dot or two, `root` for a path without names. */
-  async place(path: string, dots: FsCode, root: FsCode = dots): Promise<Place> {
+  async place(path: string, dots: FsCode, root: FsCode = dots): Promise<NameLocation> {
     const { names, directory, dot } = parsePath(path)
     const name = names.pop()
     if (name === undefined) throw new Errno(root)
@@ -71,7 +71,7 @@ export class PathWalker {
     checkName(name)
     return this.placeIn(names, name, directory)
   }
-  async placeIn(directoryNames: readonly string[], name: string, mustBeDirectory: boolean): Promise<Place> {
+  async placeIn(directoryNames: readonly string[], name: string, mustBeDirectory: boolean): Promise<NameLocation> {
     const { inode, names } = await this.#walkFrom(directoryNames, { follow: true })
     if (!inode.isDirectory) throw new Errno('ENOTDIR')
     return { directory: inode, name, names, mustBeDirectory }
@@ -83,14 +83,17 @@ export class PathWalker {
       try {
         return await run()
       } catch (error) {
-        if (!isErrno(error, 'ESTALE') || attempt === LOOKS_MAX) throw error
+        if (!isErrno(error, 'ESTALE') || attempt === LOOKUPS_MAX) throw error
       } finally {
         if (attempt > 1) this.#bypassing--
       }
     }
   }
 
-  async #walkFrom(start: readonly string[], { follow, signal }: { follow: boolean; signal?: AbortSignal | undefined }): Promise<Found> {
+  async #walkFrom(
+    start: readonly string[],
+    { follow, signal }: { follow: boolean; signal?: AbortSignal | undefined },
+  ): Promise<WalkResult> {
     const stack: { inode: Inode; name: string }[] = [{ inode: this.#inodes.root as Inode, name: '' }]
     const rest = [...start]
     let links = 0
@@ -149,7 +152,7 @@ export class PathWalker {
       answer = reply
     }
     try {
-      await this.#requests.ask(request, { onAnswer, signal })
+      await this.#requests.send(request, { onAnswer, signal })
     } catch (error) {
       // A symlink on the way: what leads to it is looked up by itself.
       const left = answer?.stoppedAt.split('/').filter((name) => name !== '').length ?? 0

@@ -9,7 +9,7 @@ import type { PathWalker } from './walk.ts'
 export interface XattrsHost {
   readonly paths: Pick<PathWalker, 'walk'>
   readonly caps: Pick<CapTable, 'has'>
-  readonly requests: Pick<Requests, 'ask'>
+  readonly requests: Pick<Requests, 'send'>
 }
 
 /** @throws Errno EILSEQ for a name that would be kept as another one. */
@@ -25,7 +25,7 @@ export async function getxattr(client: XattrsHost, path: string, name: string): 
     if (!value) throw new Errno('ENODATA')
     return Buffer.from(value)
   }
-  const { value } = await client.requests.ask({ op: MdsOp.getxattr, ino: inode.ino, snapid: Math.max(0, inode.snapid), name })
+  const { value } = await client.requests.send({ op: MdsOp.getxattr, ino: inode.ino, snapid: Math.max(0, inode.snapid), name })
   return Buffer.from(value)
 }
 
@@ -37,13 +37,13 @@ export async function changeXattr(
   checkXattrName(request.name)
   const { inode } = await client.paths.walk(path)
   if (inode.snapid !== 0) throw new Errno('EROFS')
-  await client.requests.ask({ ...request, ino: inode.ino })
+  await client.requests.send({ ...request, ino: inode.ino })
 }
 
 export async function listxattr(client: XattrsHost, path: string): Promise<string[]> {
   const { inode } = await client.paths.walk(path)
   if (isSnapDirectory(inode)) return []
   if (client.caps.has(inode, Cap.xattrShared)) return [...inode.xattrs.keys()]
-  const { pairs } = await client.requests.ask({ op: MdsOp.listxattr, ino: inode.ino, snapid: inode.snapid })
+  const { pairs } = await client.requests.send({ op: MdsOp.listxattr, ino: inode.ino, snapid: inode.snapid })
   return pairs.map(({ key }) => key ?? '')
 }

@@ -246,7 +246,7 @@ export class FsCalls {
     const text = pathText(path)
     return this.#call({ syscall: 'statfs', path: text }, async () => {
       const { inode } = await this.#client.paths.walk(text)
-      const { statfs } = await this.#client.requests.ask({ op: MdsOp.statfs, ino: inode.ino })
+      const { statfs } = await this.#client.requests.send({ op: MdsOp.statfs, ino: inode.ino })
       const { totalBytes, usedBytes, availBytes, files } = statfs ?? {}
       const fields = { totalBytes: totalBytes ?? 0, usedBytes: usedBytes ?? 0, availBytes: availBytes ?? 0, files: files ?? 0 }
       return new StatsFs(fields, options.bigint ?? false)

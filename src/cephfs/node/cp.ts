@@ -63,7 +63,7 @@ export async function cp(fs: FsCalls, source: string, destination: string, optio
   await copy(fs, found, source, destination, options)
 }
 
-interface Both {
+interface CopyStats {
   readonly from: BigIntStats
   readonly to: BigIntStats | undefined
 }
@@ -77,7 +77,7 @@ async function statOrNothing(stat: () => Promise<BigIntStats>): Promise<BigIntSt
 }
 
 /** What is there and may be copied; undefined: the filter leaves it out. */
-async function check(fs: FsCalls, source: string, destination: string, options: Options): Promise<Both | undefined> {
+async function check(fs: FsCalls, source: string, destination: string, options: Options): Promise<CopyStats | undefined> {
   if (options.filter && !(await options.filter(source, destination))) return undefined
   const stat = (path: string): Promise<BigIntStats> =>
     options.dereference ? fs.stat(path, { bigint: true }) : fs.lstat(path, { bigint: true })
@@ -110,7 +110,7 @@ async function checkParents(fs: FsCalls, source: string, from: BigIntStats, dest
   }
 }
 
-async function copy(fs: FsCalls, { from, to }: Both, source: string, destination: string, options: Options): Promise<void> {
+async function copy(fs: FsCalls, { from, to }: CopyStats, source: string, destination: string, options: Options): Promise<void> {
   if (from.isDirectory()) {
     if (!options.recursive) throw refuse('ERR_FS_EISDIR', 'Path is a directory', 'EISDIR', source, `${source} is a directory (not copied)`)
     await copyDirectory(fs, { from, to }, source, destination, options)
@@ -129,7 +129,7 @@ async function copy(fs: FsCalls, { from, to }: Both, source: string, destination
 const exists = (destination: string): Error =>
   refuse('ERR_FS_CP_EEXIST', 'Target already exists', 'EEXIST', destination, `${destination} already exists`)
 
-async function copyFile(fs: FsCalls, { from, to }: Both, source: string, destination: string, options: Options): Promise<void> {
+async function copyFile(fs: FsCalls, { from, to }: CopyStats, source: string, destination: string, options: Options): Promise<void> {
   if (to) {
     if (!options.force) {
       if (options.errorOnExist) throw exists(destination)
@@ -146,7 +146,7 @@ async function copyFile(fs: FsCalls, { from, to }: Both, source: string, destina
   await fs.chmod(destination, mode)
 }
 
-async function copyDirectory(fs: FsCalls, { from, to }: Both, source: string, destination: string, options: Options): Promise<void> {
+async function copyDirectory(fs: FsCalls, { from, to }: CopyStats, source: string, destination: string, options: Options): Promise<void> {
   if (!to) await fs.mkdir(destination)
   else if (options.errorOnExist && !options.force) throw exists(destination)
   for await (const { name } of await fs.opendir(source)) {

@@ -22,21 +22,21 @@ export interface GlobOptions {
 }
 
 /** How far a pattern has come. */
-interface Reached {
+interface PatternPosition {
   readonly pattern: readonly Part[]
   readonly at: number
 }
 /** A directory to look into. */
-interface Place {
+interface PendingDirectory {
   /** As results have it. */
   readonly path: string
-  readonly reached: Reached[]
+  readonly reached: PatternPosition[]
   /** The real directories on the way here, so that a ring of links ends. */
   readonly through: readonly string[]
 }
 
 /** What a call finds; undefined where there is nothing, or nothing for this user. */
-async function found<T>(call: Promise<T>): Promise<T | undefined> {
+async function unlessMissing<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call
   } catch (error) {
@@ -70,14 +70,14 @@ export async function* glob(fs: FsCalls, patterns: unknown, options: GlobOptions
     return up + down + more <= maxDepth || (more > 0 && down === 0 && path.startsWith('/'))
   }
   const entryAt = async (path: string): Promise<Dirent | undefined> => {
-    const stats = await found(fs.lstat(full(path)))
+    const stats = await unlessMissing(fs.lstat(full(path)))
     return stats && new Dirent(basename(full(path)), dirname(full(path)), stats.mode)
   }
   const isLinkToDirectory = async (path: string, entry: Dirent): Promise<boolean> =>
-    entry.isSymbolicLink() && (await found(fs.stat(full(path))))?.isDirectory() === true
+    entry.isSymbolicLink() && (await unlessMissing(fs.stat(full(path))))?.isDirectory() === true
 
   const given = new Set<string>()
-  const queue: Place[] = [
+  const queue: PendingDirectory[] = [
     {
       path: '.',
       reached: wanted.flatMap((one) => parseGlob(one)).map((pattern) => ({ pattern, at: 0 })),
@@ -94,18 +94,18 @@ export async function* glob(fs: FsCalls, patterns: unknown, options: GlobOptions
       given.add(at)
       results.push(withFileTypes ? entry : at)
     }
-    const next = new Map<string, Place>()
-    const go = async (to: string, reached: Reached, link = false): Promise<void> => {
+    const next = new Map<string, PendingDirectory>()
+    const go = async (to: string, reached: PatternPosition, link = false): Promise<void> => {
       const there = next.get(to)
       if (there) there.reached.push(reached)
       if (there || !isNear(to, 1)) return
-      const real = followSymlinks ? (link ? await found(fs.realpath(full(to))) : full(to)) : undefined
+      const real = followSymlinks ? (link ? await unlessMissing(fs.realpath(full(to))) : full(to)) : undefined
       if (link && real !== undefined && through.includes(real)) return
       next.set(to, { path: to, reached: [reached], through: real === undefined ? through : [...through, real] })
     }
 
     /** For what the directory lists. */
-    const matching: Reached[] = []
+    const matching: PatternPosition[] = []
     const steps = [...place.reached]
     const seen = new Map<readonly Part[], Set<number>>()
     for (const step of steps) {
@@ -138,7 +138,7 @@ export async function* glob(fs: FsCalls, patterns: unknown, options: GlobOptions
         }
       }
     }
-    const entries = matching.length === 0 ? undefined : await found(fs.readdir(full(path), { withFileTypes: true }))
+    const entries = matching.length === 0 ? undefined : await unlessMissing(fs.readdir(full(path), { withFileTypes: true }))
     for (const entry of entries ?? []) {
       const { name } = entry
       const to = joinPath(path, name)

@@ -18,7 +18,7 @@ export interface WatchOptions {
   maxQueue?: number
   overflow?: 'ignore' | 'error' | 'throw'
   /** Names that are passed over: a pattern (one without a slash is for the last name), an expression, a function, or several of them. */
-  ignore?: Ignored | readonly Ignored[]
+  ignore?: IgnoreRule | readonly IgnoreRule[]
   signal?: AbortSignal
   /** Between two looks, milliseconds; default 500. */
   intervalMs?: number
@@ -33,13 +33,13 @@ export const WATCH_OPTIONS: OptionNames<WatchOptions & EncodingOptions> = {
   intervalMs: true,
   encoding: true,
 }
-type Ignored = string | RegExp | ((filename: string) => boolean)
+type IgnoreRule = string | RegExp | ((filename: string) => boolean)
 export interface WatchEvent<Name = string> {
   readonly eventType: 'rename' | 'change'
   readonly filename: Name
 }
 /** What a name led to: another inode is another file, another mark a change of it. */
-interface Seen {
+interface EntryState {
   readonly ino: number
   readonly mark: string
 }
@@ -49,8 +49,8 @@ const QUEUE_MAX = 2048
 const markOf = ({ size, mtime, ctime, mode, isDirectory }: Inode): string =>
   isDirectory ? `${mode} ${ctime.sec}.${ctime.nsec}` : `${mode} ${size} ${mtime.sec}.${mtime.nsec} ${ctime.sec}.${ctime.nsec}`
 
-async function look(client: FsClient, path: string, recursive: boolean): Promise<Map<string, Seen>> {
-  const seen = new Map<string, Seen>()
+async function scan(client: FsClient, path: string, recursive: boolean): Promise<Map<string, EntryState>> {
+  const seen = new Map<string, EntryState>()
   const { inode } = await client.paths.walk(path)
   if (!inode.isDirectory) {
     const { ino } = inode
@@ -70,7 +70,7 @@ async function look(client: FsClient, path: string, recursive: boolean): Promise
   return seen
 }
 
-function difference(before: ReadonlyMap<string, Seen>, after: ReadonlyMap<string, Seen>): WatchEvent[] {
+function difference(before: ReadonlyMap<string, EntryState>, after: ReadonlyMap<string, EntryState>): WatchEvent[] {
   const events: WatchEvent[] = []
   for (const [filename, { ino }] of before) if (after.get(filename)?.ino !== ino) events.push({ eventType: 'rename', filename })
   for (const [filename, { ino, mark }] of after) {
@@ -96,9 +96,9 @@ export async function* watch(
     throw invalidArgValue('options.overflow', overflow, "must be one of: 'ignore', 'error'")
   const isIgnored = ignoring(options.ignore)
   throwIfAborted(signal)
-  const take = async (): Promise<Map<string, Seen>> => {
+  const take = async (): Promise<Map<string, EntryState>> => {
     try {
-      return await client.paths.retryStale(() => look(client, path, recursive ?? false))
+      return await client.paths.retryStale(() => scan(client, path, recursive ?? false))
     } catch (error) {
       const failure = publicError(error, { syscall: 'watch', path })
       throw failure === error ? error : Object.assign(failure as Error, { filename: path })
@@ -107,7 +107,7 @@ export async function* watch(
   let before = await take()
   for (;;) {
     await pause(client, intervalMs, signal)
-    let after: Map<string, Seen>
+    let after: Map<string, EntryState>
     try {
       after = await take()
     } catch (error) {

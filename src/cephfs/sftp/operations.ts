@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import { utimeOf } from '../../base/mod.ts'
 import { type FileStats, type Files, O } from './files.ts'
 import { closeHandle, type DirectoryHandle, type FileHandle, type Handle, type Handles } from './handles.ts'
-import type { Touch } from './order.ts'
+import type { PathAccess } from './order.ts'
 import { longName } from './text.ts'
 import {
   type Attrs,
@@ -57,12 +57,12 @@ function directoryOf(handles: Handles, number: number): DirectoryHandle {
 
 const parentOf = (path: string): string => posix.dirname(path)
 /** A name comes or goes. */
-const named = (path: string): Touch[] => [
+const named = (path: string): PathAccess[] => [
   { path: parentOf(path), how: 'entry' },
   { path, how: 'tree' },
 ]
 
-export function touchesOf(request: Request, handles: Handles): Touch[] {
+export function accessesOf(request: Request, handles: Handles): PathAccess[] {
   const at = (number: number): string => handles.get(number)?.path ?? `handle:${number}`
   switch (request.op) {
     case 'open': {
@@ -266,7 +266,7 @@ async function read(id: number, { file }: FileHandle, offset: number, wanted: nu
   const packet = new DataPacket(id, length)
   let got = 0
   while (got < length && Number.isSafeInteger(offset + length)) {
-    const { bytesRead } = await file.read(packet.room, got, length - got, offset + got)
+    const { bytesRead } = await file.read(packet.payload, got, length - got, offset + got)
     if (bytesRead === 0) break
     got += bytesRead
   }

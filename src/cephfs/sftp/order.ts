@@ -7,7 +7,7 @@
  * look: the thing at `path` (or its bytes from..to); list: the names in it; entry: one name in it is made or removed; change: its bytes
  * or attributes; tree: it, and all below it, come, go or change their meaning.
  */
-export interface Touch {
+export interface PathAccess {
   readonly path: string
   readonly how: 'look' | 'list' | 'entry' | 'change' | 'tree'
   readonly from?: number
@@ -17,23 +17,23 @@ export interface Touch {
 const isBelow = (path: string, above: string): boolean =>
   above === '/' ? path !== '/' : path.length > above.length && path[above.length] === '/' && path.startsWith(above)
 
-export function conflict(a: Touch, b: Touch): boolean {
+export function conflict(a: PathAccess, b: PathAccess): boolean {
   if (a.path !== b.path) return (a.how === 'tree' && isBelow(b.path, a.path)) || (b.how === 'tree' && isBelow(a.path, b.path))
-  const reads = (t: Touch): boolean => t.how === 'look' || t.how === 'list'
+  const reads = (t: PathAccess): boolean => t.how === 'look' || t.how === 'list'
   if ((reads(a) && reads(b)) || (a.how === 'entry' && b.how === 'entry')) return false
   const apart = a.from !== undefined && b.from !== undefined && ((a.to as number) <= b.from || (b.to as number) <= a.from)
   return !apart
 }
 
 interface Entry {
-  readonly touches: readonly Touch[]
+  readonly touches: readonly PathAccess[]
   readonly start: () => void
   blockers: number
   readonly waiting: Entry[]
 }
 
 /** Admitted requests, in order of arrival. */
-export class Order {
+export class RequestScheduler {
   private readonly entries = new Set<Entry>()
 
   get size(): number {
@@ -41,7 +41,7 @@ export class Order {
   }
 
   /** Calls `run` at once, or as soon as all earlier conflicting ones have ended; `done` ends this one. */
-  admit(touches: readonly Touch[], run: (done: () => void) => void): void {
+  admit(touches: readonly PathAccess[], run: (done: () => void) => void): void {
     const entry: Entry = { touches, start: () => run(() => this.end(entry)), blockers: 0, waiting: [] }
     for (const earlier of this.entries) {
       if (!touches.some((t) => earlier.touches.some((e) => conflict(t, e)))) continue

@@ -5,8 +5,8 @@
 import type { Logger } from '../../base/mod.ts'
 import type { Files } from './files.ts'
 import { closeHandle, Handles } from './handles.ts'
-import { type Context, perform, touchesOf } from './operations.ts'
-import { Order } from './order.ts'
+import { accessesOf, type Context, perform } from './operations.ts'
+import { RequestScheduler } from './order.ts'
 import { statusOf } from './text.ts'
 import { DATA_BYTES_MAX, MalformedError, PacketReader, parseInit, parseRequest, type Request, statusPacket, versionPacket } from './wire.ts'
 
@@ -40,10 +40,10 @@ export class SftpSession {
   private readonly requestsMax: number
   private readonly bytesMax: number
   private readonly reader = new PacketReader()
-  private readonly order = new Order()
+  private readonly order = new RequestScheduler()
   private queue: Request[] = []
   /** Per handle, the answers that are owed, in the order of their requests. */
-  private readonly owed = new Map<number, Owed[]>()
+  private readonly owed = new Map<number, PendingResponse[]>()
   private begun = false
   private over = false
   private paused = false
@@ -122,15 +122,15 @@ export class SftpSession {
       taken++
       this.requests++
       this.bytes += cost
-      const owed = this.owe(request, cost)
-      this.order.admit(touchesOf(request, this.context.handles), (done) => void this.run(request, owed, done))
+      const owed = this.reserveResponse(request, cost)
+      this.order.admit(accessesOf(request, this.context.handles), (done) => void this.run(request, owed, done))
     }
     if (taken > 0) this.queue = this.queue.slice(taken)
   }
 
-  private owe(request: Request, cost: number): Owed {
+  private reserveResponse(request: Request, cost: number): PendingResponse {
     const handle = 'handle' in request ? request.handle : undefined
-    const owed: Owed = { handle, cost, answer: undefined }
+    const owed: PendingResponse = { handle, cost, answer: undefined }
     if (handle === undefined) return owed
     const line = this.owed.get(handle)
     if (line) line.push(owed)
@@ -138,7 +138,7 @@ export class SftpSession {
     return owed
   }
 
-  private async run(request: Request, owed: Owed, done: () => void): Promise<void> {
+  private async run(request: Request, owed: PendingResponse, done: () => void): Promise<void> {
     try {
       owed.answer = await perform(request, this.context)
     } catch (error) {
@@ -149,12 +149,12 @@ export class SftpSession {
     if (this.order.size === 0) this.onIdle?.()
     if (this.over) return
     if (owed.handle === undefined) return this.answer(owed)
-    const line = this.owed.get(owed.handle) as Owed[]
-    while (line[0]?.answer) this.answer(line.shift() as Owed)
+    const line = this.owed.get(owed.handle) as PendingResponse[]
+    while (line[0]?.answer) this.answer(line.shift() as PendingResponse)
     if (line.length === 0) this.owed.delete(owed.handle)
   }
 
-  private answer({ answer, cost }: Owed): void {
+  private answer({ answer, cost }: PendingResponse): void {
     this.peer.send(answer as Uint8Array, () => {
       this.requests--
       this.bytes -= cost
@@ -168,7 +168,7 @@ export class SftpSession {
   }
 }
 
-interface Owed {
+interface PendingResponse {
   readonly handle: number | undefined
   readonly cost: number
   answer: Uint8Array | undefined

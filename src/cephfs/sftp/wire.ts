@@ -308,7 +308,7 @@ class Writer {
     this.bytes[4] = type
     if (id !== undefined) this.u32(id)
   }
-  private room(length: number): number {
+  private reserve(length: number): number {
     const at = this.at
     this.at += length
     if (this.at > this.bytes.length) {
@@ -319,12 +319,12 @@ class Writer {
     return at
   }
   u32(n: number): this {
-    const at = this.room(4)
+    const at = this.reserve(4)
     this.bytes.writeUInt32BE(n >>> 0, at)
     return this
   }
   u64(n: number): this {
-    const at = this.room(8)
+    const at = this.reserve(8)
     this.bytes.writeUInt32BE(Math.floor(n / 2 ** 32) >>> 0, at)
     this.bytes.writeUInt32BE(n >>> 0, at + 4)
     return this
@@ -332,7 +332,7 @@ class Writer {
   text(text: string): this {
     const length = Buffer.byteLength(text)
     this.u32(length)
-    const at = this.room(length)
+    const at = this.reserve(length)
     this.bytes.write(text, at)
     return this
   }
@@ -382,7 +382,7 @@ export class DataPacket {
     this.id = id
     this.bytes = Buffer.allocUnsafeSlow(DATA_HEADER_BYTES + length)
   }
-  get room(): Uint8Array {
+  get payload(): Uint8Array {
     return this.bytes.subarray(DATA_HEADER_BYTES)
   }
   done(length: number): Uint8Array {

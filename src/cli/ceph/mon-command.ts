@@ -6,20 +6,20 @@ import { errnoOf } from '../common/exit-code.ts'
 import type { Globals } from '../common/globals.ts'
 import { takeFiles } from '../common/in-out-files.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
-import { findCommand, insteadOf } from '../common/tool.ts'
+import { findCommand, unsupportedCommand } from '../common/tool.ts'
 import { cephTool } from './tool.ts'
 
 const PRINTS_SECRETS = /^(auth|config-key|fs authorize|machine token)\b/
 
 export async function runMonCommand(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const { words, input, output } = takeFiles(argv)
-  const instead = insteadOf(cephTool, words)
+  const instead = unsupportedCommand(cephTool, words)
   if (instead) throw instead
   const found = findCommand(cephTool, words)
   if (!found) {
     const { rgwWords } = await import('../rgw/words.ts')
     if (rgwWords.has(words[0] ?? '')) return (await import('../rgw/run.ts')).runRgw(argv, io, connect)
-    throw (await import('./unknown-words.ts')).unknownWords(words)
+    throw (await import('./unknown-words.ts')).unknownTopLevelCommand(words)
   }
   const parsed = parseCommandLine([...found.name.split(' '), ...found.args], monCommands)
   if ('error' in parsed) throw new UsageError(parsed.error)

@@ -1,5 +1,5 @@
 // Usage of the commands that `ceph` has: the monitors' own descriptions, a word on each argument, and advice for commands that are not here.
-import { instead, monCommands } from '../../mon/mod.ts'
+import { monCommands, unsupportedCommandHints } from '../../mon/mod.ts'
 import type { Tool } from '../common/tool.ts'
 
 const shown = (argument: string): string => {
@@ -157,5 +157,5 @@ export const cephTool: Tool = {
   ]),
   aliases: { 'osd blacklist': 'osd blocklist' },
   words,
-  instead,
+  instead: unsupportedCommandHints,
 }

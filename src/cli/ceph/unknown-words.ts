@@ -4,7 +4,7 @@ import { unknownCommand } from '../common/tool.ts'
 import { cephTool } from './tool.ts'
 
 /** @param more names that count as well where the words were typed. */
-export function unknownWords(words: readonly string[], more: readonly string[] = []): Error {
+export function unknownTopLevelCommand(words: readonly string[], more: readonly string[] = []): Error {
   const names = [
     ...more,
     ...[...toolNames, ...ownCommands, 'user', 'bucket', 'object', 'daemon', 'help'].filter((name) => name !== words[0]),

@@ -6,29 +6,29 @@ import type { Rados } from '../../librados/mod.ts'
 import type { CliIo } from './io.ts'
 
 /** In looks, of which there is one a second. */
-export interface Patience {
+export interface WatchdogLimits {
   /** How long an interrupted command may wait without an answer. */
   readonly unanswered: number
   /** How long it may go on while it is answered: it may be taking away what it has half made. */
   readonly interrupted: number
 }
-export const OF_COMMAND: Patience = { unanswered: 3, interrupted: 15 }
+export const COMMAND_LIMITS: WatchdogLimits = { unanswered: 3, interrupted: 15 }
 /** It holds writes of its own clients, and a daemon that restarts is worth waiting for. */
-export const OF_SERVER: Patience = { unanswered: 30, interrupted: Number.POSITIVE_INFINITY }
+export const SERVER_LIMITS: WatchdogLimits = { unanswered: 30, interrupted: Number.POSITIVE_INFINITY }
 
 /** Of the cluster that a command has found by its directory. `stopped` says how it is started. */
-export type Fate = 'there' | 'removed' | { readonly stopped: string }
-export interface Watched {
+export type ClusterPresence = 'there' | 'removed' | { readonly stopped: string }
+export interface WatchedCluster {
   readonly rados: Pick<Rados, 'counters'>
   readonly dir: string
-  fate(): Promise<Fate>
+  fate(): Promise<ClusterPresence>
 }
 
 /** Never resolves before `over`. @throws SepiolaError ECANCELED (interrupted), ESHUTDOWN (the cluster is gone). */
-export async function giveUp(
-  { rados, dir, fate }: Watched,
+export async function runWatchdog(
+  { rados, dir, fate }: WatchedCluster,
   io: Pick<CliIo, 'signal' | 'err'>,
-  patience: Patience,
+  patience: WatchdogLimits,
   over: AbortSignal,
   nextLook = (): Promise<void> => sleep(1000, undefined, { ref: false }),
 ): Promise<void> {

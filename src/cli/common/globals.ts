@@ -24,15 +24,15 @@ export interface Globals {
   readonly watch?: { readonly channel: string; readonly level: string } | undefined
 }
 
-type Found = Record<string, string>
+type GlobalFlagValues = Record<string, string>
 /** What to do with a value. */
-type Take = string | ((value: string, found: Found) => void)
+type FlagHandler = string | ((value: string, found: GlobalFlagValues) => void)
 const refuse = (sentence: string) => (): never => {
   throw new UsageError(sentence)
 }
 
 /** Wherever they stand. */
-const valueFlags: ReadonlyMap<string, Take> = new Map<string, Take>([
+const valueFlags: ReadonlyMap<string, FlagHandler> = new Map<string, FlagHandler>([
   ['--dir', 'dir'],
   ['--mon', 'mon'],
   ['-m', 'mon'],
@@ -46,7 +46,7 @@ const valueFlags: ReadonlyMap<string, Take> = new Map<string, Take>([
 ])
 
 /** As `ceph`, `rados` and `rbd` take them before their command; behind it they may mean something else. */
-const earlyValueFlags: ReadonlyMap<string, Take> = new Map<string, Take>([
+const earlyValueFlags: ReadonlyMap<string, FlagHandler> = new Map<string, FlagHandler>([
   ['-f', 'format'],
   ['-c', 'conf'],
   ['--conf', 'conf'],
@@ -70,16 +70,16 @@ const earlyValueFlags: ReadonlyMap<string, Take> = new Map<string, Take>([
   ['--setgroup', refuse('--setgroup: files belong to whoever runs the command')],
   ['--period', refuse("--period: no command polls; 'sepiola -w' follows what happens")],
 ])
-const earlySwitches: ReadonlyMap<string, (found: Found) => void> = new Map([
+const earlySwitches: ReadonlyMap<string, (found: GlobalFlagValues) => void> = new Map([
   ...['debug', 'info', 'sec', 'warn', 'error'].map(
-    (level) => [`--watch-${level}`, (found: Found) => void (found['level'] = level)] as const,
+    (level) => [`--watch-${level}`, (found: GlobalFlagValues) => void (found['level'] = level)] as const,
   ),
-  ['-w', (found: Found) => void (found['level'] ??= 'info')],
-  ['--watch', (found: Found) => void (found['level'] ??= 'info')],
-  ['-s', (found: Found) => void (found['status'] = 'yes')],
-  ['--status', (found: Found) => void (found['status'] = 'yes')],
-  ['--verbose', (found: Found) => void (found['verbose'] = 'yes')],
-  ['--concise', (found: Found) => void delete found['verbose']],
+  ['-w', (found: GlobalFlagValues) => void (found['level'] ??= 'info')],
+  ['--watch', (found: GlobalFlagValues) => void (found['level'] ??= 'info')],
+  ['-s', (found: GlobalFlagValues) => void (found['status'] = 'yes')],
+  ['--status', (found: GlobalFlagValues) => void (found['status'] = 'yes')],
+  ['--verbose', (found: GlobalFlagValues) => void (found['verbose'] = 'yes')],
+  ['--concise', (found: GlobalFlagValues) => void delete found['verbose']],
 ])
 /** Ceph's other programs: an option behind their name stands before their command as well. */
 const programs: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin'])
@@ -90,7 +90,7 @@ export const globalFlags: readonly string[] = [...valueFlags.keys(), ...earlyVal
 /** Takes the global flags out of a command line; the rest stays in order. `-f json` means --format where the command has no -f of its own. @throws UsageError. */
 export function takeGlobals(argv: readonly string[], environment: NodeJS.ProcessEnv): { globals: Globals; rest: string[] } {
   const rest: string[] = []
-  const found: Found = {}
+  const found: GlobalFlagValues = {}
   let help = false
   for (let i = 0; i < argv.length; i++) {
     const word = argv[i] as string
@@ -127,14 +127,14 @@ export function takeGlobals(argv: readonly string[], environment: NodeJS.Process
 }
 
 /** Files of a command stand behind it; -s is a command by itself. */
-function wordsOf(found: Found, rest: readonly string[]): string[] {
+function wordsOf(found: GlobalFlagValues, rest: readonly string[]): string[] {
   const files = ['in', 'out'].flatMap((which) => (found[which] === undefined ? [] : [`-${which[0]}`, found[which]]))
   return [...(found['status'] ? ['status'] : rest), ...files]
 }
 
 export const defaultDir = (environment: NodeJS.ProcessEnv): string => environment['SEPIOLA_DIR'] || './sepiola-data'
 
-function globalsOf(found: Found, help: boolean, environment: NodeJS.ProcessEnv): Globals {
+function globalsOf(found: GlobalFlagValues, help: boolean, environment: NodeJS.ProcessEnv): Globals {
   const format = found['format'] ?? 'plain'
   if (format !== 'plain' && format !== 'json' && format !== 'json-pretty')
     throw new UsageError(`--format takes plain, json or json-pretty, not '${format}'`)

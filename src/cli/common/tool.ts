@@ -39,7 +39,7 @@ export function findCommand(tool: Tool, words: readonly string[]): { name: strin
 }
 
 /** What to do instead of a command that only Ceph has, though its first words may be a command here. */
-export function insteadOf(tool: Tool, words: readonly string[]): SepiolaError | undefined {
+export function unsupportedCommand(tool: Tool, words: readonly string[]): SepiolaError | undefined {
   const name = longest(words, Object.keys(tool.instead ?? {}))
   if (name === undefined || name.split(' ').length < (findCommand(tool, words)?.name.split(' ').length ?? 0)) return undefined
   return new SepiolaError('EOPNOTSUPP', `'${full(tool, name)}': ${tool.instead?.[name]}`)
@@ -53,7 +53,7 @@ export function unknownCommand(tool: Tool, typed: readonly string[]): UsageError
   const { aliases = {} } = tool
   const alias = longest(given, Object.keys(aliases))
   const words = alias === undefined ? given : [...(aliases[alias] as string).split(' '), ...given.slice(alias.split(' ').length)]
-  const instead = insteadOf(tool, words)
+  const instead = unsupportedCommand(tool, words)
   if (instead) return instead
   const help = `'sepiola help${tool.name && ` ${tool.name}`}'`
   if (words.length === 0) return new UsageError(`a command is missing; ${help} lists them`)

@@ -1,23 +1,23 @@
 // The `fs` commands for extended attributes, and for what CephFS keeps in them: quotas; and snapshots, which are directories in `.snap`.
 import { SepiolaError } from '../../base/mod.ts'
 import { UsageError } from '../common/io.ts'
-import { printJson, type Run } from './commands.ts'
+import { type CommandContext, printJson } from './commands.ts'
 import { hasCode, join, type ShellFiles } from './files.ts'
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
-export async function getxattr({ files, io, paths: [path = '', name = ''] }: Run): Promise<void> {
+export async function getxattr({ files, io, paths: [path = '', name = ''] }: CommandContext): Promise<void> {
   const value = await files.getxattr(path, name)
   if (io.format === 'plain') await io.writeFile('-', value)
   else printJson(io, { name, value: text(value) })
 }
-export async function setxattr({ files, io, paths: [path = '', name = '', value] }: Run): Promise<void> {
+export async function setxattr({ files, io, paths: [path = '', name = '', value] }: CommandContext): Promise<void> {
   await files.setxattr(path, name, value === undefined ? await io.readFile('-') : new TextEncoder().encode(value))
 }
-export async function rmxattr({ files, paths: [path = '', name = ''] }: Run): Promise<void> {
+export async function rmxattr({ files, paths: [path = '', name = ''] }: CommandContext): Promise<void> {
   await files.removexattr(path, name)
 }
-export async function listxattr({ files, io, paths: [path = ''] }: Run): Promise<void> {
+export async function listxattr({ files, io, paths: [path = ''] }: CommandContext): Promise<void> {
   const names = await files.listxattr(path)
   if (io.format === 'plain') io.out(names.map((name) => `${name}\n`).join(''))
   else printJson(io, names)
@@ -46,7 +46,7 @@ function limit(flag: string, given: unknown): string {
 }
 
 /** `quota get PATH`, `quota set [--max_bytes N] [--max_files N] PATH`, as cephfs-shell's. */
-export async function quota({ files, io, paths: [verb, path = ''], flags }: Run): Promise<void> {
+export async function quota({ files, io, paths: [verb, path = ''], flags }: CommandContext): Promise<void> {
   const given = (['max_bytes', 'max_files'] as const).filter((which) => flags[which] !== undefined)
   if (verb === 'set') {
     if (given.length === 0) throw new UsageError('quota set needs --max_bytes N or --max_files N')
@@ -63,7 +63,7 @@ export async function quota({ files, io, paths: [verb, path = ''], flags }: Run)
 // --- snapshots ---
 
 /** `snap ls PATH`, `snap create|rm PATH NAME`; cephfs-shell's order, NAME PATH, is taken too, and its `delete` for rm. */
-export async function snap({ files, io, paths: [verb, ...words] }: Run): Promise<void> {
+export async function snap({ files, io, paths: [verb, ...words] }: CommandContext): Promise<void> {
   const path = words.find((word) => word.startsWith('/'))
   const names = words.filter((word) => word !== path)
   const [name = ''] = names

@@ -5,7 +5,7 @@ import { basename, hasCode, join, type ShellFiles, type Stats } from './files.ts
 import { humanSize, kindOf, longRows, type Row, statJson, statText } from './print.ts'
 
 export type Flags = Readonly<Record<string, string | boolean | undefined>>
-export interface Run {
+export interface CommandContext {
   readonly files: ShellFiles
   readonly io: CliIo
   readonly paths: readonly string[]
@@ -35,7 +35,7 @@ async function rowOf(files: ShellFiles, path: string, name: string): Promise<Row
   return { name, stats, target: stats.isSymbolicLink() ? await files.readlink(path) : undefined }
 }
 
-export async function ls({ files, io, paths, flags }: Run): Promise<void> {
+export async function ls({ files, io, paths, flags }: CommandContext): Promise<void> {
   const listed: { path: string; rows: Row[]; directory: boolean }[] = []
   const list = async (path: string): Promise<void> => {
     const stats = await files.stat(path).catch((error) => {
@@ -73,7 +73,7 @@ export async function ls({ files, io, paths, flags }: Run): Promise<void> {
   io.out(blocks.join(listed.length > 1 ? '\n' : ''))
 }
 
-export async function stat({ files, io, paths }: Run): Promise<void> {
+export async function stat({ files, io, paths }: CommandContext): Promise<void> {
   const all: Record<string, unknown>[] = []
   for (const path of paths) {
     const { stats, target } = await rowOf(files, path, path)
@@ -115,7 +115,7 @@ async function usageOf(files: ShellFiles, path: string, onEntry: (path: string, 
   return usage
 }
 
-export async function du({ files, io, paths, flags }: Run): Promise<void> {
+export async function du({ files, io, paths, flags }: CommandContext): Promise<void> {
   const all: { path: string; bytes: number; files: number; directories: number }[] = []
   for (const path of paths) {
     await usageOf(files, path, (at, usage, directory) => {
@@ -136,7 +136,7 @@ interface Node {
   target?: string
   contents?: Node[]
 }
-export async function tree({ files, io, paths, flags }: Run): Promise<void> {
+export async function tree({ files, io, paths, flags }: CommandContext): Promise<void> {
   const depthMax = flags['depth'] === undefined ? Number.POSITIVE_INFINITY : Number(flags['depth'])
   if (!(depthMax >= 1)) throw new UsageError(`-L takes a depth of 1 or more, not '${flags['depth']}'`)
   const [path = '/'] = paths
@@ -173,14 +173,14 @@ function octalMode(text: unknown, flag: string): number {
   return Number.parseInt(text, 8)
 }
 
-export async function mkdir({ files, paths, flags }: Run): Promise<void> {
+export async function mkdir({ files, paths, flags }: CommandContext): Promise<void> {
   const mode = flags['mode'] === undefined ? 0o755 : octalMode(flags['mode'], '-m')
   for (const path of paths) await files.mkdir(path, { recursive: flags['parents'] === true, mode })
 }
-export async function rmdir({ files, paths }: Run): Promise<void> {
+export async function rmdir({ files, paths }: CommandContext): Promise<void> {
   for (const path of paths) await files.rmdir(path)
 }
-export async function rm({ files, paths, flags }: Run): Promise<void> {
+export async function rm({ files, paths, flags }: CommandContext): Promise<void> {
   if (paths.includes('/')) throw new UsageError('rm: the root cannot be removed; name what is in it')
   const [recursive, force] = [flags['recursive'] === true, flags['force'] === true]
   for (const path of paths) {
@@ -198,17 +198,17 @@ export async function destinationOf(files: ShellFiles, source: string, destinati
   return destination
 }
 
-export async function mv({ files, paths }: Run): Promise<void> {
+export async function mv({ files, paths }: CommandContext): Promise<void> {
   const destination = paths.at(-1) as string
   const sources = paths.slice(0, -1)
   for (const source of sources) await files.rename(source, await destinationOf(files, source, destination, sources.length > 1))
 }
 
-export async function chmod({ files, paths }: Run): Promise<void> {
+export async function chmod({ files, paths }: CommandContext): Promise<void> {
   const [mode, ...rest] = paths
   for (const path of rest) await files.chmod(path, octalMode(mode, 'chmod'))
 }
-export async function chown({ files, paths }: Run): Promise<void> {
+export async function chown({ files, paths }: CommandContext): Promise<void> {
   const [owner = '', ...rest] = paths
   const m = /^(\d{1,10})?(?::(\d{1,10}))?$/.exec(owner)
   if (!m || owner === '' || owner === ':') throw new UsageError(`chown takes UID, UID:GID or :GID in numbers, not '${owner}'`)
@@ -217,12 +217,12 @@ export async function chown({ files, paths }: Run): Promise<void> {
     await files.chown(path, m[1] === undefined ? uid : Number(m[1]), m[2] === undefined ? gid : Number(m[2]))
   }
 }
-export async function ln({ files, paths, flags }: Run): Promise<void> {
+export async function ln({ files, paths, flags }: CommandContext): Promise<void> {
   const [target = '', path = ''] = paths
   if (flags['symbolic']) await files.symlink(target, path)
   else await files.link(target, path)
 }
-export async function touch({ files, paths }: Run): Promise<void> {
+export async function touch({ files, paths }: CommandContext): Promise<void> {
   for (const path of paths) {
     const file = await files.open(path, 'a', 0o644)
     try {
@@ -233,12 +233,12 @@ export async function touch({ files, paths }: Run): Promise<void> {
     }
   }
 }
-export async function truncate({ files, paths }: Run): Promise<void> {
+export async function truncate({ files, paths }: CommandContext): Promise<void> {
   const [size = '', ...rest] = paths
   if (!/^\d{1,15}$/.test(size)) throw new UsageError(`truncate takes SIZE in bytes, not '${size}'`)
   for (const path of rest) await files.truncate(path, Number(size))
 }
-export async function df({ files, io, paths }: Run): Promise<void> {
+export async function df({ files, io, paths }: CommandContext): Promise<void> {
   const stats = await files.statfs(paths[0] ?? '/')
   const [bsize, blocks, bfree, bavail, count] = [stats.bsize, stats.blocks, stats.bfree, stats.bavail, stats.files].map(Number) as [
     number,

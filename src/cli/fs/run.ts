@@ -8,7 +8,7 @@ import type { Globals } from '../common/globals.ts'
 import { parseFlags } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import * as attributes from './attributes.ts'
-import type { Flags, Run } from './commands.ts'
+import type { CommandContext, Flags } from './commands.ts'
 import * as commands from './commands.ts'
 import type { ShellFiles } from './files.ts'
 import * as transfer from './transfer.ts'
@@ -44,7 +44,7 @@ interface Verb {
   readonly args: readonly [min: number, max: number]
   /** Which arguments are paths of the file system; the command sees to the others itself. */
   readonly paths: 'all' | 'first' | 'from second' | 'last' | 'own'
-  readonly run: (run: Run) => Promise<void>
+  readonly run: (run: CommandContext) => Promise<void>
 }
 const MANY = 10_000
 const verbs: Readonly<Record<string, Verb>> = {
@@ -145,7 +145,7 @@ export async function runFs(argv: string[], globals: Globals, io: CliIo, connect
   if (!isFileCommand(argv)) {
     const { monCommands } = await import('../../mon/mod.ts')
     if (!monCommands.some(({ prefix }) => prefix.startsWith('fs ') && prefix.split(' ')[1] === argv[0]))
-      throw (await import('../ceph/unknown-words.ts')).unknownWords(
+      throw (await import('../ceph/unknown-words.ts')).unknownTopLevelCommand(
         ['fs', ...argv],
         Object.keys(fsTool.usages).map((name) => `fs ${name}`),
       )

@@ -30,10 +30,10 @@ const flags = {
 } as const
 
 /** How often the server looks whether the file system still takes it for a client. */
-const LOOK_MS = 5000
+const EVICTION_CHECK_MS = 5000
 
 /** A secret kept in a file of mode 0600, made at the first call. */
-async function keptSecret(file: string, make: () => string): Promise<string> {
+async function loadOrCreateSecret(file: string, make: () => string): Promise<string> {
   try {
     return textOf(await readFile(file))
   } catch (error) {
@@ -78,7 +78,7 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
   const hostKeyFile = values['host-key'] ?? (home && join(home, 'host_ed25519'))
   if (hostKeyFile === undefined)
     throw new UsageError('--mon without the cluster’s directory needs --host-key FILE; it is made if it is not there')
-  const hostKey = await keptSecret(hostKeyFile, generateHostKey)
+  const hostKey = await loadOrCreateSecret(hostKeyFile, generateHostKey)
   try {
     fingerprintOf(hostKey)
   } catch (error) {
@@ -91,7 +91,7 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
   } else if (keysFile === undefined) {
     // Programs would take one that begins with a hyphen for their option.
     const fresh = (): string => randomBytes(15).toString('hex')
-    password = home === undefined ? fresh() : (await keptSecret(join(home, 'password'), () => `${fresh()}\n`)).trimEnd()
+    password = home === undefined ? fresh() : (await loadOrCreateSecret(join(home, 'password'), () => `${fresh()}\n`)).trimEnd()
   }
   const printed = password !== undefined && values['password-file'] === undefined ? password : undefined
 
@@ -114,8 +114,8 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
       idleMs,
     })
     try {
-      tell(io, { ...server.endpoint, fingerprint: server.fingerprint, user, password: printed, keysFile, root })
-      const shutOut = await untilAbortedOrShutOut(files, rados.env.timers, io.signal)
+      printServerDetails(io, { ...server.endpoint, fingerprint: server.fingerprint, user, password: printed, keysFile, root })
+      const shutOut = await untilAbortedOrEvicted(files, rados.env.timers, io.signal)
       if (shutOut) {
         io.err(`sepiola: the file system has shut this server out (${shutOut.message}); start it again`)
         return 1
@@ -131,7 +131,7 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
 }
 
 /** @returns the error when this client was evicted: nothing it does works any more. */
-function untilAbortedOrShutOut(files: Pick<FileSystem, 'stat'>, timers: Timers, signal: AbortSignal): Promise<Error | undefined> {
+function untilAbortedOrEvicted(files: Pick<FileSystem, 'stat'>, timers: Timers, signal: AbortSignal): Promise<Error | undefined> {
   return new Promise((resolve) => {
     const done = (error?: Error): void => {
       timer.cancel()
@@ -142,13 +142,13 @@ function untilAbortedOrShutOut(files: Pick<FileSystem, 'stat'>, timers: Timers, 
         () => {},
         (error: NodeJS.ErrnoException) => (error.code === 'ESHUTDOWN' ? done(error) : undefined),
       )
-    const timer = timers.every(LOOK_MS, () => void look())
+    const timer = timers.every(EVICTION_CHECK_MS, () => void look())
     if (signal.aborted) done()
     signal.addEventListener('abort', () => done(), { once: true })
   })
 }
 
-interface Told {
+interface ServerDetails {
   readonly host: string
   readonly port: number
   readonly fingerprint: string
@@ -157,7 +157,7 @@ interface Told {
   readonly keysFile: string | undefined
   readonly root: string
 }
-function tell(io: CliIo, { host, port, fingerprint, user, password, keysFile, root }: Told): void {
+function printServerDetails(io: CliIo, { host, port, fingerprint, user, password, keysFile, root }: ServerDetails): void {
   if (io.format !== 'plain') {
     io.out(`${JSON.stringify({ host, port, fingerprint, user, password, root }, undefined, io.format === 'json-pretty' ? 2 : 0)}\n`)
     return

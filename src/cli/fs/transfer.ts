@@ -5,7 +5,7 @@ import { forEachLimit, nameOfBytes, SepiolaError, utimeOf } from '../../base/mod
 import type { OpenFile } from '../../cephfs/sftp/files.ts'
 import { localName, unlinkFile } from '../../env/node/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { destinationOf, type Run } from './commands.ts'
+import { type CommandContext, destinationOf } from './commands.ts'
 import { basename, type Entry, join, type ShellFiles } from './files.ts'
 import { humanSize } from './print.ts'
 
@@ -177,7 +177,7 @@ async function putStandardInput(files: ShellFiles, io: CliIo, target: string): P
 }
 
 /** `put LOCAL... [PATH]`: into PATH if that is a directory, else as PATH; `-` is standard input. */
-export async function put({ files, io, paths, flags }: Run, remotePath: (text: string) => string): Promise<void> {
+export async function put({ files, io, paths, flags }: CommandContext, remotePath: (text: string) => string): Promise<void> {
   const many = paths.length > 2
   const destination = remotePath(paths.length === 1 ? '/' : (paths.at(-1) as string))
   const sources = paths.length === 1 ? paths : paths.slice(0, -1)
@@ -203,7 +203,7 @@ export async function put({ files, io, paths, flags }: Run, remotePath: (text: s
 const intoLocal = (folder: string, name: string): string => localJoin(folder, localName(name))
 
 /** `get PATH... [LOCAL]`: into LOCAL if that is a directory, else as LOCAL, else into the working directory; `-` is standard output. */
-export async function get({ files, io, paths, flags }: Run, remotePath: (text: string) => string): Promise<void> {
+export async function get({ files, io, paths, flags }: CommandContext, remotePath: (text: string) => string): Promise<void> {
   const destination = paths.length === 1 ? '.' : (paths.at(-1) as string)
   const sources = (paths.length === 1 ? paths : paths.slice(0, -1)).map(remotePath)
   if (destination === '-') return catPaths(files, io, sources)
@@ -221,7 +221,7 @@ export async function get({ files, io, paths, flags }: Run, remotePath: (text: s
   }
 }
 
-export async function cp({ files, io, paths, flags }: Run): Promise<void> {
+export async function cp({ files, io, paths, flags }: CommandContext): Promise<void> {
   const destination = paths.at(-1) as string
   const sources = paths.slice(0, -1)
   const job: Job = { from: files, to: files, preserve: flags['preserve'] === true, progress: new Progress(io), signal: io.signal }
@@ -267,7 +267,7 @@ async function catPaths(files: ShellFiles, io: CliIo, paths: readonly string[]):
     })
   }
 }
-export const cat = ({ files, io, paths }: Run): Promise<void> => catPaths(files, io, paths)
+export const cat = ({ files, io, paths }: CommandContext): Promise<void> => catPaths(files, io, paths)
 
 /** @throws SepiolaError EILSEQ for a name that the file system would keep as another one. */
 async function localEntries(path: string): Promise<Entry[]> {

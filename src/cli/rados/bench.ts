@@ -1,5 +1,5 @@
 // `sepiola rados bench`: the load of `rados bench`, and its summary lines.
-import { giveBack } from '../../base/mod.ts'
+import { releaseBuffer } from '../../base/mod.ts'
 import type { Clock, Env } from '../../env/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/mod.ts'
 import type { CliIo } from '../common/io.ts'
@@ -141,7 +141,7 @@ export async function runBench(
   }
   const sample = await load(clock, options, cli.signal, () => {
     const at = nextIndex()
-    return at < meta.objects ? io.read(objectName(meta.run, at), { offset: 0, length: meta.objectBytes }).then(giveBack) : undefined
+    return at < meta.objects ? io.read(objectName(meta.run, at), { offset: 0, length: meta.objectBytes }).then(releaseBuffer) : undefined
   })
   print(cli, 'reads', meta.objectBytes, sample)
   return 0

@@ -5,7 +5,7 @@ import { json } from '../common/text.ts'
 
 export type InconsistentVerb = (rados: Rados, args: readonly string[], cli: CliIo) => Promise<void>
 
-interface Inconsistents {
+interface InconsistencyReport {
   readonly epoch: number
   readonly inconsistents: readonly {
     readonly object?: { readonly name: string; readonly nspace: string; readonly snap: string | number }
@@ -31,7 +31,7 @@ const ofPg =
       cli.out(`${JSON.stringify(json, undefined, cli.format === 'json' ? 0 : 4)}\n`)
       return
     }
-    for (const { object, name, nspace, snap, errors, shards = [] } of (json as Inconsistents).inconsistents) {
+    for (const { object, name, nspace, snap, errors, shards = [] } of (json as InconsistencyReport).inconsistents) {
       const id = object ?? { name, nspace, snap }
       cli.out(`${id.nspace ? `${id.nspace}/` : ''}${id.name} ${id.snap}: ${errors.join(', ')}\n`)
       for (const { osd, shard, errors: wrong } of shards) {

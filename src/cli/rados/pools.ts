@@ -5,7 +5,7 @@ import { type CliIo, UsageError } from '../common/io.ts'
 import { bytesText, json } from '../common/text.ts'
 import type { Args, Flags, Verb } from './verb.ts'
 
-const AT_ONCE = 16
+const CONCURRENCY = 16
 
 /** Of one pool, or of all; what stands below is always of the cluster. */
 export async function df(rados: Rados, name: string | undefined, cli: CliIo): Promise<void> {
@@ -56,7 +56,7 @@ async function copyPool(io: RadosIoCtx, [from = '', to = '']: Args, cli: CliIo):
   if (source.poolId === target.poolId) throw new UsageError('rados cppool copies to another pool')
   let copied = 0
   const place = (at: RadosIoCtx, namespace: string, key = ''): RadosIoCtx => at.withNamespace(namespace).withLocatorKey(key)
-  await forEachLimit(source.list({ allNamespaces: true, signal: cli.signal }), AT_ONCE, async ({ oid, namespace, locatorKey }) => {
+  await forEachLimit(source.list({ allNamespaces: true, signal: cli.signal }), CONCURRENCY, async ({ oid, namespace, locatorKey }) => {
     await place(target, namespace, locatorKey).copyFrom(oid, place(source, namespace, locatorKey), oid)
     cli.out(`${from}:${oid} => ${to}:${oid}\n`)
     copied++
@@ -71,7 +71,7 @@ async function purge(io: RadosIoCtx, [pool = '']: Args, cli: CliIo, flags: Flags
     )
   }
   const target = ((await io.client.openPool(pool)) as RadosIoCtx).withFullTry()
-  await forEachLimit(target.list({ allNamespaces: true, signal: cli.signal }), AT_ONCE, async ({ oid, namespace, locatorKey = '' }) => {
+  await forEachLimit(target.list({ allNamespaces: true, signal: cli.signal }), CONCURRENCY, async ({ oid, namespace, locatorKey = '' }) => {
     await target
       .withNamespace(namespace)
       .withLocatorKey(locatorKey)

@@ -1,5 +1,5 @@
 // `rbd bench`: writes or reads of one size, some at a time; a line a second, and a summary.
-import { giveBack } from '../../base/mod.ts'
+import { releaseBuffer } from '../../base/mod.ts'
 import { Image } from '../../rbd/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
@@ -68,7 +68,7 @@ export async function bench(argv: readonly string[], io: CliIo, connect: Connect
       for (let turn = 0; issued < count && !io.signal.aborted; turn++) {
         const at = next(n, turn) * size
         issued++
-        if (reads === 100 || (reads > 0 && random.below(100) < reads)) giveBack(await image.read(at, size))
+        if (reads === 100 || (reads > 0 && random.below(100) < reads)) releaseBuffer(await image.read(at, size))
         else await image.write(at, data)
         done++
       }

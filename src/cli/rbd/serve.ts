@@ -25,7 +25,7 @@ const NBD_PORT = 10_809
 /** Images that are told of at the start, where all are served. */
 const SHOWN_MAX = 100
 
-interface Shown {
+interface ExportSummary {
   readonly name: string
   /** Bytes. */
   readonly size: number
@@ -41,7 +41,7 @@ export async function runServe(argv: readonly string[], io: CliIo, connect: Conn
   const tls = await tlsOf(values, io)
   const rados = await connect()
   const exports = new ImageExports(rados, { specs, readOnly: values['read-only'] })
-  const { shown, more } = await look(exports, specs === undefined, io)
+  const { shown, more } = await probeExports(exports, specs === undefined, io)
   let shutOut: SepiolaError | undefined
   const ended = new AbortController()
   const server = await startNbd({
@@ -108,9 +108,9 @@ async function tlsOf(values: Flags, io: CliIo): Promise<NbdTls | undefined> {
 }
 
 /** Images that are named are all opened once, and must open. Of all that there are the first are looked at; one that does not open keeps no other away. */
-async function look(exports: ImageExports, all: boolean, io: CliIo): Promise<{ shown: Shown[]; more: number }> {
+async function probeExports(exports: ImageExports, all: boolean, io: CliIo): Promise<{ shown: ExportSummary[]; more: number }> {
   const names = (await exports.list()).map(({ name }) => name)
-  const shown: Shown[] = []
+  const shown: ExportSummary[] = []
   for (const name of all ? names.slice(0, SHOWN_MAX) : names) {
     try {
       const device = await exports.open(name)
@@ -138,7 +138,7 @@ function size(bytes: number): string {
   return `${Number(value.toFixed(1))} ${['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'][unit]}`
 }
 
-function print(shown: readonly Shown[], more: number, addresses: readonly NbdAddress[], values: Flags, io: CliIo): void {
+function print(shown: readonly ExportSummary[], more: number, addresses: readonly NbdAddress[], values: Flags, io: CliIo): void {
   const secure = values['tls-cert'] !== undefined || values['tls-psk'] !== undefined
   const uris = (name: string): string[] => addresses.map((address) => nbdUri(address, name, secure))
   if (io.format !== 'plain') {

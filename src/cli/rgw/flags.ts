@@ -4,7 +4,7 @@ import { parseFlags, wholeNumber } from '../common/globals.ts'
 import { wrongArguments } from '../common/tool.ts'
 import { type Command, commandArgs, rgwTool } from './words.ts'
 
-export interface Given {
+export interface ParsedFlags {
   /** A flag's value; undefined when it was not given. */
   get(flag: string): string | undefined
   /** The value of a flag that the usage demands. */
@@ -17,7 +17,7 @@ export interface Given {
 }
 
 /** Taken everywhere: what they ask for is so anyway. */
-const idle = {
+const ignoredFlags = {
   'gen-access-key': { type: 'boolean' },
   'gen-secret': { type: 'boolean' },
   'allow-unordered': { type: 'boolean' },
@@ -31,13 +31,13 @@ const idle = {
 } as const
 
 /** May be given several times. */
-const several: ReadonlySet<string> = new Set(['condition'])
+const repeatableFlags: ReadonlySet<string> = new Set(['condition'])
 
 const ranges = { 'max-buckets': [0, 1_000_000], 'max-entries': [1, 1_000_000], 'max-concurrent-ios': [1, 1000] } as const
 
 const noZones = 'there is one zone, default'
 /** What radosgw-admin takes and this cannot do; by flag, why. An empty value asks for nothing. */
-const refused: Readonly<Record<string, string>> = {
+const unsupportedFlags: Readonly<Record<string, string>> = {
   tenant: 'users and buckets have no tenants',
   subuser: "only 'subuser' and 'key' take one",
   caps: "'sepiola caps add' gives them",
@@ -54,32 +54,32 @@ const refused: Readonly<Record<string, string>> = {
   'rgw-zone': noZones,
 }
 /** Values of them that say no more than what is so. */
-const harmless: ReadonlySet<string> = new Set(['', 'default', 'default-placement', 'STANDARD', 'null', 'true'])
+const defaultValues: ReadonlySet<string> = new Set(['', 'default', 'default-placement', 'STANDARD', 'null', 'true'])
 
 const FLAG = /--([a-z][\w-]*)(?: ([A-Z][A-Z-]*))?/g
 const optional = /\[[^[\]]*\]/g
 /** What is left of a usage without what is in brackets. */
-function demanded(way: string): string {
+function requiredPart(way: string): string {
   const rest = way.replace(optional, '')
-  return rest === way ? rest : demanded(rest)
+  return rest === way ? rest : requiredPart(rest)
 }
 const flagsOf = (text: string): string[] => [...text.matchAll(FLAG)].map(([, name]) => name as string)
 
 /** @throws UsageError; SepiolaError EOPNOTSUPP for what is not here. */
-export function readFlags(name: Command, argv: readonly string[]): Given {
+export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
   // As Ceph's programs: --bucket_id is --bucket-id.
   const plain = argv.map((arg) => arg.replace(/^--[\w-]+/, (flag) => flag.replaceAll('_', '-')))
   // `metadata get` takes its key with or without the flag.
   const args = plain.filter((arg) => arg !== '--metadata-key').map((arg) => arg.replace(/^--metadata-key=/, ''))
   const ways = commandArgs(name)
   const options: Record<string, { type: 'string' | 'boolean'; multiple?: boolean }> = {
-    ...idle,
+    ...ignoredFlags,
     'key-type': { type: 'string' },
     system: { type: 'boolean' },
   }
-  for (const flag of Object.keys(refused)) options[flag] = { type: 'string' }
+  for (const flag of Object.keys(unsupportedFlags)) options[flag] = { type: 'string' }
   for (const [, flag, value] of ways.join(' ').matchAll(FLAG))
-    options[flag as string] = { type: value ? 'string' : 'boolean', multiple: several.has(flag as string) }
+    options[flag as string] = { type: value ? 'string' : 'boolean', multiple: repeatableFlags.has(flag as string) }
   const places =
     ways
       .join(' ')
@@ -89,9 +89,9 @@ export function readFlags(name: Command, argv: readonly string[]): Given {
   const min = places.filter((place) => !place.startsWith('[')).length
   const { values, positionals } = parseFlags(args, options, { min, max: places.length, usage })
   const known = new Set(ways.flatMap(flagsOf))
-  for (const [flag, why] of Object.entries(refused)) {
+  for (const [flag, why] of Object.entries(unsupportedFlags)) {
     const value = known.has(flag) ? undefined : values[flag]
-    if (typeof value === 'string' && !harmless.has(value)) throw new SepiolaError('EOPNOTSUPP', `--${flag}: ${why}`)
+    if (typeof value === 'string' && !defaultValues.has(value)) throw new SepiolaError('EOPNOTSUPP', `--${flag}: ${why}`)
   }
   const keyType = values['key-type'] ?? 's3'
   if (keyType !== 's3' && keyType !== 'swift') throw wrongArguments(rgwTool, name, '--key-type is s3 or swift')
@@ -100,7 +100,7 @@ export function readFlags(name: Command, argv: readonly string[]): Given {
   if (values['system']) throw new SepiolaError('EOPNOTSUPP', '--system: there are no other zones whose gateways it would be for')
   if (values['secret'] !== undefined) values['secret-key'] ??= values['secret']
   const isGiven = (flag: string): boolean => values[flag] !== undefined && values[flag] !== ''
-  const missing = ways.map((way) => flagsOf(demanded(way)).filter((flag) => !isGiven(flag)))
+  const missing = ways.map((way) => flagsOf(requiredPart(way)).filter((flag) => !isGiven(flag)))
   const least = missing.sort((a, b) => a.length - b.length)[0] ?? []
   if (least.length > 0) throw wrongArguments(rgwTool, name, `--${least[0]} is needed`)
   const get = (flag: string): string | undefined => (typeof values[flag] === 'string' ? (values[flag] as string) : undefined)

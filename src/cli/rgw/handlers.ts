@@ -2,6 +2,7 @@
 
 import { SepiolaError } from '../../base/mod.ts'
 import {
+  type BulkOptions,
   bucketStats,
   checkBucket,
   checkUser,
@@ -36,19 +37,18 @@ import {
   unlinkBucket,
   userJson,
   userStats,
-  type Work,
   zonegroupJson,
   zonegroupList,
   zoneJson,
   zoneList,
 } from '../../rgw/mod.ts'
 import type { CliIo } from '../common/io.ts'
-import type { Given } from './flags.ts'
+import type { ParsedFlags } from './flags.ts'
 import { identity } from './identity.ts'
 import type { Command } from './words.ts'
 
 /** @returns what is printed; undefined: nothing. */
-type Handler = (store: Store, given: Given, io: CliIo) => Promise<unknown>
+type Handler = (store: Store, given: ParsedFlags, io: CliIo) => Promise<unknown>
 
 const MAX_ENTRIES = 1000
 
@@ -58,7 +58,7 @@ const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`
 const shown = async (user: Promise<User>): Promise<object> => userJson(await user)
 
 /** Runs long work over objects with a line of progress on a terminal. */
-async function working<T>(given: Given, io: CliIo, what: string, act: (work: Work) => Promise<T>): Promise<T> {
+async function withObjectProgress<T>(given: ParsedFlags, io: CliIo, what: string, act: (work: BulkOptions) => Promise<T>): Promise<T> {
   const atOnce = given.number('max-concurrent-ios')
   const onProgress = io.interactive ? (done: number): void => void (done % 100 === 0 && io.progress(`${what}: ${done} objects`)) : undefined
   try {
@@ -102,7 +102,7 @@ const users = {
     return userJson(accessKey === undefined && secretKey === undefined ? user : await store.users.addKey(uid, { accessKey, secretKey }))
   },
   'user rename': (store, given, io) =>
-    working(given, io, 'renaming', (work) => shown(renameUser(store, given.must('uid'), given.must('new-uid'), work))),
+    withObjectProgress(given, io, 'renaming', (work) => shown(renameUser(store, given.must('uid'), given.must('new-uid'), work))),
   'user suspend': (store, given) => shown(store.users.modify(given.must('uid'), { suspended: true })),
   'user enable': (store, given) => shown(store.users.modify(given.must('uid'), { suspended: false })),
   'user check': async (store, given, io) => {
@@ -114,7 +114,8 @@ const users = {
     const uid = given.must('uid')
     const owned = await bucketNames(store, uid)
     if (given.has('purge-data')) {
-      for (const name of owned) await working(given, io, `removing ${name}`, (work) => removeBucket(store, name, { ...work, purge: true }))
+      for (const name of owned)
+        await withObjectProgress(given, io, `removing ${name}`, (work) => removeBucket(store, name, { ...work, purge: true }))
     } else if (owned.length > 0) throw new SepiolaError('ENOTEMPTY', `user '${uid}' still has buckets: --purge-data removes them, too`)
     await store.users.rm(uid)
   },
@@ -144,7 +145,7 @@ const buckets = {
     return limitCheck(store, uid === undefined ? await store.users.ls() : [uid], given.has('warnings-only'))
   },
   'bucket check': (store, given, io) =>
-    working(given, io, 'checking', (work) =>
+    withObjectProgress(given, io, 'checking', (work) =>
       checkBucket(store, given.must('bucket'), { ...work, fix: given.has('fix'), heads: given.has('check-objects') }),
     ),
   'bucket link': async (store, given) =>
@@ -152,7 +153,7 @@ const buckets = {
   'bucket unlink': (store, given) => unlinkBucket(store, given.must('bucket'), given.must('uid')),
   'bucket chown': async (store, given, io) => {
     const [bucket, uid] = [given.must('bucket'), given.must('uid')]
-    const done = await working(given, io, 'changing', (work) => chownBucket(store, bucket, uid, given.get('marker') ?? '', work))
+    const done = await withObjectProgress(given, io, 'changing', (work) => chownBucket(store, bucket, uid, given.get('marker') ?? '', work))
     io.err(`${done} objects processed in ${bucket}`)
   },
   'bucket policy test': async (store, given, io) => {
@@ -174,7 +175,9 @@ const buckets = {
   },
   'bucket rm': async (store, given, io) => {
     const bucket = given.must('bucket')
-    const id = await working(given, io, 'removing', (work) => removeBucket(store, bucket, { ...work, purge: given.has('purge-objects') }))
+    const id = await withObjectProgress(given, io, 'removing', (work) =>
+      removeBucket(store, bucket, { ...work, purge: given.has('purge-objects') }),
+    )
     if (given.has('bypass-gc')) await collectEarly(store.context, store.gc, id)
   },
 } satisfies Partial<Record<Command, Handler>>

@@ -16,27 +16,27 @@ import {
   subuserNames,
   userJson,
 } from '../../rgw/mod.ts'
-import type { Given } from './flags.ts'
+import type { ParsedFlags } from './flags.ts'
 import type { Command } from './words.ts'
 
-type Handler = (store: Store, given: Given) => Promise<unknown>
+type Handler = (store: Store, given: ParsedFlags) => Promise<unknown>
 
-const role = (given: Given): string => given.must('role-name')
-const policy = (given: Given): string => given.must('policy-name')
+const role = (given: ParsedFlags): string => given.must('role-name')
+const policy = (given: ParsedFlags): string => given.must('policy-name')
 /** A policy usually comes from "$(cat FILE)": it may have a byte order mark, and a syntax error should name its line. */
-function documentOf(given: Given, flag: 'assume-role-policy-doc' | 'policy-doc'): string {
+function documentOf(given: ParsedFlags, flag: 'assume-role-policy-doc' | 'policy-doc'): string {
   const text = given.must(flag).replace(/^\ufeff/, '')
   parseJsonFile(text, `--${flag}`)
   return text
 }
-const subuser = (given: Given): { uid: string; name: string } => subuserNames(given.get('uid'), given.must('subuser'))
+const subuser = (given: ParsedFlags): { uid: string; name: string } => subuserNames(given.get('uid'), given.must('subuser'))
 /** A subuser's key is for Swift, as with radosgw-admin, unless its type or an access key says otherwise. */
-function keyOf(given: Given): SubuserChange {
+function keyOf(given: ParsedFlags): SubuserChange {
   const [accessKey, secretKey] = [given.get('access-key'), given.get('secret-key')]
   const type = given.get('key-type') ?? (accessKey !== undefined || given.has('gen-access-key') ? 's3' : 'swift')
   return type === 's3' ? { key: { accessKey, secretKey } } : { swiftKey: { secretKey } }
 }
-const asksForKey = (given: Given): boolean =>
+const asksForKey = (given: ParsedFlags): boolean =>
   ['key-type', 'access-key', 'secret-key', 'gen-access-key', 'gen-secret'].some((flag) => given.has(flag) || given.get(flag) !== undefined)
 
 export const identity = {

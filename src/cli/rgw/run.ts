@@ -1,12 +1,12 @@
 // `sepiola radosgw-admin ...`, and `sepiola user|bucket|object|gc|... ...` without the program's name: answers as `radosgw-admin`, in JSON whatever the format asked for.
 import type { CliIo, Connect } from '../common/io.ts'
-import { findCommand, insteadOf, type Tool, unknownCommand } from '../common/tool.ts'
+import { findCommand, type Tool, unknownCommand, unsupportedCommand } from '../common/tool.ts'
 import { readFlags } from './flags.ts'
 import { type Command, rgwTool } from './words.ts'
 
 /** @throws UsageError; SepiolaError. */
 export async function runRgw(argv: readonly string[], io: CliIo, connect: Connect, tool: Tool = rgwTool): Promise<number> {
-  const instead = insteadOf(tool, argv)
+  const instead = unsupportedCommand(tool, argv)
   if (instead) throw instead
   const found = findCommand(tool, argv)
   if (!found) throw unknownCommand(tool, argv)

@@ -20,7 +20,7 @@ function hasKnownFlags(): boolean {
  * Options for a new process of this Node. What a start makes stays, so to collect meanwhile is work for nothing: from a young generation of 1 MiB V8 does
  * it five times, and then goes through the whole heap. Unlike most flags this one leaves compiled code valid.
  */
-export const roomToStart = (): string[] => (hasKnownFlags() ? ['--min-semi-space-size=8'] : [])
+export const startupHeapOptions = (): string[] => (hasKnownFlags() ? ['--min-semi-space-size=8'] : [])
 
 /**
  * V8 goes through the whole heap whenever 64 MiB of buffers have come, four times a second under large writes, unless they count as the heap does (other
@@ -89,13 +89,13 @@ export function limitBufferGarbage(
   }, BUFFERS_EVERY_MS).unref()
 }
 
-const LOOK_EVERY_MS = 2000
+const POLL_MS = 2000
 /** A tenth of a core. */
-const IDLE_CPU_MS = LOOK_EVERY_MS / 10
+const IDLE_CPU_MS = POLL_MS / 10
 /** Who has used more is at work, and needs its memory and its code. */
 const STARTING_CPU_MS = 3000
 /** Two minutes: after work a shorter rest is a pause. */
-const REST_LOOKS = 60
+const IDLE_POLLS = 60
 
 function usedCpuMs(): number {
   const { user, system } = process.cpuUsage()
@@ -118,10 +118,10 @@ export function shrinkAtRest(cpuMs = usedCpuMs, shrink = shrinkHeap, runtime = t
     const hasWorked = now - since > STARTING_CPU_MS
     restedLooks = now - before < IDLE_CPU_MS ? restedLooks + 1 : 0
     before = now
-    if (hasWorked ? restedLooks < REST_LOOKS : restedLooks === 0 || !isStarting) return
+    if (hasWorked ? restedLooks < IDLE_POLLS : restedLooks === 0 || !isStarting) return
     isStarting = false
     restedLooks = 0
     since = now
     shrink()
-  }, LOOK_EVERY_MS).unref()
+  }, POLL_MS).unref()
 }

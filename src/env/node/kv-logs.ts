@@ -124,7 +124,7 @@ function logNumberOf(edit: Uint8Array): number | undefined {
 }
 
 /** Leaves the batches in order that a power loss has left. @returns what is missing that had been durable; undefined: nothing. */
-export async function mendLogs(path: string): Promise<string | undefined> {
+export async function repairLogs(path: string): Promise<string | undefined> {
   const oldest = await oldestLog(path)
   if (oldest === 0) return undefined
   const logs = logNumbers(path).filter((log) => log >= oldest)

@@ -11,7 +11,7 @@ import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
 import type { Kv, KvOp, KvOpenOptions, KvProvider } from '../types.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { syncFile } from './files.ts'
-import { logNumbers, logPath, mendLogs } from './kv-logs.ts'
+import { logNumbers, logPath, repairLogs } from './kv-logs.ts'
 import { reserveStore } from './lock/leveldb.ts'
 import { makePrivate } from './modes.ts'
 import { unlinkFile } from './removal.ts'
@@ -121,7 +121,7 @@ const damageFile = (path: string): string => `${path}/DAMAGED`
 async function knownDamage(path: string): Promise<string | undefined> {
   const known = await readFile(damageFile(path), 'utf8').catch(() => undefined)
   if (known !== undefined) return known
-  const found = await mendLogs(path)
+  const found = await repairLogs(path)
   if (found === undefined) return undefined
   const file = await open(damageFile(path), 'w', 0o600)
   try {

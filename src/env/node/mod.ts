@@ -1,4 +1,6 @@
 // The real environment: this machine's clock, timers, randomness, sockets, files and LevelDB. All that differs between systems and runtimes is in this folder.
+
+export * from './deprecated.ts'
 export { anchor, createNodeEnv } from './env.ts'
 export { localName, socketPath, syncFile, syncFileSync, syncFolder, syncFolderSync, syncOpenFile } from './files.ts'
 export {
@@ -6,9 +8,9 @@ export {
   keepCodeInPauses,
   keepCompiledCode,
   limitBufferGarbage,
-  roomToStart,
   shrinkAtRest,
   shrinkHeap,
+  startupHeapOptions,
   tuneYoungGeneration,
 } from './heap.ts'
 /** @internal */

@@ -1,6 +1,6 @@
 // The arguments and the interrupts of a program. Loaded before all else, so it imports next to nothing.
 import { readFileSync } from 'node:fs'
-import { keptName } from '../../base/byte-names.ts'
+import { decodeName } from '../../base/byte-names.ts'
 
 /**
  * The arguments as they were typed, with bytes escaped that are not UTF-8: Node makes U+FFFD of those, and two names would become one. Only Linux shows a
@@ -10,7 +10,7 @@ export function typedArguments(args: readonly string[]): readonly string[] {
   if (!args.some((arg) => arg.includes('\ufffd'))) return args
   try {
     // A NUL ends each, and Node's own come first.
-    const all = keptName(readFileSync('/proc/self/cmdline')).split('\0').slice(0, -1)
+    const all = decodeName(readFileSync('/proc/self/cmdline')).split('\0').slice(0, -1)
     return all.length > args.length ? all.slice(-args.length) : args
   } catch {
     return args

@@ -140,7 +140,7 @@ export function createSimDisk(storage: SimStorage, driver: StorageDriver, locks:
 
 const PAGE_SIZE = 4096
 /** A larger write takes effect as it ends: Node leaves it to a thread, so a sync that is called meanwhile need not cover it. */
-const AT_ONCE_BYTES = 32 << 10
+const IMMEDIATE_BYTES_MAX = 32 << 10
 
 function renameDirectory(storage: SimStorage, from: string, to: string): void {
   if (storage.directories.has(to) || storage.files.has(to)) throw new SepiolaError('EEXIST', `${to} exists`)
@@ -193,7 +193,7 @@ class SimFile implements DiskFile {
         if (fitting > 0) this.#inode.write(offset, sliceChunks(chunks, 0, fitting))
         throw new SepiolaError('ENOSPC', `no space for ${this.#path}`)
       }
-      if (bytes > AT_ONCE_BYTES) {
+      if (bytes > IMMEDIATE_BYTES_MAX) {
         storage.claimedBytes += more
         return () => {
           storage.claimedBytes -= more

@@ -30,13 +30,13 @@ class SimLog {
   /** So many of them a sync has covered. */
   #synced = 0
   /** So many of them fit into it. */
-  readonly room: number
+  readonly capacity: number
   named = false
   bytes = 0
 
   constructor(number: number, room: number) {
     this.number = number
-    this.room = room
+    this.capacity = room
   }
   synced(batches: number): void {
     this.#synced = Math.max(this.#synced, batches)
@@ -51,7 +51,7 @@ class SimLog {
     return this.batches.filter((_, i) => i < this.#synced || random.chance(kept))
   }
   copy(): SimLog {
-    const copy = new SimLog(this.number, this.room)
+    const copy = new SimLog(this.number, this.capacity)
     copy.batches.push(...this.batches)
     copy.#synced = this.#synced
     copy.named = this.named
@@ -115,7 +115,7 @@ export class KvMedium {
   /** @returns the log that has the batch. */
   write(changes: readonly KvChange[], uncovered: number | undefined, random: SimRandom): SimLog {
     let log = this.#logs.at(-1) as SimLog
-    if (log.batches.length >= log.room) {
+    if (log.batches.length >= log.capacity) {
       this.#toTables() // a full log waits until the one before it is in tables
       log = this.#newLog(random)
       this.#logs.push(log)

@@ -7,13 +7,13 @@ const BEACON_MS = 5000
 /** Changes of counters are gathered for so long. */
 const COUNTERS_MS = 500
 const SLOT = 'service'
-type Words = Readonly<Record<string, string>>
+type StringMap = Readonly<Record<string, string>>
 
 export class Registration {
   readonly #env: Env
   readonly #monitors: MonClientApi
   readonly #addr: string
-  #beacon: { service: string; daemon: string; startMs: number; metadata: Words; status: Words } | undefined
+  #beacon: { service: string; daemon: string; startMs: number; metadata: StringMap; status: StringMap } | undefined
   #timer: TimerHandle | undefined
   #counters = ''
   #countersDue: TimerHandle | undefined
@@ -25,30 +25,30 @@ export class Registration {
     this.#addr = addr
   }
 
-  register(service: string, daemon: string, metadata: Words): void {
+  register(service: string, daemon: string, metadata: StringMap): void {
     if (service === '' || daemon === '') throw new RadosError('EINVAL', 'a service and its daemon have names')
     if (['osd', 'mds', 'client', 'mon', 'mgr'].includes(service))
       throw new RadosError('EINVAL', `'${service}' is a service of the cluster itself`)
     if (this.#beacon) throw new RadosError('EEXIST', `this client is ${this.#beacon.service}.${this.#beacon.daemon} already`)
     this.#beacon = { service, daemon, startMs: this.#env.clock.now(), metadata, status: {} }
     this.#forgetExit = this.#env.processes?.onExit(() => this.end())
-    this.#timer = this.#env.timers.every(BEACON_MS, () => this.#say())
-    this.#say()
+    this.#timer = this.#env.timers.every(BEACON_MS, () => this.#sendBeacon())
+    this.#sendBeacon()
   }
-  update(status: Words): void {
+  update(status: StringMap): void {
     if (!this.#beacon) throw new RadosError('ENOENT', 'this client is not registered as a service')
     this.#beacon.status = status
-    this.#say()
+    this.#sendBeacon()
   }
   counted(dump: () => object): void {
     this.#countersDue ??= this.#env.timers.after(COUNTERS_MS, () => {
       this.#countersDue = undefined
       this.#counters = JSON.stringify(dump())
-      this.#say()
+      this.#sendBeacon()
     })
   }
   /** With the connection: its id is the monitors' to give, and another after a long silence. */
-  #say(stopping = false): void {
+  #sendBeacon(stopping = false): void {
     if (!this.#beacon) return
     const body = { ...this.#beacon, gid: this.#monitors.globalId, addr: this.#addr, stopping, counters: this.#counters }
     this.#monitors.send('ServiceBeacon', body, stopping ? {} : { keep: SLOT })
@@ -59,7 +59,7 @@ export class Registration {
     this.#countersDue?.cancel()
     this.#forgetExit?.()
     this.#monitors.forget(SLOT)
-    this.#say(true)
+    this.#sendBeacon(true)
     this.#beacon = undefined
   }
 }

@@ -2,7 +2,7 @@
 import type { pb } from '../../../proto/mod.ts'
 import { entity, errorCodeOf, fromUtf8, type Options, parseMonHosts, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { askOnce, createMessenger, type MonClientApi, randomNonce } from '../../msg/mod.ts'
+import { createMessenger, type MonClientApi, randomNonce, requestOnce } from '../../msg/mod.ts'
 import { type CallOptions, RadosError, type TellResult } from '../types.ts'
 
 interface Connection {
@@ -34,7 +34,7 @@ export async function tellMon(connection: Connection, name: string, command: obj
     rc,
     outs,
     out: answer,
-  } = await askOnce(
+  } = await requestOnce(
     env.timers,
     (dispatcher) =>
       createMessenger({

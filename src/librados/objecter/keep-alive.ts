@@ -10,9 +10,9 @@ export interface Anchor {
 }
 
 /** Those that hold the program now. */
-const holding = new Set<Awaited>()
+const holding = new Set<KeepAlive>()
 
-export class Awaited {
+export class KeepAlive {
   #anchor: Anchor | undefined
   readonly #fsid: () => string
   #count = 0

@@ -5,14 +5,14 @@
 // placed, those behind it wait too. A write also waits for the replies to earlier reads (read-order.ts).
 
 import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, type EntityName, errno, type Logger, type Options, PassingMap, type PgId } from '../../base/mod.ts'
+import { type Chunks, ChurnMap, chunksLength, type EntityName, errno, type Logger, type Options, type PgId } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { ANY_HOST, type OSDMap, objectHash, pgAtPlace } from '../../maps/mod.ts'
 import type { Message, Messenger, Session } from '../../msg/mod.ts'
 import { type CallOptions, type RadosCounters, RadosError, type SnapContext } from '../types.ts'
-import type { Awaited } from './keep-alive.ts'
+import type { KeepAlive } from './keep-alive.ts'
 import type { WireOp } from './ops.ts'
-import { lifeOf, ObjectOp, type Pending, type Placement, Placements, Question } from './pending.ts'
+import { ObjectOp, OsdQuery, osdInstanceKey, type PendingRequest, type Placement, Placements } from './pending.ts'
 import { ReadOrder } from './read-order.ts'
 import { type OpTracing, traceOp } from './trace.ts'
 import { Watches } from './watches.ts'
@@ -80,7 +80,7 @@ export interface ObjecterContext {
   /** Unique for this client's life: with a counter it names a request for ever. */
   readonly client: string
   readonly incarnation: number
-  readonly awaited?: Awaited
+  readonly awaited?: KeepAlive
   readonly tracing?: OpTracing
   /** Asks the monitors for the map after this epoch, now. */
   readonly wantMap: (epoch: number) => void
@@ -96,13 +96,13 @@ export class Objecter {
   /** The map says that this instance is fenced off. */
   #fenced: RadosError | undefined
   /** In tid order, which is submission order. */
-  readonly #pending = new PassingMap<number, Pending>()
+  readonly #pending = new ChurnMap<number, PendingRequest>()
   /** Objects with an operation that could not be placed: what comes after it must not overtake it. */
   readonly #stalled = new Set<string>()
   readonly #readOrder = new ReadOrder()
   /** By OSD life. One that has closed stays until its reset has been told, so that nothing new overtakes what it lost. */
   readonly #sessions = new Map<string, Session>()
-  readonly #waiting: { readonly bytes: number; readonly op?: Pending; readonly admit: () => void }[] = []
+  readonly #waiting: { readonly bytes: number; readonly op?: PendingRequest; readonly admit: () => void }[] = []
   /** Until all are placed nobody's turn comes: it would overtake those that are yet to be. */
   #placingAll = false
   #opsInFlight = 0
@@ -205,7 +205,7 @@ export class Objecter {
       else this.#reads++
     })
   }
-  #ask(question: Question, options: CallOptions): Promise<Message> {
+  #query(question: OsdQuery, options: CallOptions): Promise<Message> {
     return new Promise((resolve, reject) => {
       question.resolve = resolve
       question.reject = reject
@@ -228,12 +228,12 @@ export class Objecter {
   /** A page of a PG's objects. */
   async list(request: PgListRequest): Promise<MessageBody<'PgListReply'>> {
     const { pool, place, cursor, max, namespace, allNamespaces } = request
-    const question = new Question(
+    const question = new OsdQuery(
       { pool, flags: OpFlag.read },
       (placements) => placements.ofPg({ pool, seed: pgAtPlace(place, placements.map.pools.get(pool)?.pgNum ?? 1).seed }),
       (session, tid, { pg }, epoch) => session.send('PgList', { tid, epoch, pg, cursor, max, namespace, allNamespaces }),
     )
-    const message = await this.#ask(question, request)
+    const message = await this.#query(question, request)
     return message.body as MessageBody<'PgListReply'>
   }
 
@@ -241,7 +241,7 @@ export class Objecter {
   async copy(osd: number, target: ObjectTarget, options: CallOptions, byte?: number): Promise<MessageBody<'CopyReply'>> {
     const { pool, name, namespace, snap, key = '' } = target
     const hash = objectHash(name, namespace, key)
-    const question = new Question(
+    const question = new OsdQuery(
       { pool, flags: OpFlag.read },
       (placements) => {
         const info = placements.map.pools.get(pool)
@@ -251,7 +251,7 @@ export class Objecter {
       (session, tid, { pg }, epoch) =>
         session.send('CopyQuery', { tid, epoch, pg, oid: { name, namespace, hash, snap }, byte: byte ?? null }),
     )
-    const message = await this.#ask(question, options)
+    const message = await this.#query(question, options)
     return message.body as MessageBody<'CopyReply'>
   }
 
@@ -262,17 +262,17 @@ export class Objecter {
 
   /** A command to an OSD, or to whichever is a PG's primary. @throws RadosError ENOENT (no such OSD), ETIMEDOUT. */
   command(to: { readonly osd: number } | { readonly pg: PgId }, cmd: string, options: CallOptions): Promise<Message> {
-    const question = new Question(
+    const question = new OsdQuery(
       { pool: 'pg' in to ? to.pg.pool : undefined, flags: 0 },
       (placements) => ('pg' in to ? placements.ofPg(to.pg) : placements.ofOsd(to.osd)),
       (session, tid, { pg }, epoch) => session.send('OsdCommand', { tid, epoch, cmd, ...(pg ? { pg } : {}) }),
     )
-    return this.#ask(question, options)
+    return this.#query(question, options)
   }
 
   /** Begins it now, or when there is room. @throws what it fails with at once. */
   #accept(
-    op: Pending,
+    op: PendingRequest,
     { signal, timeoutMs, urgent, awaited = false }: Omit<CallOptions, 'flags'> & Pick<OpRequest, 'urgent' | 'awaited'>,
   ): void {
     this.#mustServe()
@@ -285,10 +285,10 @@ export class Objecter {
     if (urgent || (this.#waiting.length === 0 && this.#fits(op.bytes))) this.#begin(op)
     else this.#waiting.push({ bytes: op.bytes, op, admit: () => this.#begin(op) })
   }
-  #begin(op: Pending): void {
+  #begin(op: PendingRequest): void {
     const refusal = this.#closed ?? this.#fenced
     if (refusal) {
-      this.#over(op)
+      this.#releaseCall(op)
       op.reject(refusal)
       return
     }
@@ -300,7 +300,7 @@ export class Objecter {
     this.#place(op)
   }
   /** It fails when the signal aborts or its time is over, in flight or still waiting for its turn. */
-  #limit(op: Pending, signal: AbortSignal | undefined, limitMs: number): void {
+  #limit(op: PendingRequest, signal: AbortSignal | undefined, limitMs: number): void {
     const onAbort = (): void => this.#fail(op, signal?.reason)
     const late = (): void => this.#fail(op, new RadosError('ETIMEDOUT', `no answer within ${limitMs} ms`))
     const timer = limitMs > 0 ? this.#context.env.timers.after(limitMs, late) : undefined
@@ -310,20 +310,20 @@ export class Objecter {
       signal?.removeEventListener('abort', onAbort)
     }
   }
-  #fail(op: Pending, reason: unknown): void {
+  #fail(op: PendingRequest, reason: unknown): void {
     if (this.#settle(op)) op.reject(reason)
   }
   /** It is over. @returns false when it was before. */
-  #settle(op: Pending): boolean {
+  #settle(op: PendingRequest): boolean {
     if (!this.#pending.delete(op.tid)) {
       const at = this.#waiting.findIndex((waiter) => waiter.op === op)
       if (at < 0) return false
       this.#waiting.splice(at, 1)
-      this.#over(op)
+      this.#releaseCall(op)
       this.#admitNext()
       return true
     }
-    this.#over(op)
+    this.#releaseCall(op)
     this.#completed++
     if (this.#flushes.size > 0) this.#flushed(op.tid)
     if (this.#stalled.size > 0 && op.session === undefined && op.object !== undefined && this.#stalled.has(op.object)) this.#retrySoon()
@@ -333,12 +333,12 @@ export class Objecter {
     if (this.#waiting.length > 0) this.#admitNext()
     return true
   }
-  #placeReleased(ops: readonly Pending[]): void {
+  #placeReleased(ops: readonly PendingRequest[]): void {
     // In these cases a loop over all pending operations is in progress, and reaches them in order.
     if (ops.length === 0 || this.#placingAll || this.#closed || this.#fenced) return
     for (const op of ops) this.#place(op)
   }
-  #over(op: Pending): void {
+  #releaseCall(op: PendingRequest): void {
     op.settled?.()
     if (op.awaited) this.#context.awaited?.end()
   }
@@ -374,7 +374,7 @@ export class Objecter {
   }
 
   /** Sends the operation if it is not where the newest map wants it. */
-  #place(op: Pending, again = false): void {
+  #place(op: PendingRequest, again = false): void {
     const placements = this.#placements
     if (!placements || op.isHeld) return
     const { map } = placements
@@ -397,7 +397,7 @@ export class Objecter {
     op.send(session, placement, map.epoch, op.attempt++)
   }
 
-  #stall(op: Pending): void {
+  #stall(op: PendingRequest): void {
     op.placement = undefined
     op.session = undefined
     if (op.object !== undefined) this.#stalled.add(op.object)
@@ -413,7 +413,7 @@ export class Objecter {
   #sessionTo(map: OSDMap, id: number): Session | undefined {
     const addr = map.osd(id)?.addr
     if (!addr) return undefined
-    const key = lifeOf(id, addr)
+    const key = osdInstanceKey(id, addr)
     const known = this.#sessions.get(key)
     if (known) return known.closed ? undefined : known
     const session = this.#context.messenger.connect({ addr, peerType: 'osd', expect: `osd.${id}` as EntityName, policy: 'lossy' })
@@ -424,9 +424,9 @@ export class Objecter {
   #closeOldSessions(before: OSDMap, map: OSDMap): void {
     for (const id of map.osdsChangedSince(before)) {
       const [was, is] = [before.addrOf(id), map.isUp(id) ? map.addrOf(id) : undefined]
-      if (!was || (is && lifeOf(id, was) === lifeOf(id, is))) continue
-      const session = this.#sessions.get(lifeOf(id, was))
-      this.#sessions.delete(lifeOf(id, was))
+      if (!was || (is && osdInstanceKey(id, was) === osdInstanceKey(id, is))) continue
+      const session = this.#sessions.get(osdInstanceKey(id, was))
+      this.#sessions.delete(osdInstanceKey(id, was))
       session?.close()
     }
   }

@@ -17,7 +17,7 @@ export interface Placement {
   session: Session | undefined
 }
 
-export const lifeOf = (id: number, { host, port, nonce }: MapAddr): string => `${id}@${host}:${port}/${nonce}`
+export const osdInstanceKey = (id: number, { host, port, nonce }: MapAddr): string => `${id}@${host}:${port}/${nonce}`
 
 /** Where one map puts things; what has been asked once is known. */
 export class Placements {
@@ -48,11 +48,11 @@ export class Placements {
   }
   ofOsd(osd: number): Placement | undefined {
     const addr = this.map.isUp(osd) ? this.map.osd(osd)?.addr : undefined
-    return addr && { osd, key: lifeOf(osd, addr), session: undefined }
+    return addr && { osd, key: osdInstanceKey(osd, addr), session: undefined }
   }
 }
 
-export abstract class Pending {
+export abstract class PendingRequest {
   /** Given when its turn has come. */
   tid = 0
   attempt = 0
@@ -81,7 +81,7 @@ export abstract class Pending {
   abstract answer(message: Message): void
 }
 
-export class ObjectOp extends Pending {
+export class ObjectOp extends PendingRequest {
   readonly #request: OpRequest
   readonly #client: string
   readonly #incarnation: number
@@ -146,7 +146,7 @@ export class ObjectOp extends Pending {
 }
 
 /** Anything else that an OSD is asked. */
-export class Question extends Pending {
+export class OsdQuery extends PendingRequest {
   readonly object = undefined
   readonly place: (placements: Placements) => Placement | undefined
   readonly #ask: (session: Session, tid: number, placement: Placement, epoch: number) => void

@@ -2,7 +2,7 @@
 // return data that has been overwritten since. So a write waits in the client until the earlier reads of its object are answered, and
 // later operations on that object wait behind the write. No other sequence of operations waits.
 import { OpFlag } from '../../../proto/mod.ts'
-import { PassingMap } from '../../base/mod.ts'
+import { ChurnMap } from '../../base/mod.ts'
 import type { ObjectOp } from './pending.ts'
 
 interface Lane {
@@ -18,7 +18,7 @@ const keyOf = ({ hash, pool = 0 }: ObjectOp): number => (hash ^ Math.imul(pool, 
 const NONE: readonly ObjectOp[] = []
 
 export class ReadOrder {
-  readonly #lanes = new PassingMap<number, Lane>()
+  readonly #lanes = new ChurnMap<number, Lane>()
 
   /** Sets `isHeld` if the operation must wait. */
   begin(op: ObjectOp): void {

@@ -7,7 +7,7 @@ import { assert, type Chunks, EMPTY_BYTES, errno, errorText, isBytes, misspelled
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { Message, Session } from '../../msg/mod.ts'
 import { type CallOptions, type NotifyAnswer, type NotifyResult, RadosError, type Watch, type WatchHandlers } from '../types.ts'
-import type { Awaited } from './keep-alive.ts'
+import type { KeepAlive } from './keep-alive.ts'
 import type { ObjectTarget, OpReply, OpRequest } from './objecter.ts'
 
 const WATCH_TIMEOUT_MS = 30_000
@@ -23,7 +23,7 @@ export interface LingerHost {
   readonly env: Env
   submit(request: OpRequest): Promise<OpReply>
   /** Whoever watches waits for what comes: the program goes on. */
-  readonly awaited?: Pick<Awaited, 'begin' | 'end'> | undefined
+  readonly awaited?: Pick<KeepAlive, 'begin' | 'end'> | undefined
   /** Where the newest map wants an object's operations; undefined: nowhere now. */
   placementOf(target: ObjectTarget): string | undefined
 }
@@ -47,7 +47,7 @@ class LingeringWatch implements Watch {
   placement: string | undefined
   session: Session | undefined
   /** An OSD said that it has ended, and why: a negative errno. */
-  told: number | undefined
+  disconnectCode: number | undefined
   confirming = false
   again = false
   timer: TimerHandle | undefined
@@ -81,7 +81,7 @@ export class Watches {
   readonly #byCookie = new Map<number, LingeringWatch>()
   #lastCookie = 0
   /** Notifies that handlers have been given and have not yet done with. */
-  readonly #hearing = new Set<Promise<unknown>>()
+  readonly #deliveries = new Set<Promise<unknown>>()
 
   constructor(host: LingerHost) {
     this.#host = host
@@ -113,7 +113,7 @@ export class Watches {
       this.#confirmed(watch, sentMs, reply)
       this.#schedulePing(watch)
       // An answer to a repetition may come from the log of a primary that has not heard of our session.
-      if (reply.attempts > 1 || watch.told !== undefined) this.#confirm(watch)
+      if (reply.attempts > 1 || watch.disconnectCode !== undefined) this.#confirm(watch)
       return watch
     } catch (error) {
       if (watch.state === 'registering' || watch.state === 'live') this.#forget(watch, 'closed')
@@ -154,7 +154,7 @@ export class Watches {
 
   /** Resolves once handlers are done with every notify that has come so far (rados_watch_flush). */
   async flush(): Promise<void> {
-    await Promise.all(this.#hearing)
+    await Promise.all(this.#deliveries)
   }
 
   // --- what happens to watches ---
@@ -163,11 +163,11 @@ export class Watches {
     if (!watch) return
     if (body.disconnected) {
       // It may be an earlier primary that says so, or be about an earlier attempt: the present one knows.
-      watch.told = body.result || -errno.ENOTCONN
+      watch.disconnectCode = body.result || -errno.ENOTCONN
       if (watch.state === 'live') this.#confirm(watch)
       return
     }
-    this.#hear(watch, body, data)
+    this.#deliver(watch, body, data)
   }
   onMap(fenced: RadosError | undefined): void {
     for (const watch of [...this.#byCookie.values()]) {
@@ -199,15 +199,15 @@ export class Watches {
     }
   }
 
-  #hear(watch: LingeringWatch, body: MessageBody<'WatchNotify'>, payload: Uint8Array): void {
+  #deliver(watch: LingeringWatch, body: MessageBody<'WatchNotify'>, payload: Uint8Array): void {
     const id = body.notifyId
     let answer = watch.answers.get(id)
     if (!answer) {
       const notifier = { addr: body.notifierAddr, client: body.notifier }
       answer = (async () => asPayload(await watch.handlers.onNotify(payload, notifier)))().catch(() => EMPTY_BYTES)
       watch.answers.set(id, answer)
-      const heard: Promise<unknown> = answer.then(() => this.#hearing.delete(heard))
-      this.#hearing.add(heard)
+      const heard: Promise<unknown> = answer.then(() => this.#deliveries.delete(heard))
+      this.#deliveries.add(heard)
       if (watch.answers.size > REMEMBERED_NOTIFIES) watch.answers.delete(watch.answers.keys().next().value as number)
     }
     answer
@@ -243,10 +243,10 @@ export class Watches {
         const reply = await this.#submit(watch.target, op, { signal: watch.abort.signal, timeoutMs: 0, urgent: true })
         if (watch.state !== 'live') return
         if (reply.result < 0) {
-          const rval = reply.result === -errno.ENOTCONN ? (watch.told ?? reply.result) : reply.result
+          const rval = reply.result === -errno.ENOTCONN ? (watch.disconnectCode ?? reply.result) : reply.result
           this.#lose(watch, RadosError.of(rval, `the watch of ${watch.oid} has ended: ${errorText(rval)}`))
         } else {
-          watch.told = undefined
+          watch.disconnectCode = undefined
           this.#confirmed(watch, sentMs, reply)
         }
       }

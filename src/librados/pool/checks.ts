@@ -8,7 +8,7 @@ export const OBJECT_NAME_BYTES_MAX = 2048
 export const XATTR_NAME_BYTES_MAX = 256
 const OMAP_KEYS_PER_PART = 8192
 /** So many a plain call still takes in one operation. */
-const OMAP_KEYS_AT_ONCE = 65_536
+const OMAP_KEYS_UNSPLIT_MAX = 65_536
 
 /** @throws RadosError EINVAL for a string that no bytes stand for. */
 export function checkBytes(what: string, name: string): void {
@@ -49,7 +49,7 @@ export function checkOps(ops: readonly WireOp[]): void {
 /** What is too much for one operation, in parts that keep no OSD from others for long. */
 export function partsOf<T>(list: Iterable<T>): T[][] {
   const all = asList(list)
-  if (all.length <= OMAP_KEYS_AT_ONCE) return [all]
+  if (all.length <= OMAP_KEYS_UNSPLIT_MAX) return [all]
   const parts: T[][] = []
   for (let at = 0; at < all.length; at += OMAP_KEYS_PER_PART) parts.push(all.slice(at, at + OMAP_KEYS_PER_PART))
   return parts
@@ -73,7 +73,7 @@ export function checkFlags(flags: readonly OperationFlag[] | undefined): void {
 }
 
 /** @throws TypeError for a builder that has yet to go on: its later steps would be lost. */
-export function mustBeDone(built: unknown): void {
+export function assertSynchronous(built: unknown): void {
   // Not `instanceof`: Jest's tests have a Promise of their own.
   if (Object.prototype.toString.call(built) === '[object Promise]') {
     Promise.resolve(built).catch(() => {})

@@ -38,11 +38,11 @@ import {
   type WriteResult,
 } from '../types.ts'
 import {
+  assertSynchronous,
   checkFlags,
   checkName,
   checkOps,
   checkSnapContext,
-  mustBeDone,
   OBJECT_NAME_BYTES_MAX,
   partsOf,
   timeOf,
@@ -71,14 +71,14 @@ const LIST_OPTIONS: OptionTypes<ListOptions> = {
 const PAGE_FIELDS: ResultFields<ListPage> = { objects: true, cursor: true }
 
 /** What reads see and writes carry. */
-export interface Seen {
+export interface IoScope {
   readonly snap?: number
   readonly snapContext?: SnapContext
   readonly fullTry?: boolean
   readonly background?: boolean
   readonly locatorKey?: string
 }
-export type IoCtxParts = [client: PoolClient, objecter: Objecter, options: Options, pool: OpenedPool, namespace: string, seen?: Seen]
+export type IoCtxParts = [client: PoolClient, objecter: Objecter, options: Options, pool: OpenedPool, namespace: string, seen?: IoScope]
 
 /** A connection as an IoCtx needs it: beside what users see, its way to the monitors. */
 export interface PoolClient extends RadosClient {
@@ -107,7 +107,7 @@ export class PoolIoCtx implements IoCtx {
     options: Options,
     pool: OpenedPool,
     namespace: string,
-    { snap = 0, snapContext = NO_SNAPS, fullTry = false, locatorKey = '', background = false }: Seen = {},
+    { snap = 0, snapContext = NO_SNAPS, fullTry = false, locatorKey = '', background = false }: IoScope = {},
   ) {
     checkName('the namespace', namespace, OBJECT_NAME_BYTES_MAX)
     checkName('the locator key', locatorKey, OBJECT_NAME_BYTES_MAX)
@@ -128,7 +128,7 @@ export class PoolIoCtx implements IoCtx {
   protected make(...parts: IoCtxParts): this {
     return new (this.constructor as new (...parts: IoCtxParts) => this)(...parts)
   }
-  protected with(change: Seen & { namespace?: string }): this {
+  protected with(change: IoScope & { namespace?: string }): this {
     const { namespace, ...seen } = {
       namespace: this.namespace,
       snap: this.snap,
@@ -169,7 +169,7 @@ export class PoolIoCtx implements IoCtx {
   async operate(oid: string, build: (op: WriteOp) => unknown, options: CallOptions & WriteOptions = {}): Promise<WriteResult> {
     checkOptions(options, { ...CALL_OPTIONS, mtime: 'object' }, 'option', STAT_FIELDS)
     const steps = new WriteSteps()
-    mustBeDone(build(steps))
+    assertSynchronous(build(steps))
     const reply = this.#checked(oid, await this.#submit(oid, steps, OpFlag.write, options))
     return { version: reply.userVersion }
   }
@@ -181,7 +181,7 @@ export class PoolIoCtx implements IoCtx {
   ): Promise<R> {
     checkOptions(options, CALL_OPTIONS)
     const steps = new ReadSteps()
-    mustBeDone(build(steps))
+    assertSynchronous(build(steps))
     return (await this.#read(oid, steps, options)) as unknown as R
   }
 

@@ -4,7 +4,7 @@
 // Growing writes set the size first, so that nobody's growth is lost; what is not written yet reads as zeros. A truncation removes data first and
 // sets the size last, so that data that was cut off never shows again.
 import { ReadableStream as NodeReadableStream, WritableStream as NodeWritableStream } from 'node:stream/web'
-import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, giveBack, joinChunks } from '../../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, joinChunks, releaseBuffer } from '../../base/mod.ts'
 import { asChunks, byteCount } from '../objecter/ops.ts'
 import { CALL_OPTIONS, type CallOptions, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
 import { absent, isCode } from './errors.ts'
@@ -18,7 +18,7 @@ const LOCK = 'striper.lock'
 const LOCK_MS = 600_000
 const LOCK_TRIES_MAX = 2000
 const LOCK_RETRY_MS = 20
-const AT_ONCE = 16
+const CONCURRENCY = 16
 const STREAM_PIECE_BYTES = 8 << 20
 
 export interface StripedStat {
@@ -28,7 +28,7 @@ export interface StripedStat {
   readonly mtime: Date
   readonly striping: Striping
 }
-interface Opened {
+interface StripedHeader {
   readonly size: number
   readonly striping: Striping
 }
@@ -64,17 +64,17 @@ export class StripedObjects {
   /** Of objects made here; one that is there keeps its own. */
   readonly striping: Striping
   #lastCookie = 0
-  readonly #life: string
+  readonly #cookiePrefix: string
 
   constructor(io: IoCtx, striping: Striping) {
     if (!isStriping(striping)) throw new RadosError('EINVAL', `not a layout: ${JSON.stringify(striping)}`)
     this.io = io
     this.striping = striping
-    this.#life = Buffer.from(io.client.env.random.bytes(8)).toString('hex')
+    this.#cookiePrefix = Buffer.from(io.client.env.random.bytes(8)).toString('hex')
   }
 
   // --- the first object ---
-  async #open(name: string, options: CallOptions): Promise<Opened> {
+  async #open(name: string, options: CallOptions): Promise<StripedHeader> {
     const xattrs = await this.io.getXattrs(objectName(name, 0), options)
     const number = (key: string): number => numberIn(xattrs, key, `${this.io.poolName}/${name}`)
     const striping = {
@@ -106,7 +106,7 @@ export class StripedObjects {
   /** @throws RadosError ENOENT, EBUSY when the lock is not to be had for long. */
   async #locked<T>(name: string, type: 'shared' | 'exclusive', options: CallOptions, act: () => Promise<T>, removes = false): Promise<T> {
     const first = objectName(name, 0)
-    const cookie = `${this.#life}.${++this.#lastCookie}`
+    const cookie = `${this.#cookiePrefix}.${++this.#lastCookie}`
     const input = lockInput(type, LOCK, { cookie, durationMs: LOCK_MS })
     for (let tries = 1; ; tries++) {
       try {
@@ -150,14 +150,14 @@ export class StripedObjects {
       const want = Math.max(0, Math.min(length ?? size, size - offset))
       if (want === 0) return EMPTY_BYTES
       const out = new Uint8Array(want)
-      await forEachLimit(mapExtent(striping, offset, want), AT_ONCE, async ({ objectNo, pieces }) => {
+      await forEachLimit(mapExtent(striping, offset, want), CONCURRENCY, async ({ objectNo, pieces }) => {
         const from = (pieces[0] as { offset: number }).offset
         const last = pieces.at(-1) as { offset: number; length: number }
         const read = this.io.read(objectName(name, objectNo), { offset: from, length: last.offset + last.length - from, ...options })
         const bytes = await absent(read)
         for (const piece of bytes ? pieces : [])
           out.set(bytes?.subarray(piece.offset - from, piece.offset - from + piece.length) ?? [], piece.at)
-        if (bytes) giveBack(bytes)
+        if (bytes) releaseBuffer(bytes)
       })
       return out
     })
@@ -206,7 +206,7 @@ export class StripedObjects {
     }
   }
   #put(name: string, striping: Striping, bytes: Uint8Array, offset: number, options: CallOptions): Promise<void> {
-    return forEachLimit(mapExtent(striping, offset, bytes.length), AT_ONCE, async ({ objectNo, pieces }) => {
+    return forEachLimit(mapExtent(striping, offset, bytes.length), CONCURRENCY, async ({ objectNo, pieces }) => {
       await this.io.operate(
         objectName(name, objectNo),
         (op) => pieces.reduce((steps, { offset: at, length, at: from }) => steps.write(bytes.subarray(from, from + length), at), op),
@@ -228,7 +228,7 @@ export class StripedObjects {
     const objects = Array.from({ length: objectCount(striping, before) }, (_, n) => n).filter(
       (n) => objectBytes(striping, n, after) < objectBytes(striping, n, before),
     )
-    await forEachLimit(objects.reverse(), AT_ONCE, async (n) => {
+    await forEachLimit(objects.reverse(), CONCURRENCY, async (n) => {
       const left = objectBytes(striping, n, after)
       const object = objectName(name, n)
       await absent(left === 0 && n > 0 ? this.io.remove(object, options) : this.io.truncate(object, left, options))
@@ -243,7 +243,7 @@ export class StripedObjects {
       async () => {
         const { size, striping } = await this.#open(name, options)
         const others = Array.from({ length: Math.max(0, objectCount(striping, size) - 1) }, (_, i) => objectName(name, i + 1)).reverse()
-        await forEachLimit(others, AT_ONCE, async (object) => {
+        await forEachLimit(others, CONCURRENCY, async (object) => {
           await absent(this.io.remove(object, options))
         })
         await this.io.remove(objectName(name, 0), options)

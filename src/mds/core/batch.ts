@@ -10,9 +10,9 @@ import { type InodeData, sealDentry } from './records.ts'
 import { fnode } from './txn.ts'
 
 /** What comes to an omap; a function makes it when it is journaled, for it may be replaced before. */
-export type Later = Value | (() => Uint8Array)
+export type LazyValue = Value | (() => Uint8Array)
 export interface Put {
-  readonly value: Later
+  readonly value: LazyValue
   /** The omap never had the key. */
   readonly fresh: boolean
 }

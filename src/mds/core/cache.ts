@@ -2,12 +2,12 @@
 // holds and nothing depends on is dropped, longest unused first; what is not written back yet is in the overlay.
 import { pb, ROOT_INO } from '../../../proto/mod.ts'
 import { assert, compareUtf8 } from '../../base/mod.ts'
-import { MdsError, Need, Wait } from './errors.ts'
+import { LoadNeeded, MdsError, WaitNeeded } from './errors.ts'
 import { fragOid, headKey, parseKey, ROOT_FRAG } from './frag.ts'
 import { type Dentry, type Frag, Inode, isNull, type Link, newDentry } from './inode.ts'
 import type { OmapRead } from './overlay.ts'
 import {
-  Corrupt,
+  CorruptRecord,
   type DentryRecord,
   type InodeData,
   S_IFDIR,
@@ -27,7 +27,7 @@ const ABSENT_MAX = 2000
 const DEPTH_MAX = 4000
 
 export interface CacheHost {
-  damaged(corrupt: Corrupt): void
+  damaged(corrupt: CorruptRecord): void
   isAwaited(inode: Inode): boolean
   /** The newest event that is in the journal. */
   readonly durable: number
@@ -107,7 +107,7 @@ export class Cache {
       return known
     }
     if (frag.state === 'complete') return newDentry(frag, name)
-    throw new Need(frag.oid, { keys: [headKey(name)] }, (read) => {
+    throw new LoadNeeded(frag.oid, { keys: [headKey(name)] }, (read) => {
       const found = read.entries[0]
       if (found) this.#add(frag, name, unsealDentry(found[1], frag.oid, found[0]))
       else this.#addAbsent(frag, name)
@@ -115,14 +115,15 @@ export class Cache {
   }
   /** A fragment whose header and first names are here. @throws Need, Wait. */
   open(dir: Inode, frag: Frag): Frag {
-    if (frag.frozen) throw new Wait([dir])
+    if (frag.frozen) throw new WaitNeeded([dir])
     if (frag.state === 'unknown') throw this.#needFrag(frag)
     return frag
   }
-  #needFrag(frag: Frag): Need {
-    return new Need(frag.oid, { after: '', max: PAGE_MAX }, (read) => {
+  #needFrag(frag: Frag): LoadNeeded {
+    return new LoadNeeded(frag.oid, { after: '', max: PAGE_MAX }, (read) => {
       if (frag.state !== 'unknown') return
-      if (!read.exists || !read.header || read.header.byteLength === 0) throw new Corrupt(frag.oid, '', 'the directory fragment is missing')
+      if (!read.exists || !read.header || read.header.byteLength === 0)
+        throw new CorruptRecord(frag.oid, '', 'the directory fragment is missing')
       const { entries } = unseal(pb.MdsFnode, read.header, frag.oid, '')
       if (!frag.isCounted) frag.entries = entries
       frag.isCounted = true
@@ -133,7 +134,7 @@ export class Cache {
   #addPage(frag: Frag, read: OmapRead): void {
     const records = read.entries.flatMap(([key, value]) => {
       const parsed = parseKey(key)
-      if (!parsed) throw new Corrupt(frag.oid, key, 'not the key of a dentry')
+      if (!parsed) throw new CorruptRecord(frag.oid, key, 'not the key of a dentry')
       return parsed.last === 0 ? [{ name: parsed.name, record: unsealDentry(value, frag.oid, key) }] : []
     })
     for (const { name, record } of records) this.#add(frag, name, record)
@@ -176,7 +177,7 @@ export class Cache {
         this.#addPage(frag, got)
         stash.set(key, got)
       }
-      throw new Need(frag.oid, range, take, `page for ${ticket}`)
+      throw new LoadNeeded(frag.oid, range, take, `page for ${ticket}`)
     }
     const dentries = read.entries.flatMap(([entryKey]) => {
       const parsed = parseKey(entryKey)
@@ -191,19 +192,19 @@ export class Cache {
     const cached = this.get(ino)
     if (cached) return cached
     const oid = fragOid(ino, ROOT_FRAG)
-    if (depth > DEPTH_MAX) throw new Corrupt(oid, '', 'the way up from it does not end')
+    if (depth > DEPTH_MAX) throw new CorruptRecord(oid, '', 'the way up from it does not end')
     const where = this.#where.get(ino)
     const hex = ino.toString(16)
     // First among the links of inodes with several, then where a directory says it is, then among the strays.
     if (where === undefined) {
-      throw new Need(TABLES.links, { keys: [hex] }, (read) => {
+      throw new LoadNeeded(TABLES.links, { keys: [hex] }, (read) => {
         const found = read.entries[0]
         const first = found && unseal(pb.MdsLinks, found[1], TABLES.links, hex).links[0]
         this.#where.set(ino, first ? { dir: first.dir ?? 0, name: first.name ?? '' } : 'not linked twice')
       })
     }
     if (where === 'not linked twice') {
-      throw new Need(oid, { keys: [] }, (read) => {
+      throw new LoadNeeded(oid, { keys: [] }, (read) => {
         const fnode = read.header && read.header.byteLength > 0 ? unseal(pb.MdsFnode, read.header, oid, '') : undefined
         this.#where.set(ino, fnode && fnode.parent !== 0 ? { dir: fnode.parent, name: fnode.name } : { dir: STRAY_INO, name: hex })
       })
@@ -218,9 +219,9 @@ export class Cache {
   links(inode: Inode): readonly Link[] {
     if (inode.links) return inode.links
     const hex = inode.ino.toString(16)
-    throw new Need(TABLES.links, { keys: [hex] }, (read) => {
+    throw new LoadNeeded(TABLES.links, { keys: [hex] }, (read) => {
       const found = read.entries[0]
-      if (!found) throw new Corrupt(TABLES.links, hex, `the names of an inode with ${inode.data.nlink} links are missing`)
+      if (!found) throw new CorruptRecord(TABLES.links, hex, `the names of an inode with ${inode.data.nlink} links are missing`)
       inode.links = unseal(pb.MdsLinks, found[1], TABLES.links, hex).links.map((l) => ({ dir: l.dir ?? 0, name: l.name ?? '' }))
     })
   }
@@ -236,7 +237,7 @@ export class Cache {
       const there = this.peek(record.inode.ino)
       if (there) {
         const at = there.dentry
-        throw new Corrupt(
+        throw new CorruptRecord(
           frag.oid,
           headKey(name),
           `inode ${there.ino.toString(16)} is also ${at ? `${at.frag.oid} ${JSON.stringify(at.name)}` : 'a system directory'}`,

@@ -4,7 +4,7 @@ import { allowedCaps } from './access.ts'
 import { type Caps, FILE, WRITE } from './caps.ts'
 import type { ClientReplay } from './client-replay.ts'
 import type { CoreOptions } from './core-options.ts'
-import { Malformed } from './errors.ts'
+import { MalformedMessage } from './errors.ts'
 import type { FileSizes } from './file-sizes.ts'
 import type { Cap as Held, Inode } from './inode.ts'
 import type { Outgoing } from './outgoing.ts'
@@ -15,13 +15,13 @@ import type { Session } from './session.ts'
 import type { Tasks } from './tasks.ts'
 
 export interface CapMessagesHost extends PartHost {
-  readonly caps: Pick<Caps, 'ask' | 'drop' | 'kept' | 'revoking' | 'tell'>
+  readonly caps: Pick<Caps, 'ask' | 'drop' | 'kept' | 'revoking' | 'resend'>
   capsChanged(inode: Inode): void
   readonly options: Pick<CoreOptions, 'maxFileSize'>
   readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
   readonly replay: Pick<ClientReplay, 'keepCaps'>
   readonly rstats: Pick<RecursiveStats, 'propagate'>
-  readonly sizes: Pick<FileSizes, 'prepareWriter' | 'quotaRoom'>
+  readonly sizes: Pick<FileSizes, 'prepareWriter' | 'quotaBytesLeft'>
   readonly tasks: Pick<Tasks, 'ticket' | 'wake'>
 }
 
@@ -40,7 +40,7 @@ export class CapMessages {
   /** The client says what it keeps, wants and has changed. */
   update(session: Session, body: pb.ClientCaps): void {
     const core = this.#core
-    if (body.op !== CapOp.update && body.op !== CapOp.flush) throw new Malformed(`cap op ${body.op}`)
+    if (body.op !== CapOp.update && body.op !== CapOp.flush) throw new MalformedMessage(`cap op ${body.op}`)
     const ack = (gate: number): void => {
       if (body.flushTid > 0) {
         const answer = { op: CapOp.flushAck, ino: body.ino, capId: body.capId, flushTid: body.flushTid, dirty: body.dirty }
@@ -57,13 +57,13 @@ export class CapMessages {
     }
     const { inode } = cap
     // What has been removed lately leaves room.
-    if (body.maxSize > inode.data.maxSize && core.sizes.quotaRoom(inode) !== undefined) core.rstats.propagate()
+    if (body.maxSize > inode.data.maxSize && core.sizes.quotaBytesLeft(inode) !== undefined) core.rstats.propagate()
     const apply = (): void => {
       if (body.dirty !== 0) this.#flushed(cap, body)
       const wasRevoking = core.caps.revoking.has(cap) && body.seq >= cap.seq
       cap.wanted = (allowedCaps(session, inode, body.wanted) & FILE) | (body.seq < cap.wantedSeq ? cap.wanted : 0)
       core.caps.kept(cap, body.seq, body.caps)
-      if (body.maxSize > inode.data.maxSize && cap.pending & WRITE) this.#moreRoom(cap, body.maxSize)
+      if (body.maxSize > inode.data.maxSize && cap.pending & WRITE) this.#raiseMaxSize(cap, body.maxSize)
       if (!wasRevoking && cap.wanted & ~cap.pending) core.caps.ask(cap, cap.wanted, core.tasks.ticket())
       core.capsChanged(inode)
     }
@@ -107,10 +107,10 @@ export class CapMessages {
   afterReplay(session: Session, body: pb.ClientCaps): void {
     if (session.state === 'open') this.update(session, body)
   }
-  #moreRoom(cap: Held, asked: number): void {
+  #raiseMaxSize(cap: Held, asked: number): void {
     const core = this.#core
     const { inode } = cap
     core.sizes.prepareWriter(inode, Math.min(asked, core.options.maxFileSize))
-    core.caps.tell(cap)
+    core.caps.resend(cap)
   }
 }

@@ -11,7 +11,7 @@ const SHARED = Cap.authShared | Cap.linkShared | Cap.xattrShared
 const ALL = Cap.pin | SHARED | FILE
 
 /** A message that changed what the client holds, while a revoke is unanswered. */
-interface Told {
+interface SentCaps {
   readonly seq: number
   readonly caps: number
 }
@@ -29,7 +29,7 @@ export interface CapsHost {
 
 export class Caps {
   readonly #host: CapsHost
-  readonly #told = new Map<Held, Told[]>()
+  readonly #sent = new Map<Held, SentCaps[]>()
   /** Caps with an unanswered revoke. */
   readonly revoking = new Set<Held>()
   #nextId: number
@@ -105,17 +105,17 @@ export class Caps {
     const taken = cap.issued & ~cap.pending
     cap.pending |= bits & ~taken
     cap.issued |= cap.pending
-    this.#tell(cap)
+    this.#nextSeq(cap)
     if (cap.pending & WRITE && !(before & WRITE)) this.#host.prepareWriter(cap.inode)
   }
   /** Says again what it holds: something else about the inode is new. */
-  tell(cap: Held): void {
-    this.#tell(cap)
+  resend(cap: Held): void {
+    this.#nextSeq(cap)
     this.#host.sendCap(cap, 'grant')
   }
-  #tell(cap: Held): void {
+  #nextSeq(cap: Held): void {
     cap.seq++
-    if (this.revoking.has(cap)) this.#told.get(cap)?.push({ seq: cap.seq, caps: cap.pending })
+    if (this.revoking.has(cap)) this.#sent.get(cap)?.push({ seq: cap.seq, caps: cap.pending })
   }
 
   /** A client asks for what it needs now and lacks. */
@@ -130,7 +130,7 @@ export class Caps {
       inode.demands.splice(earlier, 1)
     }
     inode.demands.push({ ticket, client: cap.client, deny: grant & WRITE ? FILE : WRITE, grant })
-    this.#pursue(inode)
+    this.#evaluate(inode)
   }
 
   /** Whether nobody else holds any of these bits; asks for them back otherwise, in the name of the ticket. */
@@ -139,7 +139,7 @@ export class Caps {
     if (mine) mine.deny |= deny
     const held = this.#held(inode, deny, client)
     if (held && !mine) inode.demands.push({ ticket, client, deny, grant: 0 })
-    if (held) this.#pursue(inode)
+    if (held) this.#evaluate(inode)
     return !held
   }
   #held(inode: Inode, deny: number, client: number): boolean {
@@ -151,16 +151,16 @@ export class Caps {
     const at = inode.demands.findIndex((d) => d.ticket === ticket)
     if (at < 0) return
     inode.demands.splice(at, 1)
-    this.pursue(inode)
+    this.evaluate(inode)
   }
 
   /** Something about it has changed: what demands ask for may have come to pass. */
-  pursue(inode: Inode): void {
-    this.#pursue(inode)
+  evaluate(inode: Inode): void {
+    this.#evaluate(inode)
     this.#host.wake(inode)
   }
   /** Takes back what demands deny, and grants the asks that have come to pass. */
-  #pursue(inode: Inode): void {
+  #evaluate(inode: Inode): void {
     for (const demand of [...inode.demands]) {
       if (!inode.demands.includes(demand)) continue
       for (const cap of inode.caps.values()) {
@@ -187,11 +187,11 @@ export class Caps {
     const file = bits & FILE && cap.pending & WRITE && bits & WRITE ? WRITE : 0
     if (!this.revoking.has(cap)) {
       this.revoking.add(cap)
-      this.#told.set(cap, [])
+      this.#sent.set(cap, [])
       cap.revokedAt = this.#host.monoMs
     }
     cap.pending &= ~(bits | file)
-    this.#tell(cap)
+    this.#nextSeq(cap)
     this.#host.sendCap(cap, 'revoke')
   }
 
@@ -205,11 +205,11 @@ export class Caps {
       cap.issued = cap.pending
       this.#settled(cap)
     } else {
-      const told = this.#told.get(cap)
+      const told = this.#sent.get(cap)
       if (!told) return
       const later = told.filter((t) => t.seq > seq)
       if (later.length === told.length) return
-      this.#told.set(cap, later)
+      this.#sent.set(cap, later)
       cap.issued &= later.reduce((bits, t) => bits | t.caps, caps | Cap.pin | cap.pending)
       if (cap.issued === cap.pending) this.#settled(cap)
     }
@@ -217,7 +217,7 @@ export class Caps {
   }
   #settled(cap: Held): void {
     this.revoking.delete(cap)
-    this.#told.delete(cap)
+    this.#sent.delete(cap)
     cap.revokedAt = 0
   }
   /** The client holds nothing of it any more. */
@@ -232,7 +232,7 @@ export class Caps {
   }
   /** A client wants less, or holds less. */
   #lost(inode: Inode): void {
-    this.pursue(inode)
+    this.evaluate(inode)
     this.#host.changed(inode)
   }
 }

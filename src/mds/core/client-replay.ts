@@ -8,7 +8,7 @@ import { CapOp, MdsOp, pb } from '../../../proto/mod.ts'
 import type { Cache } from './cache.ts'
 import type { CapMessages } from './cap-messages.ts'
 import { hasWriter } from './caps.ts'
-import { Malformed } from './errors.ts'
+import { MalformedMessage } from './errors.ts'
 import type { FileSizes } from './file-sizes.ts'
 import type { Inode } from './inode.ts'
 import type { Jobs } from './jobs.ts'
@@ -17,7 +17,7 @@ import type { PartHost } from './part-host.ts'
 import type { DataPools } from './pools.ts'
 import type { Purge } from './purge.ts'
 import { seal, TABLES } from './records.ts'
-import { NOBODY, Session } from './session.ts'
+import { NO_SESSION_ID, Session } from './session.ts'
 import type { Startup } from './startup.ts'
 import type { Txn } from './txn.ts'
 import type { Vouchers } from './vouchers.ts'
@@ -28,7 +28,7 @@ const REPLAYS_MAX = 4 * UNSAFE_EVENTS_MAX
 const KEPT_CAPS_MAX = 100_000
 /** Files looked for at a time. */
 const PARALLEL = 64
-const NO_CLIENT = { id: NOBODY, peer: 'a lost client', nonce: 0, radosAddr: '', metadata: {}, process: '' }
+const NO_CLIENT = { id: NO_SESSION_ID, peer: 'a lost client', nonce: 0, radosAddr: '', metadata: {}, process: '' }
 
 /** Changes that need nothing but directories, which are found by their numbers, and names. */
 const replayable: ReadonlySet<number> = new Set([
@@ -43,7 +43,7 @@ const replayable: ReadonlySet<number> = new Set([
 export const isReplayable = (op: number): boolean => replayable.has(op)
 
 /** What a client holds on an inode that is not there, or not where it says, before the replay. */
-interface Missing {
+interface MissingCap {
   readonly session: Session
   readonly cap: pb.ReconnectCap
   readonly found: ((inode: Inode) => void)[]
@@ -60,20 +60,20 @@ export interface ClientReplayHost extends PartHost {
   putNextIno(txn: Txn): void
   request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void
   readonly sizes: Pick<FileSizes, 'recover'>
-  readonly startup: Pick<Startup, 'journaled' | 'look'>
+  readonly startup: Pick<Startup, 'journaled' | 'findInode'>
   readonly vouchers: Pick<Vouchers, 'read'>
 }
 
 export class ClientReplay {
   readonly #core: ClientReplayHost
   #replays: { readonly session: Session; readonly msg: pb.ClientRequest }[] = []
-  readonly #missing = new Map<number, Missing[]>()
+  readonly #missing = new Map<number, MissingCap[]>()
   readonly #keptCaps: { readonly session: Session; readonly body: pb.ClientCaps }[] = []
   /** Inode numbers from here up to `to` may have been told to clients, and are nowhere but for those that were made again. */
   #numbers = { from: 0, to: 0 }
   readonly #made = new Set<number>()
   /** A client that may have made some of them does not come back. */
-  someoneIsLost = false
+  hasLostClient = false
   /** What waits until a session is open again or gone. */
   #resume: (() => void) | undefined
 
@@ -86,7 +86,7 @@ export class ClientReplay {
     const from = lostFrom ?? nextIno
     this.#numbers = { from, to: nextIno + UNSAFE_EVENTS_MAX }
     if (lostFrom !== undefined) {
-      this.someoneIsLost = true
+      this.hasLostClient = true
       for (const { inode } of core.startup.journaled()) if (inode.ino >= from) this.#made.add(inode.ino)
     }
     core.nextIno = this.#numbers.to
@@ -125,13 +125,13 @@ export class ClientReplay {
   /** Whether it is about an inode that the replay may bring back; then it is heard after that. */
   keepCaps(session: Session, body: pb.ClientCaps): boolean {
     if (!this.#missing.has(body.ino)) return false
-    if (this.#keptCaps.length >= KEPT_CAPS_MAX) throw new Malformed('too many caps before the MDS is active')
+    if (this.#keptCaps.length >= KEPT_CAPS_MAX) throw new MalformedMessage('too many caps before the MDS is active')
     this.#keptCaps.push({ session, body })
     return true
   }
 
   run(done: () => void): void {
-    this.#again(() => this.#findLost(() => this.#again(() => this.#end(done))))
+    this.#replayAll(() => this.#findLost(() => this.#replayAll(() => this.#end(done))))
   }
   /** Whoever is being shut out may still write, and may yet be let in: that is decided first. */
   tick(): void {
@@ -139,7 +139,7 @@ export class ClientReplay {
     this.#resume = undefined
     resume?.()
   }
-  #again(done: () => void): void {
+  #replayAll(done: () => void): void {
     this.#replays.sort((a, b) => a.msg.event - b.msg.event)
     this.#next(done)
   }
@@ -164,9 +164,9 @@ export class ClientReplay {
       const completed = session.completed.get(msg.tid)
       const { ino = 0, created = false } = completed ?? {}
       // It is lost, too, or may not do that any more: what it had synced stays.
-      if (!completed) this.someoneIsLost = true
+      if (!completed) this.hasLostClient = true
       if (created) this.#made.add(ino)
-      else if (session.id === NOBODY) this.#purge(msg.made)
+      else if (session.id === NO_SESSION_ID) this.#purge(msg.made)
       this.#found(core.cache.peek(ino))
       this.#next(done)
     })
@@ -194,9 +194,9 @@ export class ClientReplay {
       core.jobs.whenDurable(core.seq, done)
     }
     for (const [ino, missing] of [...this.#missing]) {
-      const [first] = missing as [Missing]
+      const [first] = missing as [MissingCap]
       left++
-      core.startup.look(first.cap, (inode) => {
+      core.startup.findInode(first.cap, (inode) => {
         if (inode) this.#found(inode)
         else {
           this.#missing.delete(ino)
@@ -220,7 +220,7 @@ export class ClientReplay {
    */
   #findLost(done: () => void): void {
     const { from, to } = this.#numbers
-    let next = this.someoneIsLost ? from : to
+    let next = this.hasLostClient ? from : to
     let running = 1
     const one = (): void => {
       running--

@@ -19,13 +19,13 @@ import { Locks } from './locks.ts'
 import { Outgoing, UNSAFE_EVENTS_MAX } from './outgoing.ts'
 import type { Overlay } from './overlay.ts'
 import { DataPools } from './pools.ts'
-import { Presence } from './presence.ts'
+import { Liveness } from './presence.ts'
 import { Purge } from './purge.ts'
-import { type Corrupt, STRAY_INO, seal, TABLES, type Time, timeOfMs } from './records.ts'
+import { type CorruptRecord, STRAY_INO, seal, TABLES, type Time, timeOfMs } from './records.ts'
 import { RecursiveStats } from './recursive-stats.ts'
 import { Request } from './request.ts'
 import { Scrub } from './scrub.ts'
-import { completedKey, NOBODY, type Session } from './session.ts'
+import { completedKey, NO_SESSION_ID, type Session } from './session.ts'
 import { Sessions } from './sessions.ts'
 import { Snaps } from './snaps.ts'
 import { Startup } from './startup.ts'
@@ -33,18 +33,18 @@ import { inodeStat } from './stat.ts'
 import { Tasks } from './tasks.ts'
 import { Txn } from './txn.ts'
 import { Vouchers } from './vouchers.ts'
-import { Waits } from './waits.ts'
+import { WaitReports } from './waits.ts'
 import { WriteBack } from './write-back.ts'
 
-export interface Now {
+export interface StepTime {
   /** Wall time, and monotonic time. */
   readonly wallMs: number
   readonly monoMs: number
 }
 
 /** Inodes looked at for room: few with each event, more with a tick. */
-const TRIM_LOOKS_STEP = 8
-const TRIM_LOOKS_TICK = 5000
+const TRIM_SCAN_STEP = 8
+const TRIM_SCAN_TICK = 5000
 
 export class MdsCore {
   options: CoreOptions
@@ -54,8 +54,8 @@ export class MdsCore {
   readonly caps: Caps
   readonly capMessages = new CapMessages(this)
   readonly sessions: Sessions
-  readonly presence = new Presence(this)
-  readonly waits = new Waits(this)
+  readonly presence = new Liveness(this)
+  readonly waits = new WaitReports(this)
   readonly locks: Locks
   readonly purge: Purge
   readonly fragments: Fragments
@@ -90,7 +90,7 @@ export class MdsCore {
     this.#seq = seq + UNSAFE_EVENTS_MAX
     this.durable = this.#seq
     const core = this
-    const damaged = (corrupt: Corrupt): void => this.damaged(corrupt)
+    const damaged = (corrupt: CorruptRecord): void => this.damaged(corrupt)
     this.cache = new Cache({
       damaged,
       isAwaited: (inode) => this.tasks.isAwaited(inode),
@@ -129,12 +129,12 @@ export class MdsCore {
     this.scrub = new Scrub(this)
   }
 
-  step(event: Event, now: Now): Effect[] {
+  step(event: Event, now: StepTime): Effect[] {
     this.monoMs = now.monoMs
     this.wallMs = now.wallMs
     this.#take(event)
     this.tasks.drain()
-    this.cache.trim(this.options.cacheMax, event.type === 'tick' ? TRIM_LOOKS_TICK : TRIM_LOOKS_STEP)
+    this.cache.trim(this.options.cacheMax, event.type === 'tick' ? TRIM_SCAN_TICK : TRIM_SCAN_STEP)
     const isAwaited = this.outgoing.flush(event.type === 'tick')
     this.journaling.consider(isAwaited || this.jobs.isWaiting || this.writeBack.isWaiting)
     const effects = this.#effects
@@ -170,7 +170,7 @@ export class MdsCore {
       case 'written':
         this.writeBack.written(event.writeback)
         this.purge.pump()
-        this.writeBack.goOn()
+        this.writeBack.resume()
         return
       case 'done':
         this.jobs.ended(event)
@@ -250,7 +250,7 @@ export class MdsCore {
   get overlay(): Overlay {
     return this.journaling.overlay
   }
-  damaged(corrupt: Corrupt): void {
+  damaged(corrupt: CorruptRecord): void {
     if (!this.damages.has(corrupt.text)) {
       this.damages.set(corrupt.text, new Date(this.wallMs).toISOString())
       this.log('warn', `damaged: ${corrupt.text}`)
@@ -270,7 +270,7 @@ export class MdsCore {
     const { session, msg } = request
     const completed = { result: what.result ?? 0, ino: what.ino ?? 0, created: what.created ?? false, snapid: what.snapid ?? 0 }
     session.completed.set(msg.tid, completed)
-    if (session.id === NOBODY) return
+    if (session.id === NO_SESSION_ID) return
     txn.put(TABLES.sessions, completedKey(session.id, msg.tid), seal(pb.MdsCompleted, completed), true)
     this.sessions.settle(session, txn)
   }

@@ -15,7 +15,7 @@ export class MdsError {
 
 export type ReadRange = { readonly after: string; readonly max: number } | { readonly keys: readonly string[] }
 /** One read of one object; tasks that need the same share it. */
-export class Need {
+export class LoadNeeded {
   readonly key: string
   readonly oid: string
   readonly range: ReadRange
@@ -30,14 +30,14 @@ export class Need {
   }
 }
 /** Run again when one of these inodes has changed in what its clients hold, or has thawed. */
-export class Wait {
+export class WaitNeeded {
   readonly inodes: readonly Inode[]
   constructor(inodes: readonly Inode[]) {
     this.inodes = inodes
   }
 }
 /** The sender does not keep to the protocol: its session ends, and nothing else. */
-export class Malformed {
+export class MalformedMessage {
   readonly why: string
   constructor(why: string) {
     this.why = why

@@ -13,7 +13,7 @@ import { isEarlier, laterTime, timeOfMs } from './records.ts'
 export const WRITE_SIZE_MIN = 64 << 20
 
 export interface FileSizesHost extends PartHost {
-  readonly caps: Pick<Caps, 'pursue'>
+  readonly caps: Pick<Caps, 'evaluate'>
   capsChanged(inode: Inode): void
   readonly jobs: Pick<Jobs, 'start'>
   readonly options: Pick<CoreOptions, 'maxFileSize'>
@@ -33,7 +33,7 @@ export class FileSizes {
     const unit = Math.max(1, data.layout.objectSize)
     const room = Math.max(WRITE_SIZE_MIN, reach)
     let max = Math.min(this.#core.options.maxFileSize, Math.ceil((reach + room) / unit) * unit)
-    const left = this.quotaRoom(inode)
+    const left = this.quotaBytesLeft(inode)
     if (left !== undefined) max = Math.min(max, data.size + left)
     max = Math.max(max, data.size, data.maxSize)
     if (max === data.maxSize && max > 0) return
@@ -44,7 +44,7 @@ export class FileSizes {
     })
   }
   /** Bytes that quotas leave above a file; undefined: no quota. */
-  quotaRoom(inode: Inode): number | undefined {
+  quotaBytesLeft(inode: Inode): number | undefined {
     let room: number | undefined
     for (let at = inode.parent; at; at = at.parent) {
       const { quotaMaxBytes, rstat } = at.data
@@ -88,7 +88,7 @@ export class FileSizes {
         }
         inode.data.maxSize = 0
       })
-      this.#core.caps.pursue(inode)
+      this.#core.caps.evaluate(inode)
       this.#core.capsChanged(inode)
     })
   }

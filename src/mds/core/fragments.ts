@@ -4,7 +4,7 @@
 import { PAGE_MAX } from './cache.ts'
 import type { CoreOptions } from './core-options.ts'
 import type { NewObject } from './effects.ts'
-import { type MdsError, Need, Wait } from './errors.ts'
+import { LoadNeeded, type MdsError, WaitNeeded } from './errors.ts'
 import { canSplit, fragContains, nameHash, parentFrag, parseKey, ROOT_FRAG, sortFrags, splitFrag } from './frag.ts'
 import { type Frag, type Inode, isNull } from './inode.ts'
 import type { Jobs } from './jobs.ts'
@@ -40,8 +40,8 @@ export class Fragments {
     return this.#moving.size > 0
   }
   /** @throws Wait while fragments of this directory are on the move. */
-  mustBeStill(dir: Inode): void {
-    if (this.#moving.has(dir)) throw new Wait([dir])
+  waitUnlessStable(dir: Inode): void {
+    if (this.#moving.has(dir)) throw new WaitNeeded([dir])
   }
 
   tick(): void {
@@ -176,7 +176,7 @@ export class Fragments {
         const frag = frags[at]
         if (frag) {
           const range = { after, max: PAGE_MAX }
-          throw new Need(
+          throw new LoadNeeded(
             frag.oid,
             range,
             (read) => {

@@ -37,7 +37,7 @@ export interface Demand {
 }
 
 /** What events change. A client's own changes it would ask for again after a crash; those of others it may hear of only once they are durable. */
-export interface Changed {
+export interface ChangeStamp {
   /** The event that changed it last. */
   seq: number
   /** The session whose change that was; 0: of the MDS itself, or one that its client would not ask for again. */
@@ -45,7 +45,7 @@ export interface Changed {
   /** The newest event before it that was anybody else's. */
   seqOfOthers: number
 }
-export function mark(what: Changed, seq: number, by: number): void {
+export function mark(what: ChangeStamp, seq: number, by: number): void {
   if (what.by !== by) {
     what.seqOfOthers = what.seq
     what.by = by
@@ -53,9 +53,9 @@ export function mark(what: Changed, seq: number, by: number): void {
   what.seq = seq
 }
 /** What must be durable before this client hears of it. */
-export const awaitedBy = (what: Changed, client: number): number => (client !== 0 && what.by === client ? what.seqOfOthers : what.seq)
+export const awaitedBy = (what: ChangeStamp, client: number): number => (client !== 0 && what.by === client ? what.seqOfOthers : what.seq)
 
-export interface Dentry extends Changed {
+export interface Dentry extends ChangeStamp {
   frag: Frag
   readonly name: string
   /** The inode, when this is its primary dentry. */
@@ -106,7 +106,7 @@ export class Frag {
   }
 }
 
-export class Inode implements Changed {
+export class Inode implements ChangeStamp {
   readonly data: InodeData
   /** Its primary dentry. Undefined for the system directory alone. */
   dentry: Dentry | undefined

@@ -6,7 +6,7 @@
 // One frame is one append. Appends follow one another, so only the last can be torn, and a torn one ends where the data ends.
 import { pb } from '../../../proto/mod.ts'
 import { xxh64 } from '../../base/mod.ts'
-import { Corrupt, seal, unseal } from './records.ts'
+import { CorruptRecord, seal, unseal } from './records.ts'
 
 export const FRAME_BYTES = 24
 const MAGIC = 0x314a4d53 // "SMJ1"
@@ -82,9 +82,9 @@ export const encodeHeader = (header: JournalHeader): Uint8Array => seal(pb.MdsJo
 export function decodeHeader(bytes: Uint8Array): JournalHeader {
   const m = unseal(pb.MdsJournalHeader, bytes, JOURNAL_HEADER, '')
   const { writePos, expirePos, trimmedPos, objectSize, incarnation, seq } = m
-  if (m.magic !== HEADER_MAGIC) throw new Corrupt(JOURNAL_HEADER, '', 'not the header of a journal')
+  if (m.magic !== HEADER_MAGIC) throw new CorruptRecord(JOURNAL_HEADER, '', 'not the header of a journal')
   if (objectSize === 0 || trimmedPos > expirePos || expirePos > writePos || expirePos < objectSize) {
-    throw new Corrupt(JOURNAL_HEADER, '', 'its positions contradict one another')
+    throw new CorruptRecord(JOURNAL_HEADER, '', 'its positions contradict one another')
   }
   return { writePos, expirePos, trimmedPos, objectSize, incarnation, seq }
 }

@@ -23,13 +23,13 @@ export interface Lock {
   /** Exclusive. */
   readonly end: number
 }
-interface Waiting {
+interface LockWaiter {
   readonly lock: Lock
   readonly request: Request
 }
 interface State {
   held: Lock[]
-  waiting: Waiting[]
+  waiting: LockWaiter[]
 }
 
 /** @throws MdsError EINVAL. */
@@ -45,7 +45,7 @@ const isSameOwner = (a: Lock, b: Lock): boolean => a.client === b.client && a.ow
 const overlap = (a: Lock, b: Lock): boolean => a.rule === b.rule && a.start < b.end && b.start < a.end
 const conflict = (a: Lock, b: Lock): boolean =>
   overlap(a, b) && !isSameOwner(a, b) && (a.type === LockType.exclusive || b.type === LockType.exclusive)
-const told = (inode: Inode, lock: Lock): pb.FileLock.$Properties => ({
+const toFileLock = (inode: Inode, lock: Lock): pb.FileLock.$Properties => ({
   ino: inode.ino,
   rule: lock.rule,
   type: lock.type,
@@ -93,15 +93,15 @@ export class Locks {
 
   *all(): Generator<{ inode: Inode; lock: pb.FileLock.$Properties; isHeld: boolean }> {
     for (const [inode, { held, waiting }] of this.#states) {
-      for (const lock of held) yield { inode, lock: told(inode, lock), isHeld: true }
-      for (const { lock } of waiting) yield { inode, lock: told(inode, lock), isHeld: false }
+      for (const lock of held) yield { inode, lock: toFileLock(inode, lock), isHeld: true }
+      for (const { lock } of waiting) yield { inode, lock: toFileLock(inode, lock), isHeld: false }
     }
   }
 
   /** What stands in the way of a lock, or the lock as type unlock. */
   test(inode: Inode, lock: Lock): pb.FileLock.$Properties {
     const blocking = this.#states.get(inode)?.held.find((held) => conflict(held, lock))
-    return told(inode, blocking ?? { ...lock, type: LockType.unlock })
+    return toFileLock(inode, blocking ?? { ...lock, type: LockType.unlock })
   }
 
   /** Answers the request now, or when the lock is granted. @throws MdsError EAGAIN, ENOMEM. */
@@ -122,7 +122,7 @@ export class Locks {
     // Earlier clients give up a wait by unlocking its range.
     if (lock.type === LockType.unlock)
       this.#interrupt(state, (w) => !w.request.msg.lock?.waitId && isSameOwner(w.lock, lock) && overlap(w.lock, lock))
-    request.reply({ lock: told(inode, lock) })
+    request.reply({ lock: toFileLock(inode, lock) })
     this.#serve(inode, state)
   }
   /** Ends a request that still waits. The locks that its owner holds do not change. */
@@ -134,7 +134,7 @@ export class Locks {
     for (const request of session.requests.values())
       if (request.msg.ino === inode.ino && isMeant(request)) request.fail(new MdsError('EINTR'))
   }
-  #interrupt(state: State, isMeant: (waiting: Waiting) => boolean): void {
+  #interrupt(state: State, isMeant: (waiting: LockWaiter) => boolean): void {
     const meant = state.waiting.filter(isMeant)
     state.waiting = state.waiting.filter((waiting) => !meant.includes(waiting))
     for (const { request } of meant) request.fail(new MdsError('EINTR'))
@@ -155,7 +155,7 @@ export class Locks {
         if (isBlocked(state, waiting.lock)) continue
         state.waiting.splice(state.waiting.indexOf(waiting), 1)
         state.held = heldAfter(state.held, waiting.lock)
-        waiting.request.reply({ lock: told(inode, waiting.lock) })
+        waiting.request.reply({ lock: toFileLock(inode, waiting.lock) })
         isChanged = true
       }
     }

@@ -8,17 +8,17 @@ import type { Sessions } from './sessions.ts'
 
 const ENDED = 'its process has ended'
 
-export interface PresenceHost extends PartHost {
+export interface LivenessHost extends PartHost {
   readonly jobs: Pick<Jobs, 'start'>
   readonly sessions: Pick<Sessions, 'all' | 'evict'>
 }
 
-export class Presence {
-  readonly #core: PresenceHost
+export class Liveness {
+  readonly #core: LivenessHost
   /** Sessions that nobody can be reached by, and whose processes are being looked for. */
-  readonly #looking = new Set<Session>()
+  readonly #checking = new Set<Session>()
 
-  constructor(core: PresenceHost) {
+  constructor(core: LivenessHost) {
     this.#core = core
   }
   /** It has said so itself. */
@@ -26,16 +26,16 @@ export class Presence {
     this.#core.sessions.evict(session, ENDED)
   }
   /** Looks once whether there still is somebody to come back. */
-  look(session: Session): void {
-    if (session.process === '' || this.#looking.has(session) || !mayEnd(session)) return
-    this.#looking.add(session)
+  check(session: Session): void {
+    if (session.process === '' || this.#checking.has(session) || !mayEnd(session)) return
+    this.#checking.add(session)
     this.#core.jobs.start({ kind: 'process', name: session.process }, 0, (isGone) => {
-      this.#looking.delete(session)
-      if (isGone === 1 && !session.isReached && mayEnd(session)) this.ended(session)
+      this.#checking.delete(session)
+      if (isGone === 1 && !session.isConnected && mayEnd(session)) this.ended(session)
     })
   }
   tick(): void {
-    for (const session of this.#core.sessions.all) if (!session.isReached) this.look(session)
+    for (const session of this.#core.sessions.all) if (!session.isConnected) this.check(session)
   }
 }
 

@@ -34,7 +34,7 @@ interface Item {
 
 export interface PurgeHost extends PartHost {
   readonly cache: Pick<Cache, 'byIno' | 'forget'>
-  readonly caps: Pick<Caps, 'demand' | 'pursue'>
+  readonly caps: Pick<Caps, 'demand' | 'evaluate'>
   readonly jobs: Pick<Jobs, 'start'>
   readonly locks: Pick<Locks, 'forget'>
   readonly pools: Pick<DataPools, 'defaultLayout'>

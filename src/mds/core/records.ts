@@ -21,7 +21,7 @@ export function seal<T>(codec: Codec<T>, message: T): Uint8Array {
 }
 
 /** What is stored cannot be what was written. */
-export class Corrupt {
+export class CorruptRecord {
   readonly oid: string
   readonly key: string
   readonly why: string
@@ -37,15 +37,16 @@ export class Corrupt {
 
 /** @throws Corrupt, naming the object and key. */
 export function unseal<T>(codec: { decode(bytes: Uint8Array): T }, record: Uint8Array, oid: string, key: string): T {
-  if (record.byteLength < FRAME_BYTES) throw new Corrupt(oid, key, `${record.byteLength} bytes are too short for a record`)
-  if ((record[1] as number) > VERSION) throw new Corrupt(oid, key, `written by a newer version (${record[0]}, readable from ${record[1]})`)
+  if (record.byteLength < FRAME_BYTES) throw new CorruptRecord(oid, key, `${record.byteLength} bytes are too short for a record`)
+  if ((record[1] as number) > VERSION)
+    throw new CorruptRecord(oid, key, `written by a newer version (${record[0]}, readable from ${record[1]})`)
   const body = record.subarray(FRAME_BYTES)
   const sum = new DataView(record.buffer, record.byteOffset).getUint32(2, true)
-  if (sum !== xxh32(body)) throw new Corrupt(oid, key, 'its checksum is wrong')
+  if (sum !== xxh32(body)) throw new CorruptRecord(oid, key, 'its checksum is wrong')
   try {
     return codec.decode(body)
   } catch {
-    throw new Corrupt(oid, key, 'it cannot be decoded')
+    throw new CorruptRecord(oid, key, 'it cannot be decoded')
   }
 }
 
@@ -207,10 +208,10 @@ export function unsealDentry(record: Uint8Array, oid: string, key: string): Dent
   const m = unseal(pb.MdsDentry, record, oid, key)
   if (m.inode) {
     const inode = inodeFrom(m.inode)
-    if (inode.ino === 0 || (inode.mode & S_IFMT) === 0) throw new Corrupt(oid, key, 'an inode without number or type')
+    if (inode.ino === 0 || (inode.mode & S_IFMT) === 0) throw new CorruptRecord(oid, key, 'an inode without number or type')
     return { kind: 'primary', first: m.first, inode }
   }
-  if (m.remoteIno === 0) throw new Corrupt(oid, key, 'neither an inode nor the number of one')
+  if (m.remoteIno === 0) throw new CorruptRecord(oid, key, 'neither an inode nor the number of one')
   return { kind: 'remote', first: m.first, ino: m.remoteIno, type: m.remoteType }
 }
 

@@ -47,14 +47,14 @@ export interface RequestHost extends PartHost {
   // what follows from a change
   /** Notes in the change that it answered this request. */
   complete(txn: Txn, request: Request, what: { ino?: number; created?: boolean; snapid?: number; result?: number }): void
-  readonly fragments: Pick<Fragments, 'consider' | 'mustBeStill'>
+  readonly fragments: Pick<Fragments, 'consider' | 'waitUnlessStable'>
   readonly purge: Pick<Purge, 'consider' | 'directory' | 'file' | 'isGone' | 'isUnused' | 'released'>
   readonly sizes: Pick<FileSizes, 'prepareWriter'>
 
   // clients
   readonly options: Pick<CoreOptions, 'capsPerClientMax' | 'maxFileSize'>
   readonly sessions: Pick<Sessions, 'all'>
-  readonly caps: Pick<Caps, 'pursue'>
+  readonly caps: Pick<Caps, 'evaluate'>
   readonly locks: Pick<Locks, 'cancel' | 'set' | 'test'>
   /** Attributes for a client that gets no hold on the inode: true at this moment. */
   bareStat(inode: Inode): pb.InodeStat.$Properties
@@ -64,7 +64,7 @@ export interface RequestHost extends PartHost {
   readonly tasks: Pick<Tasks, 'start'>
 }
 
-export interface AnswerHost extends PartHost {
+export interface ReplyHost extends PartHost {
   /** Runs something that happened then. */
   at(stamp: Time, run: () => void): void
   readonly cache: Pick<Cache, 'byIno' | 'lookup'>
@@ -73,7 +73,7 @@ export interface AnswerHost extends PartHost {
   /** The MDS's own directories are nobody's. @throws MdsError ESTALE. */
   mustBeOfClients(inode: Inode): void
   readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
-  readonly sessions: Pick<Sessions, 'tellSafe'>
+  readonly sessions: Pick<Sessions, 'sendSafe'>
   /** An inode as the client may see it, with what it now holds on it. */
   stat(inode: Inode, session: Session, wanted?: number, own?: number): pb.InodeStat.$Properties
   readonly tasks: Pick<Tasks, 'ticket'>

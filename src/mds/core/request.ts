@@ -5,14 +5,14 @@ import type { pb } from '../../../proto/mod.ts'
 import { MdsMay, type MdsNewOwner, negativeErrno } from '../../base/mod.ts'
 import { isAllowed } from './access.ts'
 import { isReplayable } from './client-replay.ts'
-import { MdsError, Wait } from './errors.ts'
-import { awaitedBy, type Changed, type Dentry, type Inode, isNull } from './inode.ts'
+import { MdsError, WaitNeeded } from './errors.ts'
+import { awaitedBy, type ChangeStamp, type Dentry, type Inode, isNull } from './inode.ts'
 import { perform } from './ops/perform.ts'
 import type { OmapRead } from './overlay.ts'
 import { type InodeData, S_IFDIR, S_IFMT, timeFrom } from './records.ts'
-import type { AnswerHost, RequestHost } from './request-host.ts'
+import type { ReplyHost, RequestHost } from './request-host.ts'
 import type { Session } from './session.ts'
-import { strangersStat } from './stat.ts'
+import { minimalStat } from './stat.ts'
 import type { Task } from './tasks.ts'
 
 const NAME_BYTES_MAX = 255
@@ -40,7 +40,7 @@ export interface Walk {
 export class Request implements Task {
   /** For operations. */
   readonly core: RequestHost
-  readonly #core: AnswerHost
+  readonly #core: ReplyHost
   readonly session: Session
   readonly msg: pb.ClientRequest
   readonly ticket: number
@@ -63,7 +63,7 @@ export class Request implements Task {
   /** Goes with an error that says where a path ended. */
   extra: Partial<pb.ClientReply.$Properties> = {}
 
-  constructor(core: RequestHost & AnswerHost, session: Session, msg: pb.ClientRequest, replayed?: () => void) {
+  constructor(core: RequestHost & ReplyHost, session: Session, msg: pb.ClientRequest, replayed?: () => void) {
     this.core = core
     this.#core = core
     this.#replayed = replayed
@@ -109,7 +109,7 @@ export class Request implements Task {
     }
     const event = this.#event
     core.outgoing.send(session, { type: 'ClientReply', body: event === 0 ? { ...body, tid } : { ...body, tid, event } }, this.gate)
-    if (event > 0 && (msg.sync || (msg.vouch && !body.voucher))) core.sessions.tellSafe(session, event)
+    if (event > 0 && (msg.sync || (msg.vouch && !body.voucher))) core.sessions.sendSafe(session, event)
   }
   /** What the client wants and did not get with the answer comes with a grant, when the others have given way. */
   askRest(inode: Inode): void {
@@ -152,7 +152,7 @@ export class Request implements Task {
     if (inode.dentry) this.saw(inode.dentry)
     return inode
   }
-  saw(what: Changed): void {
+  saw(what: ChangeStamp): void {
     this.gate = Math.max(this.gate, awaitedBy(what, this.session.id))
   }
   lookup(dir: Inode, name: string): Step {
@@ -227,7 +227,7 @@ export class Request implements Task {
   stat(inode: Inode, wanted = 0): pb.InodeStat.$Properties {
     // What its client holds it has told us.
     if (this.isReplay) return {}
-    if (!isAllowed(this.session, inode, MdsMay.read, this.msg)) return strangersStat(inode)
+    if (!isAllowed(this.session, inode, MdsMay.read, this.msg)) return minimalStat(inode)
     const stat = this.#core.stat(inode, this.session, wanted, this.ticket)
     this.see(inode)
     return stat
@@ -250,7 +250,7 @@ export class Request implements Task {
         waiting.push(inode)
       }
     }
-    if (waiting.length > 0) throw new Wait(waiting)
+    if (waiting.length > 0) throw new WaitNeeded(waiting)
   }
 }
 

@@ -4,12 +4,12 @@
 import { pb } from '../../../proto/mod.ts'
 import { trimTrailing } from '../../base/mod.ts'
 import { type Cache, PAGE_MAX } from './cache.ts'
-import { MdsError, Need } from './errors.ts'
+import { LoadNeeded, MdsError } from './errors.ts'
 import { fragContains, fragOid, isFragTree, nameHash, ROOT_FRAG } from './frag.ts'
 import type { Dentry, Inode } from './inode.ts'
 import type { OmapRead, Overlay } from './overlay.ts'
 import type { PartHost } from './part-host.ts'
-import { Corrupt, unseal } from './records.ts'
+import { CorruptRecord, unseal } from './records.ts'
 import type { RecursiveStats } from './recursive-stats.ts'
 import type { Task, Tasks } from './tasks.ts'
 
@@ -174,7 +174,7 @@ export class Scrub {
           const take = (read: OmapRead): void => {
             walk.header = read
           }
-          throw new Need(fragOid(ino, ROOT_FRAG), { keys: [] }, take, `scrub ${task.ticket}`)
+          throw new LoadNeeded(fragOid(ino, ROOT_FRAG), { keys: [] }, take, `scrub ${task.ticket}`)
         }
         if (dir.data.version !== walk.version) {
           task.settled = true
@@ -266,13 +266,13 @@ export class Scrub {
     const oid = fragOid(dir.ino, ROOT_FRAG)
     try {
       const bytes = this.#core.overlay.header(oid) ?? header?.header
-      if (!bytes || bytes.byteLength === 0) throw new Corrupt(oid, '', 'it is missing')
+      if (!bytes || bytes.byteLength === 0) throw new CorruptRecord(oid, '', 'it is missing')
       const { parent, name } = unseal(pb.MdsFnode, bytes, oid, '')
       const at = dir.dentry
       if (at && (parent !== at.frag.dir.ino || name !== at.name))
         this.#error(path, `${oid} says that it is ${name} in ${parent.toString(16)}`)
     } catch (thrown) {
-      if (!(thrown instanceof Corrupt)) throw thrown
+      if (!(thrown instanceof CorruptRecord)) throw thrown
       this.#error(path, thrown.text)
     }
   }

@@ -4,13 +4,13 @@ import type { OutMessage } from './effects.ts'
 import type { Cap, Inode } from './inode.ts'
 import type { Request } from './request.ts'
 
-export interface Completed {
+export interface CompletedRequest {
   readonly result: number
   readonly ino: number
   readonly created: boolean
   readonly snapid: number
 }
-interface Outgoing {
+interface QueuedMessage {
   readonly message: OutMessage
   /** Not before this event is durable. */
   readonly gate: number
@@ -24,7 +24,7 @@ export const REQUESTS_MAX = 4096
 export const COMPLETED_MAX = 8192
 
 /** The id of who will not ask again: an MDS makes the files again that lost clients had synced. */
-export const NOBODY = 0
+export const NO_SESSION_ID = 0
 
 export class Session {
   readonly id: number
@@ -35,13 +35,13 @@ export class Session {
   /** For `Env.processes`; '': not known. */
   readonly process: string
   /** Its connection stands, as far as is known. */
-  isReached = false
+  isConnected = false
   /** The shell's name for its connection; 0: none now. */
   connection = 0
   /** 'reconnecting': known from the predecessor, and not heard from yet. */
   state: 'open' | 'reconnecting' | 'evicting' | 'closed' = 'open'
   readonly caps = new Map<number, Cap>()
-  readonly completed = new Map<number, Completed>()
+  readonly completed = new Map<number, CompletedRequest>()
   /** Every tid below is settled at the client. */
   settled = 0
   readonly requests = new Map<number, Request>()
@@ -52,7 +52,7 @@ export class Session {
   /** What its client's key allows. */
   access = FULL_MDS_ACCESS
   recalledAt = 0
-  #outbox: Outgoing[] = []
+  #outbox: QueuedMessage[] = []
 
   constructor(who: Pick<Session, 'id' | 'peer' | 'nonce' | 'radosAddr' | 'metadata' | 'process'>) {
     this.id = who.id
@@ -73,7 +73,7 @@ export class Session {
   /** What may leave now. */
   take(durable: number): OutMessage[] {
     const due: OutMessage[] = []
-    const left: Outgoing[] = []
+    const left: QueuedMessage[] = []
     let isBlocked = false
     for (const outgoing of this.#outbox) {
       if (outgoing.gate <= durable && (outgoing.isAck || !isBlocked)) due.push(outgoing.message)

@@ -8,19 +8,19 @@ import { type Caps, WRITE } from './caps.ts'
 import type { ClientReplay } from './client-replay.ts'
 import type { CoreOptions } from './core-options.ts'
 import type { ClientMessage, Connection } from './effects.ts'
-import { Malformed } from './errors.ts'
+import { MalformedMessage } from './errors.ts'
 import type { FileSizes } from './file-sizes.ts'
 import type { Inode } from './inode.ts'
 import type { Jobs } from './jobs.ts'
 import type { Locks } from './locks.ts'
 import type { Outgoing } from './outgoing.ts'
 import type { PartHost } from './part-host.ts'
-import type { Presence } from './presence.ts'
+import type { Liveness } from './presence.ts'
 import { seal, TABLES, unseal } from './records.ts'
 import { COMPLETED_MAX, completedKey, REQUESTS_MAX, Session, sessionKey, sessionRecordKey } from './session.ts'
 import type { Startup } from './startup.ts'
 import type { Txn } from './txn.ts'
-import type { Waits } from './waits.ts'
+import type { WaitReports } from './waits.ts'
 
 const METADATA_MAX = 64
 const CLOSED = 'closed by the client'
@@ -40,12 +40,12 @@ export interface SessionsHost extends PartHost {
     'cacheMax' | 'capsPerClientMax' | 'fsName' | 'osdEpoch' | 'restoredMs' | 'isRestoredWhole' | 'sessionAutocloseMs' | 'sessionTimeoutMs'
   >
   readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
-  readonly presence: Pick<Presence, 'ended' | 'look'>
-  readonly replay: Pick<ClientReplay, 'someoneIsLost'>
+  readonly presence: Pick<Liveness, 'ended' | 'check'>
+  readonly replay: Pick<ClientReplay, 'hasLostClient'>
   request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void
   readonly sizes: Pick<FileSizes, 'recover'>
   readonly startup: Pick<Startup, 'considerReconnected' | 'isReconnecting' | 'keep' | 'reconnected'>
-  readonly waits: Pick<Waits, 'isGone'>
+  readonly waits: Pick<WaitReports, 'isGone'>
 }
 
 export class Sessions {
@@ -99,7 +99,7 @@ export class Sessions {
     try {
       this.#message(connection, message)
     } catch (thrown) {
-      if (!(thrown instanceof Malformed)) throw thrown
+      if (!(thrown instanceof MalformedMessage)) throw thrown
       this.#core.log('warn', `${connection.peer} sent a bad ${message.type}: ${thrown.why}`)
       const session = this.#byConnection.get(connection.id)
       if (session) this.evict(session, `a bad ${message.type}`)
@@ -121,7 +121,7 @@ export class Sessions {
       this.#core.emit({ type: 'send', connection: connection.id, message: { type: 'ClientSession', body: { op: SessionOp.close } } })
       return
     }
-    session.isReached = true
+    session.isConnected = true
     if (session.state === 'evicting') return
     switch (message.type) {
       case 'ClientSession':
@@ -150,7 +150,7 @@ export class Sessions {
       this.#refuse(connection, `EAGAIN: this MDS is ${core.state}`)
       return
     }
-    if (!connection.peer.startsWith('client.') && !connection.peer.startsWith('mds.')) throw new Malformed('not a client')
+    if (!connection.peer.startsWith('client.') && !connection.peer.startsWith('mds.')) throw new MalformedMessage('not a client')
     const access = mdsAccess(connection.caps, core.options.fsName, connection.host)
     if (!access) {
       this.#refuse(connection, `EACCES: the mds caps of ${connection.peer} do not allow this file system`)
@@ -160,9 +160,9 @@ export class Sessions {
       this.#refuse(connection, `ENOENT: this MDS serves ${core.options.fsName}, not ${body.fs}`)
       return
     }
-    if (!ADDRESS.test(body.radosAddr)) throw new Malformed('no rados_addr')
+    if (!ADDRESS.test(body.radosAddr)) throw new MalformedMessage('no rados_addr')
     if (Object.keys(body.metadata).length > METADATA_MAX || JSON.stringify(body.metadata).length > 16_384)
-      throw new Malformed('too much metadata')
+      throw new MalformedMessage('too much metadata')
     const earlier = this.#byKey.get(sessionKey(connection.peer, connection.nonce))
     if (earlier) this.#end(earlier, 'begun anew')
     if (this.#byId.size >= SESSIONS_MAX) {
@@ -178,7 +178,7 @@ export class Sessions {
     this.#byKey.set(session.key, session)
     this.#attach(session, connection)
     const seq = this.#persist(session)
-    this.#say(session, { op: SessionOp.open, seq: body.seq }, seq)
+    this.#sendSession(session, { op: SessionOp.open, seq: body.seq }, seq)
   }
   #persist(session: Session): number {
     let seq = 0
@@ -190,7 +190,7 @@ export class Sessions {
     })
     return seq
   }
-  #say(session: Session, body: pb.ClientSession.$Properties, gate = 0): void {
+  #sendSession(session: Session, body: pb.ClientSession.$Properties, gate = 0): void {
     const { sessionTimeoutMs, sessionAutocloseMs, capsPerClientMax } = this.#core.options
     const full = {
       clientId: session.id,
@@ -208,7 +208,7 @@ export class Sessions {
       this.#core.emit({ type: 'close', connection: session.connection })
     }
     session.connection = connection.id
-    session.isReached = true
+    session.isConnected = true
     session.renewedAt = this.#core.monoMs
     this.#byConnection.set(connection.id, session)
   }
@@ -217,13 +217,13 @@ export class Sessions {
     switch (body.op) {
       case SessionOp.renewCaps:
         session.renewedAt = this.#core.monoMs
-        this.#say(session, { op: SessionOp.renewed, seq: body.seq })
+        this.#sendSession(session, { op: SessionOp.renewed, seq: body.seq })
         return
       case SessionOp.requestClose:
         this.#end(session, CLOSED, body.seq)
         return
       case SessionOp.requestSafe:
-        this.tellSafe(session, body.seq)
+        this.sendSafe(session, body.seq)
         return
       case SessionOp.flushMsgAck:
         return
@@ -231,15 +231,15 @@ export class Sessions {
         this.#core.waits.isGone(session, body.process)
         return
       default:
-        throw new Malformed(`session op ${body.op}`)
+        throw new MalformedMessage(`session op ${body.op}`)
     }
   }
 
-  tellWait(session: Session, wait: pb.ClientSession.$Properties): void {
-    this.#say(session, { op: SessionOp.waits, ...wait })
+  sendWait(session: Session, wait: pb.ClientSession.$Properties): void {
+    this.#sendSession(session, { op: SessionOp.waits, ...wait })
   }
   /** Says that an event is in the journal as soon as it is. */
-  tellSafe(session: Session, event: number): void {
+  sendSafe(session: Session, event: number): void {
     const core = this.#core
     const seq = Math.min(event, core.seq)
     core.outgoing.acknowledge(session, { type: 'ClientSession', body: { op: SessionOp.safe, seq } }, seq, true)
@@ -251,23 +251,23 @@ export class Sessions {
     if (!session) return
     this.#byConnection.delete(connection)
     session.connection = 0
-    session.isReached = false
+    session.isConnected = false
     // What was queued for that connection is lost, and with it what the client knows: it has to begin anew.
     session.discard()
     if (isLast) this.#core.presence.ended(session)
-    else this.#core.presence.look(session)
+    else this.#core.presence.check(session)
   }
   interrupted(connection: number): void {
     const session = this.#byConnection.get(connection)
     if (!session) return
-    session.isReached = false
-    this.#core.presence.look(session)
+    session.isConnected = false
+    this.#core.presence.check(session)
   }
 
   // --- requests ---
   request(session: Session, msg: pb.ClientRequest): void {
     const core = this.#core
-    if (msg.tid === 0) throw new Malformed('a request without tid')
+    if (msg.tid === 0) throw new MalformedMessage('a request without tid')
     for (const release of msg.releases) this.#core.capMessages.release(session, new pb.CapRelease(release))
     if (msg.oldestTid > session.settled) session.settled = msg.oldestTid
     if (session.requests.has(msg.tid)) return
@@ -276,11 +276,11 @@ export class Sessions {
       core.outgoing.send(session, { type: 'ClientReply', body: { tid: msg.tid, result: done.result } }, core.seq)
       return
     }
-    if (msg.tid < session.settled) throw new Malformed('a request of before what is settled')
-    if (session.requests.size >= REQUESTS_MAX) throw new Malformed('too many requests under way')
-    if (session.state === 'reconnecting') throw new Malformed('a request before it has reconnected')
+    if (msg.tid < session.settled) throw new MalformedMessage('a request of before what is settled')
+    if (session.requests.size >= REQUESTS_MAX) throw new MalformedMessage('too many requests under way')
+    if (session.state === 'reconnecting') throw new MalformedMessage('a request before it has reconnected')
     if (core.state !== 'active') {
-      if (!core.startup.keep(session, msg)) throw new Malformed('too many requests before the MDS is active')
+      if (!core.startup.keep(session, msg)) throw new MalformedMessage('too many requests before the MDS is active')
       return
     }
     core.request(session, msg)
@@ -309,7 +309,7 @@ export class Sessions {
       return
     }
     const access = mdsAccess(connection.caps, core.options.fsName, connection.host)
-    if (!access) throw new Malformed('its key allows it no more')
+    if (!access) throw new MalformedMessage('its key allows it no more')
     session.access = access
     this.#attach(session, connection)
     core.startup.reconnected(session, body)
@@ -318,18 +318,18 @@ export class Sessions {
   endRestored(): void {
     const { options, replay } = this.#core
     const { restoredMs = 0, isRestoredWhole } = options
-    const { someoneIsLost } = replay
+    const { hasLostClient: someoneIsLost } = replay
     for (const session of [...this.#byId.values()]) {
       if (Number(session.metadata['restored_ms'] ?? 0) < restoredMs) this.#end(session, 'the cluster has been restored')
     }
     // To look for what they may have made beside the journal takes a thousand reads.
-    if (isRestoredWhole) replay.someoneIsLost = someoneIsLost
+    if (isRestoredWhole) replay.hasLostClient = someoneIsLost
   }
   /** The client's state is whole again. */
-  goOn(session: Session): void {
+  reopen(session: Session): void {
     session.state = 'open'
     session.renewedAt = this.#core.monoMs
-    this.#say(session, { op: SessionOp.open })
+    this.#sendSession(session, { op: SessionOp.open })
   }
 
   // --- the end ---
@@ -338,7 +338,7 @@ export class Sessions {
     const core = this.#core
     if (session.state === 'closed') return
     session.state = 'closed'
-    if (core.state !== 'active') core.replay.someoneIsLost = true
+    if (core.state !== 'active') core.replay.hasLostClient = true
     core.log('info', `session ${session.id} of ${session.peer} ends: ${why}`)
     for (const request of [...session.requests.values()]) request.settle()
     core.locks.dropSession(session)
@@ -359,7 +359,7 @@ export class Sessions {
     if (session.connection !== 0) {
       this.#byConnection.delete(session.connection)
       session.discard()
-      this.#say(session, { op: SessionOp.close, seq }, gate)
+      this.#sendSession(session, { op: SessionOp.close, seq }, gate)
     }
   }
   /** Ends a session against its will: OSDs refuse its client before anybody else gets what it held. */
@@ -378,7 +378,8 @@ export class Sessions {
       }
       // OSDs that do not have that map yet get it from whoever uses what the client held.
       this.#barrier = Math.max(this.#barrier, epoch)
-      for (const other of this.#byId.values()) if (other !== session && other.state === 'open') this.#say(other, { op: SessionOp.barrier })
+      for (const other of this.#byId.values())
+        if (other !== session && other.state === 'open') this.#sendSession(other, { op: SessionOp.barrier })
       this.#end(session, why)
       core.startup.considerReconnected()
     })
@@ -393,7 +394,8 @@ export class Sessions {
       if (session.state !== 'open') continue
       const silentMs = core.monoMs - session.renewedAt
       if (silentMs > sessionAutocloseMs) this.evict(session, `silent for ${Math.round(silentMs / 1000)} s`)
-      else if (silentMs > sessionTimeoutMs && this.#isInTheWay(session)) this.evict(session, 'silent, and others wait for what it holds')
+      else if (silentMs > sessionTimeoutMs && this.#isBlockingOthers(session))
+        this.evict(session, 'silent, and others wait for what it holds')
     }
     for (const cap of core.caps.revoking) {
       const session = this.#byId.get(cap.client)
@@ -405,10 +407,10 @@ export class Sessions {
       const max = crowded ? Math.min(capsPerClientMax, Math.floor(session.caps.size * 0.7)) : capsPerClientMax
       if (session.caps.size <= max || session.caps.size < 100 || core.monoMs - session.recalledAt < RECALL_EVERY_MS) continue
       session.recalledAt = core.monoMs
-      this.#say(session, { op: SessionOp.recallState, maxCaps: Math.floor(max * 0.9) })
+      this.#sendSession(session, { op: SessionOp.recallState, maxCaps: Math.floor(max * 0.9) })
     }
   }
-  #isInTheWay(session: Session): boolean {
+  #isBlockingOthers(session: Session): boolean {
     for (const cap of this.#core.caps.revoking) if (cap.client === session.id) return true
     return false
   }

@@ -1,7 +1,7 @@
 // Reads a directory as it was at a snapshot: of each name the version that was good then.
 import { compareUtf8 } from '../../base/mod.ts'
 import { PAGE_MAX } from './cache.ts'
-import { MdsError, Need, Wait } from './errors.ts'
+import { LoadNeeded, MdsError, WaitNeeded } from './errors.ts'
 import { fragContains, fragOid, headKey, leafOf, leavesWithin, nameHash, nextFrag, parseKey, ROOT_FRAG, snapKey } from './frag.ts'
 import type { OmapRead } from './overlay.ts'
 import { type DentryRecord, type InodeData, unsealDentry } from './records.ts'
@@ -12,7 +12,7 @@ function rawPage(request: Request, oid: string, after: string, max: number): Oma
   const key = `raw ${oid} ${after}`
   const read = request.stash.get(key)
   if (read) return read
-  throw new Need(
+  throw new LoadNeeded(
     oid,
     { after, max },
     (got) => {
@@ -23,15 +23,15 @@ function rawPage(request: Request, oid: string, after: string, max: number): Oma
   )
 }
 /** A removed directory is not in the cache: its fragments do not move. @throws Wait. */
-function mustBeStill(request: Request, ino: number): void {
+function waitUnlessStable(request: Request, ino: number): void {
   const dir = request.core.cache.peek(ino)
   if (!dir) return
-  for (const frag of dir.frags.values()) if (frag.frozen) throw new Wait([dir])
+  for (const frag of dir.frags.values()) if (frag.frozen) throw new WaitNeeded([dir])
 }
 
 /** What a name was at a snapshot; undefined: it was not there. @throws Need, Wait, Corrupt. */
 export function lookupAt(request: Request, dir: InodeData, name: string, snapid: number): InodeData | undefined {
-  mustBeStill(request, dir.ino)
+  waitUnlessStable(request, dir.ino)
   const oid = fragOid(dir.ino, dir.frags.length === 0 ? ROOT_FRAG : leafOf(dir.frags, nameHash(name)))
   const end = headKey(name)
   let after = snapKey(name, snapid - 1)
@@ -73,7 +73,7 @@ export interface SnapPage {
 }
 /** `after`: a key, as an earlier page gave it. @throws Need, Wait, Corrupt. */
 export function listAt(request: Request, dir: InodeData, snapid: number, code: number, after: string): SnapPage {
-  mustBeStill(request, dir.ino)
+  waitUnlessStable(request, dir.ino)
   const leaves = dir.frags
   const start = code === 0 && after === '' ? (leaves[0] ?? ROOT_FRAG) : code
   const pages = leavesWithin(leaves, start).map((leaf) => {

@@ -4,7 +4,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { type Cache, PAGE_MAX } from './cache.ts'
 import type { SnapSet } from './effects.ts'
-import { MdsError, Need } from './errors.ts'
+import { LoadNeeded, MdsError } from './errors.ts'
 import { fragOid, leafOf, nameHash, parseKey, ROOT_FRAG, snapKey } from './frag.ts'
 import type { Fragments } from './fragments.ts'
 import type { Dentry, Inode } from './inode.ts'
@@ -31,7 +31,7 @@ export interface SnapRecord extends Snap {
 
 export interface SnapsHost extends PartHost {
   readonly cache: Pick<Cache, 'byIno' | 'peek'>
-  readonly fragments: Pick<Fragments, 'mustBeStill'>
+  readonly fragments: Pick<Fragments, 'waitUnlessStable'>
   readonly overlay: Pick<Overlay, 'get'>
   readonly purge: Pick<Purge, 'objects' | 'snapshot'>
   readonly tasks: Pick<Tasks, 'start' | 'ticket'>
@@ -242,11 +242,11 @@ export class Snaps {
           const data = this.directoryAt(ino)
           oid = fragOid(ino, data.frags.length === 0 ? ROOT_FRAG : leafOf(data.frags, nameHash(name)))
           const dir = core.cache.peek(ino)
-          if (dir) core.fragments.mustBeStill(dir)
+          if (dir) core.fragments.waitUnlessStable(dir)
           const waiting = core.overlay.get(oid, key)
           if (waiting) value = waiting.value
           else if (value === undefined) {
-            throw new Need(
+            throw new LoadNeeded(
               oid,
               { keys: [key] },
               (read) => {
@@ -314,7 +314,7 @@ export class Snaps {
       this.#task(
         (ticket) => {
           if (value) return
-          throw new Need(
+          throw new LoadNeeded(
             TABLES.snapIndex,
             { keys: [key] },
             (read) => {
@@ -348,7 +348,7 @@ export class Snaps {
     this.#task(
       (ticket) => {
         if (keys) return
-        throw new Need(
+        throw new LoadNeeded(
           TABLES.snapIndex,
           { after: prefix, max: TRIM_BATCH },
           (read) => {
@@ -395,7 +395,7 @@ export class Snaps {
       if (!(thrown instanceof MdsError)) throw thrown
       if (this.#absent.delete(ino)) throw thrown
       const key = `d${ino.toString(16)}`
-      throw new Need(TABLES.snapIndex, { keys: [key] }, (read) => {
+      throw new LoadNeeded(TABLES.snapIndex, { keys: [key] }, (read) => {
         const found = read.entries[0]
         const record = found && unsealDentry(found[1], TABLES.snapIndex, key)
         if (this.#kept.size > PAGE_MAX) this.#kept.clear()

@@ -13,7 +13,7 @@ import { type Caps, hasWriter, WRITE } from './caps.ts'
 import type { ClientReplay } from './client-replay.ts'
 import type { CoreOptions } from './core-options.ts'
 import type { ServingState } from './effects.ts'
-import { MdsError, Need } from './errors.ts'
+import { LoadNeeded, MdsError } from './errors.ts'
 import type { FileSizes } from './file-sizes.ts'
 import { headKey, parseKey, ROOT_FRAG } from './frag.ts'
 import type { Inode } from './inode.ts'
@@ -23,7 +23,7 @@ import type { Outgoing } from './outgoing.ts'
 import type { Overlay } from './overlay.ts'
 import type { PartHost } from './part-host.ts'
 import type { Purge } from './purge.ts'
-import { Corrupt, type InodeData, S_IFDIR, STRAY_INO, SYSTEM_INO, sameRStat, TABLES, unseal, unsealDentry } from './records.ts'
+import { CorruptRecord, type InodeData, S_IFDIR, STRAY_INO, SYSTEM_INO, sameRStat, TABLES, unseal, unsealDentry } from './records.ts'
 import type { RecursiveStats } from './recursive-stats.ts'
 import type { Session } from './session.ts'
 import type { Sessions } from './sessions.ts'
@@ -38,7 +38,7 @@ const RESTORED_UNUSED_MAX = 500
 /** Inodes looked for at a time. */
 const PARALLEL = 64
 
-interface Returning {
+interface ReconnectProgress {
   pending: number
   last: boolean
   readonly locks: pb.FileLock.$Properties[]
@@ -48,7 +48,7 @@ interface Returning {
 export interface StartupHost extends PartHost {
   readonly capMessages: Pick<CapMessages, 'flushedBefore'>
   readonly cache: Pick<Cache, 'byIno' | 'get' | 'inodes' | 'lookup' | 'page' | 'peek' | 'system'>
-  readonly caps: Pick<Caps, 'adopt' | 'pursue'>
+  readonly caps: Pick<Caps, 'adopt' | 'evaluate'>
   readonly jobs: Pick<Jobs, 'whenDurable'>
   readonly locks: Pick<Locks, 'restore'>
   nextIno: number
@@ -59,7 +59,7 @@ export interface StartupHost extends PartHost {
   readonly replay: Pick<ClientReplay, 'countFrom' | 'miss' | 'run' | 'settle' | 'take' | 'whenFound'>
   readonly root: Inode
   readonly rstats: Pick<RecursiveStats, 'behind'>
-  readonly sessions: Pick<Sessions, 'all' | 'endRestored' | 'evict' | 'goOn' | 'load' | 'request'>
+  readonly sessions: Pick<Sessions, 'all' | 'endRestored' | 'evict' | 'reopen' | 'load' | 'request'>
   readonly sizes: Pick<FileSizes, 'considerClosed' | 'prepareWriter' | 'recover'>
   readonly snaps: Pick<Snaps, 'load'>
   /** The directory of what has no name any more and is still open. */
@@ -71,7 +71,7 @@ export interface StartupHost extends PartHost {
 export class Startup {
   readonly #core: StartupHost
   readonly #tables = new Map<string, [string, Uint8Array][]>()
-  readonly #returning = new Map<Session, Returning>()
+  readonly #returning = new Map<Session, ReconnectProgress>()
   readonly #kept: { readonly session: Session; readonly msg: pb.ClientRequest }[] = []
   /** Where open files were. */
   readonly #noted = new Map<number, { readonly dir: number; readonly name: string }>()
@@ -133,7 +133,7 @@ export class Startup {
       this.#core.tasks.once(
         () => {
           const { inode } = this.#core.cache.lookup(this.#core.cache.system, name)
-          if (inode?.ino !== ino) throw new Corrupt(this.#core.cache.system.frag(ROOT_FRAG).oid, headKey(name), 'it is missing')
+          if (inode?.ino !== ino) throw new CorruptRecord(this.#core.cache.system.frag(ROOT_FRAG).oid, headKey(name), 'it is missing')
           inode.pins++
           return one
         },
@@ -149,7 +149,7 @@ export class Startup {
     this.#core.tasks.once(
       () => {
         if (more) {
-          throw new Need(oid, { after, max: PAGE_MAX }, (read) => {
+          throw new LoadNeeded(oid, { after, max: PAGE_MAX }, (read) => {
             for (const [key, value] of read.entries) rows.push([key, Uint8Array.from(value)])
             more = read.more
             after = read.entries.at(-1)?.[0] ?? after
@@ -165,7 +165,7 @@ export class Startup {
     const rows = (oid: string): [string, Uint8Array][] => this.#tables.get(oid) ?? []
     try {
       const next = rows(TABLES.inotable).find(([key]) => key === 'next')
-      if (!next) throw new Corrupt(TABLES.inotable, 'next', 'it is missing')
+      if (!next) throw new CorruptRecord(TABLES.inotable, 'next', 'it is missing')
       const lost = rows(TABLES.inotable).find(([key]) => key === 'lost')
       const counter = ([key, record]: [string, Uint8Array]): number => unseal(pb.MdsCounter, record, TABLES.inotable, key).value
       core.replay.countFrom(counter(next), lost && counter(lost))
@@ -178,7 +178,7 @@ export class Startup {
         this.#noted.set(Number.parseInt(key, 16), { dir, name })
       }
     } catch (thrown) {
-      if (!(thrown instanceof Corrupt)) throw thrown
+      if (!(thrown instanceof CorruptRecord)) throw thrown
       this.#fail(new MdsError('EIO', thrown.text))
       return
     }
@@ -220,7 +220,7 @@ export class Startup {
     if (body.last) known.last = true
     this.#considerReturned(session, known)
   }
-  #restore(session: Session, cap: pb.ReconnectCap, returning: Returning): void {
+  #restore(session: Session, cap: pb.ReconnectCap, returning: ReconnectProgress): void {
     const core = this.#core
     const finish = (): void => {
       this.#running--
@@ -241,7 +241,7 @@ export class Startup {
       if (cap.dirty !== 0) core.capMessages.flushedBefore(inode, cap)
     }
     this.#queue.push(() => {
-      this.look(cap, (inode) => {
+      this.findInode(cap, (inode) => {
         if (inode) adopt(inode)
         else core.replay.miss(session, cap, adopt)
         finish()
@@ -250,7 +250,7 @@ export class Startup {
     this.#pump()
   }
   /** The inode of a cap from before the take-over. */
-  look({ ino, pathBase, path }: pb.ReconnectCap, found: (inode: Inode | undefined) => void): void {
+  findInode({ ino, pathBase, path }: pb.ReconnectCap, found: (inode: Inode | undefined) => void): void {
     this.#core.tasks.once(
       () => {
         const inode = this.#find(ino, pathBase, path)
@@ -299,7 +299,7 @@ export class Startup {
       return undefined
     }
   }
-  #considerReturned(session: Session, returning: Returning): void {
+  #considerReturned(session: Session, returning: ReconnectProgress): void {
     const core = this.#core
     if (!returning.last || returning.pending > 0 || session.state !== 'reconnecting') return
     this.#returning.delete(session)
@@ -315,7 +315,7 @@ export class Startup {
       if (inode) restore(inode)
       else core.replay.whenFound(session, lock.ino ?? 0, restore)
     }
-    core.sessions.goOn(session)
+    core.sessions.reopen(session)
     for (const { ino, capId } of returning.lost)
       core.outgoing.send(session, { type: 'ClientCaps', body: { op: CapOp.drop, ino, capId } }, 0)
     // What it asked for while there was nobody to answer comes to pass.
@@ -435,7 +435,7 @@ export class Startup {
     this.#considerStrays()
     const kept = this.#kept.splice(0).sort((a, b) => a.msg.tid - b.msg.tid)
     for (const { session, msg } of kept) if (session.state === 'open') core.sessions.request(session, msg)
-    for (const inode of [...core.cache.inodes]) core.caps.pursue(inode)
+    for (const inode of [...core.cache.inodes]) core.caps.evaluate(inode)
     core.purge.pump()
   }
   /** Unlinked files that nobody came back for. */

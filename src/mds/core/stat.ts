@@ -23,7 +23,7 @@ export function inodeStat(
 }
 
 /** What is told of one that its client's key does not let it read: enough to go on to what is below. */
-export const strangersStat = ({ data: { ino, mode, uid, gid } }: Inode): pb.InodeStat.$Properties => ({ ino, mode, uid, gid, nlink: 1 })
+export const minimalStat = ({ data: { ino, mode, uid, gid } }: Inode): pb.InodeStat.$Properties => ({ ino, mode, uid, gid, nlink: 1 })
 
 /** What is stored of an inode, now (snapid 0) or at a snapshot. */
 export function dataStat(data: InodeData, snapid: number): pb.InodeStat.$Properties {

@@ -1,10 +1,10 @@
 // Runs tasks, several times where need be: until everything that one looks at is in the cache, and nobody holds what it takes away.
 
 import type { Effect } from './effects.ts'
-import { MdsError, Need, Wait } from './errors.ts'
+import { LoadNeeded, MdsError, WaitNeeded } from './errors.ts'
 import type { Inode } from './inode.ts'
 import type { OmapRead, Overlay } from './overlay.ts'
-import { Corrupt } from './records.ts'
+import { CorruptRecord } from './records.ts'
 
 export interface Task {
   /** Order of arrival. */
@@ -18,13 +18,13 @@ export interface Task {
 export interface TasksHost {
   readonly overlay: Overlay
   emit(effect: Effect): void
-  damaged(corrupt: Corrupt): void
+  damaged(corrupt: CorruptRecord): void
   /** A change has been begun and not committed: it must not be left like that. */
   assertNoTxn(): void
 }
 
 interface Load {
-  readonly need: Need
+  readonly need: LoadNeeded
   readonly waiters: Set<Task>
 }
 
@@ -93,22 +93,22 @@ export class Tasks {
       return
     } catch (thrown) {
       this.#host.assertNoTxn()
-      if (thrown instanceof Need) this.#load(thrown, task)
-      else if (thrown instanceof Wait) {
+      if (thrown instanceof LoadNeeded) this.#load(thrown, task)
+      else if (thrown instanceof WaitNeeded) {
         for (const inode of thrown.inodes) {
           const waiting = this.#waiting.get(inode)
           if (waiting) waiting.add(task)
           else this.#waiting.set(inode, new Set([task]))
         }
       } else if (thrown instanceof MdsError) task.fail(thrown)
-      else if (thrown instanceof Corrupt) {
+      else if (thrown instanceof CorruptRecord) {
         this.#host.damaged(thrown)
         task.fail(new MdsError('EIO', thrown.text))
       } else throw thrown
     }
   }
 
-  #load(need: Need, task: Task): void {
+  #load(need: LoadNeeded, task: Task): void {
     const running = this.#byKey.get(need.key)
     if (running !== undefined) {
       this.#loads.get(running)?.waiters.add(task)
@@ -128,7 +128,7 @@ export class Tasks {
     try {
       need.apply(merged)
     } catch (thrown) {
-      if (!(thrown instanceof Corrupt)) throw thrown
+      if (!(thrown instanceof CorruptRecord)) throw thrown
       this.#host.damaged(thrown)
       for (const task of waiters) if (!task.settled) task.fail(new MdsError('EIO', thrown.text))
       return

@@ -2,7 +2,7 @@
 // says how far it reached.
 import { PurgeKind, pb } from '../../../proto/mod.ts'
 import { type Caps, FILE } from './caps.ts'
-import { Wait } from './errors.ts'
+import { WaitNeeded } from './errors.ts'
 import type { Inode } from './inode.ts'
 import type { Jobs } from './jobs.ts'
 import type { PartHost } from './part-host.ts'
@@ -12,7 +12,7 @@ import type { Request } from './request.ts'
 import type { Snaps } from './snaps.ts'
 
 export interface TruncateHost extends PartHost {
-  readonly caps: Pick<Caps, 'pursue'>
+  readonly caps: Pick<Caps, 'evaluate'>
   readonly jobs: Pick<Jobs, 'start'>
   readonly purge: Pick<Purge, 'consider'>
   readonly snaps: Pick<Snaps, 'contextOf'>
@@ -24,13 +24,13 @@ export const truncateKey = (ino: number): string => `t${ino.toString(16).padStar
  * Sets the size of a file for a request. False: the request runs again when the objects have been cut. True: done, nothing was left to
  * cut, or it was extended. @throws Wait while others hold it.
  */
-export function cutOff(request: Request, inode: Inode, size: number): boolean {
+export function truncateFile(request: Request, inode: Inode, size: number): boolean {
   const { core } = request
   if (request.stage === 1) return true
-  if (inode.truncating || inode.recovering) throw new Wait([inode])
+  if (inode.truncating || inode.recovering) throw new WaitNeeded([inode])
   if (inode.data.size === size && inode.data.maxSize === 0) return true
   request.demand([[inode, FILE, true]])
-  if (inode.recovering) throw new Wait([inode])
+  if (inode.recovering) throw new WaitNeeded([inode])
   request.stage = 1
   const { data } = inode
   const from = Math.max(data.size, data.maxSize)
@@ -78,7 +78,7 @@ export function finishTruncate(core: TruncateHost, inode: Inode, done: () => voi
           }
           txn.put(TABLES.purge, truncateKey(ino), undefined)
         })
-        core.caps.pursue(inode)
+        core.caps.evaluate(inode)
         core.purge.consider(inode)
         done()
       },

@@ -2,7 +2,7 @@
 // same transition.
 import { pb } from '../../../proto/mod.ts'
 import { assert } from '../../base/mod.ts'
-import type { Changes, Later, Put } from './batch.ts'
+import type { Changes, LazyValue, Put } from './batch.ts'
 import type { Cache } from './cache.ts'
 import { headKey, ROOT_FRAG } from './frag.ts'
 import { type Dentry, type Frag, type Inode, isNull, mark } from './inode.ts'
@@ -42,7 +42,7 @@ export class Txn {
   }
 
   // --- records ---
-  put(oid: string, key: string, value: Later, fresh = false): void {
+  put(oid: string, key: string, value: LazyValue, fresh = false): void {
     let keys = this.#puts.get(oid)
     if (!keys) {
       keys = new Map()

@@ -4,11 +4,11 @@ import type { Caps } from './caps.ts'
 import type { Inode } from './inode.ts'
 import type { Locks } from './locks.ts'
 import type { PartHost } from './part-host.ts'
-import type { Presence } from './presence.ts'
+import type { Liveness } from './presence.ts'
 import type { Session } from './session.ts'
 import type { Sessions } from './sessions.ts'
 
-const TOLD_AFTER_MS = 1000
+const REPORT_AFTER_MS = 1000
 /** A client that does not give back what it is asked for. */
 const LATE_MS = 15_000
 /** mds_op_complaint_time */
@@ -16,7 +16,7 @@ const SLOW_MS = 30_000
 /** As many are looked at and told of in a tick. */
 const WAITS_MAX = 1000
 
-interface Wait {
+interface BlockedWait {
   readonly session: Session
   /** Of the request that waits; 0: it waits for caps. */
   readonly tid: number
@@ -35,43 +35,43 @@ const placeOf = (inode: Inode): string => {
   return path === undefined ? `inode ${inode.ino.toString(16)}` : `/${path.join('/')}`
 }
 
-export interface WaitsHost extends PartHost {
+export interface WaitReportsHost extends PartHost {
   readonly caps: Pick<Caps, 'revoking'>
   readonly locks: Pick<Locks, 'isAwaited' | 'waits'>
-  readonly presence: Pick<Presence, 'ended'>
-  readonly sessions: Pick<Sessions, 'all' | 'byId' | 'tellWait'>
+  readonly presence: Pick<Liveness, 'ended'>
+  readonly sessions: Pick<Sessions, 'all' | 'byId' | 'sendWait'>
 }
 
-export class Waits {
-  readonly #core: WaitsHost
+export class WaitReports {
+  readonly #core: WaitReportsHost
   /** What was told and still holds. */
-  #told = new Set<string>()
+  #reported = new Set<string>()
 
-  constructor(core: WaitsHost) {
+  constructor(core: WaitReportsHost) {
     this.#core = core
   }
   tick(): void {
     const { caps, locks } = this.#core
     if (caps.revoking.size === 0 && !locks.isAwaited) {
-      if (this.#told.size > 0) this.#told = new Set()
+      if (this.#reported.size > 0) this.#reported = new Set()
       return
     }
     const told = new Set<string>()
     for (const { session, tid, inode, holder, what } of this.#all()) {
       const key = `${session.id} ${tid} ${inode.ino} ${holder.id}`
       told.add(key)
-      if (!this.#told.has(key)) {
-        this.#core.sessions.tellWait(session, { seq: tid, ino: inode.ino, waitsFor: what, process: holder.process })
+      if (!this.#reported.has(key)) {
+        this.#core.sessions.sendWait(session, { seq: tid, ino: inode.ino, waitsFor: what, process: holder.process })
       }
       if (told.size >= WAITS_MAX) break
     }
-    this.#told = told
+    this.#reported = told
   }
-  *#all(): Iterable<Wait> {
+  *#all(): Iterable<BlockedWait> {
     const { caps, locks, sessions, monoMs } = this.#core
     for (const { client, inode, revokedAt } of caps.revoking) {
       const holder = sessions.byId(client)
-      if (!holder || monoMs - revokedAt < TOLD_AFTER_MS) continue
+      if (!holder || monoMs - revokedAt < REPORT_AFTER_MS) continue
       for (const demand of inode.demands) {
         const session = sessions.byId(demand.client)
         if (!session || session === holder) continue
@@ -81,7 +81,7 @@ export class Waits {
     }
     for (const { request, inode, client } of locks.waits()) {
       const holder = sessions.byId(client)
-      if (!holder || monoMs - request.sinceMs < TOLD_AFTER_MS) continue
+      if (!holder || monoMs - request.sinceMs < REPORT_AFTER_MS) continue
       const what = `the lock on ${placeOf(inode)} that ${nameOf(holder)} holds`
       yield { session: request.session, tid: request.msg.tid, inode, holder, what }
     }
@@ -91,7 +91,7 @@ export class Waits {
     if (process === '') return
     for (const session of [...this.#core.sessions.all]) {
       // Whoever has the same key could end that session anyway. One that can be reached lives.
-      if (session.process === process && session.peer === asker.peer && !session.isReached) this.#core.presence.ended(session)
+      if (session.process === process && session.peer === asker.peer && !session.isConnected) this.#core.presence.ended(session)
     }
   }
 

@@ -42,7 +42,7 @@ export class WriteBack {
   tick(): void {
     if (++this.#ticks < WRITE_BACK_AFTER_TICKS && this.#core.overlay.size <= DIRTY_KEYS_MAX) return
     this.#ticks = 0
-    this.#go(true)
+    this.#writeNext(true)
   }
   /** More is durable: a batch that waited for it leaves. */
   journaled(): void {
@@ -55,12 +55,12 @@ export class WriteBack {
     this.#writing = false
     this.#expire()
   }
-  goOn(): void {
-    this.#go(false)
+  resume(): void {
+    this.#writeNext(false)
   }
 
   /** Writes the next batch; `begin`: all that is old by now follows. */
-  #go(begin: boolean): void {
+  #writeNext(begin: boolean): void {
     if (this.#writing || (!begin && this.#core.overlay.size <= DIRTY_KEYS_MAX / 2 && !this.#flushUpTo)) return
     // Before it is said up to which event: the overlay has what it changes under the number of the last of its batch.
     this.#core.journaling.seal()
@@ -83,7 +83,7 @@ export class WriteBack {
     this.#flushWaiters.push(done)
     this.#core.journaling.seal()
     this.#flushUpTo = this.#core.seq
-    this.#go(true)
+    this.#writeNext(true)
   }
   #flushed(): void {
     const waiters = this.#flushWaiters

@@ -30,7 +30,7 @@ import type { Services } from '../core/services.ts'
 import type { Reply } from '../local-requests.ts'
 import { logOfClient } from './cluster-log.ts'
 import { CephCommands } from './commands/run.ts'
-import { Feeds } from './feeds.ts'
+import { CephSubscriptions } from './feeds.ts'
 import { Link, type LinkHost } from './link.ts'
 import { MANAGER_NONCE, ManagerSession } from './manager.ts'
 import { runPoolOp } from './pool-ops.ts'
@@ -61,7 +61,7 @@ export class CephClients {
 
   serve(session: CephSession): CephSessionHandler {
     const link = new Link(session, this.#host)
-    const feeds = new Feeds(link, this.#services, this.#maps)
+    const feeds = new CephSubscriptions(link, this.#services, this.#maps)
     this.#host.sessions.opened(link)
     return { onMessage: (message) => this.#onMessage(link, feeds, message), onEnd: () => link.close() }
   }
@@ -71,13 +71,13 @@ export class CephClients {
     const proved = this.#managed.get(session.peer.globalId)
     const link = new Link(session, this.#host, proved?.peerSecret)
     const manager = new ManagerSession(link, this.#commands, this.#host.clock)
-    if (proved?.peer === link.peer && this.#host.sessions.keyCounts(proved)) this.#host.sessions.opened(link)
+    if (proved?.peer === link.peer && this.#host.sessions.isKeyValid(proved)) this.#host.sessions.opened(link)
     else link.close()
     return { onMessage: (message) => manager.onMessage(message), onEnd: () => link.close() }
   }
 
   /** Other messages are passed over, as Ceph does. */
-  #onMessage(link: Link, feeds: Feeds, message: CephMessage): void {
+  #onMessage(link: Link, feeds: CephSubscriptions, message: CephMessage): void {
     const { type, tid, front } = message
     if (type === MON_GET_MAP.type) feeds.sendMonMap()
     else if (type === MON_SUBSCRIBE.type) this.#subscribe(link, feeds, message)
@@ -91,7 +91,7 @@ export class CephClients {
     else if (type === PING.type) this.#ping(link)
   }
 
-  #subscribe(link: Link, feeds: Feeds, { front }: CephMessage): void {
+  #subscribe(link: Link, feeds: CephSubscriptions, { front }: CephMessage): void {
     const wanted = decode(MON_SUBSCRIBE.front, front)
     feeds.subscribe(wanted)
     if (wanted.topics.some(([topic]) => topic === 'mgrmap')) this.#manage(link)
@@ -128,7 +128,7 @@ export class CephClients {
       link.toClient(
         STATFS_REPLY,
         tid,
-        this.#figures(link, () => statfs(this.#services, pool)),
+        this.#statsReply(link, () => statfs(this.#services, pool)),
       ),
     )
   }
@@ -138,12 +138,12 @@ export class CephClients {
       link.toClient(
         GET_POOL_STATS_REPLY,
         tid,
-        this.#figures(link, () => poolStats(this.#services, pools)),
+        this.#statsReply(link, () => poolStats(this.#services, pools)),
       ),
     )
   }
   /** These answers have no place for an error: who may not read statistics gets none. */
-  #figures<T>(link: Link, count: () => T): { fsid: string } & Partial<T> {
+  #statsReply<T>(link: Link, count: () => T): { fsid: string } & Partial<T> {
     const figures: Partial<T> = link.mayRead('pg') ? count() : {}
     return { fsid: this.#services.monmap.map.fsid, ...figures }
   }

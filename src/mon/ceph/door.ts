@@ -2,7 +2,15 @@
 
 import { assert } from '../../base/mod.ts'
 import { EntityKind } from '../../ceph/encoding/mod.ts'
-import { authenticateByKey, authenticateByTicket, CephDoor, cephMonMap, type DoorParts, type KeyHost, signpost } from '../../ceph/mod.ts'
+import {
+  authenticateByKey,
+  authenticateByTicket,
+  CephListener,
+  type CephListenerOptions,
+  cephMonMap,
+  type KeyHost,
+  v1Redirect,
+} from '../../ceph/mod.ts'
 import type { Endpoint } from '../../env/mod.ts'
 import { MonMap } from '../../maps/mod.ts'
 import { openTicket, sealTicket } from '../../msg/mod.ts'
@@ -11,10 +19,17 @@ import type { Services } from '../core/services.ts'
 import { CephClients } from './clients.ts'
 import { MANAGER_NONCE } from './manager.ts'
 
-type Parts = Pick<DoorParts, 'env' | 'options' | 'log'> & { readonly services: Services; readonly monSecret: Uint8Array }
+type ListenerDependencies = Pick<CephListenerOptions, 'env' | 'options' | 'log'> & {
+  readonly services: Services
+  readonly monSecret: Uint8Array
+}
 type Monitor = Pick<KeyHost, 'lookupKey'> & { readonly isReadable: boolean; readonly addr: Endpoint; readonly rank: number }
 
-export function cephDoor({ env, options, log, services, monSecret }: Parts, monitor: Monitor, sessions: ClientSessions): CephDoor {
+export function createCephListener(
+  { env, options, log, services, monSecret }: ListenerDependencies,
+  monitor: Monitor,
+  sessions: ClientSessions,
+): CephListener {
   const sealing = () => services.auth.secrets('osd').at(-2)
   const auth = authenticateByKey({
     env,
@@ -32,7 +47,7 @@ export function cephDoor({ env, options, log, services, monSecret }: Parts, moni
   })
   // A monitor's rank falls when one before it is removed; one that has none serves nobody.
   const rank = (): number => Math.max(0, monitor.rank)
-  const self = (kind: DoorParts['self']['kind'], nonce: number): DoorParts['self'] => ({
+  const self = (kind: CephListenerOptions['self']['kind'], nonce: number): CephListenerOptions['self'] => ({
     kind,
     nonce,
     get id() {
@@ -45,12 +60,12 @@ export function cephDoor({ env, options, log, services, monSecret }: Parts, moni
     // Its age does not matter: see `serveAsManager`.
     return ticket && { ...ticket, isGood: () => true }
   }
-  const manager: DoorParts['also'] = {
+  const manager: CephListenerOptions['also'] = {
     self: self(EntityKind.mgr, MANAGER_NONCE),
     auth: authenticateByTicket({ openTicket: openForManager }, env.random),
     serve: (session) => clients.serveAsManager(session),
   }
-  return new CephDoor({
+  return new CephListener({
     env,
     options,
     log,
@@ -58,6 +73,6 @@ export function cephDoor({ env, options, log, services, monSecret }: Parts, moni
     auth,
     serve: (session) => clients.serve(session),
     also: manager,
-    signpost: (client) => signpost(monitor.addr, rank(), client, cephMonMap(MonMap.fromPb(services.monmap.map))),
+    v1Redirect: (client) => v1Redirect(monitor.addr, rank(), client, cephMonMap(MonMap.fromPb(services.monmap.map))),
   })
 }

@@ -10,11 +10,11 @@ import type { RecentMaps } from './recent-maps.ts'
 
 const LOG_TOPIC = 'log-'
 
-export class Feeds {
+export class CephSubscriptions {
   readonly #link: Link
   readonly #services: Services
   readonly #maps: RecentMaps
-  #leastLevel = 0
+  #minLevel = 0
   /** The newest OSDMap that was sent since the client last asked. */
   #sentEpoch = 0
 
@@ -22,7 +22,7 @@ export class Feeds {
     this.#link = link
     this.#services = services
     this.#maps = maps
-    link.onNews = (type, body) => this.#onNews(type, body)
+    link.onUpdate = (type, body) => this.#onUpdate(type, body)
   }
 
   /** Other topics are passed over in silence, as Ceph does. */
@@ -30,7 +30,7 @@ export class Feeds {
     const wanted = new Map<string, pb.Subscription.$Properties>()
     for (const [topic, { start, flags }] of topics) {
       const level = topic.startsWith(LOG_TOPIC) ? levelNumber(topic.slice(LOG_TOPIC.length)) : -1
-      if (level >= 0) this.#leastLevel = level
+      if (level >= 0) this.#minLevel = level
       else if (topic === 'osdmap') this.#sentEpoch = 0
       else if (topic !== 'monmap' && topic !== 'config') continue
       const what = level >= 0 ? 'log' : topic
@@ -45,7 +45,7 @@ export class Feeds {
     this.#link.toClient(MON_MAP, 0, cephMonMap(MonMap.fromPb(this.#services.monmap.map)))
   }
 
-  #onNews(type: MessageName, body: object): void {
+  #onUpdate(type: MessageName, body: object): void {
     if (type === 'MonMaps') this.sendMonMap()
     else if (type === 'ConfigUpdate') this.#sendConfig()
     else if (type === 'OsdMaps') this.#sendOsdMaps(new pb.OsdMaps(body))
@@ -67,6 +67,6 @@ export class Feeds {
   #sendLog(log: pb.ClusterLog): void {
     const { fsid, mons } = MonMap.fromPb(this.#services.monmap.map)
     const names = mons.map(({ name }) => name)
-    this.#link.toClient(LOG, 0, { fsid, ...logForClient(log, this.#leastLevel, names) })
+    this.#link.toClient(LOG, 0, { fsid, ...logForClient(log, this.#minLevel, names) })
   }
 }

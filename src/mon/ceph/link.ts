@@ -11,13 +11,13 @@ import type { Reply } from '../local-requests.ts'
 import { decodeMessage, encodeMessage } from '../wire.ts'
 
 /** With so many unanswered, the client is not read. */
-const QUESTIONS_MAX = 256
+const PENDING_REQUESTS_MAX = 256
 
 export interface LinkHost {
   readonly log: Logger
-  readonly sessions: Pick<ClientSessions, 'opened' | 'keyCounts' | 'mayRead' | 'handle' | 'ended'>
+  readonly sessions: Pick<ClientSessions, 'opened' | 'isKeyValid' | 'mayRead' | 'handle' | 'ended'>
 }
-export interface Question {
+export interface LinkCommand {
   readonly args: object
   readonly data?: Uint8Array
   /** Among the client's requests; the same when it asks again. */
@@ -34,11 +34,11 @@ export class Link implements ClientSession {
   readonly grantedCaps: ClientSession['grantedCaps']
   readonly globalId: number
   /** Takes what the monitor sends unasked. */
-  onNews: (type: MessageName, body: object) => void = () => {}
+  onUpdate: (type: MessageName, body: object) => void = () => {}
   onEnd: () => void = () => {}
   readonly #wire: CephSession
   readonly #host: LinkHost
-  readonly #questions = new Map<number, (body: object, data: Chunks) => void>()
+  readonly #pendingRequests = new Map<number, (body: object, data: Chunks) => void>()
   #tid = 0
 
   /** `secret`: the session ends when this key does. */
@@ -69,16 +69,16 @@ export class Link implements ClientSession {
   /** What cannot be translated ends this session alone. */
   send(type: MessageName, body: object, data: Chunks = []): void {
     try {
-      if (type === 'MonCommandReply' || type === 'MonGetVersionReply') this.#answered(body as { tid: number }, data)
-      else this.onNews(type, body)
+      if (type === 'MonCommandReply' || type === 'MonGetVersionReply') this.#onReply(body as { tid: number }, data)
+      else this.onUpdate(type, body)
     } catch (error) {
       this.#host.log.error({ client: this.peer, type, error: String(error) }, "a message cannot be put into Ceph's form")
       this.close()
     }
   }
-  #answered(body: { tid: number }, data: Chunks): void {
-    const then = this.#questions.get(body.tid)
-    if (this.#questions.delete(body.tid) && this.#questions.size === QUESTIONS_MAX - 1) this.#wire.resume()
+  #onReply(body: { tid: number }, data: Chunks): void {
+    const then = this.#pendingRequests.get(body.tid)
+    if (this.#pendingRequests.delete(body.tid) && this.#pendingRequests.size === PENDING_REQUESTS_MAX - 1) this.#wire.resume()
     then?.(body, data)
   }
 
@@ -99,7 +99,7 @@ export class Link implements ClientSession {
     if (message && !this.closed) this.#host.sessions.handle(this, message)
   }
 
-  command({ args, data, id = '', tell }: Question, then: (reply: Reply) => void): void {
+  command({ args, data, id = '', tell }: LinkCommand, then: (reply: Reply) => void): void {
     const cmd = JSON.stringify(args)
     const tid = this.#expect((body, out) => {
       const { rc, outs } = new pb.MonCommandReply(body)
@@ -115,8 +115,8 @@ export class Link implements ClientSession {
     this.versions('monmap', then)
   }
   #expect(then: (body: object, data: Chunks) => void): number {
-    this.#questions.set(++this.#tid, then)
-    if (this.#questions.size === QUESTIONS_MAX) this.#wire.pause()
+    this.#pendingRequests.set(++this.#tid, then)
+    if (this.#pendingRequests.size === PENDING_REQUESTS_MAX) this.#wire.pause()
     return this.#tid
   }
 }

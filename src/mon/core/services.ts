@@ -1,7 +1,7 @@
 // The registry of services, in the order in which they are refreshed, ticked and asked for pending changes.
 
 import { type AuthService, createAuthService, type Entity, type KeyringCodec } from './auth/service.ts'
-import { AnswerService } from './cluster/answers.ts'
+import { CommandResultService } from './cluster/answers.ts'
 import { type ConfigService, createConfigService } from './cluster/config.ts'
 import { createConfigKeyService } from './cluster/config-key.ts'
 import { createLogService, type LogService } from './cluster/log.ts'
@@ -28,7 +28,7 @@ export interface Services extends MapServices {
   readonly monmap: MonMapService
   readonly auth: AuthService
   readonly config: ConfigService
-  readonly answers: AnswerService
+  readonly answers: CommandResultService
   readonly log: LogService
   readonly machines: MachineService
 }
@@ -38,7 +38,7 @@ export function createServices(seeds: ServiceSeeds): Services {
   const auth = createAuthService(seeds.keyring, seeds.codec)
   const config = createConfigService(seeds.config)
   const configKey = createConfigKeyService()
-  const answers = new AnswerService()
+  const answers = new CommandResultService()
   const log = createLogService()
   const maps = createMapServices()
   const removeKey = auth.commands?.find(({ prefix }) => prefix === 'auth rm')

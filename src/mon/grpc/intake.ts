@@ -17,7 +17,7 @@ const DECOMPRESSED_BYTES_MAX = 1 << 20
 const RESOURCE_EXHAUSTED = 8
 const INTERNAL = 13
 
-export class Intake {
+export class RequestReader {
   /** By call, oldest first. */
   readonly #pending = new Map<ServerInterceptingCallInterface, { bytes: number; refuse(code: number, details: string): void }>()
   #pendingBytes = 0

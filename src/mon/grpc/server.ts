@@ -8,7 +8,7 @@ import { type Chunks, type EntityName, fromUtf8, type Logger, parseCommandJson, 
 import type { Env } from '../../env/mod.ts'
 import { decodeEncoded, type EncodedMessage, formsOf, isFormOf, type Session } from '../../msg/mod.ts'
 import { mayRead, parseMonCaps, topicService } from '../core/auth/caps.ts'
-import { Intake } from './intake.ts'
+import { RequestReader } from './intake.ts'
 import { keepalive, MESSAGE_BYTES_MAX, monApi, type RawRequest } from './service.ts'
 import { HEADERS, SignatureChecker } from './signature.ts'
 
@@ -119,7 +119,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     }
 
   const server = new grpc.Server({
-    interceptors: [new Intake().interceptor],
+    interceptors: [new RequestReader().interceptor],
     'grpc.max_receive_message_length': MESSAGE_BYTES_MAX,
     'grpc.max_send_message_length': MESSAGE_BYTES_MAX,
     'grpc.max_concurrent_streams': STREAMS_PER_CONNECTION_MAX,

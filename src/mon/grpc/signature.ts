@@ -14,7 +14,7 @@ export const HEADERS = {
 export const WINDOW_MS = 60_000
 const NONCES_MAX = 100_000
 
-export interface Signed {
+export interface SignatureHeaders {
   readonly entity: string
   /** Wall clock, ms since 1970, in decimal. */
   readonly timestamp: string
@@ -25,13 +25,20 @@ export interface Signed {
 }
 
 /** HMAC-SHA256(key, "sepiola grpc" LF method LF entity LF timestamp LF nonce LF hex(SHA-256(body))) in hex; method as "/sepiola.MonApi/Command". */
-function signatureOf(key: Uint8Array, method: string, call: Omit<Signed, 'signature'>, body: Uint8Array): string {
+function signatureOf(key: Uint8Array, method: string, call: Omit<SignatureHeaders, 'signature'>, body: Uint8Array): string {
   const bodyHash = createHash('sha256').update(body).digest('hex')
   const text = ['sepiola grpc', method, call.entity, call.timestamp, call.nonce, bodyHash].join('\n')
   return createHmac('sha256', key).update(text).digest('hex')
 }
 
-export function sign(key: Uint8Array, method: string, entity: EntityName, nowMs: number, nonce: Uint8Array, body: Uint8Array): Signed {
+export function sign(
+  key: Uint8Array,
+  method: string,
+  entity: EntityName,
+  nowMs: number,
+  nonce: Uint8Array,
+  body: Uint8Array,
+): SignatureHeaders {
   const call = { entity, timestamp: String(Math.round(nowMs)), nonce: Buffer.from(nonce).toString('hex') }
   return { ...call, signature: signatureOf(key, method, call, body) }
 }
@@ -49,7 +56,7 @@ export class SignatureChecker {
   /** The entity that made the call and the key that it has, or a sentence saying why it is not believed. */
   check(
     method: string,
-    call: Partial<Signed>,
+    call: Partial<SignatureHeaders>,
     body: Uint8Array,
     nowMs: number,
   ): { name: EntityName; key: Uint8Array } | { refused: string } {

@@ -9,7 +9,7 @@ import { type PgCore, servedPg } from '../core/mod.ts'
 import { findMethod } from '../ops/classes/call.ts'
 import { STEPS_MAX } from '../ops/mod.ts'
 import { traitsOf } from '../ops/traits.ts'
-import { awaitsFullFlag, isFull, mayHaveOvertaken, waitsForRoom } from './full.ts'
+import { awaitsFullFlag, isFull, isHeldWhileFull, mayHaveOvertaken } from './full.ts'
 import { reply } from './reply.ts'
 import { CephRequest } from './request.ts'
 import type { CephClient } from './session.ts'
@@ -53,8 +53,8 @@ function stepsOf({ host }: CephClient, op: OsdOp): Op[] | number {
 }
 
 /** Drops a write that its client holds while the pool is full, those that were sent behind it, and reads that are ordered as writes. */
-function dropForRoom({ host, fullIn, backoffs }: CephClient, op: OsdOp, pool: Pool): boolean {
-  if (!waitsForRoom(op)) return false
+function dropIfPoolFull({ host, fullIn, backoffs }: CephClient, op: OsdOp, pool: Pool): boolean {
+  if (!isHeldWhileFull(op)) return false
   if (isFull(host.map, pool)) fullIn.set(pool.id, host.map.epoch)
   else if (op.epoch <= (fullIn.get(pool.id) ?? -1) || awaitsFullFlag(host, pool) || mayHaveOvertaken(host, op)) backoffs.block(op)
   else return false
@@ -80,7 +80,7 @@ export function acceptCephOp(client: CephClient, op: OsdOp, pool: Pool, done: ()
     client.backoffs.block(op)
     return false
   }
-  if ((traits.isWrite || (op.flags & OsdOpFlag.orderedAsWrite) !== 0) && dropForRoom(client, op, pool)) return false
+  if ((traits.isWrite || (op.flags & OsdOpFlag.orderedAsWrite) !== 0) && dropIfPoolFull(client, op, pool)) return false
   client.lingers ||= steps.some(lingers)
   const body = {
     reqid: { client: client.peer, incarnation: client.peerNonce, tid: op.tid },

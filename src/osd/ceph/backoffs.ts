@@ -5,15 +5,15 @@
 //   ->  client: all unanswered operations of the PG that are still for this OSD, oldest first
 import { SepiolaError } from '../../base/mod.ts'
 import { encode } from '../../ceph/encoding/mod.ts'
-import { BackoffKind, type CephSession, END_PLACE, FIRST_PLACE, OSD_BACKOFF, type OsdOp, osdBackoff } from '../../ceph/mod.ts'
+import { BackoffKind, type CephSession, END_POSITION, FIRST_POSITION, OSD_BACKOFF, type OsdOp, osdBackoff } from '../../ceph/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
 import { servedPg } from '../core/mod.ts'
 import { awaitsFullFlag } from './full.ts'
 import type { CephHost } from './host.ts'
 
 const BLOCKS_MAX = 4096
-const LOOK_MS_MIN = 10
-const LOOK_MS_MAX = 250
+const POLL_MS_MIN = 10
+const POLL_MS_MAX = 250
 
 type Target = Pick<OsdOp, 'pg' | 'shard'>
 interface Block {
@@ -22,7 +22,7 @@ interface Block {
   /** Monotonic: it is not lifted sooner. */
   readonly untilMs: number
   /** The client sends nothing more for the PG. */
-  isHeeded: boolean
+  isAcknowledged: boolean
 }
 const keyOf = ({ pg, shard }: Target): string => `${pg.pool}.${pg.seed}s${shard}`
 
@@ -60,16 +60,16 @@ export class Backoffs {
     const key = keyOf(target)
     if (this.#blocks.has(key) || this.#wire.closed) return
     for (const op of this.#waiting) if (keyOf(op) === key) this.#waiting.delete(op)
-    const block = { id: ++this.#lastId, target, untilMs, isHeeded: false }
+    const block = { id: ++this.#lastId, target, untilMs, isAcknowledged: false }
     this.#blocks.set(key, block)
-    this.#say(BackoffKind.block, block)
+    this.#send(BackoffKind.block, block)
   }
-  heeded(target: Target, id: number): void {
+  acknowledged(target: Target, id: number): void {
     const block = this.#blocks.get(keyOf(target))
     if (block?.id !== id) return
-    block.isHeeded = true
+    block.isAcknowledged = true
     this.stop()
-    this.#lift(LOOK_MS_MIN)
+    this.#lift(POLL_MS_MIN)
   }
   stop(): void {
     this.#timer?.cancel()
@@ -78,12 +78,12 @@ export class Backoffs {
   #lift(againInMs: number): void {
     if (!this.#host.isRunning) return
     for (const [key, block] of this.#blocks) {
-      if (!block.isHeeded || this.#host.env.clock.monotonic() < block.untilMs || !this.#isWorthTrying(block.target)) continue
+      if (!block.isAcknowledged || this.#host.env.clock.monotonic() < block.untilMs || !this.#isWorthTrying(block.target)) continue
       this.#blocks.delete(key)
-      this.#say(BackoffKind.unblock, block)
+      this.#send(BackoffKind.unblock, block)
     }
     if (this.#blocks.size === 0 || this.#wire.closed) return
-    this.#timer = this.#host.env.timers.after(againInMs, () => this.#lift(Math.min(2 * againInMs, LOOK_MS_MAX)))
+    this.#timer = this.#host.env.timers.after(againInMs, () => this.#lift(Math.min(2 * againInMs, POLL_MS_MAX)))
   }
   #isWorthTrying({ pg: pgid }: Target): boolean {
     const host = this.#host
@@ -92,9 +92,9 @@ export class Backoffs {
     const pg = servedPg(host, host.map, pgid)
     return pg === undefined || (pg !== 'wait' && pg.core.isReadable() && !awaitsFullFlag(host, pool))
   }
-  #say(kind: number, { id, target }: Block): void {
+  #send(kind: number, { id, target }: Block): void {
     this.#shareMaps()
     const { epoch } = this.#host.map
-    this.#wire.send(OSD_BACKOFF, 0, encode(osdBackoff, { target, epoch, kind, id, begin: FIRST_PLACE, end: END_PLACE }))
+    this.#wire.send(OSD_BACKOFF, 0, encode(osdBackoff, { target, epoch, kind, id, begin: FIRST_POSITION, end: END_POSITION }))
   }
 }

@@ -46,7 +46,7 @@ function onMessage(client: CephClient, message: CephMessage): void {
       host.admit(client, message.front.length + op.data.length, client.epoch, (done) => begin(client, op, done) || done())
   } else if (message.type === OSD_BACKOFF.type) {
     const { target, id } = decode(osdBackoff, message.front)
-    backoffs.heeded(target, id)
+    backoffs.acknowledged(target, id)
   } else if (message.type === COMMAND.type) {
     const { parts } = decode(COMMAND.front, message.front)
     host.admit(client, message.front.length, 1, (done) => serveCommand(client, message.tid, parts).then(done, (error) => host.fatal(error)))

@@ -1,6 +1,15 @@
 // Commands of Ceph's clients to an OSD: `ceph tell osd.N`, and `ceph pg PGID` or `ceph tell PGID` to a PG's primary.
 import type { MessageBody } from '../../../proto/mod.ts'
-import { errno, osdShapes, type PgId, parsePgId, pgShapes, SepiolaError, type Shapes, utf8 } from '../../base/mod.ts'
+import {
+  type CommandDescriptions,
+  errno,
+  osdCommandDescriptions,
+  type PgId,
+  parsePgId,
+  pgCommandDescriptions,
+  SepiolaError,
+  utf8,
+} from '../../base/mod.ts'
 import { encode } from '../../ceph/encoding/mod.ts'
 import { COMMAND_REPLY, type CommandArguments, DESCRIBE, describeCommands, parseCommand, type Signature } from '../../ceph/mod.ts'
 import type { CommandOutcome } from '../work/pg-command.ts'
@@ -10,7 +19,7 @@ import type { CephClient } from './session.ts'
 const RETARGET_DELAY_MS = 50
 
 /** `ceph` makes no use of a signature's permission: that is checked when the command runs. */
-const signaturesOf = (shapes: Shapes): Signature[] =>
+const signaturesOf = (shapes: CommandDescriptions): Signature[] =>
   Object.entries(shapes).map(([prefix, [args, description]]) => ({
     prefix,
     description,
@@ -19,8 +28,8 @@ const signaturesOf = (shapes: Shapes): Signature[] =>
   }))
 
 function describe(ofPg: boolean): string {
-  if (!ofPg) return describeCommands(signaturesOf(osdShapes))
-  const told = signaturesOf({ ...pgShapes, deep_scrub: pgShapes['deep-scrub']! })
+  if (!ofPg) return describeCommands(signaturesOf(osdCommandDescriptions))
+  const told = signaturesOf({ ...pgCommandDescriptions, deep_scrub: pgCommandDescriptions['deep-scrub']! })
   return describeCommands([
     ...told,
     ...told.map((one) => ({ ...one, prefix: 'pg', args: ['pgid:Pgid', `cmd:${one.prefix}`, ...one.args] })),
@@ -32,7 +41,7 @@ function pgOf(pgid: unknown): PgId {
   if (!pg) throw new SepiolaError('EINVAL', `couldn't parse pgid '${pgid}'`)
   return pg
 }
-function inOwnWords(args: CommandArguments): Pick<MessageBody<'OsdCommand'>, 'cmd' | 'pg'> {
+function toNativeCommand(args: CommandArguments): Pick<MessageBody<'OsdCommand'>, 'cmd' | 'pg'> {
   const { pgid, cmd, val } = args
   const prefix = (args.prefix === 'pg' ? String(cmd) : args.prefix).replace('deep_scrub', 'deep-scrub')
   return {
@@ -41,11 +50,11 @@ function inOwnWords(args: CommandArguments): Pick<MessageBody<'OsdCommand'>, 'cm
   }
 }
 
-async function carryOut(client: CephClient, parts: readonly string[]): Promise<CommandOutcome & { output?: string }> {
+async function execute(client: CephClient, parts: readonly string[]): Promise<CommandOutcome & { output?: string }> {
   try {
     const args = parseCommand(parts)
     if (args.prefix === DESCRIBE) return { output: describe('pgid' in args) }
-    const outcome = await client.host.command(client, inOwnWords(args))
+    const outcome = await client.host.command(client, toNativeCommand(args))
     const indent = args['format'] === 'json' ? undefined : 4
     return outcome.json === undefined ? outcome : { ...outcome, output: `${JSON.stringify(outcome.json, undefined, indent)}\n` }
   } catch (error) {
@@ -55,7 +64,7 @@ async function carryOut(client: CephClient, parts: readonly string[]): Promise<C
 }
 
 export async function serveCommand(client: CephClient, tid: number, parts: readonly string[]): Promise<void> {
-  const { result, text, retarget, output } = await carryOut(client, parts)
+  const { result, text, retarget, output } = await execute(client, parts)
   if (retarget) await new Promise<void>((resolve) => client.host.env.timers.after(RETARGET_DELAY_MS, resolve))
   const front = encode(COMMAND_REPLY.front, { result: retarget ? -errno.EAGAIN : result, text })
   client.wire.send(COMMAND_REPLY, tid, front, output === undefined ? [] : [utf8(output)])

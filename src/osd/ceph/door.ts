@@ -1,15 +1,15 @@
 // The OSD's door for Ceph's own clients: they show tickets, as Sepiola's do.
 import { EntityKind } from '../../ceph/encoding/mod.ts'
-import { authenticateByTicket, CephDoor, type DoorParts, type ServeCeph } from '../../ceph/mod.ts'
+import { authenticateByTicket, CephListener, type CephListenerOptions, type ServeCeph } from '../../ceph/mod.ts'
 import type { AuthServer } from '../../msg/mod.ts'
 
-export const cephDoor = (
-  { env, options, log }: Pick<DoorParts, 'env' | 'options' | 'log'>,
+export const createCephListener = (
+  { env, options, log }: Pick<CephListenerOptions, 'env' | 'options' | 'log'>,
   osd: { readonly id: number; readonly nonce: number },
   tickets: AuthServer,
   serve: ServeCeph,
-): CephDoor =>
-  new CephDoor({
+): CephListener =>
+  new CephListener({
     env,
     options,
     log,

@@ -6,7 +6,7 @@ import type { CephHost } from './host.ts'
 export const isFull = (map: OSDMap, pool: Pool): boolean => (pool.flags & PoolFlag.full) !== 0 || map.hasFlag('full')
 
 /** Its client holds it while the pool is full. */
-export function waitsForRoom({ flags }: OsdOp): boolean {
+export function isHeldWhileFull({ flags }: OsdOp): boolean {
   const { write, orderedAsWrite, fullTry, fullForce } = OsdOpFlag
   return (flags & (write | orderedAsWrite)) !== 0 && (flags & (fullTry | fullForce)) === 0
 }
@@ -28,7 +28,7 @@ export function fullError(map: OSDMap, pool: Pool): 'ENOSPC' | 'EDQUOT' | undefi
   return (pool.flags & PoolFlag.fullQuota) === 0 ? 'ENOSPC' : 'EDQUOT'
 }
 
-export const RETRY_FOR_ROOM_MS = 500
+export const NO_SPACE_RETRY_MS = 500
 const SHORTAGE_MS_MAX = 60_000
 const SHORTAGE_GAP_MS = 10_000
 
@@ -36,7 +36,7 @@ const SHORTAGE_GAP_MS = 10_000
  * A time in which a client's writes find no room on some member's disk. The map soon says so, and until then they are tried again. It never
  * does for a write that is too large for a disk which is not full: that one fails in the end.
  */
-export class Shortage {
+export class SpaceShortage {
   #sinceMs = 0
   #lastMs = Number.NEGATIVE_INFINITY
 

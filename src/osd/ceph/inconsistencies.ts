@@ -9,9 +9,9 @@ import {
   objectInfo,
   ShardErrorBit,
   SnapsetErrorBit,
-  scrubAnswer,
   type scrubbedCopy,
-  scrubQuestion,
+  scrubListReply,
+  scrubListRequest,
   snapSet,
 } from '../../ceph/mod.ts'
 import {
@@ -102,7 +102,7 @@ const encodeSnapset = ({ oid, errors, extra, missing }: SnapsetVerdict): Uint8Ar
 
 /** @throws SepiolaError EINVAL, ENOENT. */
 export function listInconsistent({ scrubber: { report }, core, cid }: Pg, input: Uint8Array): Uint8Array {
-  const { interval, ofSnapsets, name, namespace, snap, max } = decode(scrubQuestion, input)
+  const { interval, ofSnapsets, name, namespace, snap, max } = decode(scrubListRequest, input)
   // Ceph answers EAGAIN when the findings have changed between two pages, upon which its client asks the same for ever.
   if (!report || (interval !== 0 && interval !== report.epoch)) throw new SepiolaError('ENOENT', `no such scrub of ${cid} is known`)
   const after = { hash: 0, name, namespace, snap: Math.max(0, snap) }
@@ -112,5 +112,5 @@ export function listInconsistent({ scrubber: { report }, core, cid }: Pg, input:
       .sort((a, b) => byName(a.oid, b.oid))
       .slice(0, Math.min(max, PAGE_MAX))
   const items = ofSnapsets ? page(report.snapsets).map(encodeSnapset) : page(report.objects).map((verdict) => encodeObject(core, verdict))
-  return encode(scrubAnswer, { interval: report.epoch, items })
+  return encode(scrubListReply, { interval: report.epoch, items })
 }

@@ -1,7 +1,7 @@
 // Lists a PG's objects as Ceph does (pgnls): from a place in the order of the whole pool, and with the place at which to go on.
 import { compareBytes, SepiolaError } from '../../base/mod.ts'
 import { encode, Reader, SNAP_HEAD } from '../../ceph/encoding/mod.ts'
-import { END_PLACE, FIRST_PLACE, type OsdStep, objectList, type Place, place, StepCode } from '../../ceph/mod.ts'
+import { END_POSITION, FIRST_POSITION, type ObjectPosition, type OsdStep, objectList, objectPosition, StepCode } from '../../ceph/mod.ts'
 import { ancestorOf, type Pool, pgAtPlace, reversed } from '../../maps/mod.ts'
 import { page } from '../clients/listing.ts'
 import type { ObjectKey } from '../core/mod.ts'
@@ -12,7 +12,7 @@ const PAGE_MAX = 1024
 /** As the snapshot of a key: behind all clones of the object, and before its head. */
 const BEFORE_HEAD = Number.MAX_SAFE_INTEGER - 1
 
-export interface PgAnswer {
+export interface PgOpReply {
   readonly result: number
   readonly output: Uint8Array
 }
@@ -32,19 +32,19 @@ function readFilter(pg: Pg, r: Reader): Filter {
 }
 
 /** Where the next PG begins. */
-function placeBehind(seed: number, pool: Pool): Place {
+function nextPgPosition(seed: number, pool: Pool): ObjectPosition {
   const { end } = pgAtPlace(reversed(seed), pool.pgNum)
-  return end === 2 ** 32 ? END_PLACE : { ...FIRST_PLACE, pool: pool.id, snap: SNAP_HEAD, hash: reversed(end) }
+  return end === 2 ** 32 ? END_POSITION : { ...FIRST_POSITION, pool: pool.id, snap: SNAP_HEAD, hash: reversed(end) }
 }
 
 /** The result is 1 at the PG's end. @throws SepiolaError EINVAL. */
-export async function listObjects(pg: Pg, pool: Pool, namespace: string, { code, args, input }: OsdStep): Promise<PgAnswer> {
+export async function listObjects(pg: Pg, pool: Pool, namespace: string, { code, args, input }: OsdStep): Promise<PgOpReply> {
   const max = Math.min(new Reader(args).u64(), PAGE_MAX)
   const r = new Reader(input)
   const filter = code === StepCode.listFiltered ? readFilter(pg, r) : undefined
-  const from = place.read(r)
+  const from = objectPosition.read(r)
   const { seed } = pg.core.pg
-  const isFirst = from.pool === FIRST_PLACE.pool
+  const isFirst = from.pool === FIRST_POSITION.pool
   if (from.isEnd || !(isFirst || from.pool === pool.id)) throw new SepiolaError('EINVAL', 'a listing is to begin outside its pool')
   // After a split the client asks the parent again, for a place that may be a child's. With this answer it looks the PG up anew.
   if (ancestorOf(from.hash, pool.pgNum) !== seed && !isFirst) return { result: 0, output: encode(objectList, { next: from }) }
@@ -53,6 +53,6 @@ export async function listObjects(pg: Pg, pool: Pool, namespace: string, { code,
   const [following] = found.splice(max)
   const passes = filter && (await Promise.all(found.map(filter)))
   const objects = passes ? found.filter((_, i) => passes[i]) : found
-  const next = following ? { ...following, pool: pool.id, snap: SNAP_HEAD } : placeBehind(seed, pool)
+  const next = following ? { ...following, pool: pool.id, snap: SNAP_HEAD } : nextPgPosition(seed, pool)
   return { result: following ? 0 : 1, output: encode(objectList, { next, objects }) }
 }

@@ -5,12 +5,12 @@ import type { Pool } from '../../maps/mod.ts'
 import { readPg } from '../clients/listing.ts'
 import type { Pg } from '../pg/pg.ts'
 import { listInconsistent } from './inconsistencies.ts'
-import { listObjects, type PgAnswer } from './listing.ts'
+import { listObjects, type PgOpReply } from './listing.ts'
 import { reply } from './reply.ts'
 import type { CephClient } from './session.ts'
 import { output } from './steps/mod.ts'
 
-async function run(pg: Pg, pool: Pool, { steps: [step, more], locator }: OsdOp): Promise<PgAnswer> {
+async function run(pg: Pg, pool: Pool, { steps: [step, more], locator }: OsdOp): Promise<PgOpReply> {
   if (!step || more) throw new SepiolaError('EINVAL', 'an operation on a PG has one step')
   if (step.code === StepCode.list || step.code === StepCode.listFiltered) return listObjects(pg, pool, locator.namespace, step)
   if (step.code === StepCode.listInconsistent) return { result: 0, output: listInconsistent(pg, step.input) }

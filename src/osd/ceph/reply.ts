@@ -1,13 +1,13 @@
 // Sends the reply to an operation.
 import { type Eversion, ZERO_VERSION } from '../../base/mod.ts'
-import { OSD_OP_REPLY, type OsdOp, type StepAnswer, writeOsdOpReply } from '../../ceph/mod.ts'
+import { OSD_OP_REPLY, type OsdOp, type StepReply, writeOsdOpReply } from '../../ceph/mod.ts'
 import type { CephClient } from './session.ts'
 
 export function reply(
   { host, wire }: CephClient,
   op: OsdOp,
   result: number,
-  answers: readonly StepAnswer[] = [],
+  answers: readonly StepReply[] = [],
   userVersion = 0,
   version: Eversion = ZERO_VERSION,
   sent?: () => void,

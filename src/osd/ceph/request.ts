@@ -2,18 +2,18 @@
 import { pb } from '../../../proto/mod.ts'
 import { chunksLength, EMPTY_BYTES, type Eversion, errno, globalIdOf, ZERO_VERSION } from '../../base/mod.ts'
 import { bytes, decode, encode, map, msOf, SNAP_DIR, s32, u64 } from '../../ceph/encoding/mod.ts'
-import { notifyAnswers, OsdErrno, type OsdOp, OsdOpFlag, WATCH_EVENT, WatchEventKind, watchEvent } from '../../ceph/mod.ts'
+import { notifyReplies, OsdErrno, type OsdOp, OsdOpFlag, WATCH_EVENT, WatchEventKind, watchEvent } from '../../ceph/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
 import type { ObjectContext, SnapContext } from '../core/mod.ts'
 import type { CopiedObject } from '../ops/copied.ts'
 import type { OpResultData } from '../ops/result.ts'
-import type { OpOutcome, Running } from '../ops/running.ts'
+import type { OpContext, OpOutcome } from '../ops/running.ts'
 import type { Dialect } from '../work/dialect.ts'
 import type { WritePlan, WriteStamp } from '../work/write-plan.ts'
-import { fullError, RETRY_FOR_ROOM_MS, waitsForRoom } from './full.ts'
+import { fullError, isHeldWhileFull, NO_SPACE_RETRY_MS } from './full.ts'
 import { reply } from './reply.ts'
 import type { CephClient } from './session.ts'
-import { type Done, type Op, output, runStep } from './steps/mod.ts'
+import { type Op, output, runStep, type StepReturn } from './steps/mod.ts'
 
 /** What a step of a write may give out, since the log keeps it (Ceph's osd_max_write_op_reply_len). */
 const WRITE_OUTPUT_BYTES_MAX = 64
@@ -60,7 +60,7 @@ export class CephRequest implements Dialect {
   refusal({ exists, info }: ObjectContext): number {
     return this.#isWrite || exists || (info && this.#op.snap === SNAP_DIR) ? 0 : -errno.ENOENT
   }
-  step(run: Running, index: number): Done {
+  step(run: OpContext, index: number): StepReturn {
     this.#source = run.origin.copied?.get(this.#steps[index]!) ?? this.#source
     return runStep(run, this.#op.steps[index]!, this.#steps[index]!, this.#pool, index)
   }
@@ -120,7 +120,7 @@ export class CephRequest implements Dialect {
       result: timeouts.length > 0 ? -errno.ETIMEDOUT : rval,
       notifier: wire.peer.globalId,
     })
-    wire.send(WATCH_EVENT, 0, front, [encode(notifyAnswers, { acks: watchersOf(acks), timeouts: watchersOf(timeouts) })])
+    wire.send(WATCH_EVENT, 0, front, [encode(notifyReplies, { acks: watchersOf(acks), timeouts: watchersOf(timeouts) })])
   }
 
   answer(rval: number, version: Eversion, userVersion: number, results: readonly OpResultData[], sent?: () => void): void {
@@ -137,8 +137,8 @@ export class CephRequest implements Dialect {
   putOffForRoom(): boolean {
     const { shortage, backoffs, host } = this.#client
     const nowMs = host.env.clock.monotonic()
-    if (!waitsForRoom(this.#op) || !shortage.note(nowMs)) return false
-    backoffs.block(this.#op, nowMs + RETRY_FOR_ROOM_MS)
+    if (!isHeldWhileFull(this.#op) || !shortage.note(nowMs)) return false
+    backoffs.block(this.#op, nowMs + NO_SPACE_RETRY_MS)
     return true
   }
   retarget(): void {

@@ -7,11 +7,11 @@ import type { Endpoint } from '../../env/mod.ts'
 import { parseInstance } from '../../maps/mod.ts'
 import type { Session } from '../../msg/types.ts'
 import { Backoffs } from './backoffs.ts'
-import { Shortage } from './full.ts'
+import { SpaceShortage } from './full.ts'
 import type { CephHost } from './host.ts'
 
 /** A client that is further behind skips to the newest map, and then sends all that is unanswered again. */
-const MAPS_AT_ONCE_MAX = 16
+const MAPS_PER_MESSAGE_MAX = 16
 
 export class CephClient implements Session {
   readonly peer: EntityName
@@ -26,7 +26,7 @@ export class CephClient implements Session {
   readonly backoffs: Backoffs
   /** By pool: the last epoch in which a write was dropped because the pool was full. */
   readonly fullIn = new Map<number, number>()
-  readonly shortage = new Shortage()
+  readonly shortage = new SpaceShortage()
   /** It has watched or notified: that is begun anew in each interval, and so it hears of every map. */
   lingers = false
   /** The newest map that it has, or has been sent; 0: not known. */
@@ -87,7 +87,7 @@ export class CephClient implements Session {
     const behind = map.epoch - this.epoch
     if (behind <= 0 || this.epoch === 0) return
     const maps = [map]
-    while (maps.length < behind && behind <= MAPS_AT_ONCE_MAX) {
+    while (maps.length < behind && behind <= MAPS_PER_MESSAGE_MAX) {
       const older = this.host.recentMap(map.epoch - maps.length)
       if (!older) break
       maps.unshift(older)

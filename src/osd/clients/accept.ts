@@ -12,7 +12,7 @@ import { type StepTraits, traitsOf } from '../ops/traits.ts'
 import type { PgHost } from '../pg/host.ts'
 import type { Pg } from '../pg/pg.ts'
 import type { Dialect } from '../work/dialect.ts'
-import { refused } from './access.ts'
+import { checkAccess } from './access.ts'
 import type { ClientGate } from './gate.ts'
 import { namesUnknownSnaps, type SnapGate } from './snap-gate.ts'
 
@@ -81,7 +81,7 @@ export function acceptClientOp(
   const pool = map.pools.get(pgid.pool)
   const { read, write, classes } = traits.wanted
   const denied =
-    refused(host, session, pgid.pool, { namespace, object: name, read, write, classes }) ?? sourcesRefused(host, session, traits)
+    checkAccess(host, session, pgid.pool, { namespace, object: name, read, write, classes }) ?? checkSourceAccess(host, session, traits)
   if (!pool || denied !== undefined) {
     reply(denied ?? -errno.ENOENT)
     return
@@ -146,10 +146,10 @@ export function acceptClientOp(
 }
 
 /** What is copied must be readable for whoever has it copied. */
-function sourcesRefused(host: ClientHost, session: Session, { copies }: StepTraits): number | undefined {
+function checkSourceAccess(host: ClientHost, session: Session, { copies }: StepTraits): number | undefined {
   for (const op of copies) {
     const { pool, namespace, name } = sourceOf(op)
-    const denied = refused(host, session, pool, { namespace, object: name, ...READING })
+    const denied = checkAccess(host, session, pool, { namespace, object: name, ...READING })
     if (denied !== undefined) return denied
   }
   return undefined

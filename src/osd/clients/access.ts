@@ -10,7 +10,7 @@ interface AccessHost {
 }
 
 /** What a client wants of a pool may be refused; undefined: allowed. */
-export function refused(
+export function checkAccess(
   host: AccessHost,
   session: Session,
   pool: number,
@@ -28,7 +28,7 @@ export function refused(
 }
 
 /** Whether a client may give a command to this OSD; the error if not. `rw` asks for everything, whatever the pool. */
-export function refusedCommand(host: AccessHost, session: Session, permission: 'r' | 'rw'): 'ESHUTDOWN' | 'EACCES' | undefined {
+export function checkCommandAccess(host: AccessHost, session: Session, permission: 'r' | 'rw'): 'ESHUTDOWN' | 'EACCES' | undefined {
   const { caps, caller } = host.gate.of(session)
   if (host.map.isBlocklisted(caller.instance)) return 'ESHUTDOWN'
   const from = caller.instance.host

@@ -6,7 +6,7 @@ import type { Session } from '../../msg/types.ts'
 import { atSnapshot, cloneKey, isBackfilled, NO_SNAPSHOTS, type ObjectKey, objectFromPb, pgFromPb } from '../core/mod.ts'
 import type { Pg } from '../pg/pg.ts'
 import type { ClientHost } from './accept.ts'
-import { refused } from './access.ts'
+import { checkAccess } from './access.ts'
 
 export function describeCopy(host: ClientHost, session: Session, body: MessageBody<'CopyQuery'>, done: () => void): void {
   const answer = (fields: object): void => {
@@ -19,7 +19,7 @@ export function describeCopy(host: ClientHost, session: Session, body: MessageBo
   }
   const pgid = pgFromPb(body.pg)
   const wanted = { namespace: body.oid.namespace ?? '', object: body.oid.name ?? '', read: true, write: false }
-  const denied = refused(host, session, pgid.pool, wanted)
+  const denied = checkAccess(host, session, pgid.pool, wanted)
   const pg = host.pgs.get(pgIdString(pgid)) ?? shardHere(host, pgid)
   if (denied !== undefined || !pg) {
     answer({ result: denied ?? -errno.ENOENT })

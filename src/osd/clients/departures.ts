@@ -4,10 +4,10 @@ import type { Env } from '../../env/mod.ts'
 import type { Session } from '../../msg/types.ts'
 
 /** A process that ends closes its connections first, and takes longer for the rest on a busy machine. */
-const LOOK_AFTER_MS = [20, 200, 2000]
+const POLL_DELAYS_MS = [20, 200, 2000]
 
 /** A session has ended: calls once it is certain that its client's process has, too. */
-export function whenProcessEnded({ timers, processes }: Env, session: Session, ended: () => void): void {
+export function onProcessExit({ timers, processes }: Env, session: Session, ended: () => void): void {
   if (session.peerEnded) {
     ended()
     return
@@ -21,5 +21,5 @@ export function whenProcessEnded({ timers, processes }: Env, session: Session, e
       else look(later)
     })
   }
-  look(LOOK_AFTER_MS)
+  look(POLL_DELAYS_MS)
 }

@@ -19,7 +19,7 @@ export interface ClientSession {
   waiting: number
 }
 
-interface Held {
+interface QueuedMessage {
   readonly session: Session
   readonly bytes: number
   readonly begin: (done: () => void) => void
@@ -30,7 +30,7 @@ export class ClientGate {
   readonly #timers: Pick<Timers, 'soon'>
   #bytes = 0
   #isAdmitting = false
-  readonly #held = new Map<Session, Held[]>()
+  readonly #held = new Map<Session, QueuedMessage[]>()
 
   constructor(options: Options, timers: Pick<Timers, 'soon'>) {
     this.#timers = timers
@@ -76,7 +76,7 @@ export class ClientGate {
     if (client.inFlight >= this.#options.get('osd_client_message_cap')) return false
     return this.#bytes === 0 || this.#bytes + bytes <= this.#options.get('osd_client_message_size_cap_bytes')
   }
-  #begin(held: Held): void {
+  #begin(held: QueuedMessage): void {
     const client = this.of(held.session)
     client.inFlight++
     this.#bytes += held.bytes
@@ -107,10 +107,10 @@ export class ClientGate {
     let hasBegun = false
     for (const [session, queue] of this.#held) {
       const client = this.of(session)
-      while (queue.length > 0 && this.#fits(client, (queue[0] as Held).bytes)) {
+      while (queue.length > 0 && this.#fits(client, (queue[0] as QueuedMessage).bytes)) {
         client.waiting--
         hasBegun = true
-        this.#begin(queue.shift() as Held)
+        this.#begin(queue.shift() as QueuedMessage)
       }
       if (queue.length > 0) continue
       this.#held.delete(session)

@@ -6,12 +6,12 @@ import type { Session } from '../../msg/types.ts'
 import { compareObjects, compareStored, keyOf, LogOp, type ObjectInfo, type ObjectKey, pgFromPb, servedPg } from '../core/mod.ts'
 import { isMember } from '../disk/pg-store.ts'
 import type { Pg } from '../pg/pg.ts'
-import { isDamage, mendAll } from '../scrub/mend.ts'
+import { isDamage, repairHeadAndClones } from '../scrub/mend.ts'
 import type { ClientHost } from './accept.ts'
-import { refused } from './access.ts'
+import { checkAccess } from './access.ts'
 
 const LIST_MAX = 4096
-const LOOK_MS = 1000
+const POLL_MS = 1000
 
 export interface Page {
   /** `key`: the locator key, of those that have one. */
@@ -28,7 +28,7 @@ export async function readPg<T extends object>(
   { pgid, epoch, namespace }: { pgid: PgId; epoch: number; namespace: string },
   read: (pg: Pg) => Promise<T>,
 ): Promise<T | number | 'retarget'> {
-  const denied = refused(host, session, pgid.pool, { namespace, read: true, write: false })
+  const denied = checkAccess(host, session, pgid.pool, { namespace, read: true, write: false })
   if (denied !== undefined) return denied
   const pg = servedPg(host, host.map, pgid)
   // A request from before this interval may mean another part of the hash order by this PG.
@@ -38,7 +38,7 @@ export async function readPg<T extends object>(
   // A read that waits for an object to be recovered waits for ever once the interval has ended.
   let look: TimerHandle | undefined
   const ended = new Promise<'retarget'>((resolve) => {
-    look = host.env.timers.every(LOOK_MS, () => interval !== pg.interval && resolve('retarget'))
+    look = host.env.timers.every(POLL_MS, () => interval !== pg.interval && resolve('retarget'))
   })
   try {
     const found = await Promise.race([read(pg), ended])
@@ -104,7 +104,7 @@ export async function page(pg: Pg, namespace: string, from: ObjectKey | undefine
       }
       after = oid
       if (namespace !== ALL_NAMESPACES && oid.namespace !== namespace) continue
-      if (await isThere(pg, oid, behindClones.has(keyOf(oid)))) found.push(oid)
+      if (await isVisible(pg, oid, behindClones.has(keyOf(oid)))) found.push(oid)
     }
     if (found.length < max && last && !end) after = last
   }
@@ -122,13 +122,13 @@ async function recordOf(pg: Pg, oid: ObjectKey): Promise<ObjectInfo | undefined>
     const state = pg.objects.get(oid)
     await new Promise<void>((resolve) => state.acquire(true, resolve))
     if (interval !== pg.interval) throw error
-    await mendAll(pg, oid).finally(() => interval === pg.interval && state.release(true))
+    await repairHeadAndClones(pg, oid).finally(() => interval === pg.interval && state.release(true))
     return pg.readObjectInfo(oid)
   }
 }
 
 /** A head that is kept for its clones alone is not there for a client; such a one comes right behind them. */
-async function isThere(pg: Pg, oid: ObjectKey, behindClones: boolean): Promise<boolean> {
+async function isVisible(pg: Pg, oid: ObjectKey, behindClones: boolean): Promise<boolean> {
   if (pg.core.missing.has(oid)) return pg.core.log.latest(oid)?.op !== LogOp.whiteout
   return !behindClones || !(await recordOf(pg, oid))?.whiteout
 }

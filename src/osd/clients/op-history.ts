@@ -6,7 +6,7 @@ import type { ClientOp } from '../work/client-op.ts'
 import { type DescribedOp, describeOp } from './op-tracker.ts'
 
 /** Ceph's defaults of osd_op_history_size and osd_op_history_slow_op_size. */
-const KEPT = 20
+const HISTORY_SIZE = 20
 
 type Slot = { -readonly [K in keyof DescribedOp]: DescribedOp[K] } & { codes: number[]; pgid: string; arrivedMs: number; tookMs: number }
 
@@ -29,7 +29,7 @@ class Ring {
       if (slot.codes.length !== steps.length) slot.codes.length = steps.length
       for (let i = 0; i < steps.length; i++) slot.codes[i] = steps[i]?.code ?? 0
     } else this.#slots.push({ pgid, client, reqid, oid, codes: steps.map(({ code }) => code ?? 0), arrivedMs, tookMs })
-    if (++this.#next === KEPT) this.#next = 0
+    if (++this.#next === HISTORY_SIZE) this.#next = 0
   }
   /** The newest first. */
   list(env: Env): { num_ops: number; ops: object[] } {
@@ -57,9 +57,9 @@ export class OpHistory {
   }
 
   recent(env: Env): object {
-    return { size: KEPT, ...this.#recent.list(env) }
+    return { size: HISTORY_SIZE, ...this.#recent.list(env) }
   }
   slow(env: Env, complaintMs: number): object {
-    return { num_slow_ops: KEPT, threshold: complaintMs / 1000, ...this.#slow.list(env) }
+    return { num_slow_ops: HISTORY_SIZE, threshold: complaintMs / 1000, ...this.#slow.list(env) }
   }
 }

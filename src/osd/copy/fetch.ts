@@ -33,14 +33,14 @@ const OMAP_KEYS_MAX = 1000
 const OMAP_BYTES_MAX = 1 << 20
 /** A source that changes faster than it is read is given up. */
 const ATTEMPTS_MAX = 10
-const ASK_AGAIN_MS = 1000
+const RESEND_MS = 1000
 
 interface Piece {
   readonly userVersion: number
   readonly piece: pb.CopyPiece
   readonly data: Uint8Array
 }
-interface Pending {
+interface PendingFetch {
   readonly source: CopySource
   readonly fields: { readonly offset: number; readonly length: number; readonly after: string | undefined; readonly version: number }
   readonly isStale: () => boolean
@@ -51,7 +51,7 @@ interface Pending {
 
 export class CopyFetcher {
   readonly #host: CopyHost
-  readonly #pending = new Map<number, Pending>()
+  readonly #pending = new Map<number, PendingFetch>()
   readonly #writing = new Set<{ readonly isStale: () => boolean; readonly giveUp: () => void }>()
   #lastTid = 0
 
@@ -134,10 +134,10 @@ export class CopyFetcher {
     })
   }
 
-  #ask(source: CopySource, fields: Pending['fields'], isStale: () => boolean): Promise<Piece> {
+  #ask(source: CopySource, fields: PendingFetch['fields'], isStale: () => boolean): Promise<Piece> {
     return new Promise((resolve, reject) => {
       const tid = ++this.#lastTid
-      const pending: Pending = {
+      const pending: PendingFetch = {
         source,
         fields,
         isStale,
@@ -155,14 +155,14 @@ export class CopyFetcher {
       const again = (): void => {
         pending.sentTo = ''
         this.#place(tid, pending)
-        if (this.#pending.has(tid)) pending.timer = this.#host.env.timers.after(ASK_AGAIN_MS, again)
+        if (this.#pending.has(tid)) pending.timer = this.#host.env.timers.after(RESEND_MS, again)
       }
-      if (this.#pending.has(tid)) pending.timer = this.#host.env.timers.after(ASK_AGAIN_MS, again)
+      if (this.#pending.has(tid)) pending.timer = this.#host.env.timers.after(RESEND_MS, again)
     })
   }
 
   /** Sends it if it is not where the map wants it. */
-  #place(tid: number, pending: Pending): void {
+  #place(tid: number, pending: PendingFetch): void {
     const { source, fields } = pending
     const { map, whoami } = this.#host
     if (pending.isStale()) {

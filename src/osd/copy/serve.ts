@@ -11,11 +11,11 @@ interface ServingHost extends CopyHost {
   readonly copies: CopyFetcher
   readonly pgs: ReadonlyMap<string, { readonly ops: { accept(op: ClientOp): void } }>
 }
-type Answer = { result?: number; retarget?: boolean; userVersion?: number; piece?: Uint8Array }
+type CopyReply = { result?: number; retarget?: boolean; userVersion?: number; piece?: Uint8Array }
 
 export function serveCopyGet(host: ServingHost, from: number, body: CopyGetFields): void {
   const { map } = host
-  const reply = (fields: Answer, data: Uint8Array = EMPTY_BYTES): void => {
+  const reply = (fields: CopyReply, data: Uint8Array = EMPTY_BYTES): void => {
     const whole = { tid: body.tid, epoch: host.map.epoch, result: 0, retarget: false, userVersion: 0, piece: EMPTY_BYTES, ...fields }
     if (from === host.whoami) host.copies.onReply(whole, data)
     else host.send(from, 'CopyGetReply', whole, data.length === 0 ? [] : [data])

@@ -29,7 +29,7 @@ export const sourceOf = ({ src, srcPool }: pb.Op.$Properties): CopySource => ({
 export const copiesFrom = (steps: readonly pb.Op.$Properties[]): pb.Op.$Properties[] => steps.filter(({ code }) => code === OpCode.copyFrom)
 
 /** The sources by step; a negative errno; undefined: the interval has ended. */
-export async function bringSources(
+export async function fetchSources(
   pg: CopyingPg,
   op: ClientOp,
   state: ObjectState,

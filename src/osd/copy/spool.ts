@@ -4,9 +4,9 @@
 import { errno } from '../../base/mod.ts'
 import { type Change, pairsToPb } from '../../store/mod.ts'
 import { type ObjectKey, osdOf } from '../core/mod.ts'
-import type { Need } from '../disk/disk-space.ts'
+import type { SpacePolicy } from '../disk/disk-space.ts'
 import { PG_META, tempKey, tempOf } from '../disk/pg-store.ts'
-import type { KeptOmap, Pairs } from '../ops/copied.ts'
+import type { Pairs, SpooledOmap } from '../ops/copied.ts'
 import { StepFailed } from '../ops/result.ts'
 import type { ClientOp } from '../work/client-op.ts'
 import type { PgOsd, RunningPg } from '../work/running-pg.ts'
@@ -21,14 +21,14 @@ export interface SpoolHost extends Pick<RunningPg, 'core'> {
   /** Of a PG of an erasure-coded pool: its objects have no omap. */
   readonly shards: object | undefined
   /** Why a write of so many bytes may not be ordered now. */
-  refusal(need: Need, bytes: number): 'ENOSPC' | 'EDQUOT' | undefined
+  refusal(need: SpacePolicy, bytes: number): 'ENOSPC' | 'EDQUOT' | undefined
   readonly recovery: {
     /** Has members keep a piece that no recovery is about. Resolves once all have it durable; never, if the interval ends first. */
     keepAside(members: readonly number[], oid: ObjectKey, piece: { first?: boolean; removed?: boolean; omap?: object[] }): Promise<void>
   }
 }
 
-export class Spool implements KeptOmap {
+export class Spool implements SpooledOmap {
   readonly #pg: SpoolHost
   readonly #op: ClientOp
   readonly #oid: ObjectKey

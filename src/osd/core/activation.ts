@@ -1,14 +1,14 @@
 // Activation of an interval by its primary: the log that each member is sent, and how long to wait until earlier primaries' leases have run
 // out.
 import { compareEversion } from '../../base/mod.ts'
-import type { PgCopies } from './copies.ts'
+import type { PgState } from './copies.ts'
 import type { LogPart } from './events.ts'
 import { lingeringPrimaries } from './intervals.ts'
 import { MissingSet } from './missing.ts'
 import { CopyDoubt, cloneInfo, emptyInfo, infoToPb, intervalsToPb, isAbsentInfo, isBackfilled } from './types.ts'
 
 /** The body of a member's PgLogMsg. From now on the member counts as having that log, and as missing what it does not have of it. */
-export function activateMember(core: PgCopies, osd: number, leaseStamp: number): object {
+export function activateMember(core: PgState, osd: number, leaseStamp: number): object {
   const { info, log } = core
   const peer = cloneInfo(core.peerInfo.get(osd) ?? emptyInfo(core.pg))
   const missing = core.peerMissing.get(osd) ?? new MissingSet()
@@ -48,7 +48,7 @@ export function activateMember(core: PgCopies, osd: number, leaseStamp: number):
  * When every lease of an earlier primary that may be alive and unaware of this interval has run out.
  * `heard`: who has told us of this interval, and until when a lease that it confirmed may hold.
  */
-export function earlierLeasesUntil(core: PgCopies, heard: ReadonlyMap<number, number>): number {
+export function earlierLeasesUntil(core: PgState, heard: ReadonlyMap<number, number>): number {
   const lingering = lingeringPrimaries(core.info.history, core.past, core.map, (osd) => osd === core.whoami || heard.has(osd))
   let until = core.priorReadableUntil // what we were still waiting for when the interval changed holds on
   for (const interval of lingering) {

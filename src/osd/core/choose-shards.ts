@@ -3,7 +3,7 @@
 // A write is acknowledged when every acting shard has it, so that the shortest log of those that took part in the last activation has all
 // that was acknowledged. What others have beyond it may be on too few shards to be read: they undo it.
 import { compareEversion } from '../../base/mod.ts'
-import { type Choice, findBest, isNewcomer, isUsable } from './choose.ts'
+import { type ActingChoice, findBest, isNewcomer, isUsable } from './choose.ts'
 import type { UpActing } from './intervals.ts'
 import { shardOf } from './members.ts'
 import type { PgInfo } from './types.ts'
@@ -16,7 +16,7 @@ export const findBestShard = (infos: ReadonlyMap<number, PgInfo>, prefer: number
  * For every position the up OSD's shard if the log can bring it up to date, else one that can be elsewhere; up shards that cannot are
  * backfill targets. By position; undefined when fewer than `needed` positions can be filled.
  */
-export function chooseShards(infos: ReadonlyMap<number, PgInfo>, now: UpActing, size: number, needed: number): Choice | undefined {
+export function chooseShards(infos: ReadonlyMap<number, PgInfo>, now: UpActing, size: number, needed: number): ActingChoice | undefined {
   const best = findBestShard(infos, now.actingPrimary, needed)
   if (best === undefined) return undefined
   const authoritative = infos.get(best) as PgInfo

@@ -18,12 +18,12 @@ export const findBestInfo = (infos: ReadonlyMap<number, PgInfo>, prefer: number)
   findBest(infos, prefer, compareEversion)
 
 /** Copies that took part in the last activation: others cannot know all that was acknowledged since. */
-function ableOf(infos: ReadonlyMap<number, PgInfo>): [number, PgInfo][] {
+function candidatesOf(infos: ReadonlyMap<number, PgInfo>): [number, PgInfo][] {
   const lastStarted = lastStartedOf(infos)
   return [...infos].filter(([, info]) => info.lastEpochStarted >= lastStarted && !isIncompleteInfo(info))
 }
 /** What is known to have been acknowledged by these members: all of it was durable on each. */
-export interface Promised {
+export interface AcknowledgedWrites {
   readonly to: Eversion
   readonly members: readonly number[]
 }
@@ -32,9 +32,9 @@ export interface Promised {
  * the version before a write by that write's epoch, so that only counters tell. A merge of PGs numbers anew, and a copy may have missed it:
  * where pg_num has ever changed (`pgNumEpoch`) they tell nothing.
  */
-export function goneBack(infos: ReadonlyMap<number, PgInfo>, promised: Promised | undefined, pgNumEpoch: number): number[] {
+export function findRegressed(infos: ReadonlyMap<number, PgInfo>, promised: AcknowledgedWrites | undefined, pgNumEpoch: number): number[] {
   if (pgNumEpoch > 0) return []
-  const able = ableOf(infos)
+  const able = candidatesOf(infos)
   const final = Math.max(0, ...able.map(([, { rolledTo }]) => rolledTo?.version ?? 0))
   return able.flatMap(([member, { lastUpdate }]) => {
     const bound = promised?.members.includes(member) ? Math.max(promised.to.version, final) : final
@@ -45,14 +45,14 @@ export function goneBack(infos: ReadonlyMap<number, PgInfo>, promised: Promised 
 const isEnough = (members: readonly [number, PgInfo][], needed: number): boolean =>
   needed === 1 ? members.length > 0 : shardCount(members.map(([member]) => member)) >= needed
 /** Those of them that have lost nothing, where they are enough (`needed`: k of an erasure-coded pool); else all. */
-function soundOf(infos: ReadonlyMap<number, PgInfo>, needed: number): [number, PgInfo][] {
-  const able = ableOf(infos)
+function intactCandidatesOf(infos: ReadonlyMap<number, PgInfo>, needed: number): [number, PgInfo][] {
+  const able = candidatesOf(infos)
   const sound = able.filter(([, info]) => !isLacking(info))
   return isEnough(sound, needed) ? sound : able
 }
 /** False: some copy has lost records, and too few others have lost none. */
-export const areSoundEnough = (infos: ReadonlyMap<number, PgInfo>, needed: number): boolean =>
-  soundOf(infos, needed).every(([, info]) => !isLacking(info))
+export const hasEnoughIntact = (infos: ReadonlyMap<number, PgInfo>, needed: number): boolean =>
+  intactCandidatesOf(infos, needed).every(([, info]) => !isLacking(info))
 
 /** The same where `order` says which of two last updates is to be preferred, as a comparison whose greater wins. */
 export function findBest(
@@ -70,13 +70,13 @@ export function findBest(
     return osd === prefer || osd < bestOsd
   }
   let best: number | undefined
-  for (const [osd, info] of soundOf(infos, needed)) {
+  for (const [osd, info] of intactCandidatesOf(infos, needed)) {
     if (best === undefined || isBetter(osd, info, best, infos.get(best) as PgInfo)) best = osd
   }
   return best
 }
 
-export interface Choice {
+export interface ActingChoice {
   /** The primary first; in an erasure-coded PG, by position. */
   readonly want: number[]
   readonly backfill: number[]
@@ -104,7 +104,7 @@ export function chooseActing(
   infos: ReadonlyMap<number, PgInfo>,
   now: { up: readonly number[]; upPrimary: number; acting: readonly number[]; actingPrimary: number },
   size: number,
-): Choice | undefined {
+): ActingChoice | undefined {
   const best = findBestInfo(infos, now.actingPrimary)
   if (best === undefined) return undefined
   const authoritative = infos.get(best) as PgInfo

@@ -1,17 +1,17 @@
 // Decides that a PG is clean: every copy that should be is there and complete. From then on its past intervals are forgotten, and copies that
 // nobody needs any more are removed. Members are told of that, and of what scrubs have found.
 import { chooseFor } from './choose-for.ts'
-import type { PgCopies } from './copies.ts'
+import type { PgState } from './copies.ts'
 import type { Effects } from './effects.ts'
 import { sameList } from './intervals.ts'
 import type { ScrubHistory } from './scrub-history.ts'
 import { CopyDoubt, infoToPb } from './types.ts'
 
-export class Cleanliness {
-  readonly #core: PgCopies
+export class CleanState {
+  readonly #core: PgState
   readonly #effects: Effects
 
-  constructor(core: PgCopies, effects: Effects) {
+  constructor(core: PgState, effects: Effects) {
     this.#core = core
     this.#effects = effects
   }
@@ -23,7 +23,7 @@ export class Cleanliness {
     return clock() >= priorReadableUntil
   }
   /** It is not yet clean, and nothing stands in the way. */
-  get isWhole(): boolean {
+  get canBecomeClean(): boolean {
     const { now, poolSize } = this.#core
     return this.#isRecovered && sameList(now.up, now.acting) && now.acting.length >= poolSize
   }
@@ -38,13 +38,13 @@ export class Cleanliness {
       if (choice && !sameList(choice.want, now.acting)) this.#effects.wantPgTemp(sameList(choice.want, now.up) ? [] : choice.want)
       return
     }
-    if (!this.isWhole) return
-    this.note()
+    if (!this.canBecomeClean) return
+    this.markClean()
     this.#effects.persist()
     this.shareInfo()
-    this.tell()
+    this.announce()
   }
-  note(): void {
+  markClean(): void {
     const core = this.#core
     core.clean = true
     const { history } = core.info
@@ -52,7 +52,7 @@ export class Cleanliness {
     history.lastIntervalClean = core.intervalSince
     core.past = []
   }
-  tell(): void {
+  announce(): void {
     for (const osd of this.#core.strays) this.maybePurge(osd)
     this.#effects.push({ kind: 'clean' })
     this.#effects.publish()

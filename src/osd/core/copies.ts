@@ -2,7 +2,7 @@
 // peering are made in pg.ts.
 import { compareEversion, type Eversion, type PgId } from '../../base/mod.ts'
 import { isMergeMember } from '../../maps/mod.ts'
-import type { Promised } from './choose.ts'
+import type { AcknowledgedWrites } from './choose.ts'
 import type { PgCoreOptions, Phase } from './events.ts'
 import { type MapView, sameList, type UpActing } from './intervals.ts'
 import { lastCompleteOf, PgLog } from './log.ts'
@@ -21,7 +21,7 @@ import {
 
 const DUPS_TRACKED = 3000
 
-export class PgCopies {
+export class PgState {
   readonly options: PgCoreOptions
   readonly pg: PgId
   readonly whoami: number
@@ -48,7 +48,7 @@ export class PgCopies {
   readonly strays = new Set<number>()
   blockedBy: readonly number[] = []
   /** As primary of an earlier interval. */
-  promised: Promised | undefined
+  promised: AcknowledgedWrites | undefined
   wantActing: readonly number[] | undefined
   needUpThru = false
   clean = false

@@ -1,6 +1,6 @@
 // Counts the copies of a PG's objects that are not where they should be, by Ceph's rules: degraded where there are too few, misplaced where
 // there are enough, but elsewhere.
-import type { PgCopies } from './copies.ts'
+import type { PgState } from './copies.ts'
 
 export interface CopyCounts {
   readonly degraded: number
@@ -13,7 +13,7 @@ export interface CopyCounts {
  * Every place of the up set, filled up to the pool's size, lacks some objects. What acting members outside the up set have stands in for
  * that: so many are misplaced, the others degraded.
  */
-export function countCopies(core: PgCopies): CopyCounts {
+export function countCopies(core: PgState): CopyCounts {
   const { objects } = core.info
   const { up, acting } = core.now
   const places = Math.max(core.poolSize, up.length)
@@ -36,7 +36,7 @@ export function countCopies(core: PgCopies): CopyCounts {
   return { degraded, misplaced, copies }
 }
 
-function lackedBy(core: PgCopies, osd: number): number {
+function lackedBy(core: PgState, osd: number): number {
   if (osd === core.whoami) return core.missing.size
   if (!core.actingBackfill.includes(osd)) return core.info.objects
   const missing = core.peerMissing.get(osd)?.size ?? 0

@@ -1,14 +1,14 @@
 // Effects of a PG's peering, which its shell carries out: gathered in order until the step ends.
-import type { PgCopies } from './copies.ts'
+import type { PgState } from './copies.ts'
 import type { Effect, PeeringMessage, Restore } from './events.ts'
 import { lastCompleteOf } from './log.ts'
 import type { ObjectKey } from './types.ts'
 
 export class Effects {
-  readonly #core: PgCopies
+  readonly #core: PgState
   #effects: Effect[] = []
 
-  constructor(core: PgCopies) {
+  constructor(core: PgState) {
     this.#core = core
   }
 

@@ -19,7 +19,7 @@ const WIDTH = 5
 
 export class LogDups {
   /** Whose they are, oldest first; the first `#start` are forgotten. */
-  #whose: Requester[] = []
+  #owners: Requester[] = []
   #numbers = new Float64Array(0)
   /** Of the few that have any, by version. */
   readonly #outputs = new Map<string, Uint8Array>()
@@ -27,7 +27,7 @@ export class LogDups {
   readonly #requesters = new Requesters()
 
   #at(i: number): LogDup {
-    const { client, incarnation } = this.#whose[i] as Requester
+    const { client, incarnation } = this.#owners[i] as Requester
     const number = (field: number): number => this.#numbers[i * WIDTH + field] as number
     const reqid = { client, incarnation, tid: number(0) }
     const version = this.#versionAt(i)
@@ -39,21 +39,21 @@ export class LogDups {
   }
 
   get list(): readonly LogDup[] {
-    return Array.from({ length: this.#whose.length - this.#start }, (_, i) => this.#at(this.#start + i))
+    return Array.from({ length: this.#owners.length - this.#start }, (_, i) => this.#at(this.#start + i))
   }
   find(reqid: ReqId): LogDup | undefined {
     const requester = this.#requesters.suspect(reqid)
     if (!requester) return undefined
-    for (let i = this.#whose.length - 1; i >= this.#start; i--)
-      if (this.#numbers[i * WIDTH] === reqid.tid && this.#whose[i] === requester) return this.#at(i)
+    for (let i = this.#owners.length - 1; i >= this.#start; i--)
+      if (this.#numbers[i * WIDTH] === reqid.tid && this.#owners[i] === requester) return this.#at(i)
     return undefined
   }
   get oldest(): Eversion | undefined {
-    return this.#start < this.#whose.length ? this.#versionAt(this.#start) : undefined
+    return this.#start < this.#owners.length ? this.#versionAt(this.#start) : undefined
   }
   /** Takes over what is stored, or what a peer has. */
   replace(dups: readonly LogDup[]): void {
-    this.#whose = []
+    this.#owners = []
     this.#start = 0
     this.#requesters.clear()
     this.#outputs.clear()
@@ -71,32 +71,32 @@ export class LogDups {
   }
   #push(dup: LogDup): void {
     const { reqid, version, userVersion, returnCode } = dup
-    if ((this.#whose.length + 1) * WIDTH > this.#numbers.length) this.#makeRoom()
+    if ((this.#owners.length + 1) * WIDTH > this.#numbers.length) this.#grow()
     const numbers = this.#numbers
-    const at = this.#whose.length * WIDTH
+    const at = this.#owners.length * WIDTH
     numbers[at] = reqid.tid
     numbers[at + 1] = version.epoch
     numbers[at + 2] = version.version
     numbers[at + 3] = userVersion
     numbers[at + 4] = returnCode
-    this.#whose.push(this.#requesters.add(reqid))
+    this.#owners.push(this.#requesters.add(reqid))
     if (dup.outputs) this.#outputs.set(eversionString(version), dup.outputs)
   }
-  #makeRoom(): void {
-    const left = this.#whose.length - this.#start
+  #grow(): void {
+    const left = this.#owners.length - this.#start
     const numbers = new Float64Array(Math.max(16, Math.ceil(left * 1.25)) * WIDTH)
     numbers.set(this.#numbers.subarray(this.#start * WIDTH))
     this.#numbers = numbers
-    this.#whose = this.#whose.slice(this.#start)
+    this.#owners = this.#owners.slice(this.#start)
     this.#start = 0
   }
   /** Forgets those before this counter. */
   trimBefore(counter: number): void {
-    for (; this.#start < this.#whose.length; this.#start++) {
+    for (; this.#start < this.#owners.length; this.#start++) {
       const version = this.#versionAt(this.#start)
       if (version.version >= counter) break
       if (this.#outputs.size > 0) this.#outputs.delete(eversionString(version))
-      this.#requesters.drop(this.#whose[this.#start] as Requester)
+      this.#requesters.drop(this.#owners[this.#start] as Requester)
     }
   }
 }

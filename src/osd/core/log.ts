@@ -4,7 +4,7 @@
 import { assert, compareEversion, type Eversion, ZERO_VERSION } from '../../base/mod.ts'
 import type { Restore } from './events.ts'
 import { type LogDup, LogDups } from './log-dups.ts'
-import { hasKept, keptOf } from './members.ts'
+import { hasRollbackObject, rollbackObjectOf } from './members.ts'
 import type { MissingSet } from './missing.ts'
 import { Requesters } from './requests.ts'
 import {
@@ -23,7 +23,7 @@ import {
 } from './types.ts'
 
 /** Another copy's log, or the part of it that came. */
-interface Other {
+interface PeerLog {
   readonly tail: Eversion
   readonly head: Eversion
   readonly entries: readonly LogEntry[]
@@ -75,11 +75,12 @@ export class PgLog {
   }
   /** What the request was answered, if it is known to have been carried out. */
   findRequest(reqid: ReqId): LogDup | undefined {
-    const logged = this.#whose().suspect(reqid) && this.entries().findLast((entry) => entry.reqid && isSameRequest(entry.reqid, reqid))
+    const logged =
+      this.#getRequesters().suspect(reqid) && this.entries().findLast((entry) => entry.reqid && isSameRequest(entry.reqid, reqid))
     return logged ? { ...logged, reqid } : this.#dups.find(reqid)
   }
   /** Kept up from the first question on. */
-  #whose(): Requesters {
+  #getRequesters(): Requesters {
     if (this.#requesters) return this.#requesters
     const whose = new Requesters()
     for (const { reqid } of this.entries()) if (reqid) whose.add(reqid)
@@ -221,7 +222,7 @@ export class PgLog {
   }
 
   /** Replaces everything by another log (a copy that will be backfilled). */
-  claim(other: Other): void {
+  claim(other: PeerLog): void {
     this.#entries = []
     this.#start = 0
     this.tail = other.tail
@@ -253,7 +254,7 @@ export class PgLog {
    * Brings this copy to an authoritative log that starts at or before our head: divergent entries go, newer ones come.
    * @returns objects to remove from the store: their content is divergent, or the log says that they are deleted; and what to put back.
    */
-  merge(other: Other, info: PgInfo, missing: MissingSet): Repairs {
+  merge(other: PeerLog, info: PgInfo, missing: MissingSet): Repairs {
     const remove: ObjectKey[] = []
     if (compareEversion(other.tail, this.tail) < 0) {
       const older = other.entries.filter((e) => compareEversion(e.version, this.tail) <= 0)
@@ -284,7 +285,7 @@ export class PgLog {
     const kept: ObjectKey[] = []
     for (const entry of this.after(since)) {
       if (compareEversion(entry.version, to) > 0) break
-      if (hasKept(entry)) kept.push(keptOf(entry))
+      if (hasRollbackObject(entry)) kept.push(rollbackObjectOf(entry))
     }
     return kept
   }
@@ -330,9 +331,10 @@ function mergeDivergent(
     const first = group[0] as LogEntry
     const oid = first.oid
     const undoable = group.every((entry) => entry.undoable && rolledTo && compareEversion(entry.version, rolledTo) > 0)
-    const restorable = undoable && hasKept(first) && isBackfilled(oid, lastBackfill) && !missing.has(oid)
+    const restorable = undoable && hasRollbackObject(first) && isBackfilled(oid, lastBackfill) && !missing.has(oid)
     const superseded = compareEversion(latest(oid)?.version ?? ZERO_VERSION, first.version) >= 0
-    for (const entry of group) if (hasKept(entry) && !(entry === first && restorable && !superseded)) remove.push(keptOf(entry))
+    for (const entry of group)
+      if (hasRollbackObject(entry) && !(entry === first && restorable && !superseded)) remove.push(rollbackObjectOf(entry))
     if (!isBackfilled(oid, lastBackfill)) continue
     if (superseded) {
       // A later change in the authoritative log decides; what is here is of no use.
@@ -347,7 +349,7 @@ function mergeDivergent(
       remove.push(oid)
     } else if (restorable) {
       remove.push(oid)
-      restore.push({ from: keptOf(first), to: oid, snaps: first.snaps ?? [] })
+      restore.push({ from: rollbackObjectOf(first), to: oid, snaps: first.snaps ?? [] })
     } else if (item) {
       if (sameVersion(item.have, prior)) missing.delete(oid)
       else missing.reviseNeed(oid, prior)
@@ -363,7 +365,7 @@ function mergeDivergent(
  * What a peer, whose log (part) came with its missing set, lacks in the light of our authoritative log: takes the peer's divergent
  * entries out of `info` and `missing`. Entries it has yet to get are added when the PG is activated.
  */
-export function judgePeerLog(
+export function processPeerLog(
   log: PgLog,
   info: PgInfo,
   peer: { tail: Eversion; head: Eversion; entries: readonly LogEntry[] },

@@ -17,11 +17,11 @@ export const shardCount = (members: Iterable<number>): number => new Set([...mem
 export const shardPg = ({ pool, seed }: PgId, shard: number): PgId => ({ pool, seed, shard })
 
 /** What an undoable change replaced is kept under a name that no client's object has, until every shard has the change. */
-export const keptOf = ({ oid, version }: LogEntry): ObjectKey => ({
+export const rollbackObjectOf = ({ oid, version }: LogEntry): ObjectKey => ({
   hash: oid.hash,
   namespace: `${version.epoch.toString(16)}.${version.version.toString(16)}`,
   name: '',
   snap: 1,
 })
 /** Whether an undoable entry has kept something: the object was there before. */
-export const hasKept = (entry: LogEntry): boolean => entry.undoable === true && entry.priorVersion.version > 0
+export const hasRollbackObject = (entry: LogEntry): boolean => entry.undoable === true && entry.priorVersion.version > 0

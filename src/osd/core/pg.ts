@@ -5,14 +5,14 @@
 import { PgQueryType } from '../../../proto/mod.ts'
 import { compareEversion, unionOf, ZERO_VERSION } from '../../base/mod.ts'
 import { activateMember, earlierLeasesUntil } from './activation.ts'
-import { areSoundEnough, type Choice, goneBack } from './choose.ts'
+import { type ActingChoice, findRegressed, hasEnoughIntact } from './choose.ts'
 import { allInfos, chooseFor } from './choose-for.ts'
-import { Cleanliness } from './cleanliness.ts'
-import { PgCopies } from './copies.ts'
+import { CleanState } from './cleanliness.ts'
+import { PgState } from './copies.ts'
 import { Effects } from './effects.ts'
 import type { Effect, PgEvent } from './events.ts'
 import { buildPrior, closeInterval, isNewInterval, type MapView, type PriorSet, priorAffected, sameList } from './intervals.ts'
-import { judgePeerLog } from './log.ts'
+import { processPeerLog } from './log.ts'
 import { PgReplica } from './replica.ts'
 import type { ScrubHistory } from './scrub-history.ts'
 import {
@@ -27,12 +27,12 @@ import {
   type PgHistory,
   type PgInfo,
 } from './types.ts'
-import { missingVouchers } from './vouching.ts'
+import { osdsNeededForCoverage } from './vouching.ts'
 
-export class PgCore extends PgCopies {
+export class PgCore extends PgState {
   readonly #effects = new Effects(this)
   readonly #replica = new PgReplica(this, this.#effects)
-  readonly #cleanliness = new Cleanliness(this, this.#effects)
+  readonly #cleanState = new CleanState(this, this.#effects)
   #prior: PriorSet | undefined
   readonly #infoRequested = new Set<number>()
   readonly #missingRequested = new Set<number>()
@@ -213,7 +213,7 @@ export class PgCore extends PgCopies {
     this.#heard.set(from, this.clock() + event.readableMs)
     const known = this.peerInfo.get(from)
     if (known && this.#isPast('getinfo')) {
-      this.#cleanliness.maybePurge(from)
+      this.#cleanState.maybePurge(from)
       return
     }
     this.peerInfo.set(from, info)
@@ -233,7 +233,7 @@ export class PgCore extends PgCopies {
       if (this.#infoRequested.size === 0) this.#gotInfo()
     } else if (this.phase === 'incomplete' || this.phase === 'down') {
       if (!isAbsentInfo(info)) this.#startPeering()
-    } else if (this.phase === 'active') this.#cleanliness.maybePurge(from)
+    } else if (this.phase === 'active') this.#cleanState.maybePurge(from)
   }
   #isPast(phase: 'getinfo'): boolean {
     return this.phase !== phase && this.phase !== 'incomplete' && this.phase !== 'down'
@@ -252,7 +252,7 @@ export class PgCore extends PgCopies {
   #gotInfo(): void {
     const prior = this.#prior as PriorSet
     const infos = allInfos(this)
-    for (const osd of goneBack(infos, this.promised, this.map.pools.get(this.pg.pool)?.pgNumEpoch ?? 0)) {
+    for (const osd of findRegressed(infos, this.promised, this.map.pools.get(this.pg.pool)?.pgNumEpoch ?? 0)) {
       const info = infos.get(osd) as PgInfo
       if (isLacking(info)) continue
       info.doubt = CopyDoubt.lacking
@@ -260,21 +260,21 @@ export class PgCore extends PgCopies {
     }
     // Too few copies that have lost nothing: what was acknowledged may be with those alone that are away.
     const needed = this.dataChunks ?? 1
-    const waitFor = missingVouchers(this.info.history, this.past, infos, this.map, needed)
+    const waitFor = osdsNeededForCoverage(this.info.history, this.past, infos, this.map, needed)
     if (waitFor) this.#prior = { ...prior, blocked: true, blockedBy: [...new Set([...prior.blockedBy, ...waitFor])] }
-    else if (!prior.blocked && prior.missed.length > 0 && !areSoundEnough(infos, needed))
+    else if (!prior.blocked && prior.missed.length > 0 && !hasEnoughIntact(infos, needed))
       this.#prior = { ...prior, blocked: true, blockedBy: prior.missed }
     const { blocked, blockedBy } = this.#prior as PriorSet
     this.blockedBy = blocked ? blockedBy : []
     if (!blocked) this.#choose()
-    else if (blockedBy.length === 0) this.#beIncomplete()
+    else if (blockedBy.length === 0) this.#markIncomplete()
     else {
       this.phase = 'down'
       this.#effects.publish()
     }
   }
   /** Nobody who might come back would help, as far as we know. */
-  #beIncomplete(): void {
+  #markIncomplete(): void {
     if (!sameList(this.now.up, this.now.acting)) this.#effects.wantPgTemp([])
     this.phase = 'incomplete'
     this.#effects.publish()
@@ -283,7 +283,7 @@ export class PgCore extends PgCopies {
   #choose(): void {
     const choice = chooseFor(this)
     if (!choice) {
-      this.#beIncomplete()
+      this.#markIncomplete()
       return
     }
     const sameMembers = choice.want.length === this.now.acting.length && choice.want.every((osd) => this.now.acting.includes(osd))
@@ -300,7 +300,7 @@ export class PgCore extends PgCopies {
     this.#getLog(choice)
   }
   // --- GetLog ---
-  #getLog(choice: Choice): void {
+  #getLog(choice: ActingChoice): void {
     if (choice.best === this.whoami) {
       this.#getMissing()
       return
@@ -385,16 +385,16 @@ export class PgCore extends PgCopies {
       history.lastEpochStarted = this.info.lastEpochStarted
       history.lastIntervalStarted = this.info.lastIntervalStarted
     }
-    const isWhole = this.#cleanliness.isWhole
-    if (isWhole) this.#cleanliness.note()
+    const isWhole = this.#cleanState.canBecomeClean
+    if (isWhole) this.#cleanState.markClean()
     this.#effects.persist()
-    this.#cleanliness.shareInfo()
+    this.#cleanState.shareInfo()
     // Every member has the authoritative log, and is counted on from now on: nothing of it is undone any more.
     if (this.dataChunks !== undefined && this.isWriteable) this.#effects.push({ kind: 'rollForward', to: this.log.head })
     this.#effects.push({ kind: 'activated' })
     this.#effects.publish()
-    if (isWhole) this.#cleanliness.tell()
-    else this.#cleanliness.check()
+    if (isWhole) this.#cleanState.announce()
+    else this.#cleanState.check()
   }
   #onLog(event: PgEvent & { type: 'log' }): void {
     if (this.isOld(event.epoch)) return
@@ -423,14 +423,14 @@ export class PgCore extends PgCopies {
       return
     }
     if (this.phase === 'getmissing' && this.#missingRequested.delete(from)) {
-      judgePeerLog(this.log, event.info, event.log, event.missing)
+      processPeerLog(this.log, event.info, event.log, event.missing)
       this.peerInfo.set(from, event.info)
       this.peerMissing.set(from, event.missing)
       if (this.#missingRequested.size === 0) this.#gotMissing()
       return
     }
     if (this.phase === 'active' && this.strays.has(from) && !this.peerMissing.has(from)) {
-      judgePeerLog(this.log, event.info, event.log, event.missing)
+      processPeerLog(this.log, event.info, event.log, event.missing)
       this.peerInfo.set(from, event.info)
       this.peerMissing.set(from, event.missing)
       this.#effects.push({ kind: 'activated' })
@@ -454,7 +454,7 @@ export class PgCore extends PgCopies {
       this.#replica.retry()
       return
     }
-    this.#cleanliness.check()
+    this.#cleanState.check()
     if (this.needUpThru && this.phase !== 'active') this.#effects.push({ kind: 'wantUpThru', epoch: this.intervalSince })
     if (this.wantActing) this.#effects.push({ kind: 'wantPgTemp', osds: this.wantActing })
   }
@@ -469,13 +469,13 @@ export class PgCore extends PgCopies {
 
   /** What a scrub found, or a read restored: kept and shared with every member. `allChecked`: it was a deep one, of all copies. */
   noteScrub(scrub: ScrubHistory, allChecked = false): Effect[] {
-    this.#cleanliness.noteScrub(scrub, allChecked)
+    this.#cleanState.noteScrub(scrub, allChecked)
     return this.#effects.take()
   }
 
   /** After an object or a backfill has been recovered: clean when every copy that should be is there and complete. */
   recoveryAdvanced(): Effect[] {
-    this.#cleanliness.check()
+    this.#cleanState.check()
     return this.#effects.take()
   }
 }

@@ -2,7 +2,7 @@
 // the log that it is activated with.
 import { PgQueryType } from '../../../proto/mod.ts'
 import { compareEversion } from '../../base/mod.ts'
-import type { PgCopies } from './copies.ts'
+import type { PgState } from './copies.ts'
 import type { Effects } from './effects.ts'
 import type { PgEvent } from './events.ts'
 import type { Repairs } from './log.ts'
@@ -11,11 +11,11 @@ import { infoToPb, intervalsToPb, mergeHistory } from './types.ts'
 type EventOf<T extends PgEvent['type']> = PgEvent & { type: T }
 
 export class PgReplica {
-  readonly #core: PgCopies
+  readonly #core: PgState
   readonly #effects: Effects
   #notifiedEpoch = 0
 
-  constructor(core: PgCopies, effects: Effects) {
+  constructor(core: PgState, effects: Effects) {
     this.#core = core
     this.#effects = effects
   }

@@ -176,7 +176,7 @@ function grouped(candidates: readonly Candidate[], doubtful: readonly number[]):
     .sort((a, b) => b.votes - a.votes)
 }
 
-export interface Circumstances {
+export interface CompareContext {
   /** The PG's last update. */
   readonly upTo: Eversion
   /** undefined: no member's log reaches back to the object's last change. */
@@ -214,7 +214,7 @@ function noneUpToDate(oid: ObjectKey, copies: Copies, logged: Eversion, own: Rea
 export function compareCopies(
   oid: ObjectKey,
   copies: Copies,
-  { upTo, logged, doubtful: unsure = [], storedSize = (size) => size }: Circumstances,
+  { upTo, logged, doubtful: unsure = [], storedSize = (size) => size }: CompareContext,
 ): ObjectVerdict | undefined {
   const own = new Map([...copies].map(([member, copy]) => [member, ownErrors(copy, upTo, storedSize)] as const))
   if (logged?.removed && ![...copies.values()].some((copy) => isNewer(versionOf(copy), logged.version)))

@@ -3,7 +3,7 @@
 // at.
 import type { ObjectKey } from './types.ts'
 
-export interface Doubt {
+export interface AmbiguousObject {
   readonly oid: ObjectKey
   readonly bytes: number
   /** More members lack it than have it. */
@@ -14,8 +14,8 @@ export interface Doubt {
  * `left`: what the PG counts beyond all that is certain. 'there': all of them should be there. 'removed': none should, and most members say so, too:
  * counts alone are not enough to remove anything.
  */
-export function settleDoubts(
-  doubts: readonly Doubt[],
+export function resolveByCounts(
+  doubts: readonly AmbiguousObject[],
   left: { readonly objects: number; readonly bytes: number },
 ): 'there' | 'removed' | undefined {
   if (doubts.length === 0) return undefined

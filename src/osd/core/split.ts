@@ -2,7 +2,7 @@
 // a record says of an object goes where the object goes; what it says of the PG's past goes to all.
 import { type Eversion, intersectionOf, type PgId, ZERO_VERSION } from '../../base/mod.ts'
 import { isOfPg, pgBits, reversed } from '../../maps/mod.ts'
-import type { PgCopies } from './copies.ts'
+import type { PgState } from './copies.ts'
 import type { PgCoreOptions } from './events.ts'
 import type { MapView } from './intervals.ts'
 import { lastCompleteOf } from './log.ts'
@@ -11,7 +11,7 @@ import { splitHistory } from './scrub-history.ts'
 import { type BackfillCursor, cloneInfo, type PgInfo, sameVersion } from './types.ts'
 
 /** Answers to requests that a merged PG goes on to know, of each of the two. */
-const ANSWERS_MAX = 1500
+const MERGED_DUPS_MAX = 1500
 /** Answers that all children of a split together take over from before the parent's log: a transaction is bounded. A PG becomes 16 at most, which
  * take all; only an OSD whose maps are gone may have to make more at once, and they do without the oldest. */
 const DUPS_MAX = 48_000
@@ -25,7 +25,7 @@ function clipped(cursor: BackfillCursor, seed: number, bits: number): BackfillCu
 }
 
 /** Takes the children out of a copy that has just begun the interval of the split. How many objects each has is a guess from here on. */
-export function splitCore(parent: PgCopies, children: readonly PgId[], pgNum: number, map: MapView): PgCoreOptions[] {
+export function splitCore(parent: PgState, children: readonly PgId[], pgNum: number, map: MapView): PgCoreOptions[] {
   const { info } = parent
   const guessed = info.statsInvalid || info.objects > 0 || info.bytes > 0
   const shares = children.length + 1
@@ -68,19 +68,19 @@ export function splitCore(parent: PgCopies, children: readonly PgId[], pgNum: nu
   return born
 }
 
-const isWholeAt = ({ info, missing }: PgCopies, version: Eversion): boolean =>
+const isWholeAt = ({ info, missing }: PgState, version: Eversion): boolean =>
   info.lastBackfill === 'max' && missing.size === 0 && sameVersion(info.lastUpdate, version)
 
 /**
  * Takes a source in. `at`: how far both were when they had stopped for it. A copy of which either is not just so is to be backfilled; all
  * others are equal, and so are their logs, which know no change any more but the answers to requests.
  */
-export function mergeCore(target: PgCopies, source: PgCopies, epoch: number, at: { source: Eversion; target: Eversion } | undefined): void {
+export function mergeCore(target: PgState, source: PgState, epoch: number, at: { source: Eversion; target: Eversion } | undefined): void {
   const { info } = target
   const from = source.info
   if (at && isWholeAt(source, at.source) && isWholeAt(target, at.target)) {
-    const head = { epoch, version: Math.max(at.source.version, at.target.version) + 2 * ANSWERS_MAX }
-    target.log.absorb(source.log, head, ANSWERS_MAX)
+    const head = { epoch, version: Math.max(at.source.version, at.target.version) + 2 * MERGED_DUPS_MAX }
+    target.log.absorb(source.log, head, MERGED_DUPS_MAX)
     info.lastUpdate = info.lastComplete = head
   } else {
     target.log.claim({ tail: ZERO_VERSION, head: ZERO_VERSION, entries: [] })

@@ -8,7 +8,7 @@ import { isIncompleteInfo, type PastInterval, type PgHistory, type PgInfo } from
  * @param infos of all copies at hand. `needed`: members of an interval that together have all that was acknowledged in it.
  * @returns undefined when every interval that may have taken writes is vouched for; else those that are down and could do it, if any.
  */
-export function missingVouchers(
+export function osdsNeededForCoverage(
   { lastEpochStarted }: PgHistory,
   past: readonly PastInterval[],
   infos: ReadonlyMap<number, PgInfo>,

@@ -12,7 +12,7 @@ import type { DiskSpace } from '../disk/disk-space.ts'
 import type { MonLink } from './mon-link.ts'
 
 /** So often the monitors are told again: they may have had a reason to ignore it (noup, an election). */
-const AGAIN_TICKS = 5
+const RESEND_TICKS = 5
 const MARK_DOWN_WAIT_MS = 1000
 
 export interface BootHost {
@@ -75,7 +75,7 @@ export class Boot {
   /** Each second. */
   tick(): void {
     if (this.state === 'preboot') this.check()
-    else if (this.state === 'booting' && ++this.#ticks % AGAIN_TICKS === 0) this.#send()
+    else if (this.state === 'booting' && ++this.#ticks % RESEND_TICKS === 0) this.#send()
   }
 
   /** Boots once the newest map is here. */

@@ -12,7 +12,7 @@ import { CephClients } from '../ceph/clients.ts'
 import type { CephHost } from '../ceph/host.ts'
 import { passClientOp } from '../clients/accept.ts'
 import { describeCopy } from '../clients/copy-query.ts'
-import { whenProcessEnded } from '../clients/departures.ts'
+import { onProcessExit } from '../clients/departures.ts'
 import { ClientGate } from '../clients/gate.ts'
 import { listPg } from '../clients/listing.ts'
 import { OpHistory } from '../clients/op-history.ts'
@@ -22,13 +22,13 @@ import { CopyFetcher } from '../copy/fetch.ts'
 import { serveCopyGet } from '../copy/serve.ts'
 import { infoToPb, type PastInterval, type PgHistory } from '../core/mod.ts'
 import { CommitLatency } from '../disk/commit-latency.ts'
-import { DiskSpace, withoutRoom } from '../disk/disk-space.ts'
+import { DiskSpace, withoutFreeSpace } from '../disk/disk-space.ts'
 import { MapStore, newerMaps } from '../disk/map-store.ts'
 import type { Pg } from '../pg/pg.ts'
 import { RecoveryPace } from '../recovery/pace.ts'
 import { OsdScrubs } from '../scrub/osd.ts'
 import { OsdCounters } from '../work/counters.ts'
-import { LargeAnswers } from '../work/large-answers.ts'
+import { LargeReadThrottle } from '../work/large-answers.ts'
 import { Reserver } from '../work/reserver.ts'
 import { Stopwatch } from '../work/stopwatch.ts'
 import { Throttle } from '../work/throttle.ts'
@@ -41,11 +41,11 @@ import { confirmLeases, leasesConfirmed, renewLeases } from './peers/leases.ts'
 import { type PeerHost, peerMessage } from './peers/messages.ts'
 import { Outbox } from './peers/outbox.ts'
 import { osdOfSession, PeerSessions } from './peers/sessions.ts'
-import { PeerWatch, type PeerWatchHost } from './peers/watch.ts'
+import { FailureDetector, type FailureDetectorHost } from './peers/watch.ts'
 import { advancePgs } from './pgs/advance.ts'
 import { type CreateHost, PgCreator } from './pgs/create.ts'
 import type { CommonOptions } from './pgs/load.ts'
-import { PgLoading } from './pgs/loading.ts'
+import { PgLoader } from './pgs/loading.ts'
 import { LostRecords } from './pgs/lost-records.ts'
 import { Reports, type ReportsHost } from './reports.ts'
 import type { OsdDaemonOptions, OsdIdentity } from './types.ts'
@@ -57,7 +57,7 @@ const PERSIST_EVERY_EPOCHS = 50
 
 const CLIENT_MESSAGES: ReadonlySet<string> = new Set<MessageName>(['OsdOp', 'PgList', 'CopyQuery', 'OsdCommand'])
 
-export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost, ReportsHost, Dispatcher {
+export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetectorHost, ReportsHost, Dispatcher {
   readonly env: Env
   readonly store: ObjectStore
   readonly options: Options
@@ -69,7 +69,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   readonly pace: RecoveryPace
   readonly snapGate = new SnapGate((run) => this.#whenNewest(run))
   readonly cephClients: CephClients = new CephClients(this)
-  readonly answers: LargeAnswers
+  readonly answers: LargeReadThrottle
   readonly recoverySlots: Throttle
   readonly localReserver: Reserver
   readonly remoteReserver: Reserver
@@ -92,7 +92,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   readonly objectStore: string
   #map: OSDMap | undefined
   readonly #maps: MapStore
-  readonly #loading: PgLoading
+  readonly #loading: PgLoader
   readonly #creator: PgCreator
   readonly crushLocation: Readonly<Record<string, string>>
   readonly #onFatal: (error: Error) => void
@@ -105,7 +105,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   readonly #mapWaiters = new MapWaiters((epoch) => epoch <= this.epoch && !this.#loading.isDue)
   readonly #timers: TimerHandle[] = []
   readonly #sessions = new PeerSessions()
-  readonly #peers: PeerWatch
+  readonly #peers: FailureDetector
   readonly #reports: Reports = new Reports(this)
 
   constructor(options: OsdDaemonOptions) {
@@ -120,7 +120,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
     this.#onFatal = options.onFatal
     this.tracer = new Tracer(this, `osd.${this.whoami}`)
     this.gate = new ClientGate(this.options, this.env.timers)
-    this.answers = new LargeAnswers(this.env)
+    this.answers = new LargeReadThrottle(this.env)
     this.pace = new RecoveryPace(this.env, this.options, () => this.recoverySlots.reconsider())
     this.recoverySlots = new Throttle(
       () => this.pace.slots,
@@ -133,16 +133,16 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
       for (const shared of [this.localReserver, this.remoteReserver, this.recoverySlots]) shared.reconsider()
     })
     this.disk = new DiskSpace({
-      space: () => (this.env.diskFaults?.().diskFull ? this.store.space().then(withoutRoom) : this.store.space()),
+      space: () => (this.env.diskFaults?.().diskFull ? this.store.space().then(withoutFreeSpace) : this.store.space()),
       map: () => this.#map,
       failsafeRatio: () => this.options.get('osd_failsafe_full_ratio'),
     })
     this.scrubs = new OsdScrubs(this)
     this.copies = new CopyFetcher(this, (body) => serveCopyGet(this, this.whoami, body))
     this.#maps = new MapStore(this.store)
-    this.#loading = new PgLoading(this, this.#maps)
+    this.#loading = new PgLoader(this, this.#maps)
     this.#creator = new PgCreator(this, this.#maps)
-    this.#peers = new PeerWatch(this)
+    this.#peers = new FailureDetector(this)
   }
 
   get map(): OSDMap {
@@ -405,7 +405,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, PeerWatchHost,
   }
   onReset(session: Session): void {
     if (this.clientSessions.ended(session)) {
-      whenProcessEnded(this.env, session, () => {
+      onProcessExit(this.env, session, () => {
         if (this.isRunning) for (const pg of this.pgs.values()) pg.watches.watcherEnded(session)
       })
     }

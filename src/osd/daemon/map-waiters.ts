@@ -2,7 +2,7 @@
 const WAITERS_MAX = 100_000
 
 /** A client's message, which takes room until it is `done`. */
-interface Sent {
+interface ClientMessage {
   readonly session: object
   readonly done: () => void
 }
@@ -10,14 +10,14 @@ interface Sent {
 export class MapWaiters {
   /** Whether a map of at least this epoch is here and in use. */
   readonly #isHere: (epoch: number) => boolean
-  #waiting: { readonly epoch: number; readonly run: () => void; readonly sent: Sent | undefined }[] = []
+  #waiting: { readonly epoch: number; readonly run: () => void; readonly sent: ClientMessage | undefined }[] = []
 
   constructor(isHere: (epoch: number) => boolean) {
     this.#isHere = isHere
   }
 
   /** Runs now, or when a map of at least this epoch is here. */
-  at(epoch: number, run: () => void, sent?: Sent): void {
+  at(epoch: number, run: () => void, sent?: ClientMessage): void {
     if (this.#isHere(epoch)) run()
     else if (this.#waiting.length < WAITERS_MAX) this.#waiting.push({ epoch, run, sent })
   }

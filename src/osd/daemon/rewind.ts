@@ -40,7 +40,7 @@ export class Rewinder {
   readonly #osd: RewindHost
   readonly #disk: MemoryDisk
   /** A PG holds these contents for as long as this is its last update. */
-  readonly #holds = new WeakMap<Pg, { readonly contents: OsdContents; readonly lastUpdate: Eversion }>()
+  readonly #restored = new WeakMap<Pg, { readonly contents: OsdContents; readonly lastUpdate: Eversion }>()
 
   constructor(osd: RewindHost, disk: MemoryDisk) {
     this.#osd = osd
@@ -75,7 +75,7 @@ export class Rewinder {
     }
     const pgs = [...this.#osd.pgs.values()]
     const contents = { image: this.#disk.image(), pgs: this.isAtRest ? new Map(pgs.map((pg) => [pg.cid, counts(pg)])) : undefined }
-    for (const pg of pgs) this.#holds.set(pg, { contents, lastUpdate: pg.core.info.lastUpdate })
+    for (const pg of pgs) this.#restored.set(pg, { contents, lastUpdate: pg.core.info.lastUpdate })
     return contents
   }
 
@@ -94,7 +94,7 @@ export class Rewinder {
     for (const [cid, { objects, bytes }] of contents.pgs ?? []) {
       const pg = this.#osd.pgs.get(cid) as Pg
       const { info } = pg.core
-      const held = this.#holds.get(pg)
+      const held = this.#restored.get(pg)
       if (leftPools.includes(pg.core.pg.pool)) continue
       if (held?.contents === contents && compareEversion(held.lastUpdate, info.lastUpdate) === 0) continue
       Object.assign(info, { objects, bytes })
@@ -105,7 +105,7 @@ export class Rewinder {
       // It makes what is queued durable, so the trimmed log and the objects are one step.
       this.#disk.revert(cid, contents.image, PG_META)
       pg.publish()
-      this.#holds.set(pg, { contents, lastUpdate: info.lastUpdate })
+      this.#restored.set(pg, { contents, lastUpdate: info.lastUpdate })
     }
     this.#osd.look()
   }

@@ -3,7 +3,7 @@
 import { checkOptions, type EntityName, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
 import { isOutOfSpace, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
-import { cephDoor } from '../ceph/door.ts'
+import { createCephListener } from '../ceph/door.ts'
 import { OsdDaemon } from './daemon.ts'
 import { initializeStore, readIdentity } from './data-dir.ts'
 import { startSurvivingFullDisk } from './full-disk.ts'
@@ -76,7 +76,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
     options: options.options,
     log,
     dataStays: true,
-    other: cephDoor(options, { id, nonce }, mon, daemon.cephClients.serve),
+    other: createCephListener(options, { id, nonce }, mon, daemon.cephClients.serve),
   })
   try {
     await daemon.load()

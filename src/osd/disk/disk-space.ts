@@ -17,7 +17,7 @@ import type { StoreOp, StoreSpace, Transaction } from '../../store/types.ts'
  * Whether an operation may run where there is no space. `frees` only removes. `try` continues up to the failsafe ratio. `cleanup` does so too, and
  * beyond it if it is small: it is the record that a deletion writes first.
  */
-export type Need = 'room' | 'try' | 'cleanup' | 'frees'
+export type SpacePolicy = 'room' | 'try' | 'cleanup' | 'frees'
 
 /** What an OSD reports of its disk in its pings. */
 export interface DiskReport {
@@ -27,7 +27,7 @@ export interface DiskReport {
 }
 interface Peer {
   /** Free bytes that the peer reported last, and bytes sent to it since. */
-  told: number
+  reported: number
   sent: number
   cleanupBytes: number | undefined
   fileSystem: string
@@ -45,7 +45,7 @@ const RECORD_BYTES = 512
 /** Recovery stops where a disk is full, but for what clients wait for: an object that lacks a copy here must come before it can be removed. */
 const RECOVERY_RATIO = 0.99
 /** So much is written before the store is looked at again out of turn, at least. */
-const LOOK_AFTER_BYTES = 1 << 20
+const REFRESH_AFTER_BYTES = 1 << 20
 const CLEANUP_WRITE_BYTES_MAX = 1 << 20
 /** Kept from cleanup writes, for maps and PG logs. */
 const CLEANUP_FLOOR_BYTES = 256 << 10
@@ -93,7 +93,7 @@ export function transactionBytes(ops: Transaction): number {
 }
 
 /** A store's space once others have taken all that was free. */
-export const withoutRoom = ({ shared: _, ...space }: StoreSpace): StoreSpace => ({
+export const withoutFreeSpace = ({ shared: _, ...space }: StoreSpace): StoreSpace => ({
   ...space,
   totalBytes: space.usedBytes,
   availBytes: 0,
@@ -107,7 +107,7 @@ export class DiskSpace {
   #queued = 0
   /** On its way to the disk, and in no transaction yet. */
   #staging = 0
-  #looking: Promise<void> | undefined
+  #refreshing: Promise<void> | undefined
   readonly #peers = new Map<number, Peer>()
   /** Bytes of `availBytes` that are the share of other OSDs on the same file system. */
   #othersShare = 0
@@ -164,12 +164,12 @@ export class DiskSpace {
   }
 
   look(): Promise<void> {
-    this.#looking ??= this.#look().finally(() => {
-      this.#looking = undefined
+    this.#refreshing ??= this.#refresh().finally(() => {
+      this.#refreshing = undefined
     })
-    return this.#looking
+    return this.#refreshing
   }
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     const before = this.#queued
     this.#space = await this.#context.space()
     this.#queued -= before
@@ -208,7 +208,7 @@ export class DiskSpace {
   /** A transaction is queued here. @returns whether it is time to look. */
   note(ops: Transaction): boolean {
     this.#queued += transactionBytes(ops)
-    return this.#looking === undefined && this.#queued > Math.max(LOOK_AFTER_BYTES, (this.left ?? 0) / 8)
+    return this.#refreshing === undefined && this.#queued > Math.max(REFRESH_AFTER_BYTES, (this.left ?? 0) / 8)
   }
 
   /** Takes note of another OSD's report of its disk. A reply to a write has `roomBytes` only. */
@@ -216,10 +216,10 @@ export class DiskSpace {
     if (roomBytes == null) return
     let peer = this.#peers.get(osd)
     if (!peer) {
-      peer = { told: 0, sent: 0, cleanupBytes: undefined, fileSystem: '' }
+      peer = { reported: 0, sent: 0, cleanupBytes: undefined, fileSystem: '' }
       this.#peers.set(osd, peer)
     }
-    peer.told = roomBytes
+    peer.reported = roomBytes
     peer.sent = 0
     if (!ping) return
     peer.cleanupBytes = ping.cleanupBytes ?? undefined
@@ -236,16 +236,16 @@ export class DiskSpace {
     for (const osd of this.#peers.keys()) if (!isUp(osd)) this.#peers.delete(osd)
   }
   /** The least that any member can still take. */
-  #roomOf(members: readonly number[], whoami: number): number {
+  #freeBytesOf(members: readonly number[], whoami: number): number {
     let room = Number.POSITIVE_INFINITY
     for (const osd of members) {
       const peer = this.#peers.get(osd)
-      room = Math.min(room, osd === whoami ? (this.left ?? room) : peer ? peer.told - peer.sent : room)
+      room = Math.min(room, osd === whoami ? (this.left ?? room) : peer ? peer.reported - peer.sent : room)
     }
     return room
   }
   /** Takes space for a cleanup write from what the members reported last. @returns false if a member has too little. */
-  #takeCleanupRoom(bytes: number, members: readonly number[], whoami: number): boolean {
+  #takeCleanupSpace(bytes: number, members: readonly number[], whoami: number): boolean {
     const roomOf = (osd: number): number | undefined => (osd === whoami ? this.#cleanupLeft : this.#peers.get(osd)?.cleanupBytes)
     if (members.some((osd) => bytes > (roomOf(osd) ?? bytes))) return false
     for (const osd of members) {
@@ -271,9 +271,9 @@ export class DiskSpace {
    * Delays a write while this primary's writes in flight take its whole share of the members' free space. Their replies bring new figures.
    * @returns when to ask again; undefined if the write can be decided now.
    */
-  delay(need: Need, bytes: number, members: readonly number[], whoami: number): Promise<void> | undefined {
+  delay(need: SpacePolicy, bytes: number, members: readonly number[], whoami: number): Promise<void> | undefined {
     if (this.#orderedBytes === 0 || need === 'frees' || (need === 'cleanup' && bytes <= CLEANUP_WRITE_BYTES_MAX)) return undefined
-    const isWithinShare = (this.#orderedBytes + bytes) * this.#primariesOf(members) <= this.#roomOf(members, whoami)
+    const isWithinShare = (this.#orderedBytes + bytes) * this.#primariesOf(members) <= this.#freeBytesOf(members, whoami)
     if (isWithinShare && this.#waitingWrites.length === 0) return undefined
     return new Promise((resolve) => this.#waitingWrites.push(resolve))
   }
@@ -282,13 +282,19 @@ export class DiskSpace {
    * Why a write of so many bytes may not be ordered: this OSD, another member or the pool is full, or the pool's quota is used up.
    * Removals go through everywhere.
    */
-  refusal(need: Need, bytes: number, poolFlags: number, members: readonly number[], whoami: number): 'ENOSPC' | 'EDQUOT' | undefined {
+  refusal(
+    need: SpacePolicy,
+    bytes: number,
+    poolFlags: number,
+    members: readonly number[],
+    whoami: number,
+  ): 'ENOSPC' | 'EDQUOT' | undefined {
     if (need === 'frees') return undefined
     const primaries = this.#primariesOf(members)
     const neededBytes = bytes + (primaries - 1) * Math.min(bytes, RIVAL_WRITE_BYTES_MAX)
-    if (neededBytes > this.#roomOf(members, whoami)) {
+    if (neededBytes > this.#freeBytesOf(members, whoami)) {
       const isCleanup = need === 'cleanup' && bytes <= CLEANUP_WRITE_BYTES_MAX
-      if (isCleanup) return this.#takeCleanupRoom(bytes * primaries, members, whoami) ? undefined : 'ENOSPC'
+      if (isCleanup) return this.#takeCleanupSpace(bytes * primaries, members, whoami) ? undefined : 'ENOSPC'
       this.#noteShortage(bytes, neededBytes)
       return 'ENOSPC'
     }

@@ -1,6 +1,6 @@
 // Queue of a PG's transactions: the store gets them in order, and what waits for one runs when that is durable.
 import type { Env } from '../../env/mod.ts'
-import type { ObjectStore, StoreOp, Travelled } from '../../store/types.ts'
+import type { ObjectStore, StoreOp, WireBytes } from '../../store/types.ts'
 import type { CommitLatency } from './commit-latency.ts'
 import type { DiskSpace } from './disk-space.ts'
 
@@ -29,7 +29,7 @@ export class StoreQueue {
   }
 
   /** Queues a transaction; `then` runs once it is durable. `letGo`, `travelled`: as the store's. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: Travelled): void {
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: WireBytes): void {
     const { env, store, disk, commits } = this.#host
     const seq = ++this.#queued
     if (disk.note(ops)) this.#host.look()

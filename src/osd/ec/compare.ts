@@ -25,7 +25,7 @@ const PIECE_BYTES = 1 << 20
 type Digests = ReadonlyMap<number, number>
 
 /** Shards whose digest is not what those of `right`, at least k, make it. */
-export function misfits(code: ErasureCode, digests: Digests, right: ReadonlySet<number>): number[] {
+export function inconsistentShards(code: ErasureCode, digests: Digests, right: ReadonlySet<number>): number[] {
   const all = [...digests.keys()]
   const chunks = new Map([...digests].filter(([shard]) => right.has(shard)).map(([shard, value]) => [shard, digestChunk(value)]))
   const basis = new Map([...chunks].sort(([a], [b]) => a - b).slice(0, code.k))
@@ -44,7 +44,7 @@ export function wrongShards(code: ErasureCode, digests: Digests): number[] | und
   for (let count = 0; count <= WRONG_MAX && all.length - count > code.k; count++) {
     for (const out of subsets(all, count)) {
       const left = new Set(all.filter((shard) => !out.includes(shard)))
-      if (misfits(code, digests, left).every((shard) => out.includes(shard))) return out
+      if (inconsistentShards(code, digests, left).every((shard) => out.includes(shard))) return out
     }
   }
   return undefined
@@ -82,7 +82,7 @@ export async function compareShards(
   const verdicts = found?.shards ?? [...copies.keys()].map((member) => ({ member, errors: [] }))
   // Where nothing tells, what clients read stays, and that is what the data shards have.
   const data = new Set([...digests.keys()].filter((shard) => shard < code.k))
-  const doubtful = wrong ?? (data.size === code.k ? misfits(code, digests, data) : [...digests.keys()])
+  const doubtful = wrong ?? (data.size === code.k ? inconsistentShards(code, digests, data) : [...digests.keys()])
   for (const shard of doubtful) good.delete(shard)
   return {
     oid,
@@ -125,7 +125,7 @@ async function wrongByRecord(
   for (const out of [undefined, ...wanted]) {
     const right = new Set([...digests.keys()].filter((shard) => shard !== out))
     if (right.size < code.k) continue
-    if ((await digestFrom(right)) === dataDigest) return misfits(code, digests, right)
+    if ((await digestFrom(right)) === dataDigest) return inconsistentShards(code, digests, right)
   }
   return undefined
 }

@@ -13,7 +13,7 @@ export interface ShardPiece {
   readonly data: Uint8Array
   readonly attrs: readonly (readonly [string, Uint8Array])[]
 }
-interface Asked {
+interface PendingRead {
   readonly member: number
   /** The life of the OSD that was asked. */
   readonly upFrom: number
@@ -29,7 +29,7 @@ export class ShardReads {
   readonly #code: ErasureCode
   /** A copy is not what it should be. */
   readonly #damaged: (member: number, oid: ObjectKey, version: Eversion) => void
-  readonly #asked = new Map<number, Asked>()
+  readonly #pending = new Map<number, PendingRead>()
   #tid = 0
 
   constructor(pg: ShardsHost, layout: Layout, code: ErasureCode, damaged: (member: number, oid: ObjectKey, version: Eversion) => void) {
@@ -41,14 +41,14 @@ export class ShardReads {
 
   /** Whoever waits for an answer waits for ever: its interval is over. */
   reset(): void {
-    this.#asked.clear()
+    this.#pending.clear()
   }
   /** An OSD that is down or new will not answer what was asked of it. */
   onMap(): void {
     const { map } = this.#pg.core
-    for (const [tid, { member, upFrom, answered }] of this.#asked) {
+    for (const [tid, { member, upFrom, answered }] of this.#pending) {
       if (map.isUp(member) && map.osd(member)?.upFrom === upFrom) continue
-      this.#asked.delete(tid)
+      this.#pending.delete(tid)
       answered(failed(-errno.ENOTCONN))
     }
   }
@@ -128,13 +128,13 @@ export class ShardReads {
     if (member === core.whoami) return this.#own(oid, version, offset, length, attrs, traceparent)
     const tid = ++this.#tid
     return new Promise((answered) => {
-      this.#asked.set(tid, { member, upFrom: core.map.osd(member)?.upFrom ?? 0, answered })
+      this.#pending.set(tid, { member, upFrom: core.map.osd(member)?.upFrom ?? 0, answered })
       host.send(member, 'EcRead', { epoch: core.map.epoch, pg: core.pg, tid, oid, version, offset, length, attrs, traceparent })
     })
   }
   onReadReply(body: MessageBody<'EcReadReply'>, data: Uint8Array): void {
-    const asked = this.#asked.get(body.tid)
-    this.#asked.delete(body.tid)
+    const asked = this.#pending.get(body.tid)
+    this.#pending.delete(body.tid)
     asked?.answered({ result: body.result, data, attrs: pairsFromPb(body.attrs) })
   }
 

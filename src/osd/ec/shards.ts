@@ -9,12 +9,12 @@ import type { TimerHandle } from '../../env/mod.ts'
 import { type Change, changesToPb, toStoreOps } from '../../store/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
 import {
-  hasKept,
-  keptOf,
+  hasRollbackObject,
   type LogEntry,
   type ObjectContext,
   type ObjectKey,
   type Restore,
+  rollbackObjectOf,
   shardName,
   shardOf,
   soid,
@@ -33,7 +33,7 @@ import { isOwnData, Layout, StripeEdits } from './stripes.ts'
 const SETTLE_MS = 50
 
 /** One write as it goes to a member. */
-export interface Outgoing {
+export interface ShardWrite {
   readonly before: readonly LogEntry[]
   readonly entry: LogEntry
   readonly changes: readonly Change[]
@@ -141,7 +141,7 @@ export class PgShards {
   }
 
   /** A write as the shard of `member` gets it. One that does not apply it yet only logs it. */
-  outgoing(plan: WritePlan, data: readonly (readonly Change[])[], member: number, applies: boolean): Outgoing {
+  outgoing(plan: WritePlan, data: readonly (readonly Change[])[], member: number, applies: boolean): ShardWrite {
     if (!applies) return { before: plan.before, entry: plan.entry, changes: [] }
     if (plan.unkept) return { before: plan.before, entry: plan.entry, changes: plan.changes }
     const undoable = (entry: LogEntry): LogEntry => {
@@ -156,16 +156,16 @@ export class PgShards {
     }
   }
   /** Fields of a RepOp and its data. */
-  repOp({ before, entry, changes }: Outgoing): { fields: object; data: readonly Uint8Array[] } {
+  repOp({ before, entry, changes }: ShardWrite): { fields: object; data: readonly Uint8Array[] } {
     const encoded = changesToPb(changes)
     return { fields: { before, entry, changes: encoded.changes }, data: encoded.data }
   }
   /** A write on this shard: what it replaces is put aside first; what need not be kept any more goes. */
-  storeOps({ before, entry, changes }: Outgoing, committedTo: Eversion): StoreOp[] {
+  storeOps({ before, entry, changes }: ShardWrite, committedTo: Eversion): StoreOp[] {
     const { cid } = this.#pg
-    const entries = [...before, entry].filter(hasKept)
+    const entries = [...before, entry].filter(hasRollbackObject)
     return [
-      ...entries.map((one): StoreOp => ({ op: 'clone', cid, oid: one.oid, to: keptOf(one) })),
+      ...entries.map((one): StoreOp => ({ op: 'clone', cid, oid: one.oid, to: rollbackObjectOf(one) })),
       ...toStoreOps(cid, entry.oid, changes),
       ...this.#rolled(committedTo),
     ]

@@ -5,18 +5,18 @@ import { maxAttrValueBytes } from '../../store/mod.ts'
 import { OBJECT_INFO_ATTR } from '../core/mod.ts'
 import { checkXattr } from './names.ts'
 import { fail, type StepResult } from './result.ts'
-import { answer, type Running, type StepTable } from './running.ts'
+import { type OpContext, type StepTable, valueResult } from './running.ts'
 
-export async function attrOf(run: Running, name: string): Promise<Uint8Array | undefined> {
+export async function attrOf(run: OpContext, name: string): Promise<Uint8Array | undefined> {
   if (run.attrs.has(name)) return run.attrs.get(name)
   return run.fresh ? undefined : run.store.getAttr(run.cid, run.oid, checkXattr(name))
 }
-async function getXattr(run: Running, name: string): Promise<StepResult> {
+async function getXattr(run: OpContext, name: string): Promise<StepResult> {
   run.mustExist()
   const value = await attrOf(run, name)
-  return value === undefined ? fail('ENODATA') : answer({ value })
+  return value === undefined ? fail('ENODATA') : valueResult({ value })
 }
-async function getXattrs(run: Running): Promise<StepResult> {
+async function getXattrs(run: OpContext): Promise<StepResult> {
   run.mustExist()
   const merged = new Map<string, Uint8Array>()
   if (!run.fresh) {
@@ -26,9 +26,9 @@ async function getXattrs(run: Running): Promise<StepResult> {
     if (value === undefined) merged.delete(name)
     else merged.set(name, value)
   }
-  return answer({ pairs: [...merged].sort(([a], [b]) => compareUtf8(a, b)).map(([key, value]) => ({ key, value })) })
+  return valueResult({ pairs: [...merged].sort(([a], [b]) => compareUtf8(a, b)).map(([key, value]) => ({ key, value })) })
 }
-function setXattr(run: Running, name: string, value: Uint8Array): StepResult {
+function setXattr(run: OpContext, name: string, value: Uint8Array): StepResult {
   checkXattr(name)
   if (value.length > maxAttrValueBytes) fail('E2BIG')
   run.create()

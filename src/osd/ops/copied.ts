@@ -6,7 +6,7 @@ import type { ObjectInfo, ObjectKey } from '../core/mod.ts'
 export type Pairs = readonly (readonly [string, Uint8Array])[]
 
 /** An omap that was too large to be brought in memory: kept aside on the members that will carry the write out. */
-export interface KeptOmap {
+export interface SpooledOmap {
   /** Where reads find it before it is in place. */
   readonly kept: ObjectKey
   /** Whoever carries the write out has it. */
@@ -21,6 +21,6 @@ export interface CopiedObject extends Pick<ObjectInfo, 'mtimeMs' | 'mtimeNs'> {
   readonly attrs: ReadonlyMap<string, Uint8Array>
   readonly omap: Pairs
   /** Where its omap is, if that was too large to be brought in memory. */
-  readonly spool?: KeptOmap | undefined
+  readonly spool?: SpooledOmap | undefined
   readonly omapHeader: Uint8Array
 }

@@ -5,10 +5,10 @@ import { OBJECT_INFO_ATTR } from '../core/mod.ts'
 import { bytesOf, put } from './data.ts'
 import { omapPage } from './omap.ts'
 import { fail, type StepResult } from './result.ts'
-import type { Running, StepTable } from './running.ts'
+import type { OpContext, StepTable } from './running.ts'
 
 /** ERANGE and EOVERFLOW as assert_version. `value`: pb.CopyPiece. */
-async function copyGet(run: Running, op: pb.Op.$Properties): Promise<StepResult> {
+async function copyGet(run: OpContext, op: pb.Op.$Properties): Promise<StepResult> {
   run.mustExist()
   const current = run.context.info?.userVersion ?? 0
   const wanted = Number(op.version ?? 0)
@@ -31,7 +31,7 @@ async function copyGet(run: Running, op: pb.Op.$Properties): Promise<StepResult>
   return { result: { rval: 0, value, dataLen: bytes.length, version: current }, data: bytes.length === 0 ? [] : [bytes] }
 }
 
-function copyFrom(run: Running, op: pb.Op.$Properties): StepResult {
+function copyFrom(run: OpContext, op: pb.Op.$Properties): StepResult {
   const source = run.origin.copied?.get(op) ?? fail('EINVAL')
   if (source.size > run.limits.objectBytesMax) fail('EFBIG')
   if (run.store.noOmap && (source.spool || source.omap.length > 0 || source.omapHeader?.length)) fail('EOPNOTSUPP')

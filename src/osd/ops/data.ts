@@ -1,9 +1,9 @@
 // Steps on an object's data.
 import { OpCode, pb } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, EMPTY_BYTES, type Later, MAX_ERRNO } from '../../base/mod.ts'
+import { type Chunks, chunksLength, EMPTY_BYTES, MAX_ERRNO, type MaybePromise } from '../../base/mod.ts'
 import { checksums } from './checksum.ts'
 import { fail, StepFailed, type StepResult } from './result.ts'
-import { answer, type Running, type StepTable } from './running.ts'
+import { type OpContext, type StepTable, valueResult } from './running.ts'
 
 /** LIBRADOS_OP_FLAG_EXCL. */
 const EXCLUSIVE = 1
@@ -12,14 +12,14 @@ const EXCLUSIVE = 1
 const PIECES_MAX = 65_536
 
 /** The object's bytes as earlier steps left them; short past the end. */
-export function bytesOf(run: Running, offset: number, length: number): Later<Uint8Array> {
+export function bytesOf(run: OpContext, offset: number, length: number): MaybePromise<Uint8Array> {
   const end = Math.min(offset + length, run.size)
   if (end <= offset) return EMPTY_BYTES
   const want = end - offset
   if (run.dataEdits.length > 0) return editedBytes(run, offset, end)
   return run.fresh ? new Uint8Array(want) : run.store.read(run.cid, run.oid, offset, want)
 }
-async function editedBytes(run: Running, offset: number, end: number): Promise<Uint8Array> {
+async function editedBytes(run: OpContext, offset: number, end: number): Promise<Uint8Array> {
   const want = end - offset
   const out = new Uint8Array(want)
   if (!run.fresh) out.set(await run.store.read(run.cid, run.oid, offset, want))
@@ -40,19 +40,19 @@ async function editedBytes(run: Running, offset: number, end: number): Promise<U
   return out
 }
 
-async function read(run: Running, offset: number, length: number): Promise<StepResult> {
+async function read(run: OpContext, offset: number, length: number): Promise<StepResult> {
   run.mustExist()
   const bytes = await bytesOf(run, offset, length === 0 ? Number.MAX_SAFE_INTEGER - offset : length)
   return { result: { rval: 0, dataLen: bytes.length, offset }, data: bytes.length === 0 ? [] : [bytes] }
 }
-function stat(run: Running): StepResult {
+function stat(run: OpContext): StepResult {
   run.mustExist()
   const { info } = run.context
   const hint = run.allocHint ? { value: pb.AllocHint.encode(run.allocHint) } : {}
-  return answer({ size: run.size, mtimeMs: info?.mtimeMs ?? 0, version: info?.userVersion ?? 0, ...hint })
+  return valueResult({ size: run.size, mtimeMs: info?.mtimeMs ?? 0, version: info?.userVersion ?? 0, ...hint })
 }
 /** `value`: (offset, length) pairs as little-endian u64; the data of the extents back to back. */
-async function sparseRead(run: Running, offset: number, length: number): Promise<StepResult> {
+async function sparseRead(run: OpContext, offset: number, length: number): Promise<StepResult> {
   run.mustExist()
   const end = Math.min(run.size, length === 0 ? run.size : offset + length)
   if (end <= offset) return { result: { rval: 0, value: EMPTY_BYTES, dataLen: 0, offset }, data: [] }
@@ -73,7 +73,7 @@ async function sparseRead(run: Running, offset: number, length: number): Promise
   }
   return { result: { rval: 0, value, dataLen: total, offset }, data }
 }
-async function cmpExt(run: Running, offset: number, expected: Uint8Array): Promise<StepResult> {
+async function cmpExt(run: OpContext, offset: number, expected: Uint8Array): Promise<StepResult> {
   const have = new Uint8Array(expected.length)
   if (run.exists) have.set(await bytesOf(run, offset, expected.length))
   const at = have.findIndex((byte, i) => byte !== expected[i])
@@ -82,15 +82,15 @@ async function cmpExt(run: Running, offset: number, expected: Uint8Array): Promi
   return undefined
 }
 
-function checkExtent({ limits }: Running, offset: number, length: number): void {
+function checkExtent({ limits }: OpContext, offset: number, length: number): void {
   if (length > limits.writeBytesMax || offset + length > limits.objectBytesMax) fail('EFBIG')
 }
-function write(run: Running, offset: number, data: Chunks): StepResult {
+function write(run: OpContext, offset: number, data: Chunks): StepResult {
   checkExtent(run, offset, chunksLength(data))
   run.create()
   return put(run, offset, data)
 }
-export function put(run: Running, offset: number, data: Chunks): StepResult {
+export function put(run: OpContext, offset: number, data: Chunks): StepResult {
   const length = chunksLength(data)
   if (length === 0) return undefined
   run.size = Math.max(run.size, offset + length)
@@ -99,12 +99,12 @@ export function put(run: Running, offset: number, data: Chunks): StepResult {
   run.changes.push({ op: 'write', offset, data })
   return undefined
 }
-function writeFull(run: Running, data: Uint8Array): StepResult {
+function writeFull(run: OpContext, data: Uint8Array): StepResult {
   checkExtent(run, 0, data.length)
   if (run.exists && run.size > data.length) cut(run, data.length)
   return write(run, 0, [data])
 }
-function writeSame(run: Running, offset: number, length: number, data: Uint8Array): StepResult {
+function writeSame(run: OpContext, offset: number, length: number, data: Uint8Array): StepResult {
   if (data.length === 0 || length % data.length !== 0) fail('EINVAL')
   if (length / data.length > PIECES_MAX) fail('EFBIG')
   return write(
@@ -113,18 +113,18 @@ function writeSame(run: Running, offset: number, length: number, data: Uint8Arra
     Array.from({ length: length / data.length }, () => data),
   )
 }
-function cut(run: Running, size: number): void {
+function cut(run: OpContext, size: number): void {
   run.size = size
   run.dataEdits.push({ cut: size })
   run.dataChanges.push({ from: size })
   run.changes.push({ op: 'truncate', size })
 }
-function truncate(run: Running, size: number): StepResult {
+function truncate(run: OpContext, size: number): StepResult {
   if (size > run.limits.objectBytesMax) fail('EFBIG')
   if (run.exists && size !== run.size) cut(run, size)
   return undefined
 }
-function zero(run: Running, offset: number, length: number): StepResult {
+function zero(run: OpContext, offset: number, length: number): StepResult {
   const end = Math.min(offset + length, run.size)
   if (!run.exists || end <= offset) return undefined
   run.dataEdits.push({ offset, length: end - offset })
@@ -133,7 +133,7 @@ function zero(run: Running, offset: number, length: number): StepResult {
   return undefined
 }
 
-async function checksum(run: Running, op: pb.Op.$Properties): Promise<StepResult> {
+async function checksum(run: OpContext, op: pb.Op.$Properties): Promise<StepResult> {
   run.mustExist()
   const offset = Number(op.offset ?? 0)
   const length = Number(op.length ?? 0) || Math.max(0, run.size - offset)
@@ -142,10 +142,10 @@ async function checksum(run: Running, op: pb.Op.$Properties): Promise<StepResult
   if (length > 0 && length % chunkBytes !== 0) fail('EINVAL')
   if (length / chunkBytes > PIECES_MAX) fail('E2BIG')
   const value = checksums(op.cmp ?? 0, op.value ?? EMPTY_BYTES, await bytesOf(run, offset, length), chunkBytes) ?? fail('EINVAL')
-  return answer({ value })
+  return valueResult({ value })
 }
 /** Kept in the object's record, which a change that changes nothing brings with it. */
-function setAllocHint(run: Running, op: pb.Op.$Properties): StepResult {
+function setAllocHint(run: OpContext, op: pb.Op.$Properties): StepResult {
   if (run.exists) run.changes.push({ op: 'touch' })
   run.create()
   run.allocHint = { expectedObjectSize: Number(op.offset ?? 0), expectedWriteSize: Number(op.length ?? 0), flags: op.max ?? 0 }

@@ -4,9 +4,9 @@ import { compareBytes, EMPTY_BYTES, fromUtf8 } from '../../base/mod.ts'
 import { attrOf } from './attrs.ts'
 import { omapValues } from './omap.ts'
 import { fail, type StepResult } from './result.ts'
-import type { Running, StepTable } from './running.ts'
+import type { OpContext, StepTable } from './running.ts'
 
-function assertVersion(run: Running, version: number): StepResult {
+function assertVersion(run: OpContext, version: number): StepResult {
   const current = run.exists ? (run.context.info?.userVersion ?? 0) : 0
   if (version === 0) fail('EINVAL')
   if (version < current) fail('ERANGE')
@@ -24,7 +24,7 @@ function orderOfNumbers(stored: Uint8Array, operand: Uint8Array): number {
   const other = new DataView(operand.buffer, operand.byteOffset, 8).getBigUint64(0, true)
   return number < other ? -1 : number > other ? 1 : 0
 }
-async function cmpXattr(run: Running, op: pb.Op.$Properties): Promise<StepResult> {
+async function cmpXattr(run: OpContext, op: pb.Op.$Properties): Promise<StepResult> {
   run.mustExist()
   const stored = (await attrOf(run, op.name ?? '')) ?? EMPTY_BYTES
   const operand = op.value ?? EMPTY_BYTES
@@ -33,7 +33,7 @@ async function cmpXattr(run: Running, op: pb.Op.$Properties): Promise<StepResult
   if (!holds(op.cmp ?? 0, mode === CmpMode.numbers ? orderOfNumbers(stored, operand) : compareBytes(stored, operand))) fail('ECANCELED')
   return undefined
 }
-async function omapCmp(run: Running, key: string, cmp: number, operand: Uint8Array): Promise<StepResult> {
+async function omapCmp(run: OpContext, key: string, cmp: number, operand: Uint8Array): Promise<StepResult> {
   run.mustExist()
   if (!holds(cmp, compareBytes((await omapValues(run, [key])).get(key) ?? EMPTY_BYTES, operand))) fail('ECANCELED')
   return undefined

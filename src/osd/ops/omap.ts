@@ -4,7 +4,7 @@ import { compareUtf8, EMPTY_BYTES, nameStartsWith } from '../../base/mod.ts'
 import { maxOmapValueBytes } from '../../store/mod.ts'
 import { checkAreNames, checkOmapKey } from './names.ts'
 import { fail, type StepResult } from './result.ts'
-import { answer, type Running, type StepTable } from './running.ts'
+import { type OpContext, type StepTable, valueResult } from './running.ts'
 
 const PAGE_MAX = 1000
 const PAGE_BYTES_MAX = 4 << 20
@@ -13,10 +13,10 @@ const isWithin = (key: string, { gte, lt }: { gte: string; lt: string }): boolea
   compareUtf8(key, gte) >= 0 && (lt === '' || compareUtf8(key, lt) < 0)
 
 /** What the store has of it does not show any more. */
-const isHidden = (run: Running, key: string): boolean =>
+const isHidden = (run: OpContext, key: string): boolean =>
   run.fresh || run.omapCleared || run.omapRanges.some((range) => isWithin(key, range))
 
-export async function omapValues(run: Running, keys: readonly string[]): Promise<Map<string, Uint8Array>> {
+export async function omapValues(run: OpContext, keys: readonly string[]): Promise<Map<string, Uint8Array>> {
   checkAreNames(keys)
   const stored = keys.filter((key) => !run.omap.has(key) && !isHidden(run, key))
   const values = stored.length > 0 ? await run.store.omapGet(run.cid, run.oid, stored) : new Map<string, Uint8Array>()
@@ -26,28 +26,28 @@ export async function omapValues(run: Running, keys: readonly string[]): Promise
   }
   return values
 }
-async function getByKeys(run: Running, keys: readonly string[]): Promise<StepResult> {
+async function getByKeys(run: OpContext, keys: readonly string[]): Promise<StepResult> {
   run.mustExist()
   run.nameOmapKeys(keys.length)
   const values = await omapValues(run, keys)
-  return answer({ pairs: [...values].sort(([a], [b]) => compareUtf8(a, b)).map(([key, value]) => ({ key, value })) })
+  return valueResult({ pairs: [...values].sort(([a], [b]) => compareUtf8(a, b)).map(([key, value]) => ({ key, value })) })
 }
 
 interface Page {
   readonly pairs: pb.KeyValue.$Properties[]
   readonly more: boolean
 }
-async function get(run: Running, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
+async function get(run: OpContext, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
   run.mustExist()
-  return answer({ ...(await omapPage(run, after, prefix, max)) })
+  return valueResult({ ...(await omapPage(run, after, prefix, max)) })
 }
-async function getKeys(run: Running, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
+async function getKeys(run: OpContext, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
   run.mustExist()
   const { pairs, more } = await omapPage(run, after, prefix, max)
-  return answer({ pairs: pairs.map(({ key }) => ({ key })), more })
+  return valueResult({ pairs: pairs.map(({ key }) => ({ key })), more })
 }
 /** `after` undefined: from the first key on, which may be the empty one. */
-export async function omapPage(run: Running, after: string | undefined, prefix: string, max: number, bound = PAGE_MAX): Promise<Page> {
+export async function omapPage(run: OpContext, after: string | undefined, prefix: string, max: number, bound = PAGE_MAX): Promise<Page> {
   const limit = max === 0 ? bound : Math.min(max, bound)
   const isBehind = (key: string): boolean => after === undefined || compareUtf8(key, after) > 0
   const own = [...run.omap].filter(([key, value]) => value !== undefined && nameStartsWith(key, prefix) && isBehind(key))
@@ -78,13 +78,13 @@ export async function omapPage(run: Running, after: string | undefined, prefix: 
   }
   return { pairs, more }
 }
-async function getHeader(run: Running): Promise<StepResult> {
+async function getHeader(run: OpContext): Promise<StepResult> {
   run.mustExist()
   const stored = run.fresh ? undefined : await run.store.omapHeader(run.cid, run.oid)
-  return answer({ value: run.header ?? stored ?? EMPTY_BYTES })
+  return valueResult({ value: run.header ?? stored ?? EMPTY_BYTES })
 }
 
-function set(run: Running, list: readonly pb.KeyValue.$Properties[]): StepResult {
+function set(run: OpContext, list: readonly pb.KeyValue.$Properties[]): StepResult {
   run.nameOmapKeys(list.length)
   const pairs = list.map(({ key, value }) => [checkOmapKey(key ?? ''), value ?? EMPTY_BYTES] as const)
   if (pairs.some(([, value]) => value.length > maxOmapValueBytes)) fail('E2BIG')
@@ -93,14 +93,14 @@ function set(run: Running, list: readonly pb.KeyValue.$Properties[]): StepResult
   if (pairs.length > 0) run.changes.push({ op: 'omapSet', pairs })
   return undefined
 }
-function setHeader(run: Running, header: Uint8Array): StepResult {
+function setHeader(run: OpContext, header: Uint8Array): StepResult {
   if (header.length > maxOmapValueBytes) fail('E2BIG')
   run.create()
   run.header = header
   run.changes.push({ op: 'omapSetHeader', header })
   return undefined
 }
-function rm(run: Running, keys: readonly string[]): StepResult {
+function rm(run: OpContext, keys: readonly string[]): StepResult {
   run.mustExist()
   run.nameOmapKeys(keys.length)
   checkAreNames(keys)
@@ -108,7 +108,7 @@ function rm(run: Running, keys: readonly string[]): StepResult {
   if (keys.length > 0) run.changes.push({ op: 'omapRm', keys })
   return undefined
 }
-function rmRange(run: Running, gte: string, lt: string): StepResult {
+function rmRange(run: OpContext, gte: string, lt: string): StepResult {
   run.mustExist()
   for (const key of run.omap.keys()) if (isWithin(key, { gte, lt })) run.omap.delete(key)
   run.omapRanges.push({ gte, lt })

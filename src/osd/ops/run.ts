@@ -1,7 +1,7 @@
 // A compound operation on one object: its steps run in order on a view of the object that already shows what earlier steps changed;
 // the changes are handed back, to be applied all together or not at all. Result codes are librados'.
 import { OpCode, type pb } from '../../../proto/mod.ts'
-import { chunksLength, EMPTY_BYTES, errno, isPromise, type Later, SepiolaError } from '../../base/mod.ts'
+import { chunksLength, EMPTY_BYTES, errno, isPromise, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import { type Change, checkTransaction, toStoreOps } from '../../store/mod.ts'
 import type { ObjectContext, ObjectKey } from '../core/mod.ts'
 import { attrSteps } from './attrs.ts'
@@ -11,7 +11,7 @@ import { dataSteps } from './data.ts'
 import { guardSteps } from './guards.ts'
 import { omapSteps } from './omap.ts'
 import { fail, type OpResultData, StepFailed, type StepResult } from './result.ts'
-import { answer, type ObjectReader, type OpLimits, type OpOrigin, type OpOutcome, Running, type StepTable } from './running.ts'
+import { type ObjectReader, OpContext, type OpLimits, type OpOrigin, type OpOutcome, type StepTable, valueResult } from './running.ts'
 import { snapshotSteps } from './snapshots.ts'
 import { isWatchStep } from './watch.ts'
 
@@ -37,12 +37,12 @@ function bytesOf({ result, data }: OpResultData): number {
 }
 
 /** One step, but none of watch and notify. @throws StepFailed. */
-export function perform(run: Running, op: pb.Op.$Properties, data: Uint8Array): StepResult | Promise<StepResult> {
+export function perform(run: OpContext, op: pb.Op.$Properties, data: Uint8Array): StepResult | Promise<StepResult> {
   if (run.store.noOmap && OMAP_WRITES.has(op.code ?? 0)) return fail('EOPNOTSUPP')
   const step = table[op.code ?? 0]
   return step ? step(run, op, data) : fail('EOPNOTSUPP')
 }
-function exec(run: Running, op: pb.Op.$Properties, input: Uint8Array): Promise<StepResult> {
+function exec(run: OpContext, op: pb.Op.$Properties, input: Uint8Array): Promise<StepResult> {
   return callMethod(run, (step, bytes) => perform(run, step, bytes), op.name ?? '', op.method ?? '', input)
 }
 
@@ -59,32 +59,32 @@ export function runSteps(
   data: Uint8Array,
   limits: OpLimits,
   origin: OpOrigin,
-): Later<OpOutcome> {
-  return new Operation(new Running(store, cid, oid, context, limits, origin), steps, data).start()
+): MaybePromise<OpOutcome> {
+  return new Operation(new OpContext(store, cid, oid, context, limits, origin), steps, data).start()
 }
 
 const isCall = ({ code }: pb.Op.$Properties): boolean => code === OpCode.exec
 
 class Operation {
-  readonly #run: Running
+  readonly #run: OpContext
   readonly #steps: readonly pb.Op.$Properties[]
   readonly #data: Uint8Array
   readonly #results: OpResultData[] = []
   #at = 0
   #answeredBytes = 0
 
-  constructor(run: Running, steps: readonly pb.Op.$Properties[], data: Uint8Array) {
+  constructor(run: OpContext, steps: readonly pb.Op.$Properties[], data: Uint8Array) {
     this.#run = run
     this.#steps = steps
     this.#data = data
   }
 
-  start(): Later<OpOutcome> {
+  start(): MaybePromise<OpOutcome> {
     const refused = this.#run.origin.runner?.refusal(this.#run.context) ?? 0
     return refused < 0 ? this.#failed(refused) : this.#from(0)
   }
   /** Runs the steps from this one on. */
-  #from(first: number): Later<OpOutcome> {
+  #from(first: number): MaybePromise<OpOutcome> {
     const data = this.#data
     for (let i = first; i < this.#steps.length; i++) {
       const step = this.#steps[i] as pb.Op.$Properties
@@ -96,7 +96,7 @@ class Operation {
       let end: OpOutcome | undefined
       try {
         const done = this.#begin(step, payload)
-        if (isPromise(done)) return this.#goOn(done, i, changesBefore)
+        if (isPromise(done)) return this.#resume(done, i, changesBefore)
         end = this.#take(done)
       } catch (error) {
         end = this.#caught(error, step, changesBefore)
@@ -105,7 +105,7 @@ class Operation {
     }
     return this.#outcome()
   }
-  async #goOn(done: Promise<StepResult>, i: number, changesBefore: number): Promise<OpOutcome> {
+  async #resume(done: Promise<StepResult>, i: number, changesBefore: number): Promise<OpOutcome> {
     let end: OpOutcome | undefined
     try {
       end = this.#take(await done)
@@ -125,7 +125,7 @@ class Operation {
   /** @returns the outcome, where that was the last step. */
   #take(result: StepResult): OpOutcome | undefined {
     if (!result) {
-      this.#results.push(answer({}))
+      this.#results.push(valueResult({}))
       return undefined
     }
     this.#results.push(result)

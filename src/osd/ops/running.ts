@@ -5,7 +5,7 @@ import type { Random } from '../../env/mod.ts'
 import type { Change, ObjectStore } from '../../store/mod.ts'
 import type { AllocHint, DataChange, ObjectContext, ObjectKey, WatchRecord } from '../core/mod.ts'
 import type { Caller } from './caller.ts'
-import type { CopiedObject, KeptOmap } from './copied.ts'
+import type { CopiedObject, SpooledOmap } from './copied.ts'
 import { fail, type OpResultData, type StepResult } from './result.ts'
 import { NO_WATCHERS, type WatchEffect, WatchSteps } from './watch.ts'
 
@@ -25,7 +25,7 @@ export interface OpLimits {
 export interface StepRunner {
   /** The error with which it ends before its first step, or 0. */
   refusal(context: ObjectContext): number
-  step(run: Running, index: number): StepResult | Promise<StepResult>
+  step(run: OpContext, index: number): StepResult | Promise<StepResult>
 }
 /** Who runs the operation, and when by this OSD's clock. */
 export interface OpOrigin {
@@ -58,15 +58,15 @@ export type DataEdit =
   | { readonly cut: number }
 
 /** How a step of one kind is done. */
-export type Step = (run: Running, op: pb.Op.$Properties, data: Uint8Array) => StepResult | Promise<StepResult>
+export type Step = (run: OpContext, op: pb.Op.$Properties, data: Uint8Array) => StepResult | Promise<StepResult>
 export type StepTable = Readonly<Record<number, Step>>
 
 /** A value, and no data. */
-export const answer = (result: pb.OpResult.$Properties): OpResultData => ({ result: { rval: 0, ...result }, data: [] })
+export const valueResult = (result: pb.OpResult.$Properties): OpResultData => ({ result: { rval: 0, ...result }, data: [] })
 
 const NO_EFFECTS: readonly WatchEffect[] = []
 
-export class Running {
+export class OpContext {
   readonly store: ObjectReader
   readonly cid: string
   /** What reads show through to: the object, or the clone it was rolled back to. */
@@ -167,7 +167,7 @@ export class Running {
     this.changes.push({ op: 'touch' })
   }
   /** Of the object that has just been replaced, the omap is what has been kept aside. */
-  take(spool: KeptOmap): void {
+  take(spool: SpooledOmap): void {
     for (const change of spool.placing(this.target)) this.changes.push(change)
     this.oid = spool.kept
     this.fresh = false

@@ -2,20 +2,20 @@
 import { OpCode, pb } from '../../../proto/mod.ts'
 import { atSnapshot, cloneKey, NO_SNAPSHOTS } from '../core/mod.ts'
 import { fail, type StepResult } from './result.ts'
-import { answer, type Running, type StepTable } from './running.ts'
+import { type OpContext, type StepTable, valueResult } from './running.ts'
 
 /** `value`: pb.SnapSet. */
-function listSnaps(run: Running): StepResult {
+function listSnaps(run: OpContext): StepResult {
   const { info, exists } = run.context
   if (run.oid.snap !== 0) fail('EINVAL')
   if (!info) return fail('ENOENT')
   const { seq, clones } = info.snapshots ?? NO_SNAPSHOTS
   const list = clones.map(({ id, snaps, size, overlap }) => ({ id, snaps: [...snaps], size, overlap: [...overlap] }))
-  return answer({ value: pb.SnapSet.encode({ seq, clones: list, headExists: exists }) })
+  return valueResult({ value: pb.SnapSet.encode({ seq, clones: list, headExists: exists }) })
 }
 
 /** As the object was at the snapshot, as far as that is known before this operation. */
-function rollback(run: Running, snap: number): StepResult {
+function rollback(run: OpContext, snap: number): StepResult {
   // One that is being trimmed would look like an object that was not there, and the object would be lost.
   if (snap === 0 || run.limits.isRemovedSnap(snap)) fail('ENOENT')
   const { info, exists } = run.context

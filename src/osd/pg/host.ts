@@ -7,7 +7,7 @@ import type { CommitLatency } from '../disk/commit-latency.ts'
 import type { OsdScrubs } from '../scrub/osd.ts'
 import type { ClientOp } from '../work/client-op.ts'
 import type { OsdCounters } from '../work/counters.ts'
-import type { LargeAnswers } from '../work/large-answers.ts'
+import type { LargeReadThrottle } from '../work/large-answers.ts'
 import type { Reserver } from '../work/reserver.ts'
 import type { PgOsd } from '../work/running-pg.ts'
 import type { Stopwatch } from '../work/stopwatch.ts'
@@ -20,7 +20,7 @@ export interface PgHost extends PgOsd {
   readonly history: { note(pgid: string, op: ClientOp, tookMs: number, complaintMs: number): void }
   readonly counters: OsdCounters
   readonly stopwatch: Stopwatch
-  readonly answers: LargeAnswers
+  readonly answers: LargeReadThrottle
   readonly recoverySlots: Throttle
   /** PGs that this OSD recovers or backfills as their primary, and as another's member. */
   readonly localReserver: Reserver

@@ -10,7 +10,7 @@ interface MergingPg extends Pick<RunningPg, 'core' | 'removed'> {
 }
 
 /** `soon`: it has just become active, and may be clean in a moment. */
-export function tellMergeReadiness(pg: MergingPg, soon: boolean): void {
+export function reportMergeReadiness(pg: MergingPg, soon: boolean): void {
   const { core, host } = pg
   if (pg.removed || !core.premerge || !core.isPrimary || core.phase !== 'active') return
   // Nobody may still read by an earlier lease once either PG takes writes as part of the other.

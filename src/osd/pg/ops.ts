@@ -2,32 +2,32 @@
 // where they are about one object. Writes are ordered by PgWrites (writes.ts).
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import {
+  ChurnSet,
   chunksLength,
   type ErrorCode,
   type Eversion,
   errno,
-  GIVE_BACK_MIN,
-  giveBack,
-  giveBackReceived,
-  type Later,
-  PassingSet,
-  whenThere,
+  type MaybePromise,
+  POOLED_BYTES_MIN,
+  releaseBuffer,
+  releaseReceived,
+  whenReady,
   ZERO_VERSION,
 } from '../../base/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
 import type { Change } from '../../store/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
-import { bringSources, type CopiedSources, type CopyingPg, copiesFrom } from '../copy/sources.ts'
+import { type CopiedSources, type CopyingPg, copiesFrom, fetchSources } from '../copy/sources.ts'
 import { keyOf, type LogDup, type ObjectContext, type ObjectInfo, type ObjectKey, osdOf, type SnapContext } from '../core/mod.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
 import type { PgShards } from '../ec/shards.ts'
 import type { OpOutcome } from '../ops/mod.ts'
 import type { OpResultData } from '../ops/result.ts'
-import type { MendHost } from '../scrub/host.ts'
-import { mending } from '../scrub/mend.ts'
+import type { RepairHost } from '../scrub/host.ts'
+import { repairAndRetry } from '../scrub/mend.ts'
 import { snapContextOf } from '../snaps/context.ts'
 import type { ClonesHost } from '../snaps/host.ts'
-import { rollbackReady, seenBy } from '../snaps/reads.ts'
+import { objectAtSnapshot, recoverRollbackSource } from '../snaps/reads.ts'
 import type { ClientOp } from '../work/client-op.ts'
 import { bytesToRead, LARGE_BYTES } from '../work/large-answers.ts'
 import type { ObjectState } from '../work/objects.ts'
@@ -40,21 +40,21 @@ import type { PgWrites } from './writes.ts'
 /** A write step that takes something from another object. */
 const needsOther = ({ code }: pb.Op.$Properties): boolean => code === OpCode.copyFrom || code === OpCode.rollback
 
-export interface OpsHost extends MendHost, CopyingPg, ClonesHost, OpPg {
+export interface OpsHost extends RepairHost, CopyingPg, ClonesHost, OpPg {
   readonly host: PgHost
   readonly shards: PgShards | undefined
   readonly writes: PgWrites
   readonly watches: PgWatches
-  readonly recovery: MendHost['recovery'] & CopyingPg['recovery']
+  readonly recovery: RepairHost['recovery'] & CopyingPg['recovery']
   /** `holds`: whether the operation has to wait for a scrub, which hands it back. */
-  readonly scrubber: MendHost['scrubber'] & { holds(op: ClientOp): boolean }
+  readonly scrubber: RepairHost['scrubber'] & { holds(op: ClientOp): boolean }
   readonly counters: { reads: number; readBytes: number; writes: number; writeBytes: number }
 }
 
 export class PgOps {
   readonly #pg: OpsHost
   /** Unanswered, in order of arrival. */
-  readonly #all = new PassingSet<ClientOp>()
+  readonly #all = new ChurnSet<ClientOp>()
   #waiting: ClientOp[] = []
   #wake: TimerHandle | undefined
   /** This PG's part of the writes in flight that `DiskSpace` counts. */
@@ -144,13 +144,13 @@ export class PgOps {
   /** It must not have had any effect when it throws: then it runs again, where damage could be mended. */
   #run(op: ClientOp, state: ObjectState, interval: object): void {
     this.#pg.host.stopwatch.of(op)?.('started')
-    const attempt = (): Later<void> => (op.isWrite ? this.#runWrite(op, state, interval) : this.#runRead(op, state, interval))
+    const attempt = (): MaybePromise<void> => (op.isWrite ? this.#runWrite(op, state, interval) : this.#runRead(op, state, interval))
     const failed = (error: unknown): void => this.#failed(op, state, interval, error)
     try {
       const done = attempt()
-      if (done) done.catch((error) => mending(this.#pg, op, error, attempt)).catch(failed)
+      if (done) done.catch((error) => repairAndRetry(this.#pg, op, error, attempt)).catch(failed)
     } catch (error) {
-      mending(this.#pg, op, error, attempt).catch(failed)
+      repairAndRetry(this.#pg, op, error, attempt).catch(failed)
     }
   }
   #failed(op: ClientOp, state: ObjectState, interval: object, error: unknown): void {
@@ -177,10 +177,10 @@ export class PgOps {
     return true
   }
 
-  #runRead(op: ClientOp, state: ObjectState, interval: object): Later<void> {
+  #runRead(op: ClientOp, state: ObjectState, interval: object): MaybePromise<void> {
     const pg = this.#pg
     if (op.snap !== 0 || pg.core.missing.has(op.oid)) return this.#fetchAndRead(op, state, interval)
-    return whenThere(pg.contextOf(state), (context) => this.#read(op, state, interval, op.oid, context))
+    return whenReady(pg.contextOf(state), (context) => this.#read(op, state, interval, op.oid, context))
   }
   async #fetchAndRead(op: ClientOp, state: ObjectState, interval: object): Promise<void> {
     const pg = this.#pg
@@ -188,10 +188,10 @@ export class PgOps {
     if (interval !== pg.interval) return
     const head = await pg.contextOf(state)
     if (interval !== pg.interval) return
-    const found = op.snap === 0 || this.#isOfAnother(op, head) ? undefined : await seenBy(pg, op, head, interval)
+    const found = op.snap === 0 || this.#isOfAnother(op, head) ? undefined : await objectAtSnapshot(pg, op, head, interval)
     await this.#read(op, state, interval, found?.oid ?? op.oid, found?.context ?? head)
   }
-  #read(op: ClientOp, state: ObjectState, interval: object, oid: ObjectKey, context: ObjectContext): Later<void> {
+  #read(op: ClientOp, state: ObjectState, interval: object, oid: ObjectKey, context: ObjectContext): MaybePromise<void> {
     const pg = this.#pg
     if (interval !== pg.interval) return
     if (oid === op.oid && this.#isAnother(op, context)) {
@@ -219,8 +219,8 @@ export class PgOps {
       answers.leave(bytes)
     }
   }
-  #readAndAnswer(op: ClientOp, state: ObjectState, interval: object, oid: ObjectKey, context: ObjectContext): Later<void> {
-    return whenThere(runOp(this.#pg, op, oid, context), (outcome) => {
+  #readAndAnswer(op: ClientOp, state: ObjectState, interval: object, oid: ObjectKey, context: ObjectContext): MaybePromise<void> {
+    return whenReady(runOp(this.#pg, op, oid, context), (outcome) => {
       if (interval === this.#pg.interval) this.#answerRead(op, state, context, outcome)
     })
   }
@@ -240,7 +240,7 @@ export class PgOps {
     this.answer(op, outcome.rval, context.info, outcome.results)
   }
 
-  #runWrite(op: ClientOp, state: ObjectState, interval: object): Later<void> {
+  #runWrite(op: ClientOp, state: ObjectState, interval: object): MaybePromise<void> {
     const pg = this.#pg
     if (this.#refuseFenced(op)) {
       state.release(true)
@@ -254,7 +254,7 @@ export class PgOps {
       return
     }
     return pg.core.isEverywhere(op.oid) && !op.steps.some(needsOther)
-      ? whenThere(pg.contextOf(state), (context) => this.#change(op, state, interval, context))
+      ? whenReady(pg.contextOf(state), (context) => this.#change(op, state, interval, context))
       : this.#fetchAndChange(op, state, interval)
   }
   /** The object, or what is copied to it or put back, is to be brought here first. */
@@ -270,27 +270,27 @@ export class PgOps {
       state.release(true)
       return
     }
-    const copied = copiesFrom(op.steps).length > 0 ? await bringSources(pg, op, state, interval) : undefined
+    const copied = copiesFrom(op.steps).length > 0 ? await fetchSources(pg, op, state, interval) : undefined
     if (interval !== pg.interval) return
     if (typeof copied === 'number') {
       this.#leaveUnchanged(op, state, context, { rval: copied, results: [] })
       return
     }
     if (op.steps.some(({ code }) => code === OpCode.rollback)) {
-      await rollbackReady(pg, op, context, interval)
+      await recoverRollbackSource(pg, op, context, interval)
       if (interval !== pg.interval) return
     }
     await this.#change(op, state, interval, context, copied)
   }
 
-  #change(op: ClientOp, state: ObjectState, interval: object, context: ObjectContext, copied?: CopiedSources): Later<void> {
+  #change(op: ClientOp, state: ObjectState, interval: object, context: ObjectContext, copied?: CopiedSources): MaybePromise<void> {
     const pg = this.#pg
     if (interval !== pg.interval) return
     if (this.#isAnother(op, context)) {
       state.release(true)
       return
     }
-    return whenThere(runOp(pg, op, op.oid, context, copied), (outcome) => {
+    return whenReady(runOp(pg, op, op.oid, context, copied), (outcome) => {
       if (interval !== pg.interval) return
       if (!pg.shards || outcome.rval < 0 || outcome.changes.length === 0) return this.#order(op, state, context, outcome)
       return pg.shards.prepared(op.oid, context, outcome, interval, op.span?.traceparent).then((shardData) => {
@@ -305,7 +305,7 @@ export class PgOps {
     context: ObjectContext,
     ran: OpOutcome,
     shardData?: readonly (readonly Change[])[] | undefined,
-  ): Later<void> {
+  ): MaybePromise<void> {
     const pg = this.#pg
     const { core, interval } = pg
     if (this.#refuseFenced(op)) {
@@ -352,7 +352,7 @@ export class PgOps {
       if (interval === pg.interval) this.#endOrdered(bytes)
       this.answerVersion(op, 0, version, userVersion, outcome.results)
       // Every member has received the data, so no session sends it again.
-      if (isLetGo) giveBackReceived(op.data)
+      if (isLetGo) releaseReceived(op.data)
     }
     pg.writes.submit(state, allowed, answer, shardData, op.span?.traceparent, letGo)
     pg.watches.carryOut(op, allowed.context, outcome.watchEffects, outcome.results)
@@ -445,7 +445,7 @@ export class PgOps {
       op.session.close()
       return
     }
-    const sent = readBytes >= GIVE_BACK_MIN ? () => data.forEach(giveBack) : undefined
+    const sent = readBytes >= POOLED_BYTES_MIN ? () => data.forEach(releaseBuffer) : undefined
     if (op.dialect) {
       // Of an object that is not there Ceph tells the PG's version: any that it gets will be higher.
       op.dialect.answer(rval, version, rval === -errno.ENOENT ? core.info.lastUserVersion : userVersion, results, sent)
@@ -474,5 +474,5 @@ export class PgOps {
 
 /** It brings much data, and all of that is to be an object's bytes: of other payloads, such as a class's input, parts may be kept. */
 const isLargeWrite = ({ data, steps }: ClientOp): boolean =>
-  data.length >= GIVE_BACK_MIN &&
+  data.length >= POOLED_BYTES_MIN &&
   steps.every(({ code, dataLen }) => !dataLen || code === OpCode.write || code === OpCode.writeFull || code === OpCode.append)

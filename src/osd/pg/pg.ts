@@ -4,9 +4,9 @@
 // Order of things: everything that a PG writes goes through its store queue in order; a peering message leaves only when all that was
 // queued before it is durable. A client's write is one transaction on every member (object, log entry, info) and is acknowledged, in
 // log order, when all of them have it durable.
-import { eversionString, intervalsHave, type Later, pgIdString, whenThere } from '../../base/mod.ts'
+import { eversionString, intervalsHave, type MaybePromise, pgIdString, whenReady } from '../../base/mod.ts'
 import { PoolFlag } from '../../maps/mod.ts'
-import type { StoreOp, Travelled } from '../../store/types.ts'
+import type { StoreOp, WireBytes } from '../../store/types.ts'
 import {
   decodeObjectInfo,
   type Effect,
@@ -20,7 +20,7 @@ import {
   type PgEvent,
   type Restore,
 } from '../core/mod.ts'
-import type { Need } from '../disk/disk-space.ts'
+import type { SpacePolicy } from '../disk/disk-space.ts'
 import { createOps, persistOps } from '../disk/pg-store.ts'
 import { StoreQueue } from '../disk/store-queue.ts'
 import { PgShards, restoreOps } from '../ec/shards.ts'
@@ -31,7 +31,7 @@ import { reindexSnapshots } from '../snaps/reindex.ts'
 import { SnapTrimmer } from '../snaps/trim.ts'
 import { type ObjectState, ObjectTable } from '../work/objects.ts'
 import type { PgHost } from './host.ts'
-import { tellMergeReadiness } from './merge-ready.ts'
+import { reportMergeReadiness } from './merge-ready.ts'
 import { ObjectCounter } from './object-count.ts'
 import { PgOps } from './ops.ts'
 import { watchHost } from './watch-host.ts'
@@ -93,7 +93,7 @@ export class Pg {
 
   // --- the store ---
   /** Queues a transaction; `then` runs once it is durable. `letGo`, `travelled`: as the store's. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: Travelled): void {
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: WireBytes): void {
     this.#store.queue(ops, then, letGo, travelled)
   }
   /** Runs once everything queued so far is durable, after everything that was so deferred before. */
@@ -138,7 +138,7 @@ export class Pg {
     if (event.type === 'activate' || event.type === 'retry') this.trimmer.kick()
     if (event.type === 'retry') {
       this.counter.kick()
-      tellMergeReadiness(this, false)
+      reportMergeReadiness(this, false)
     }
     if (event.type === 'activate') {
       reindexSnapshots(this)
@@ -192,7 +192,7 @@ export class Pg {
           this.lastCleanMs = host.env.clock.now()
           this.trimmer.kick()
           this.counter.kick()
-          tellMergeReadiness(this, true)
+          reportMergeReadiness(this, true)
           break
         case 'publish':
           this.publish()
@@ -204,13 +204,13 @@ export class Pg {
   #onNewInterval(): void {
     this.objects = new ObjectTable()
     this.writes.endInterval()
-    this.#breakOff()
+    this.#cancelWork()
     if (this.temps.size > 0) this.queue(dropTemps(this))
     this.ops.reset()
   }
 
   /** Ends whatever was begun in this interval. */
-  #breakOff(): void {
+  #cancelWork(): void {
     this.interval = {}
     this.counter.reset()
     this.recovery.reset()
@@ -229,7 +229,7 @@ export class Pg {
   /** Nothing is done any more; what is on disk becomes another PG's. */
   detach(): void {
     this.removed = true
-    this.#breakOff()
+    this.#cancelWork()
     this.ops.giveUp(() => true)
     this.writes.inFlight.reset()
     this.#store.close()
@@ -237,24 +237,24 @@ export class Pg {
   /** The OSD stops: nothing is answered any more. */
   stop(): void {
     this.removed = true
-    this.#breakOff()
+    this.#cancelWork()
     this.#store.close()
   }
 
   /** Why a write of so many bytes may not be ordered now. */
-  refusal(need: Need, bytes: number): 'ENOSPC' | 'EDQUOT' | undefined {
+  refusal(need: SpacePolicy, bytes: number): 'ENOSPC' | 'EDQUOT' | undefined {
     const { core, host } = this
     const poolFlags = (host.map.pools.get(core.pg.pool)?.flags ?? 0) | (host.map.hasFlag('full') ? PoolFlag.full : 0)
     return host.disk.refusal(need, bytes, poolFlags, core.actingBackfill.map(osdOf), host.whoami)
   }
 
   /** The object as the next write will find it. */
-  contextOf(state: ObjectState): Later<ObjectContext> {
+  contextOf(state: ObjectState): MaybePromise<ObjectContext> {
     if (state.context && !this.host.env.rare('osd.context read anew')) return state.context
     const { store } = this.host
     const { cid } = this
     const stored = store.getAttrSoon ? store.getAttrSoon(cid, state.oid, OBJECT_INFO_ATTR) : store.getAttr(cid, state.oid, OBJECT_INFO_ATTR)
-    return whenThere(stored, (bytes) => {
+    return whenReady(stored, (bytes) => {
       const info = bytes && decodeObjectInfo(bytes)
       state.context = { exists: info !== undefined && !info.whiteout, info }
       return state.context

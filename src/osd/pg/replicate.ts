@@ -1,10 +1,10 @@
 // Sends an ordered write to the other members, and takes one as a member. In a replicated pool all get the same, in an erasure-coded one each
 // its own shard. A member that a backfill has yet to bring the object to, or that lacks it, only logs the write.
 import type { MessageBody, pb } from '../../../proto/mod.ts'
-import { compareEversion, GIVE_BACK_MIN, giveBackReceived, isIntervals, unionOf } from '../../base/mod.ts'
+import { compareEversion, isIntervals, POOLED_BYTES_MIN, releaseReceived, unionOf } from '../../base/mod.ts'
 import { encodeMessage } from '../../msg/mod.ts'
 import { type Change, changesFromPb, changesToPb, toStoreOps } from '../../store/mod.ts'
-import type { StoreOp, Travelled } from '../../store/types.ts'
+import type { StoreOp, WireBytes } from '../../store/types.ts'
 import { entryFromPb, type LogEntry, LogOp, osdOf, versionFromPb } from '../core/mod.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
 import { addPersistOps } from '../disk/pg-store.ts'
@@ -26,7 +26,7 @@ export function sendWrite(
   plan: WritePlan,
   shardData: readonly (readonly Change[])[],
   head: pb.RepOp,
-): Travelled | undefined {
+): WireBytes | undefined {
   const { oid, before, entry, changes } = plan
   if (shards) {
     for (const member of core.actingBackfill) {
@@ -64,7 +64,13 @@ export function sendWrite(
 }
 
 /** As a member: a write that the primary has ordered. */
-export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'RepOp'>, header: Uint8Array, data: Uint8Array): void {
+export function applyReplicatedWrite(
+  pg: ReplicatingPg,
+  from: number,
+  body: MessageBody<'RepOp'>,
+  header: Uint8Array,
+  data: Uint8Array,
+): void {
   const { core, host, cid, shards } = pg
   if (body.epoch < core.intervalSince || core.phase !== 'replica' || from !== core.now.actingPrimary) return
   const entry = entryFromPb(body.entry)
@@ -96,7 +102,7 @@ export function takeWrite(pg: ReplicatingPg, from: number, body: MessageBody<'Re
     host.outbox.reply(from, { epoch: core.map.epoch, pg: core.pg, version: entry.version }, replyWithOthers)
   }
   // The store alone has the data, for a member sends it nowhere.
-  const letGo = !shards && data.length >= GIVE_BACK_MIN ? () => giveBackReceived(data) : undefined
+  const letGo = !shards && data.length >= POOLED_BYTES_MIN ? () => releaseReceived(data) : undefined
   const travelled = shards ? undefined : { header, ops: changes.length, cid, oid: entry.oid }
   pg.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, letGo, travelled)
 }

@@ -50,7 +50,7 @@ interface Notify {
   readonly timeouts: pb.NotifyAck.$Properties[]
   timer: TimerHandle | undefined
 }
-interface Watched {
+interface WatchedObject {
   readonly oid: ObjectKey
   readonly watches: Map<string, Watch>
   readonly notifies: Map<number, Notify>
@@ -70,7 +70,7 @@ const answerOf = ({ client, nonce, cookie, addr }: WatchRecord, payload?: Uint8A
 
 export class PgWatches {
   readonly #host: WatchHost
-  readonly #objects = new Map<string, Watched>()
+  readonly #objects = new Map<string, WatchedObject>()
   #notifies = 0
   #lastNotify = 0
 
@@ -130,7 +130,7 @@ export class PgWatches {
     return held
   }
 
-  #sync(oid: ObjectKey, records: readonly WatchRecord[], exists: boolean): Watched {
+  #sync(oid: ObjectKey, records: readonly WatchRecord[], exists: boolean): WatchedObject {
     const key = keyOf(oid)
     let object = this.#objects.get(key)
     if (!object) {
@@ -151,21 +151,21 @@ export class PgWatches {
     }
     return object
   }
-  #dropIdle({ oid, watches, notifies }: Watched): void {
+  #dropIdle({ oid, watches, notifies }: WatchedObject): void {
     if (watches.size === 0 && notifies.size === 0) this.#objects.delete(keyOf(oid))
   }
 
   // --- watches ---
-  #connect(object: Watched, key: string, session: ClientOp['session']): void {
+  #connect(object: WatchedObject, key: string, session: ClientOp['session']): void {
     const watch = object.watches.get(key)
     if (!watch) return
     watch.heardMs = this.#now
     if (watch.session === session) return
     watch.session = session
-    for (const notify of object.notifies.values()) if (notify.waiting.has(key)) this.#tell(object, notify, watch)
+    for (const notify of object.notifies.values()) if (notify.waiting.has(key)) this.#sendNotify(object, notify, watch)
   }
   /** Looks again when it would be late. */
-  #await(object: Watched, watch: Watch): void {
+  #await(object: WatchedObject, watch: Watch): void {
     const { timeoutMs } = watch.record
     watch.timer = this.#host.env.timers.after(Math.max(watch.heardMs + timeoutMs - this.#now, 1), () => {
       if (this.#isLate(watch)) this.#expire(object, watch)
@@ -175,7 +175,7 @@ export class PgWatches {
   #isLate(watch: Watch): boolean {
     return this.#now - watch.heardMs >= watch.record.timeoutMs
   }
-  #expire(object: Watched, watch: Watch): void {
+  #expire(object: WatchedObject, watch: Watch): void {
     if (watch.expiring) return
     watch.expiring = true
     watch.timer?.cancel()
@@ -199,7 +199,7 @@ export class PgWatches {
     })
   }
   /** `why`: it did not ask for it, and is told. */
-  #drop(object: Watched, watch: Watch, why: 'ENOENT' | 'ENOTCONN' | undefined): void {
+  #drop(object: WatchedObject, watch: Watch, why: 'ENOENT' | 'ENOTCONN' | undefined): void {
     object.watches.delete(watch.key)
     watch.timer?.cancel()
     if (why && watch.session && !watch.session.closed) {
@@ -217,7 +217,7 @@ export class PgWatches {
 
   // --- notifies ---
   #notify(
-    object: Watched,
+    object: WatchedObject,
     op: ClientOp,
     context: ObjectContext,
     { step, timeoutMs, payload }: WatchEffect & { kind: 'notify' },
@@ -259,18 +259,18 @@ export class PgWatches {
         this.#maybeComplete(object, notify)
         this.#dropIdle(object)
       })
-      for (const watch of object.watches.values()) this.#tell(object, notify, watch)
+      for (const watch of object.watches.values()) this.#sendNotify(object, notify, watch)
     }
     this.#maybeComplete(object, notify)
     return true
   }
-  #tell({ oid }: Watched, { id, op, payload }: Notify, { session, record }: Watch): void {
+  #sendNotify({ oid }: WatchedObject, { id, op, payload }: Notify, { session, record }: Watch): void {
     if (!session || session.closed) return
     const notifier = { notifier: op.caller.client, notifierAddr: addrOf(op.caller) }
     const data = payload.length === 0 ? [] : [payload]
     session.send('WatchNotify', { oid, pool: this.#host.pool, cookie: record.cookie, notifyId: id, disconnected: false, ...notifier }, data)
   }
-  #acked(object: Watched, { key, notifyId, payload }: WatchEffect & { kind: 'ack' }): void {
+  #acked(object: WatchedObject, { key, notifyId, payload }: WatchEffect & { kind: 'ack' }): void {
     const watch = object.watches.get(key)
     if (watch) watch.heardMs = this.#now
     const notify = object.notifies.get(notifyId)
@@ -280,7 +280,7 @@ export class PgWatches {
     notify.acks.push(answerOf(record, payload))
     this.#maybeComplete(object, notify)
   }
-  #maybeComplete(object: Watched, notify: Notify): void {
+  #maybeComplete(object: WatchedObject, notify: Notify): void {
     if (notify.waiting.size > 0 || !object.notifies.delete(notify.id)) return
     notify.timer?.cancel()
     this.#notifies--

@@ -4,9 +4,9 @@
 import type { MessageBody } from '../../../proto/mod.ts'
 import { compareEversion, ZERO_VERSION } from '../../base/mod.ts'
 import { cloneKey, compareObjects, isBackfilled, keyOf, type ObjectKey, objectFromPb, versionFromPb } from '../core/mod.ts'
-import { mendedFor } from '../scrub/mend.ts'
+import { runWithRepair } from '../scrub/mend.ts'
 import type { ObjectCopier } from './copier.ts'
-import type { Exchange } from './exchange.ts'
+import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { headOf, listOwn, SCAN_MAX, type ScanEntry } from './scan.ts'
 
@@ -22,7 +22,7 @@ interface Run {
 
 export class Backfill {
   readonly #pg: RecoveryHost
-  readonly #exchange: Exchange
+  readonly #exchange: PendingReplies
   readonly #copier: ObjectCopier
   /** A target is complete, or the run has come to its stop. */
   readonly #ended: () => void
@@ -30,7 +30,7 @@ export class Backfill {
   #slots = 0
   #giveUp: (() => void) | undefined
 
-  constructor(pg: RecoveryHost, exchange: Exchange, copier: ObjectCopier, ended: () => void) {
+  constructor(pg: RecoveryHost, exchange: PendingReplies, copier: ObjectCopier, ended: () => void) {
     this.#pg = pg
     this.#exchange = exchange
     this.#copier = copier
@@ -114,7 +114,7 @@ export class Backfill {
         if (end === 'max' || compareObjects(oid, end) <= 0) all.set(keyOf(oid), oid)
       }
       run.window = [...all.values()].sort(compareObjects)
-      await this.#workThrough(run, theirs, interval)
+      await this.#processWindow(run, theirs, interval)
       if (interval !== pg.interval) return
       if (run.window.length > 0) this.#advance(target, core.backfillStarted.get(target))
       else if (end !== 'max') this.#advance(target, end)
@@ -130,7 +130,7 @@ export class Backfill {
     interval: object,
   ): Promise<{ theirs: Map<string, ScanEntry[]>; last: ObjectKey | undefined }> {
     const { core, host } = this.#pg
-    const scanned = this.#exchange.ask<MessageBody<'PgScanReply'>>(`scan ${target}`, interval)
+    const scanned = this.#exchange.expect<MessageBody<'PgScanReply'>>(`scan ${target}`, interval)
     const range = { after: after ?? null, fromStart: !after, until: bound ?? null, toEnd: !bound, max: SCAN_MAX * 2 }
     host.send(target, 'PgScan', { epoch: core.map.epoch, pg: core.pg, ...range })
     const reply = await scanned
@@ -167,7 +167,7 @@ export class Backfill {
   async #complete(target: number, interval: object): Promise<void> {
     const { core, host } = this.#pg
     core.backfillStarted.set(target, 'max')
-    const acknowledged = this.#exchange.ask(`progress ${target}`, interval)
+    const acknowledged = this.#exchange.expect(`progress ${target}`, interval)
     const { objects, bytes } = core.info
     host.send(target, 'PgBackfillProgress', { epoch: core.map.epoch, pg: core.pg, complete: true, objects, bytes })
     await acknowledged
@@ -175,7 +175,7 @@ export class Backfill {
   }
 
   /** Works through the window in order, a few objects at a time, each locked against writes while it is compared and sent. */
-  async #workThrough(run: Run, theirs: ReadonlyMap<string, readonly ScanEntry[]>, interval: object): Promise<void> {
+  async #processWindow(run: Run, theirs: ReadonlyMap<string, readonly ScanEntry[]>, interval: object): Promise<void> {
     const pg = this.#pg
     const { target } = run
     const running = new Set<Promise<void>>()
@@ -209,7 +209,7 @@ export class Backfill {
       }
       const started = pg.core.backfillStarted.get(target) ?? 'min'
       if (!isBackfilled(first, started)) pg.core.backfillStarted.set(target, first)
-      const one = mendedFor(pg, first, () => this.#bring(target, first, theirs.get(keyOf(first)) ?? [], interval))
+      const one = runWithRepair(pg, first, () => this.#backfillObject(target, first, theirs.get(keyOf(first)) ?? [], interval))
         .then(() => {
           if (interval !== pg.interval) return
           state.release(true)
@@ -235,7 +235,7 @@ export class Backfill {
   }
 
   /** A head with its clones, locked against writes: what the target has otherwise, or has and should not, is sent. */
-  async #bring(target: number, head: ObjectKey, theirs: readonly ScanEntry[], interval: object): Promise<void> {
+  async #backfillObject(target: number, head: ObjectKey, theirs: readonly ScanEntry[], interval: object): Promise<void> {
     const pg = this.#pg
     // What is missing here since is not gone.
     const whole = (oid: ObjectKey): Promise<void> | undefined => (pg.core.missing.has(oid) ? pg.recovery.recovered(oid) : undefined)
@@ -266,7 +266,7 @@ export class Backfill {
     const pg = this.#pg
     const { core, host } = pg
     if (core.isPrimary) {
-      if (body.reply) this.#exchange.answered(`progress ${from}`, body)
+      if (body.reply) this.#exchange.deliver(`progress ${from}`, body)
       return
     }
     if (from !== core.now.actingPrimary || core.phase !== 'replica') return

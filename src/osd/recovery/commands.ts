@@ -7,13 +7,13 @@ import type { RecoveryHost } from './host.ts'
 import type { WorkKind } from './priority.ts'
 import type { Recovery } from './recovery.ts'
 
-type Recovering = Pick<RecoveryHost, 'cid' | 'core' | 'host'> & { readonly recovery: Recovery }
+type RecoveringPg = Pick<RecoveryHost, 'cid' | 'core' | 'host'> & { readonly recovery: Recovery }
 
 const LISTED_MAX = 1000
 /** Ceph's name of a head, as a snapshot id. */
 const HEAD = -2
 
-function listUnfound(pg: Recovering, offset: number): object {
+function listUnfound(pg: RecoveringPg, offset: number): object {
   const { core } = pg
   const items = unfoundItems(core)
   const listed = items.slice(offset, offset + LISTED_MAX)
@@ -46,7 +46,7 @@ function listUnfound(pg: Recovering, offset: number): object {
   }
 }
 
-const force = (kind: WorkKind, forced: boolean): PgCommand<Recovering> => ({
+const force = (kind: WorkKind, forced: boolean): PgCommand<RecoveringPg> => ({
   permission: 'rw',
   run: (pg) => {
     const done = pg.recovery.force(kind, forced)
@@ -57,7 +57,7 @@ const force = (kind: WorkKind, forced: boolean): PgCommand<Recovering> => ({
   },
 })
 
-export const recoveryCommands: Readonly<Record<string, PgCommand<Recovering>>> = {
+export const recoveryCommands: Readonly<Record<string, PgCommand<RecoveringPg>>> = {
   list_unfound: {
     permission: 'r',
     run: (pg, { offset }) => {

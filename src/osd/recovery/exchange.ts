@@ -1,7 +1,7 @@
 // Questions to other OSDs whose answers are awaited, by kind, OSD and object; a new interval drops them all.
 import type { RecoveryHost } from './host.ts'
 
-export class Exchange {
+export class PendingReplies {
   readonly #pg: RecoveryHost
   readonly #replies = new Map<string, (reply: never) => void>()
 
@@ -12,12 +12,12 @@ export class Exchange {
     this.#replies.clear()
   }
   /** Never resolves if `interval` ends first. */
-  ask<T>(key: string, interval: object): Promise<T> {
+  expect<T>(key: string, interval: object): Promise<T> {
     return new Promise((resolve) => {
       if (interval === this.#pg.interval) this.#replies.set(key, resolve as (reply: never) => void)
     })
   }
-  answered(key: string, reply: unknown): void {
+  deliver(key: string, reply: unknown): void {
     const resolve = this.#replies.get(key)
     if (!resolve) return
     this.#replies.delete(key)

@@ -1,12 +1,12 @@
 // Interface between recovery and backfill and their PG. They mend what they find damaged, too.
 import type { ObjectKey } from '../core/mod.ts'
-import type { MendHost } from '../scrub/host.ts'
+import type { RepairHost } from '../scrub/host.ts'
 import type { Reserver } from '../work/reserver.ts'
 import type { RunningPg } from '../work/running-pg.ts'
 import type { Throttle } from '../work/throttle.ts'
 
-export interface RecoveryHost extends MendHost, Pick<RunningPg, 'queue' | 'whenDurable'> {
-  readonly host: MendHost['host'] & {
+export interface RecoveryHost extends RepairHost, Pick<RunningPg, 'queue' | 'whenDurable'> {
+  readonly host: RepairHost['host'] & {
     readonly recoverySlots: Throttle
     /** PGs that this OSD recovers or backfills as their primary, and as another's member. */
     readonly localReserver: Reserver

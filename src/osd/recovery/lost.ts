@@ -19,7 +19,7 @@ import {
   unfoundItems,
 } from '../core/mod.ts'
 import { planTrim, type WritePlan } from '../work/write-plan.ts'
-import type { Exchange } from './exchange.ts'
+import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { isUnreadable, pullFrom } from './pull.ts'
 import { headOf, listOwn, SCAN_MAX } from './scan.ts'
@@ -29,7 +29,7 @@ export type LostMode = 'revert' | 'delete'
 /** @returns how many were given up. @throws SepiolaError EINVAL while somebody may have them, EAGAIN when the PG cannot do it now. */
 export async function markUnfoundLost(
   pg: RecoveryHost,
-  exchange: Exchange,
+  exchange: PendingReplies,
   mode: LostMode,
   settled: (oid: ObjectKey) => void,
 ): Promise<number> {
@@ -40,7 +40,7 @@ export async function markUnfoundLost(
     throw new SepiolaError('EINVAL', `pg has ${items.length} unfound objects but we haven't probed all sources, not marking lost`)
   if (!core.isWriteable) throw new SepiolaError('EAGAIN', 'the PG takes no writes now')
   const { interval } = pg
-  const lost = new Lost(pg, exchange, interval, settled)
+  const lost = new UnfoundResolver(pg, exchange, interval, settled)
   const clones = await clonesByHead(pg)
   lost.check()
   // How large what is lost was nobody knows.
@@ -70,14 +70,14 @@ async function clonesByHead(pg: RecoveryHost): Promise<Map<string, ObjectKey[]>>
   }
 }
 
-class Lost {
+class UnfoundResolver {
   readonly #pg: RecoveryHost
-  readonly #exchange: Exchange
+  readonly #exchange: PendingReplies
   readonly #interval: object
   readonly #settled: (oid: ObjectKey) => void
   readonly #writes: Promise<void>[] = []
 
-  constructor(pg: RecoveryHost, exchange: Exchange, interval: object, settled: (oid: ObjectKey) => void) {
+  constructor(pg: RecoveryHost, exchange: PendingReplies, interval: object, settled: (oid: ObjectKey) => void) {
     this.#pg = pg
     this.#exchange = exchange
     this.#interval = interval

@@ -20,7 +20,7 @@ export class ObjectRecovery {
   /** Who waits for an object to be whole everywhere. */
   readonly #waiters = new Map<string, { readonly oid: ObjectKey; readonly resolve: (() => void)[] }>()
   readonly #urgent: ObjectKey[] = []
-  readonly #underWay = new Set<string>()
+  readonly #inProgress = new Set<string>()
   /** Tried, and no source: not again before the next search. */
   readonly #unfound = new Map<string, ObjectKey>()
   #slots = 0
@@ -36,14 +36,14 @@ export class ObjectRecovery {
 
   /** Objects are under way, or could be. */
   get hasWork(): boolean {
-    return this.#underWay.size > 0 || this.#next() !== undefined
+    return this.#inProgress.size > 0 || this.#next() !== undefined
   }
 
   reset(): void {
     const { host } = this.#pg
     this.#waiters.clear()
     this.#urgent.length = 0
-    this.#underWay.clear()
+    this.#inProgress.clear()
     this.#unfound.clear()
     this.#asking?.()
     this.#asking = undefined
@@ -70,7 +70,7 @@ export class ObjectRecovery {
     const key = keyOf(oid)
     this.#unfound.delete(key)
     const waiting = this.#waiters.get(key)
-    if (!waiting || this.#underWay.has(key)) return
+    if (!waiting || this.#inProgress.has(key)) return
     this.#waiters.delete(key)
     for (const resolve of waiting.resolve) resolve()
   }
@@ -110,7 +110,7 @@ export class ObjectRecovery {
 
   #isStartable(oid: ObjectKey): boolean {
     const key = keyOf(oid)
-    return !this.#underWay.has(key) && !this.#unfound.has(key)
+    return !this.#inProgress.has(key) && !this.#unfound.has(key)
   }
   #next(): ObjectKey | undefined {
     const { core } = this.#pg
@@ -126,11 +126,11 @@ export class ObjectRecovery {
     const pg = this.#pg
     const key = keyOf(oid)
     const { interval } = pg
-    this.#underWay.add(key)
+    this.#inProgress.add(key)
     this.#recoverObject(oid, interval).then(
       (found) => {
         if (interval !== pg.interval) return
-        this.#underWay.delete(key)
+        this.#inProgress.delete(key)
         if (slot) {
           this.#slots--
           pg.host.recoverySlots.release()

@@ -9,7 +9,7 @@ const IDLE_MS = 1000
 /** None has begun or ended for so long, though some are under way: they wait for something other than this OSD's work. */
 const STUCK_MS = 5000
 /** So long a look is, and so many operations it must have seen. */
-const LOOK_MS = 100
+const SAMPLE_PERIOD_MS = 100
 const SAMPLES_MIN = 4
 const SAMPLES_MAX = 256
 /** Times the quiet latency: below the first recovery speeds up, above the second it slows down. */
@@ -34,7 +34,7 @@ export class RecoveryPace {
   #lastOpMs = Number.NEGATIVE_INFINITY
   #inFlight = 0
   #samples: number[] = []
-  #lookFromMs = 0
+  #periodStartMs = 0
   #quietMs: number | undefined
   #listenUntilMs: number | undefined
   /** Recovery has been under way since the last look began. */
@@ -61,7 +61,7 @@ export class RecoveryPace {
   get slots(): number {
     const max = this.#options.get('osd_recovery_max_active')
     const now = this.#env.clock.monotonic()
-    this.#look(now)
+    this.#evaluate(now)
     const sleepMs = this.#options.get('osd_recovery_sleep_ms')
     if (now < this.#notBeforeMs) {
       this.#wakeAt(this.#notBeforeMs - now)
@@ -89,7 +89,7 @@ export class RecoveryPace {
       const now = this.#env.clock.monotonic()
       this.#lastOpMs = now
       if (this.#samples.length < SAMPLES_MAX) this.#samples.push(now - began)
-      if (this.#look(now)) this.#changed()
+      if (this.#evaluate(now)) this.#changed()
     }
   }
   /** So many objects are under way from now on. No pause follows a slot that comes back unused: whoever waited for it would never begin. */
@@ -114,9 +114,9 @@ export class RecoveryPace {
     return now < this.#listenUntilMs
   }
   /** True: there is room for more. */
-  #look(now: number): boolean {
-    if (now - this.#lookFromMs < LOOK_MS) return false
-    this.#lookFromMs = now
+  #evaluate(now: number): boolean {
+    if (now - this.#periodStartMs < SAMPLE_PERIOD_MS) return false
+    this.#periodStartMs = now
     const samples = this.#samples
     const disturbed = this.#disturbed
     this.#disturbed = this.#used > 0

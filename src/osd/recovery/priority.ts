@@ -13,7 +13,7 @@ const FORCED_BACKFILL = 254
 const FORCED_RECOVERY = 255
 const POOL_PRIORITY_MAX = 10
 
-export interface Standing {
+export interface PriorityFactors {
   readonly kind: WorkKind
   readonly forced: boolean
   readonly size: number
@@ -23,7 +23,7 @@ export interface Standing {
   readonly poolPriority: number
 }
 
-export function priorityOf({ kind, forced, size, minSize, acting, poolPriority }: Standing): number {
+export function priorityOf({ kind, forced, size, minSize, acting, poolPriority }: PriorityFactors): number {
   if (forced) return kind === 'recovery' ? FORCED_RECOVERY : FORCED_BACKFILL
   const pool = Math.max(-POOL_PRIORITY_MAX, Math.min(POOL_PRIORITY_MAX, poolPriority))
   let base: number
@@ -35,7 +35,12 @@ export function priorityOf({ kind, forced, size, minSize, acting, poolPriority }
 }
 
 /** The pool's `recovery_priority`, 0 where it says nothing. */
-export function standingOf(core: PgCore, kind: WorkKind, forced: boolean, options: Readonly<Record<string, string>>): Standing {
+export function priorityFactorsOf(
+  core: PgCore,
+  kind: WorkKind,
+  forced: boolean,
+  options: Readonly<Record<string, string>>,
+): PriorityFactors {
   const poolPriority = Number(options['recovery_priority'] ?? 0)
   return {
     kind,

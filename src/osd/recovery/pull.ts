@@ -3,12 +3,18 @@ import type { MessageBody } from '../../../proto/mod.ts'
 import { chunksLength, type Eversion, errno } from '../../base/mod.ts'
 import { keyOf, type MissingItem, type ObjectKey, objectFromPb, sameVersion, versionFromPb } from '../core/mod.ts'
 import { isDamage } from '../scrub/mend.ts'
-import type { Exchange } from './exchange.ts'
+import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { applyPiece, type Cursor, fromStart, readPiece } from './pieces.ts'
 
 /** False: nobody who is up has it, or the interval is over. */
-export async function pullObject(pg: RecoveryHost, exchange: Exchange, oid: ObjectKey, need: Eversion, interval: object): Promise<boolean> {
+export async function pullObject(
+  pg: RecoveryHost,
+  exchange: PendingReplies,
+  oid: ObjectKey,
+  need: Eversion,
+  interval: object,
+): Promise<boolean> {
   const { core } = pg
   const tried = new Set<number>()
   for (;;) {
@@ -26,7 +32,13 @@ export const unreadable = (oid: ObjectKey, need: Eversion): MissingItem => ({ oi
 export const isUnreadable = (item: MissingItem | undefined): boolean => item !== undefined && sameVersion(item.have, item.need)
 
 /** Nobody has a copy that counts. Disks fail for moments, too: those that could not be read are tried again before the object is given up. */
-async function tryUnreadable(pg: RecoveryHost, exchange: Exchange, oid: ObjectKey, need: Eversion, interval: object): Promise<boolean> {
+async function tryUnreadable(
+  pg: RecoveryHost,
+  exchange: PendingReplies,
+  oid: ObjectKey,
+  need: Eversion,
+  interval: object,
+): Promise<boolean> {
   const { core } = pg
   if (isUnreadable(core.missing.get(oid)) && (await canRead(pg, oid, need))) {
     if (interval !== pg.interval || !isUnreadable(core.missing.get(oid))) return false
@@ -62,7 +74,7 @@ async function canRead(pg: RecoveryHost, oid: ObjectKey, need: Eversion): Promis
 /** This version of an object from this OSD; `old`: one that it knows to be outdated. False: it cannot be had there, or the interval is over. */
 export async function pullFrom(
   pg: RecoveryHost,
-  exchange: Exchange,
+  exchange: PendingReplies,
   source: number,
   oid: ObjectKey,
   need: Eversion,
@@ -72,7 +84,7 @@ export async function pullFrom(
   const { core, host } = pg
   const cursor = fromStart()
   for (;;) {
-    const reply = exchange.ask<{ body: MessageBody<'PgPush'>; data: Uint8Array }>(`push ${source} ${keyOf(oid)}`, interval)
+    const reply = exchange.expect<{ body: MessageBody<'PgPush'>; data: Uint8Array }>(`push ${source} ${keyOf(oid)}`, interval)
     host.send(source, 'PgPull', { epoch: core.map.epoch, pg: core.pg, oid, need, old, ...cursor })
     const { body, data } = await reply
     if (interval !== pg.interval) return false

@@ -4,14 +4,14 @@ import type { MessageBody } from '../../../proto/mod.ts'
 import type { Eversion } from '../../base/mod.ts'
 import { chunksLength } from '../../base/mod.ts'
 import { keyOf, type ObjectKey, versionFromPb } from '../core/mod.ts'
-import type { Exchange } from './exchange.ts'
+import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { applyPiece, fromStart, readPiece } from './pieces.ts'
 
 /** False when the interval is over. */
 export async function pushObject(
   pg: RecoveryHost,
-  exchange: Exchange,
+  exchange: PendingReplies,
   members: readonly number[],
   oid: ObjectKey,
   need: Eversion,
@@ -26,7 +26,7 @@ export async function pushObject(
     const version = current?.version ?? need
     const piece = current ? await readPiece(pg, oid, version, cursor) : undefined
     if (interval !== pg.interval) return false
-    const replies = members.map((osd) => exchange.ask<MessageBody<'PgPushReply'>>(`reply ${osd} ${keyOf(oid)}`, interval))
+    const replies = members.map((osd) => exchange.expect<MessageBody<'PgPushReply'>>(`reply ${osd} ${keyOf(oid)}`, interval))
     const body = { epoch: core.map.epoch, pg: core.pg, oid, version, backfill, ...(piece?.body ?? { removed: true }) }
     for (const osd of members) host.send(osd, 'PgPush', body, piece?.data ?? [])
     await Promise.all(replies)

@@ -6,7 +6,7 @@ import { EMPTY_BYTES } from '../../base/mod.ts'
 import { keyOf, leftoversToAsk, type ObjectKey, objectFromPb, unfoundItems, versionFromPb } from '../core/mod.ts'
 import { Backfill } from './backfill.ts'
 import type { ObjectCopier } from './copier.ts'
-import { Exchange } from './exchange.ts'
+import { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { type LostMode, markUnfoundLost } from './lost.ts'
 import { ObjectRecovery } from './objects.ts'
@@ -20,14 +20,14 @@ import { ShardCopier } from './shard-copier.ts'
 
 export class Recovery {
   readonly #pg: RecoveryHost
-  readonly #exchange: Exchange
+  readonly #exchange: PendingReplies
   readonly #objects: ObjectRecovery
   readonly #backfill: Backfill
   readonly #reservations: Reservations
 
   constructor(pg: RecoveryHost) {
     this.#pg = pg
-    const exchange = new Exchange(pg)
+    const exchange = new PendingReplies(pg)
     const replicas: ObjectCopier = {
       obtain: (oid, need, interval) => pullObject(pg, exchange, oid, need, interval),
       give: (members, oid, need, interval, backfill) => pushObject(pg, exchange, members, oid, need, interval, backfill),
@@ -76,7 +76,7 @@ export class Recovery {
     const { interval, core, host } = pg
     const whole = { first: false, last: false, removed: false, offset: 0, size: 0, attrs: [], omapHeader: EMPTY_BYTES, omap: [], ...piece }
     const body = { epoch: core.map.epoch, pg: core.pg, oid, version: core.info.lastUpdate, ...whole }
-    const replies = members.map((osd) => this.#exchange.ask(`reply ${osd} ${keyOf(oid)}`, interval))
+    const replies = members.map((osd) => this.#exchange.expect(`reply ${osd} ${keyOf(oid)}`, interval))
     for (const osd of members) host.send(osd, 'PgPush', body)
     await new Promise<void>((resolve) => applyPiece(pg, body as unknown as MessageBody<'PgPush'>, EMPTY_BYTES, oid, resolve))
     await Promise.all(replies)
@@ -108,7 +108,7 @@ export class Recovery {
       return
     }
     this.#reservations.want(work.kind, work.members)
-    if (this.#pg.host.env.rare('recovery.gives way')) this.#reservations.giveWay()
+    if (this.#pg.host.env.rare('recovery.gives way')) this.#reservations.yieldSlot()
     const { held } = this.#reservations
     if (held !== 'backfill') this.#backfill.stop()
     if (held === 'recovery') this.#objects.kick()
@@ -183,15 +183,15 @@ export class Recovery {
     const oid = objectFromPb(body.oid)
     if (body.pulled) {
       if (!this.#pg.core.isPrimary) return
-      this.#exchange.answered(`push ${from} ${keyOf(oid)}`, { body, data })
-      this.#reservations.checkRoom()
+      this.#exchange.deliver(`push ${from} ${keyOf(oid)}`, { body, data })
+      this.#reservations.checkFreeSpace()
     } else if (this.#isFromPrimary(from, body.epoch)) {
       onPush(this.#pg, from, body, data, oid)
-      this.#reservations.checkRoom()
+      this.#reservations.checkFreeSpace()
     }
   }
   onPushReply(from: number, body: MessageBody<'PgPushReply'>): void {
-    if (!this.#isOld(body.epoch)) this.#exchange.answered(`reply ${from} ${keyOf(objectFromPb(body.oid))}`, body)
+    if (!this.#isOld(body.epoch)) this.#exchange.deliver(`reply ${from} ${keyOf(objectFromPb(body.oid))}`, body)
   }
   onScan(from: number, body: MessageBody<'PgScan'>): void {
     const { core } = this.#pg
@@ -202,7 +202,7 @@ export class Recovery {
   onScanReply(from: number, body: MessageBody<'PgScanReply'>): void {
     if (this.#isOld(body.epoch)) return
     if (!body.named) {
-      this.#exchange.answered(`scan ${from}`, body)
+      this.#exchange.deliver(`scan ${from}`, body)
       return
     }
     const { leftovers } = this.#pg.core

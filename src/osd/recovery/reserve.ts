@@ -5,9 +5,9 @@ import type { TimerHandle } from '../../env/mod.ts'
 import { osdOf } from '../core/mod.ts'
 import type { Reservation } from '../work/reserver.ts'
 import type { RecoveryHost } from './host.ts'
-import { priorityOf, standingOf, type WorkKind } from './priority.ts'
+import { priorityFactorsOf, priorityOf, type WorkKind } from './priority.ts'
 
-interface Wish {
+interface ReservationRequest {
   readonly kind: WorkKind
   readonly members: readonly number[]
   readonly seq: number
@@ -18,7 +18,7 @@ interface Wish {
   asked: number
   held: boolean
 }
-interface Given {
+interface RemoteGrant {
   readonly kind: WorkKind
   readonly seq: number
   readonly reservation: Reservation
@@ -28,9 +28,9 @@ export class Reservations {
   readonly #pg: RecoveryHost
   /** What is held has changed: look what may be done. */
   readonly #changed: () => void
-  #wish: Wish | undefined
+  #request: ReservationRequest | undefined
   #seq = 0
-  #given: Given | undefined
+  #grant: RemoteGrant | undefined
   #tooFull: { readonly kind: WorkKind; readonly timer: TimerHandle } | undefined
   readonly forced = new Set<WorkKind>()
 
@@ -41,7 +41,7 @@ export class Reservations {
 
   /** What may go on now. */
   get held(): WorkKind | undefined {
-    return this.#wish?.held ? this.#wish.kind : undefined
+    return this.#request?.held ? this.#request.kind : undefined
   }
   /** What waits for a full OSD to have room again. */
   get tooFull(): WorkKind | undefined {
@@ -50,12 +50,12 @@ export class Reservations {
 
   /** A new interval: nobody holds anything for the old one. */
   reset(): void {
-    this.#wish?.local?.cancel()
-    this.#wish = undefined
+    this.#request?.local?.cancel()
+    this.#request = undefined
     this.#tooFull?.timer.cancel()
     this.#tooFull = undefined
-    this.#given?.reservation.cancel()
-    this.#given = undefined
+    this.#grant?.reservation.cancel()
+    this.#grant = undefined
   }
 
   // --- as primary ---
@@ -63,8 +63,8 @@ export class Reservations {
   want(kind: WorkKind, members: readonly number[]): void {
     const { host, core } = this.#pg
     const options = host.map.pools.get(core.pg.pool)?.options ?? {}
-    const priority = priorityOf(standingOf(core, kind, this.forced.has(kind), options))
-    const wish = this.#wish
+    const priority = priorityOf(priorityFactorsOf(core, kind, this.forced.has(kind), options))
+    const wish = this.#request
     if (wish && wish.kind === kind && sameMembers(wish.members, members)) {
       this.#reprice(wish, priority)
       return
@@ -80,43 +80,52 @@ export class Reservations {
       return
     }
     const ordered = onePerOsd(members)
-    const fresh: Wish = { kind, members: ordered, seq: ++this.#seq, priority, local: undefined, localHeld: false, asked: 0, held: false }
-    this.#wish = fresh
+    const fresh: ReservationRequest = {
+      kind,
+      members: ordered,
+      seq: ++this.#seq,
+      priority,
+      local: undefined,
+      localHeld: false,
+      asked: 0,
+      held: false,
+    }
+    this.#request = fresh
     fresh.local = host.localReserver.request(
       priority,
       () => {
         fresh.localHeld = true
-        if (this.#wish === fresh) this.#askNext(fresh)
+        if (this.#request === fresh) this.#askNext(fresh)
       },
       () => {
-        if (this.#wish === fresh) this.#lost('a PG that matters more takes its place')
+        if (this.#request === fresh) this.#lost('a PG that matters more takes its place')
       },
     )
     // It may have been granted, and given up, before the call came back.
-    if (this.#wish !== fresh) fresh.local.cancel()
+    if (this.#request !== fresh) fresh.local.cancel()
   }
 
   /** Something else is let through first, and leave asked for anew. */
-  giveWay(): void {
-    if (this.#wish?.held) this.#lost('this time it lets others through')
+  yieldSlot(): void {
+    if (this.#request?.held) this.#lost('this time it lets others through')
   }
   /** Nothing is wanted any more. */
   release(): void {
-    const wish = this.#wish
+    const wish = this.#request
     if (!wish) return
-    this.#wish = undefined
+    this.#request = undefined
     wish.local?.cancel()
     for (const osd of wish.members.slice(0, wish.asked)) this.#send(osd, Kind.release, wish)
     if (wish.held) this.#pg.publish()
   }
 
-  #reprice(wish: Wish, priority: number): void {
+  #reprice(wish: ReservationRequest, priority: number): void {
     if (wish.priority === priority) return
     wish.priority = priority
     for (const osd of wish.members.slice(0, wish.asked)) this.#send(osd, Kind.request, wish)
     wish.local?.setPriority(priority)
   }
-  #askNext(wish: Wish): void {
+  #askNext(wish: ReservationRequest): void {
     const osd = wish.members[wish.asked]
     if (osd !== undefined) {
       wish.asked++
@@ -129,7 +138,7 @@ export class Reservations {
   }
   #lost(why: string): void {
     const { host, cid } = this.#pg
-    host.log.info({ pg: cid, work: this.#wish?.kind, why }, 'recovery gives way')
+    host.log.info({ pg: cid, work: this.#request?.kind, why }, 'recovery gives way')
     this.release()
     this.#pg.publish()
     this.#changed()
@@ -161,13 +170,13 @@ export class Reservations {
     if (!core.isPrimary) {
       if (from !== core.now.actingPrimary) return
       if (body.kind === Kind.request) this.#requested(from, body)
-      else if (body.kind === Kind.release && this.#given?.seq === body.seq) {
-        this.#given.reservation.cancel()
-        this.#given = undefined
+      else if (body.kind === Kind.release && this.#grant?.seq === body.seq) {
+        this.#grant.reservation.cancel()
+        this.#grant = undefined
       }
       return
     }
-    const wish = this.#wish
+    const wish = this.#request
     if (!wish || wish.seq !== body.seq || !wish.members.slice(0, wish.asked).includes(from)) return
     if (body.kind === Kind.grant && wish.members[wish.asked - 1] === from && !wish.held) this.#askNext(wish)
     else if (body.kind === Kind.tooFull) this.#isTooFull(wish.kind)
@@ -179,13 +188,13 @@ export class Reservations {
     const { host } = this.#pg
     const work: WorkKind = body.recovery ? 'recovery' : 'backfill'
     const { seq, priority } = body
-    if (this.#given?.seq === seq) {
-      this.#given.reservation.setPriority(priority)
+    if (this.#grant?.seq === seq) {
+      this.#grant.reservation.setPriority(priority)
       return
     }
-    this.#given?.reservation.cancel()
-    this.#given = undefined
-    if (hasNoRoom(this.#pg, work)) {
+    this.#grant?.reservation.cancel()
+    this.#grant = undefined
+    if (isTooFullFor(this.#pg, work)) {
       this.#send(from, Kind.tooFull, { seq, priority, kind: work })
       return
     }
@@ -195,21 +204,21 @@ export class Reservations {
       () => this.#send(from, Kind.grant, { seq, priority, kind: work }),
       () => {
         over = true
-        if (this.#given?.seq === seq) this.#given = undefined
+        if (this.#grant?.seq === seq) this.#grant = undefined
         this.#send(from, Kind.revoke, { seq, priority, kind: work })
       },
     )
-    if (!over) this.#given = { kind: work, seq, reservation }
+    if (!over) this.#grant = { kind: work, seq, reservation }
   }
 
   /** What is brought here fills the disk: space may have run short in the middle of it. */
-  checkRoom(): void {
+  checkFreeSpace(): void {
     const { held } = this
-    if (held && hasNoRoom(this.#pg, held)) this.#isTooFull(held)
-    const given = this.#given
-    if (!given || !hasNoRoom(this.#pg, given.kind)) return
+    if (held && isTooFullFor(this.#pg, held)) this.#isTooFull(held)
+    const given = this.#grant
+    if (!given || !isTooFullFor(this.#pg, given.kind)) return
     given.reservation.cancel()
-    this.#given = undefined
+    this.#grant = undefined
     this.#send(this.#pg.core.now.actingPrimary, Kind.tooFull, { ...given, priority: 0 })
   }
 }
@@ -222,4 +231,4 @@ const onePerOsd = (members: readonly number[]): number[] =>
 const sameMembers = (sorted: readonly number[], members: readonly number[]): boolean => onePerOsd(members).join() === sorted.join()
 
 /** A backfill stops at the map's backfillfull_ratio; recovery, which repairs what is degraded, only where the OSD is full. */
-const hasNoRoom = ({ host }: RecoveryHost, work: WorkKind): boolean => (work === 'recovery' ? host.disk.full : host.disk.backfillFull)
+const isTooFullFor = ({ host }: RecoveryHost, work: WorkKind): boolean => (work === 'recovery' ? host.disk.full : host.disk.backfillFull)

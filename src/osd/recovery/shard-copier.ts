@@ -5,7 +5,7 @@ import { pairsToPb } from '../../store/mod.ts'
 import { decodeObjectInfo, keyOf, OBJECT_INFO_ATTR, type ObjectKey, shardOf } from '../core/mod.ts'
 import type { PgShards } from '../ec/shards.ts'
 import type { ObjectCopier } from './copier.ts'
-import type { Exchange } from './exchange.ts'
+import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { applyPiece } from './pieces.ts'
 
@@ -31,9 +31,9 @@ const pieceBody = (offset: number, length: number, size: number, attrs: object[]
 export class ShardCopier implements ObjectCopier {
   readonly #pg: RecoveryHost
   readonly #shards: PgShards
-  readonly #exchange: Exchange
+  readonly #exchange: PendingReplies
 
-  constructor(pg: RecoveryHost, shards: PgShards, exchange: Exchange) {
+  constructor(pg: RecoveryHost, shards: PgShards, exchange: PendingReplies) {
     this.#pg = pg
     this.#shards = shards
     this.#exchange = exchange
@@ -105,7 +105,7 @@ export class ShardCopier implements ObjectCopier {
         if (interval !== pg.interval) return false
         continue
       }
-      const replies = members.map((member) => this.#exchange.ask<MessageBody<'PgPushReply'>>(`reply ${member} ${keyOf(oid)}`, interval))
+      const replies = members.map((member) => this.#exchange.expect<MessageBody<'PgPushReply'>>(`reply ${member} ${keyOf(oid)}`, interval))
       const head = { epoch: core.map.epoch, pg: core.pg, oid, version, backfill }
       const body = { ...head, ...(current ? pieceBody(offset, length, size, attrs) : { removed: true }) }
       for (const member of members) host.send(member, 'PgPush', body, length > 0 ? [pieces.get(shardOf(member)) as Uint8Array] : [])

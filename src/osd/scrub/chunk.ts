@@ -11,9 +11,9 @@ import {
   type ScrubbedObject,
   type ScrubCopy,
 } from '../core/mod.ts'
-import type { Told } from './exchange.ts'
-import type { MendHost } from './host.ts'
-import { judge } from './judge.ts'
+import type { ScrubMaps } from './exchange.ts'
+import type { RepairHost } from './host.ts'
+import { compareObject } from './judge.ts'
 
 export interface ComparedChunk {
   readonly verdicts: ObjectVerdict[]
@@ -41,9 +41,9 @@ export const assumed = (oid: ObjectKey, copies: Iterable<ScrubCopy>, removed: bo
   version: newestOf(copies),
   removed,
 })
-export const membersOf = ({ core }: MendHost): number[] => [core.whoami, ...core.now.acting.filter((member) => member !== core.whoami)]
+export const membersOf = ({ core }: RepairHost): number[] => [core.whoami, ...core.now.acting.filter((member) => member !== core.whoami)]
 
-export async function compareChunk(pg: MendHost, { copies: found, logged }: Told): Promise<ComparedChunk> {
+export async function compareChunk(pg: RepairHost, { copies: found, logged }: ScrubMaps): Promise<ComparedChunk> {
   const members = membersOf(pg)
   const oids = new Map<string, ObjectKey>()
   for (const [key, copies] of found) for (const { oid } of copies.values()) oids.set(key, oid)
@@ -61,11 +61,11 @@ export async function compareChunk(pg: MendHost, { copies: found, logged }: Told
   // Heads first: their records tell which clones there are.
   for (const [key, oid] of [...oids].sort(([, a], [, b]) => Number(a.snap !== 0) - Number(b.snap !== 0))) {
     const copies = found.get(key) ?? new Map<number, ScrubCopy>()
-    let verdict = await judge(pg, oid, members, copies, logged.get(key))
+    let verdict = await compareObject(pg, oid, members, copies, logged.get(key))
     if (verdict?.doubtful && oid.snap !== 0) {
       const head = heads.get(keyOf({ ...oid, snap: 0 }))
       const named = head?.snapshots?.clones.some(({ id }) => id === oid.snap) ?? false
-      if (head) verdict = await judge(pg, oid, members, copies, assumed(oid, copies.values(), !named))
+      if (head) verdict = await compareObject(pg, oid, members, copies, assumed(oid, copies.values(), !named))
     }
     if (verdict) verdicts.push(verdict)
     if (verdict?.removed) continue

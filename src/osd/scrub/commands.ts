@@ -9,24 +9,24 @@ import { objectsJson, snapsetsJson } from './report.ts'
 import type { Scrubber, ScrubKind } from './scrubber.ts'
 
 /** A PG that may be scrubbed. */
-export interface Scrubbed {
+export interface ScrubbablePg {
   readonly cid: string
   readonly core: PgCore
   readonly scrubber: Scrubber
 }
 
-function begin(pg: Scrubbed, kind: ScrubKind): { text: string } {
+function begin(pg: ScrubbablePg, kind: ScrubKind): { text: string } {
   pg.scrubber.request(kind)
   return { text: `${pg.cid} ${kind} scheduled` }
 }
-const command = (kind: ScrubKind): PgCommand<Scrubbed> => ({ permission: 'rw', run: (pg) => begin(pg, kind) })
-function found(pg: Scrubbed, json: (pg: Scrubbed) => object | undefined): { json: object } {
+const command = (kind: ScrubKind): PgCommand<ScrubbablePg> => ({ permission: 'rw', run: (pg) => begin(pg, kind) })
+function found(pg: ScrubbablePg, json: (pg: ScrubbablePg) => object | undefined): { json: object } {
   const answer = json(pg)
   if (!answer) throw new SepiolaError('ENOENT', `No scrub information available for pg ${pg.cid}`)
   return { json: answer }
 }
 
-export const scrubCommands: Readonly<Record<string, PgCommand<Scrubbed>>> = {
+export const scrubCommands: Readonly<Record<string, PgCommand<ScrubbablePg>>> = {
   scrub: command('scrub'),
   'deep-scrub': command('deep-scrub'),
   repair: command('repair'),
@@ -40,13 +40,13 @@ export const scrubCommands: Readonly<Record<string, PgCommand<Scrubbed>>> = {
   },
 }
 
-interface Asked {
+interface ScrubCommandHost {
   readonly whoami: number
   readonly map: OSDMap
-  readonly pgs: ReadonlyMap<string, Scrubbed>
+  readonly pgs: ReadonlyMap<string, ScrubbablePg>
 }
 /** A monitor passes on what somebody has asked it. */
-export function scrubAsked(host: Asked, body: MessageBody<'OsdScrub'>): void {
+export function onScrubCommand(host: ScrubCommandHost, body: MessageBody<'OsdScrub'>): void {
   for (const pgid of body.pgs) {
     const pg = servedPg(host, host.map, pgFromPb(pgid))
     if (pg && pg !== 'wait') pg.scrubber.request(body.repair ? 'repair' : body.deep ? 'deep-scrub' : 'scrub')

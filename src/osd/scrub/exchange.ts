@@ -12,41 +12,41 @@ import {
   type ScrubCopy,
   versionFromPb,
 } from '../core/mod.ts'
-import type { MendHost } from './host.ts'
-import { buildScrubMap, copyFromPb, isInRange, lookAtObjects, type ScrubRange } from './map.ts'
+import type { RepairHost } from './host.ts'
+import { buildScrubMap, copyFromPb, isInRange, type ScrubRange, scanObjects } from './map.ts'
 
 /** By object, then by member. */
 export type Copies = ReadonlyMap<string, ReadonlyMap<number, ScrubCopy>>
 /** What members have of the objects asked for, and what their logs say last of them. */
-export interface Told {
+export interface ScrubMaps {
   readonly copies: Copies
   readonly logged: ReadonlyMap<string, LoggedObject>
 }
-interface ToldByOne {
+interface MemberScrubMap {
   readonly copies: readonly ScrubCopy[]
   readonly logged: readonly LoggedObject[]
 }
-interface Asked {
+interface ScrubMapQuery {
   readonly range: ScrubRange
   /** In place of the range. */
   readonly objects?: readonly ObjectKey[]
   readonly deep: boolean
 }
 /** Resolves, and is set, when nobody wants the maps any more. */
-interface Stop {
+interface Preemption {
   readonly preempted: boolean
   readonly preemption: Promise<void>
 }
 
 export class ScrubExchange {
-  readonly #pg: MendHost
+  readonly #pg: RepairHost
   #tid = 0
   /** Maps awaited, by question and member. */
-  readonly #awaited = new Map<string, (told: ToldByOne) => void>()
+  readonly #awaited = new Map<string, (told: MemberScrubMap) => void>()
   /** As a member: the newest chunk that the primary wants. */
   #serving = 0
 
-  constructor(pg: MendHost) {
+  constructor(pg: RepairHost) {
     this.#pg = pg
   }
   reset(): void {
@@ -55,7 +55,7 @@ export class ScrubExchange {
   }
 
   /** What every acting member has; undefined when it was stopped. Never resolves when the interval ends first. */
-  async ask({ range, objects, deep }: Asked, stop?: Stop): Promise<Told | undefined> {
+  async ask({ range, objects, deep }: ScrubMapQuery, stop?: Preemption): Promise<ScrubMaps | undefined> {
     const pg = this.#pg
     const { core, host, cid, interval } = pg
     const tid = ++this.#tid
@@ -64,13 +64,13 @@ export class ScrubExchange {
     const others = core.now.acting.filter((member) => member !== core.whoami)
     const fields = { after: range.after ?? null, until: range.until ?? null, deep, stride: strideBytes, objects: [...(objects ?? [])] }
     const theirs = others.map(async (osd) => {
-      const told = new Promise<ToldByOne>((resolve) => this.#awaited.set(`${tid} ${osd}`, resolve))
+      const told = new Promise<MemberScrubMap>((resolve) => this.#awaited.set(`${tid} ${osd}`, resolve))
       host.send(osd, 'ScrubMapRequest', { epoch: core.map.epoch, pg: core.pg, tid, ...fields })
       return { osd, ...(await told) }
     })
-    const own = async (): Promise<ToldByOne & { osd: number }> => {
+    const own = async (): Promise<MemberScrubMap & { osd: number }> => {
       const look = { deep, strideBytes, wanted, coded: pg.shards !== undefined }
-      const found = objects ? await lookAtObjects(host.store, cid, objects, look) : await buildScrubMap(host.store, cid, range, look)
+      const found = objects ? await scanObjects(host.store, cid, objects, look) : await buildScrubMap(host.store, cid, range, look)
       return { osd: core.whoami, copies: found?.map(copyFromPb) ?? [], logged: loggedOf(core.log, range, objects) }
     }
     const all = Promise.all([own(), ...theirs])
@@ -88,7 +88,7 @@ export class ScrubExchange {
     }
     return { copies: found, logged: newestLogged(maps.map(({ logged }) => logged)) }
   }
-  onMap(from: number, { epoch, tid }: MessageBody<'ScrubMap'>, told: ToldByOne): void {
+  onMap(from: number, { epoch, tid }: MessageBody<'ScrubMap'>, told: MemberScrubMap): void {
     if (epoch < this.#pg.core.intervalSince) return
     const key = `${tid} ${from}`
     const resolve = this.#awaited.get(key)
@@ -106,7 +106,7 @@ export class ScrubExchange {
     const wanted = (): boolean => interval === pg.interval && (single || serving === this.#serving)
     const look = { deep: body.deep, strideBytes: Math.max(4096, body.stride), wanted, coded: pg.shards !== undefined }
     const map: Promise<pb.ScrubObject.$Properties[] | undefined> = single
-      ? lookAtObjects(host.store, cid, objects, look)
+      ? scanObjects(host.store, cid, objects, look)
       : buildScrubMap(host.store, cid, range, look)
     map.then(
       (found) => {

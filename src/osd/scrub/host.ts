@@ -7,7 +7,7 @@ import type { ScrubExchange } from './exchange.ts'
 import type { OsdScrubs } from './osd.ts'
 
 /** Of whoever reads objects and may meet a damaged one. */
-export interface MendHost
+export interface RepairHost
   extends Pick<
     RunningPg,
     'cid' | 'contextOf' | 'core' | 'interval' | 'objects' | 'persist' | 'publish' | 'readObjectInfo' | 'removed' | 'run' | 'writes'
@@ -25,7 +25,7 @@ export interface MendHost
   readonly trimmer: { retry(): void }
 }
 
-export interface ScrubHost extends MendHost {
+export interface ScrubHost extends RepairHost {
   /** Clients' operations that have waited for a chunk go on. */
   readonly ops: { resume(ops: readonly ClientOp[]): void }
 }

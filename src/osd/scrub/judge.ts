@@ -1,11 +1,11 @@
 // Judges the members' copies of one object, by the kind of pool that it is in.
 import { compareCopies, type LoggedObject, type ObjectKey, type ObjectVerdict, type ScrubCopy } from '../core/mod.ts'
 import { compareShards } from '../ec/compare.ts'
-import type { MendHost } from './host.ts'
+import type { RepairHost } from './host.ts'
 
 /** `members`: who should have it, the primary first; `logged`: what their logs say last of it. undefined: all have it whole and alike. */
-export async function judge(
-  pg: MendHost,
+export async function compareObject(
+  pg: RepairHost,
   oid: ObjectKey,
   members: readonly number[],
   found: ReadonlyMap<number, ScrubCopy>,

@@ -23,7 +23,7 @@ export interface ScrubRange {
 export const isInRange = (oid: ObjectKey, { after, until }: ScrubRange): boolean =>
   (!after || compareObjects(oid, after) > 0) && (!until || compareObjects(oid, until) <= 0)
 
-export interface ScrubLook {
+export interface ScanOptions {
   readonly deep: boolean
   readonly strideBytes: number
   /** Of one shard of each object: digests are such as the code holds for. */
@@ -31,7 +31,7 @@ export interface ScrubLook {
   /** False: nobody wants the map any more. */
   wanted(): boolean
 }
-type Stored = pb.ScrubObject.$Properties
+type ScrubEntry = pb.ScrubObject.$Properties
 
 const LIST_MAX = 128
 const OMAP_PAGE_MAX = 1000
@@ -82,29 +82,34 @@ export async function selectRange(
 }
 
 /** undefined when nobody wants it any more. @throws SepiolaError when the store cannot be listed. */
-export async function buildScrubMap(store: ObjectStore, cid: string, range: ScrubRange, look: ScrubLook): Promise<Stored[] | undefined> {
-  const objects: Stored[] = []
+export async function buildScrubMap(
+  store: ObjectStore,
+  cid: string,
+  range: ScrubRange,
+  look: ScanOptions,
+): Promise<ScrubEntry[] | undefined> {
+  const objects: ScrubEntry[] = []
   for await (const oid of membersOf(store, cid, range)) {
     if (!look.wanted()) return undefined
-    const found = await unlessGone(lookAt(store, cid, oid, look))
+    const found = await unlessDeleted(scanObject(store, cid, oid, look))
     if (found) objects.push(found)
   }
   return look.wanted() ? objects : undefined
 }
 
 /** The same of these objects alone. */
-export async function lookAtObjects(store: ObjectStore, cid: string, oids: readonly ObjectKey[], look: ScrubLook): Promise<Stored[]> {
-  const objects: Stored[] = []
+export async function scanObjects(store: ObjectStore, cid: string, oids: readonly ObjectKey[], look: ScanOptions): Promise<ScrubEntry[]> {
+  const objects: ScrubEntry[] = []
   for (const oid of oids) {
     const stat = await readable(store.stat(cid, oid))
-    const found = !stat || stat.value ? await unlessGone(lookAt(store, cid, oid, look)) : undefined
+    const found = !stat || stat.value ? await unlessDeleted(scanObject(store, cid, oid, look)) : undefined
     if (found) objects.push(found)
   }
   return objects
 }
 
 /** What is held for a scrub stays. A member may still be looking at a chunk that has been preempted, though, and its objects come and go. */
-async function unlessGone<T>(look: Promise<T>): Promise<T | undefined> {
+async function unlessDeleted<T>(look: Promise<T>): Promise<T | undefined> {
   try {
     return await look
   } catch (error) {
@@ -113,12 +118,12 @@ async function unlessGone<T>(look: Promise<T>): Promise<T | undefined> {
   }
 }
 
-async function lookAt(store: ObjectStore, cid: string, oid: ObjectKey, look: ScrubLook): Promise<Stored> {
+async function scanObject(store: ObjectStore, cid: string, oid: ObjectKey, look: ScanOptions): Promise<ScrubEntry> {
   const stat = await readable(store.stat(cid, oid))
   const attrs = stat && (await readable(store.getAttrs(cid, oid)))
   if (!attrs) return { oid, statError: true, size: stat?.value?.size ?? 0, readError: look.deep }
   const size = stat.value?.size ?? 0
-  const object: Stored = {
+  const object: ScrubEntry = {
     oid,
     size,
     record: attrs.value.get(OBJECT_INFO_ATTR) ?? new Uint8Array(0),
@@ -126,7 +131,7 @@ async function lookAt(store: ObjectStore, cid: string, oid: ObjectKey, look: Scr
   }
   if (!look.deep) return object
   const data = await readable(digestOfData(store, cid, oid, size, look))
-  const omap = await readable(lookAtOmap(store, cid, oid, look))
+  const omap = await readable(scanOmap(store, cid, oid, look))
   return {
     ...object,
     readError: !data || !omap,
@@ -135,18 +140,18 @@ async function lookAt(store: ObjectStore, cid: string, oid: ObjectKey, look: Scr
   }
 }
 
-async function digestOfData(store: ObjectStore, cid: string, oid: ObjectKey, size: number, look: ScrubLook): Promise<number> {
+async function digestOfData(store: ObjectStore, cid: string, oid: ObjectKey, size: number, look: ScanOptions): Promise<number> {
   const digest = look.coded ? new ShardDigest() : new Digest()
   for (let at = 0; at < size && look.wanted(); at += look.strideBytes) {
     digest.update(await store.read(cid, oid, at, Math.min(look.strideBytes, size - at)))
   }
   return digest.value
 }
-async function lookAtOmap(
+async function scanOmap(
   store: ObjectStore,
   cid: string,
   oid: ObjectKey,
-  look: ScrubLook,
+  look: ScanOptions,
 ): Promise<{ omapDigest: number; omapBytes: number; omapKeys: number }> {
   const digest = new Digest()
   const header = (await store.omapHeader(cid, oid)) ?? new Uint8Array(0)
@@ -168,7 +173,7 @@ async function lookAtOmap(
 }
 
 /** @throws SepiolaError EINVAL for an object without a name. */
-export function copyFromPb(p: Stored): ScrubCopy {
+export function copyFromPb(p: ScrubEntry): ScrubCopy {
   const record = p.record ?? new Uint8Array(0)
   const digest = (value: number | null | undefined): number | undefined => (typeof value === 'number' ? value >>> 0 : undefined)
   return {

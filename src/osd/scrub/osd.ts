@@ -7,10 +7,10 @@ import type { OSDMap } from '../../maps/mod.ts'
 import type { Message } from '../../msg/types.ts'
 import { type ClogLevel, ClusterLog } from '../work/cluster-log.ts'
 import { Throttle } from '../work/throttle.ts'
-import { type Scrubbed, scrubAsked } from './commands.ts'
+import { onScrubCommand, type ScrubbablePg } from './commands.ts'
 import { MachineLoad } from './load.ts'
 
-interface BusyPg extends Scrubbed {
+interface BusyPg extends ScrubbablePg {
   readonly recovery: { readonly recovering: boolean; readonly backfilling: boolean }
   /** Clients' operations that are not answered. */
   readonly ops: { readonly size: number }
@@ -71,6 +71,6 @@ export class OsdScrubs {
   /** What a monitor says beside maps and options. */
   onMonitor(message: Message): void {
     if (message.type === 'ClusterLogAck') this.#log.acknowledged(message.body.lastSeq)
-    else if (message.type === 'OsdScrub') this.#host.guard(() => scrubAsked(this.#host, message.body))
+    else if (message.type === 'OsdScrub') this.#host.guard(() => onScrubCommand(this.#host, message.body))
   }
 }

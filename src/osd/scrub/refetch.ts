@@ -2,10 +2,10 @@
 // Remains of a removed object go, on the primary first: the others are made like it.
 import { ZERO_VERSION } from '../../base/mod.ts'
 import { badMembers, infoOf, type ObjectKey, type ObjectVerdict } from '../core/mod.ts'
-import type { MendHost } from './host.ts'
+import type { RepairHost } from './host.ts'
 
 /** Resolves once all members have them; never, if the interval ends first. */
-export async function refetch(pg: MendHost, verdicts: readonly ObjectVerdict[]): Promise<void> {
+export async function repairReplicas(pg: RepairHost, verdicts: readonly ObjectVerdict[]): Promise<void> {
   const { core, host, interval } = pg
   const wanted = verdicts.filter((verdict) => (verdict.info || verdict.removed) && badMembers(verdict).length > 0)
   if (wanted.length === 0) return
@@ -34,7 +34,7 @@ export async function refetch(pg: MendHost, verdicts: readonly ObjectVerdict[]):
 }
 
 /** Objects of which no member has what was logged: unfound, until somebody comes who has them or gives them up. */
-export function noteLost(pg: MendHost, verdicts: readonly ObjectVerdict[]): void {
+export function noteLost(pg: RepairHost, verdicts: readonly ObjectVerdict[]): void {
   const { core } = pg
   const lost = verdicts.flatMap(({ oid, shards, lost: need }) => (need ? [{ oid, shards, need }] : []))
   if (lost.length === 0) return

@@ -16,23 +16,23 @@ import {
 import type { ClientOp } from '../work/client-op.ts'
 import { planPurged } from '../work/write-plan.ts'
 import { compareChunk } from './chunk.ts'
-import { ScrubExchange, type Told } from './exchange.ts'
+import { ScrubExchange, type ScrubMaps } from './exchange.ts'
 import { ScrubGate, SharedLocks } from './gate.ts'
 import type { ScrubHost } from './host.ts'
 import { isInRange, selectRange } from './map.ts'
-import { noteLost, refetch } from './refetch.ts'
+import { noteLost, repairReplicas } from './refetch.ts'
 import { largeOmapLine, type ScrubReport, snapsetLines, verdictLines } from './report.ts'
 import { ScrubReservations } from './reservations.ts'
-import { settle } from './settle.ts'
+import { resolveAmbiguous } from './settle.ts'
 import { dueNow, mayBegin } from './when.ts'
 
 export type ScrubKind = 'scrub' | 'deep-scrub' | 'repair'
-interface Wish {
+interface ScrubRequest {
   readonly kind: ScrubKind
   /** Not asked for by anyone: it leaves alone what it cannot be sure of. */
   readonly auto: boolean
 }
-interface Job extends Wish {
+interface Job extends ScrubRequest {
   readonly deep: boolean
   running: boolean
   /** Everything up to here has been looked at. */
@@ -68,7 +68,7 @@ export class Scrubber {
   readonly reservations: ScrubReservations
   readonly exchange: ScrubExchange
   report: ScrubReport | undefined
-  #wish: Wish | undefined
+  #request: ScrubRequest | undefined
   #job: Job | undefined
   #gate: ScrubGate | undefined
   #failedRepair = false
@@ -92,7 +92,7 @@ export class Scrubber {
     ]
   }
   get idle(): boolean {
-    return this.#job === undefined && this.#wish === undefined
+    return this.#job === undefined && this.#request === undefined
   }
   get #history(): ScrubHistory {
     return this.#pg.core.info.history.scrub
@@ -100,7 +100,7 @@ export class Scrubber {
 
   /** Asked for: as soon as may be, whatever flags and intervals say. */
   request(kind: ScrubKind, auto = false): void {
-    if (this.#wish?.kind !== 'repair' || kind === 'repair') this.#wish = { kind, auto }
+    if (this.#request?.kind !== 'repair' || kind === 'repair') this.#request = { kind, auto }
     this.#notBeforeMs = 0
     this.tick()
   }
@@ -111,28 +111,28 @@ export class Scrubber {
     const { core, host } = pg
     if (pg.removed || this.#job) return
     if (!core.isPrimary) {
-      this.#wish = undefined
+      this.#request = undefined
       return
     }
     const nowMs = host.env.clock.now()
     // A PG that was made without a time.
     if (core.phase === 'active' && this.#history.lastScrubMs === 0) pg.run(core.noteScrub({ ...this.#history, ...scrubTimesFrom(nowMs) }))
     if (!mayBegin(pg) || host.env.clock.monotonic() < this.#notBeforeMs) return
-    const wish = this.#wish ?? this.#due()
+    const wish = this.#request ?? this.#due()
     if (wish) this.#reserve(wish)
   }
 
   /** What nobody has asked for. A member that has lost records is looked at soon, whatever flags and intervals say, and given what it lacks. */
-  #due(): Wish | undefined {
+  #due(): ScrubRequest | undefined {
     if (this.#pg.core.doubtful.length > 0) return { kind: 'repair', auto: true }
     const due = dueNow(this.#pg)
     return due && { kind: due === 'deep' ? 'deep-scrub' : 'scrub', auto: true }
   }
 
-  #reserve(wish: Wish): void {
+  #reserve(wish: ScrubRequest): void {
     const pg = this.#pg
     const { interval } = pg
-    const asked = this.#wish === wish
+    const asked = this.#request === wish
     const job: Job = {
       ...wish,
       deep: wish.kind !== 'scrub',
@@ -164,7 +164,7 @@ export class Scrubber {
         this.#notBeforeMs = pg.host.env.clock.monotonic() + REFUSED_PAUSE_MS * (0.5 + pg.host.env.random.float())
         return
       }
-      if (asked) this.#wish = undefined
+      if (asked) this.#request = undefined
       job.running = true
       pg.publish()
       this.#run(job, interval).then(
@@ -179,7 +179,7 @@ export class Scrubber {
           }
           pg.host.log.error({ pg: pg.cid, error: String(error) }, 'a scrub could not be carried through')
           this.#end(job)
-          this.#wish ??= wish.auto ? undefined : wish
+          this.#request ??= wish.auto ? undefined : wish
           this.#notBeforeMs = pg.host.env.clock.monotonic() + REFUSED_PAUSE_MS
         },
       )
@@ -198,7 +198,7 @@ export class Scrubber {
   /** The interval is over: a scrub that was asked for begins anew in the next, if this OSD is primary then. */
   reset(): void {
     const job = this.#job
-    if (job && !job.auto) this.#wish ??= job
+    if (job && !job.auto) this.#request ??= job
     this.#job = undefined
     this.#gate = undefined
     this.exchange.reset()
@@ -265,7 +265,7 @@ export class Scrubber {
         const told = gate.preempted ? undefined : await this.#gather(job, gate)
         if (interval !== pg.interval) return false
         if (told) {
-          await this.#judge(job, gate, told, interval)
+          await this.#compare(job, gate, told, interval)
           if (interval !== pg.interval) return false
           job.done = range.until ?? 'max'
           return range.until !== undefined
@@ -283,13 +283,13 @@ export class Scrubber {
   }
 
   /** What every member has of the chunk; undefined when it was preempted meanwhile. */
-  async #gather(job: Job, gate: ScrubGate): Promise<Told | undefined> {
+  async #gather(job: Job, gate: ScrubGate): Promise<ScrubMaps | undefined> {
     const told = await this.exchange.ask({ range: gate.range, deep: job.deep }, gate)
     if (told) gate.keep()
     return told
   }
 
-  async #judge(job: Job, gate: ScrubGate, told: Told, interval: object): Promise<void> {
+  async #compare(job: Job, gate: ScrubGate, told: ScrubMaps, interval: object): Promise<void> {
     const pg = this.#pg
     const { core, host, cid } = pg
     let { verdicts, objects, doubts, omapBytes, omapKeys, largeOmaps } = await compareChunk(pg, told)
@@ -299,12 +299,12 @@ export class Scrubber {
       job.found += shallow + deep
       if (verdict.shards.some(({ errors }) => errors.includes('missing'))) job.missing++
       else job.inconsistent++
-      this.#tell(job, verdictLines(cid, core.pg, verdict))
+      this.#logErrors(job, verdictLines(cid, core.pg, verdict))
     }
     if (job.kind === 'repair') {
       const repairable = verdicts.filter((verdict) => badMembers(verdict).length > 0 && !(verdict.contested && job.auto))
       if (repairable.length > 0) {
-        await refetch(pg, repairable)
+        await repairReplicas(pg, repairable)
         if (interval !== pg.interval) return
         const again = await this.#gather(job, gate)
         if (interval !== pg.interval || !again) return
@@ -325,7 +325,7 @@ export class Scrubber {
     for (const verdict of snapsets.verdicts) {
       job.found += verdict.errors.length
       job.shallow += verdict.errors.length
-      this.#tell(job, snapsetLines(cid, core.pg, verdict))
+      this.#logErrors(job, snapsetLines(cid, core.pg, verdict))
       if (job.snapsets.length < VERDICTS_MAX) job.snapsets.push(verdict)
     }
     job.objects += snapsets.objects
@@ -339,13 +339,13 @@ export class Scrubber {
     pg.publish()
   }
   /** Objects that were removed or lost, nobody knows which: the counts may tell, now that all is counted that is certain. */
-  async #settle(job: Job): Promise<void> {
+  async #resolveAmbiguous(job: Job): Promise<void> {
     const { core } = this.#pg
     const { info } = core
     if (job.doubts.length === 0) return
     const known = job.kind === 'repair' && !job.uncertain && !info.statsInvalid
     const left = { objects: info.objects - job.objects, bytes: info.bytes - job.bytes }
-    const { settled, counts } = await settle(this.#pg, known ? job.doubts : [], left)
+    const { settled, counts } = await resolveAmbiguous(this.#pg, known ? job.doubts : [], left)
     for (const verdict of settled) {
       const { shallow, deep } = countErrors(verdict)
       job.shallow -= shallow
@@ -358,7 +358,7 @@ export class Scrubber {
       job.bytes += counts.bytes
     } else job.uncertain = true
   }
-  #tell(job: Job, lines: readonly string[]): void {
+  #logErrors(job: Job, lines: readonly string[]): void {
     for (const line of lines) if (job.lines++ < LOG_LINES_MAX) this.#pg.host.scrubs.clog('error', line)
   }
 
@@ -366,12 +366,12 @@ export class Scrubber {
     const pg = this.#pg
     const { core, host, cid } = pg
     const { info } = core
-    await this.#settle(job)
+    await this.#resolveAmbiguous(job)
     if (interval !== pg.interval) return
     // Since a split the counts are a guess until they have been made anew.
     if (!job.uncertain && !info.statsInvalid && (job.objects !== info.objects || job.bytes !== info.bytes)) {
       const text = `got ${job.objects}/${info.objects} objects, ${job.bytes}/${info.bytes} bytes`
-      this.#tell(job, [`${cid} ${job.kind} : stat mismatch, ${text}`])
+      this.#logErrors(job, [`${cid} ${job.kind} : stat mismatch, ${text}`])
       job.found++
       if (job.kind === 'repair') {
         job.fixed++
@@ -415,7 +415,7 @@ export class Scrubber {
     )
     const { options } = host
     if (job.deep && job.kind !== 'repair' && left > 0 && options.get('osd_scrub_auto_repair')) {
-      if (left <= options.get('osd_scrub_auto_repair_num_errors')) this.#wish ??= { kind: 'repair', auto: true }
+      if (left <= options.get('osd_scrub_auto_repair_num_errors')) this.#request ??= { kind: 'repair', auto: true }
     }
   }
 }

@@ -1,13 +1,13 @@
 // Settles the objects that a repair was left in doubt about, by the PG's counts: each is looked at again while it is held, and dealt with as
 // it is by then.
-import { type ObjectVerdict, settleDoubts } from '../core/mod.ts'
+import { type ObjectVerdict, resolveByCounts } from '../core/mod.ts'
 import { assumed, membersOf } from './chunk.ts'
 import { SharedLocks } from './gate.ts'
-import type { MendHost } from './host.ts'
-import { judge } from './judge.ts'
-import { refetch } from './refetch.ts'
+import type { RepairHost } from './host.ts'
+import { compareObject } from './judge.ts'
+import { repairReplicas } from './refetch.ts'
 
-export interface Settled {
+export interface Resolution {
   /** Those that are whole by now, or gone. */
   readonly settled: ReadonlySet<ObjectVerdict>
   /** What they add to what was counted; undefined: clients have changed some, and nobody can tell. */
@@ -16,9 +16,13 @@ export interface Settled {
 const sizeOf = ({ info }: ObjectVerdict): number => info?.size ?? 0
 
 /** `left`: what the PG counts beyond what the scrub is certain of. */
-export async function settle(pg: MendHost, doubts: readonly ObjectVerdict[], left: { objects: number; bytes: number }): Promise<Settled> {
+export async function resolveAmbiguous(
+  pg: RepairHost,
+  doubts: readonly ObjectVerdict[],
+  left: { objects: number; bytes: number },
+): Promise<Resolution> {
   const { interval } = pg
-  const answer = settleDoubts(
+  const answer = resolveByCounts(
     doubts.map((verdict) => {
       const without = verdict.shards.filter(({ copy }) => !copy).length
       return { oid: verdict.oid, bytes: sizeOf(verdict), mostLackIt: without * 2 > verdict.shards.length }
@@ -37,12 +41,12 @@ export async function settle(pg: MendHost, doubts: readonly ObjectVerdict[], lef
         const copies = told?.copies.values().next().value ?? new Map()
         const logged = told?.logged.values().next().value
         if (logged) untouched = false
-        return judge(pg, oid, membersOf(pg), copies, logged ?? assumed(oid, copies.values(), answer === 'removed'))
+        return compareObject(pg, oid, membersOf(pg), copies, logged ?? assumed(oid, copies.values(), answer === 'removed'))
       }
       const verdict = await look()
       if (interval !== pg.interval) break
       if (verdict) {
-        await refetch(pg, [verdict])
+        await repairReplicas(pg, [verdict])
         if (interval !== pg.interval || (await look())) continue
       }
       settled.add(doubt)

@@ -1,9 +1,9 @@
 // Interfaces between reading, indexing and trimming clones and their PG.
-import type { MendHost } from '../scrub/host.ts'
+import type { RepairHost } from '../scrub/host.ts'
 import type { RunningPg } from '../work/running-pg.ts'
 import type { Throttle } from '../work/throttle.ts'
 
-export interface ClonesHost extends Pick<RunningPg, 'core' | 'interval' | 'readObjectInfo'>, Pick<MendHost, 'recovery'> {
+export interface ClonesHost extends Pick<RunningPg, 'core' | 'interval' | 'readObjectInfo'>, Pick<RepairHost, 'recovery'> {
   /** Known to have been removed: it is being trimmed, or has been. */
   isRemovedSnap(snap: number): boolean
 }
@@ -15,7 +15,7 @@ export interface ReindexHost extends Pick<RunningPg, 'cid' | 'core' | 'host' | '
   readonly trimmer: { kick(): void }
 }
 
-export interface TrimHost extends MendHost, Pick<RunningPg, 'queue'> {
+export interface TrimHost extends RepairHost, Pick<RunningPg, 'queue'> {
   /** `snapTrims`: PGs that trim snapshots. */
-  readonly host: MendHost['host'] & { readonly snapTrims: Throttle }
+  readonly host: RepairHost['host'] & { readonly snapTrims: Throttle }
 }

@@ -6,7 +6,7 @@ import type { ClientOp } from '../work/client-op.ts'
 import type { ClonesHost } from './host.ts'
 
 /** What a read at a snapshot sees: a clone, which stays as it is as long as the head is held, or the head. */
-export async function seenBy(
+export async function objectAtSnapshot(
   pg: ClonesHost,
   op: ClientOp,
   head: ObjectContext,
@@ -26,7 +26,7 @@ export async function seenBy(
 }
 
 /** A rollback takes its clone on every member. */
-export async function rollbackReady(pg: ClonesHost, op: ClientOp, context: ObjectContext, interval: object): Promise<void> {
+export async function recoverRollbackSource(pg: ClonesHost, op: ClientOp, context: ObjectContext, interval: object): Promise<void> {
   for (const { code, snap } of op.steps) {
     if (code !== OpCode.rollback) continue
     const found = atSnapshot(context.info?.snapshots ?? NO_SNAPSHOTS, context.exists, Number(snap ?? 0))

@@ -6,14 +6,14 @@
 import { differenceOf, type Intervals, intersectionOf, intervalsHave, sizeOfIntervals, unionOf } from '../../base/mod.ts'
 import { cloneKey, keyOf, NO_SNAPSHOTS, type ObjectInfo, type ObjectKey } from '../core/mod.ts'
 import { clonesOf, unindexedKeys } from '../disk/snap-index.ts'
-import { isDamage, mendAll } from '../scrub/mend.ts'
+import { isDamage, repairHeadAndClones } from '../scrub/mend.ts'
 import { planPurged, planTrim } from '../work/write-plan.ts'
 import type { TrimHost } from './host.ts'
 
 /** So many clones of an object that is passed over are passed over with it, in one look at the index. */
 const STUCK_CLONES_MAX = 64
 
-interface Found {
+interface TrimTarget {
   readonly head: ObjectKey
   readonly keys: string[]
 }
@@ -126,10 +126,10 @@ export class SnapTrimmer {
   }
 
   /** Objects that the index names, as many as are trimmed together. */
-  async #find(todo: Intervals): Promise<Found[]> {
+  async #find(todo: Intervals): Promise<TrimTarget[]> {
     const { host, cid } = this.#pg
     const max = host.env.rare('osd.one snapshot trimmed') ? 1 : host.options.get('osd_pg_max_concurrent_snap_trims')
-    const found = new Map<string, Found>()
+    const found = new Map<string, TrimTarget>()
     for (let i = 0; i < todo.length && found.size < max; i += 2) {
       for (const { key, clone } of await clonesOf(host.store, cid, todo[i] as number, todo[i + 1] as number, max + this.#stuckKeys)) {
         const head = { ...clone, snap: 0 }
@@ -147,7 +147,7 @@ export class SnapTrimmer {
     return this.#stuck.size * STUCK_CLONES_MAX
   }
 
-  async #trim(found: Found, interval: object): Promise<void> {
+  async #trim(found: TrimTarget, interval: object): Promise<void> {
     const pg = this.#pg
     const { head } = found
     try {
@@ -156,7 +156,7 @@ export class SnapTrimmer {
       if (interval !== pg.interval || !isDamage(error)) throw error
       const state = pg.objects.get(head)
       await new Promise<void>((resolve) => state.acquire(true, resolve))
-      const mended = await mendAll(pg, head).catch(() => false)
+      const mended = await repairHeadAndClones(pg, head).catch(() => false)
       if (interval !== pg.interval) return
       state.release(true)
       if (mended) return
@@ -165,7 +165,7 @@ export class SnapTrimmer {
     }
   }
 
-  async #trimObject({ head, keys }: Found, interval: object): Promise<void> {
+  async #trimObject({ head, keys }: TrimTarget, interval: object): Promise<void> {
     const pg = this.#pg
     const state = pg.objects.get(head)
     await new Promise<void>((resolve) => state.acquire(true, resolve))

@@ -4,7 +4,7 @@ import type { pb } from '../../../proto/mod.ts'
 import type { Session } from '../../msg/types.ts'
 import type { Span } from '../../trace/mod.ts'
 import type { ObjectKey, ReqId, SnapContext } from '../core/mod.ts'
-import type { Need } from '../disk/disk-space.ts'
+import type { SpacePolicy } from '../disk/disk-space.ts'
 import type { Caller } from '../ops/caller.ts'
 import type { Dialect } from './dialect.ts'
 
@@ -30,7 +30,7 @@ export interface ClientOp {
   /** Monotonic. */
   readonly arrivedMs: number
   /** What it asks of a disk that is full. */
-  readonly need: Need
+  readonly need: SpacePolicy
   /** Of an operation of one of Ceph's clients. */
   readonly dialect?: Dialect | undefined
   /** Of an operation that is traced. */

@@ -8,15 +8,15 @@ import type { Session } from '../../msg/types.ts'
 
 /** Less than this does not wait. */
 export const LARGE_BYTES = 256 << 10
-const AT_ONCE_BYTES_MAX = 64 << 20
+const CONCURRENT_BYTES_MAX = 64 << 20
 const UNSENT_BYTES_MAX = 128 << 20
-const LOOK_AGAIN_MS = 10
+const POLL_MS = 10
 /** A client that takes nothing for so long loses its session. */
-const PATIENCE_MS = 60_000
+const STALL_TIMEOUT_MS = 60_000
 
-type Taker = Pick<Session, 'closed' | 'close'> & { readonly pendingBytes?: number }
+type Recipient = Pick<Session, 'closed' | 'close'> & { readonly pendingBytes?: number }
 interface Waiter {
-  readonly taker: Taker
+  readonly taker: Recipient
   readonly bytes: number
   readonly sinceMs: number
   readonly begin: () => void
@@ -32,7 +32,7 @@ export function bytesToRead(steps: readonly pb.Op.$Properties[], size: number): 
   return bytes
 }
 
-export class LargeAnswers {
+export class LargeReadThrottle {
   readonly #env: Pick<Env, 'clock' | 'timers'>
   #bytes = 0
   #waiting: Waiter[] = []
@@ -43,7 +43,7 @@ export class LargeAnswers {
   }
 
   /** Undefined: at once. `leave` must follow. */
-  enter(taker: Taker, bytes: number): Promise<void> | undefined {
+  enter(taker: Recipient, bytes: number): Promise<void> | undefined {
     if (bytes < LARGE_BYTES) return undefined
     if (this.#waiting.length === 0 && this.#fits(taker, bytes)) {
       this.#bytes += bytes
@@ -51,7 +51,7 @@ export class LargeAnswers {
     }
     return new Promise((begin) => {
       this.#waiting.push({ taker, bytes, sinceMs: this.#env.clock.monotonic(), begin })
-      this.#lookAgain()
+      this.#schedulePoll()
     })
   }
   leave(bytes: number): void {
@@ -60,8 +60,8 @@ export class LargeAnswers {
     this.#admit()
   }
 
-  #fits({ closed, pendingBytes = 0 }: Taker, bytes: number): boolean {
-    return closed || ((this.#bytes === 0 || this.#bytes + bytes <= AT_ONCE_BYTES_MAX) && pendingBytes <= UNSENT_BYTES_MAX)
+  #fits({ closed, pendingBytes = 0 }: Recipient, bytes: number): boolean {
+    return closed || ((this.#bytes === 0 || this.#bytes + bytes <= CONCURRENT_BYTES_MAX) && pendingBytes <= UNSENT_BYTES_MAX)
   }
   #admit(): void {
     const nowMs = this.#env.clock.monotonic()
@@ -69,17 +69,17 @@ export class LargeAnswers {
     this.#waiting = []
     for (const waiter of waiting) {
       const { taker, bytes, sinceMs, begin } = waiter
-      if ((taker.pendingBytes ?? 0) > UNSENT_BYTES_MAX && nowMs - sinceMs > PATIENCE_MS) taker.close()
+      if ((taker.pendingBytes ?? 0) > UNSENT_BYTES_MAX && nowMs - sinceMs > STALL_TIMEOUT_MS) taker.close()
       if (this.#fits(taker, bytes)) {
         this.#bytes += bytes
         begin()
       } else this.#waiting.push(waiter)
     }
-    this.#lookAgain()
+    this.#schedulePoll()
   }
-  #lookAgain(): void {
+  #schedulePoll(): void {
     if (this.#waiting.length === 0 || this.#timer) return
-    this.#timer = this.#env.timers.after(LOOK_AGAIN_MS, () => {
+    this.#timer = this.#env.timers.after(POLL_MS, () => {
       this.#timer = undefined
       this.#admit()
     })

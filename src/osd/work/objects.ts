@@ -1,7 +1,7 @@
 // Objects of a PG that are in use: the state in which the next write finds each, and its lock. Per object, in order of arrival, there are any
 // number of reads together, or one write at a time until it is submitted. A read waits until earlier writes are durable everywhere; a write
 // only until earlier ones are submitted, so that writes are pipelined.
-import { assert, PassingMap } from '../../base/mod.ts'
+import { assert, ChurnMap } from '../../base/mod.ts'
 import { keyOf, type ObjectContext, type ObjectKey } from '../core/mod.ts'
 
 interface Waiter {
@@ -94,7 +94,7 @@ const CACHED_OBJECTS_MAX = 1024
 
 /** The table of one interval: a new interval starts an empty one. */
 export class ObjectTable {
-  readonly #states = new PassingMap<string, ObjectState>()
+  readonly #states = new ChurnMap<string, ObjectState>()
 
   get(oid: ObjectKey): ObjectState {
     const key = keyOf(oid)

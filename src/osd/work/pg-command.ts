@@ -1,13 +1,13 @@
 // Type of the commands to a PG's primary. Each part that has some keeps a table of them.
 
-export type CommandWords = Readonly<Record<string, unknown>>
-export interface CommandAnswer {
+export type CommandArgs = Readonly<Record<string, unknown>>
+export interface CommandReply {
   /** A sentence for people. */
   readonly text?: string
   /** What was asked for. */
   readonly json?: unknown
 }
-export interface CommandOutcome extends CommandAnswer {
+export interface CommandOutcome extends CommandReply {
   /** A negative errno. */
   readonly result?: number
   /** This OSD is not the PG's primary. */
@@ -16,5 +16,5 @@ export interface CommandOutcome extends CommandAnswer {
 /** Errors are thrown as SepiolaError. `rw` commands ask for `allow *`, others for leave to read. */
 export interface PgCommand<P> {
   readonly permission: 'r' | 'rw'
-  run(pg: P, command: CommandWords): CommandAnswer | Promise<CommandAnswer>
+  run(pg: P, command: CommandArgs): CommandReply | Promise<CommandReply>
 }

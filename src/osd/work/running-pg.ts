@@ -2,10 +2,10 @@
 // beyond.
 
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
-import type { Chunks, Later, Logger, Options } from '../../base/mod.ts'
+import type { Chunks, Logger, MaybePromise, Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
-import type { ObjectStore, StoreOp, Travelled } from '../../store/types.ts'
+import type { ObjectStore, StoreOp, WireBytes } from '../../store/types.ts'
 import type { Tracer } from '../../trace/mod.ts'
 import type { Effect, ObjectContext, ObjectInfo, ObjectKey, PgCore } from '../core/mod.ts'
 import type { DiskSpace } from '../disk/disk-space.ts'
@@ -44,10 +44,10 @@ export interface RunningPg {
     settled(state: ObjectState): Promise<void>
   }
   /** The object as the next write will find it. */
-  contextOf(state: ObjectState): Later<ObjectContext>
+  contextOf(state: ObjectState): MaybePromise<ObjectContext>
   readObjectInfo(oid: ObjectKey): Promise<ObjectInfo | undefined>
   /** Queues a transaction; `then` runs once it is durable. `letGo`: as the store's. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: Travelled): void
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: WireBytes): void
   /** Runs once everything queued so far is durable. */
   whenDurable(run: () => void): void
   /** Writes the PG's record, without these objects. */

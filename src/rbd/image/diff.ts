@@ -37,7 +37,7 @@ interface Range {
   readonly to: number
 }
 /** What object maps tell of an object between two states: it may differ, it is there as it was, or it is in neither, and a parent may show. */
-export type Known = 'differs' | 'same' | 'absent'
+export type ObjectDiffState = 'differs' | 'same' | 'absent'
 interface Comparison {
   readonly session: ImageSession
   readonly older: View | undefined
@@ -45,7 +45,7 @@ interface Comparison {
   readonly newerSnap: SnapRecord | undefined
   readonly wholeObject: boolean
   readonly includeParent: boolean
-  readonly known: (objectNo: number) => Known
+  readonly known: (objectNo: number) => ObjectDiffState
   readonly signal: AbortSignal | undefined
 }
 
@@ -57,7 +57,7 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
   if (olderSnap && newerSnap && olderSnap.id >= newerSnap.id) {
     throw new RadosError('EINVAL', `snapshot '${olderSnap.name}' of ${session.spec} is not older than '${newerSnap.name}'`)
   }
-  const known = await knownByMaps(session, olderSnap, newerSnap)
+  const known = await diffStatesFromMaps(session, olderSnap, newerSnap)
   const comparison: Comparison = {
     session,
     older: olderSnap && (await viewOf(session, olderSnap)),
@@ -80,7 +80,7 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
   // An object set is a run of the image; its objects are put in order before the next one's.
   const ahead = Math.max(2, Math.floor(OBJECTS_AHEAD / layout.stripeCount))
   let pending: DiffExtent | undefined
-  for await (const extents of mapAhead(quietSetsSkipped(sets, comparison), ahead, (set) => diffSet(comparison, set))) {
+  for await (const extents of mapAhead(setsToCompare(sets, comparison), ahead, (set) => diffSet(comparison, set))) {
     for (const extent of extents) {
       const from = Math.max(start, extent.offset)
       const to = Math.min(end, extent.offset + extent.length)
@@ -100,7 +100,7 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
 }
 
 /** Sets in which no object needs a look cost nothing, not even a turn. */
-function* quietSetsSkipped(sets: Iterable<number>, { newer, older, known }: Comparison): Generator<number> {
+function* setsToCompare(sets: Iterable<number>, { newer, older, known }: Comparison): Generator<number> {
   const { stripeCount } = newer.layout
   const parents = Math.max(newer.overlap, older?.overlap ?? 0)
   for (const set of sets) {
@@ -130,14 +130,14 @@ async function diffSet(comparison: Comparison, set: number): Promise<DiffExtent[
   return found.flat().sort((a, b) => a.offset - b.offset)
 }
 
-type Changed = Range & { readonly exists: boolean }
-const changed = (from: number, to: number, exists: boolean): Changed[] => (to > from ? [{ from, to, exists }] : [])
+type ChangedRange = Range & { readonly exists: boolean }
+const changed = (from: number, to: number, exists: boolean): ChangedRange[] => (to > from ? [{ from, to, exists }] : [])
 
-async function diffObject(comparison: Comparison, objectNo: number, used: number): Promise<Changed[]> {
+async function diffObject(comparison: Comparison, objectNo: number, used: number): Promise<ChangedRange[]> {
   const { newer, older, session, signal } = comparison
   const newParent = newer.parentBytes(objectNo)
   const oldParent = older?.parentBytes(objectNo) ?? 0
-  const fromParent = (): Changed[] =>
+  const fromParent = (): ChangedRange[] =>
     older ? changed(newParent, oldParent, false) : comparison.includeParent ? changed(0, newParent, true) : []
   const known = comparison.known(objectNo)
   // An object of its own hides the parent, whether the image has since been cut off from that or not.
@@ -199,12 +199,12 @@ function complement(ranges: readonly Range[], end: number): Range[] {
 }
 
 /** By the object maps of all snapshots in between, where all of them are there and valid; else every object may differ. */
-export async function knownByMaps(
+export async function diffStatesFromMaps(
   session: ImageSession,
   older: SnapRecord | undefined,
   newer: SnapRecord | undefined,
-): Promise<(objectNo: number) => Known> {
-  const all = (): Known => 'differs'
+): Promise<(objectNo: number) => ObjectDiffState> {
+  const all = (): ObjectDiffState => 'differs'
   if (!session.has('fast-diff')) return all
   const invalid = FLAG_OBJECT_MAP_INVALID | FLAG_FAST_DIFF_INVALID
   const statesOf = async (snap: SnapRecord | undefined): Promise<ObjectStates | undefined> => {

@@ -3,7 +3,7 @@ import { mapAhead } from '../../base/mod.ts'
 import type { CallOptions } from '../../librados/types.ts'
 import { featureBits, featureNames } from '../records/features.ts'
 import { type ByteStream, PIECE_BYTES, writeDiffEnd, writeDiffHeader, writeDiffRecord, writeImageHeader } from '../streams/format.ts'
-import { diffImage, knownByMaps } from './diff.ts'
+import { diffImage, diffStatesFromMaps } from './diff.ts'
 import { findSnap, ImageSession } from './session.ts'
 import type { SparsePiece } from './view.ts'
 
@@ -29,7 +29,7 @@ function* windows(from: number, to: number): Generator<{ offset: number; length:
 /** The image from beginning to end as data and holes: the holes are never transferred, nor asked for where an object map tells of them. */
 export async function* exportSparse(session: ImageSession, { onProgress, signal }: StreamOptions = {}): AsyncGenerator<SparsePiece> {
   const view = await session.current()
-  const known = await knownByMaps(session, undefined, session.snapId === 0 ? undefined : session.snap(session.snapId))
+  const known = await diffStatesFromMaps(session, undefined, session.snapId === 0 ? undefined : session.snap(session.snapId))
   const { layout, size } = view
   const period = layout.objectSize * layout.stripeCount
   /** Object sets without anything in them are one hole, however many. */

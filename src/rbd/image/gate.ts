@@ -1,5 +1,5 @@
 // The gate that changes of an image pass: it can be closed, and is closed once everything that had passed has come back.
-export class Gate {
+export class WriteGate {
   #inside = 0
   #barrier: Promise<void> | undefined
   #empty: (() => void) | undefined

@@ -10,7 +10,7 @@ import type { Peers } from './peers.ts'
 
 /** How long another owner may keep it although it was asked. */
 const ACQUIRE_MS_MAX = 120_000
-const ASK_AGAIN_MS = 1000
+const REQUEST_RETRY_MS = 1000
 /** librbd reaches for the lock only after it has acknowledged the release. We leave it so long, or it would never win against a busy writer. */
 const YIELD_MS = 1000
 
@@ -132,7 +132,7 @@ export class ExclusiveLock {
     if (this.#wantedByLibrbd) this.#yieldUntil = io.client.env.clock.monotonic() + YIELD_MS
     // It may have been broken, or the image is gone.
     await absent(io.unlock(headerOid, LOCK_NAME, `auto ${cookie}`))
-    await peers.tell('releasedLock', { from: peers.self }).catch(() => {})
+    await peers.notify('releasedLock', { from: peers.self }).catch(() => {})
   }
 
   #pause(ms: number): Promise<void> {
@@ -160,7 +160,7 @@ export class ExclusiveLock {
     while (!(await this.#tryLock(cookie))) {
       const owner = await this.#owner()
       if (!owner) continue
-      if (clock.monotonic() - since >= ASK_AGAIN_MS && told !== owner) {
+      if (clock.monotonic() - since >= REQUEST_RETRY_MS && told !== owner) {
         told = owner
         io.client.tellWait?.(`the exclusive lock of image ${this.#host.imageName}, which ${owner} holds`)
       }
@@ -179,7 +179,7 @@ export class ExclusiveLock {
       throw error
     }
     this.#tenure = new AbortController()
-    peers.tell('acquiredLock', { from: peers.self }).catch(() => {})
+    peers.notify('acquiredLock', { from: peers.self }).catch(() => {})
   }
 
   async #tryLock(cookie: number): Promise<boolean> {
@@ -224,14 +224,14 @@ export class ExclusiveLock {
    */
   async #waitForOwner(owner: string, cookie: number): Promise<boolean> {
     const { peers, imageName } = this.#host
-    const paused = this.#pause(ASK_AGAIN_MS)
+    const paused = this.#pause(REQUEST_RETRY_MS)
     let locked = Promise.resolve(false)
     this.#tryNow = async () => {
       // An error shows again at the next attempt.
       locked = locked.then((done) => done || this.#tryLock(cookie)).catch(() => false)
       if (await locked) this.#wake?.()
     }
-    const asked = peers.tell('requestLock', { from: peers.self }).then(({ acks }) => {
+    const asked = peers.notify('requestLock', { from: peers.self }).then(({ acks }) => {
       if (!decodeAnswers(acks).includes(negativeErrno('EROFS'))) return paused
       throw new RadosError('EROFS', `image ${imageName}: ${owner} holds the exclusive lock and refuses to hand it over`)
     })

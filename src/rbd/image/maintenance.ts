@@ -102,7 +102,7 @@ export async function enableFeatures(
     await set(ImageFeature['exclusive-lock'])
     // librbd reads the header anew only at its next write, which then passes without the lock. A request makes it do so now,
     // and this one does no harm to an image without a map.
-    await session.peers.tell('rebuildObjectMap', { id: { from: session.peers.self } })
+    await session.peers.notify('rebuildObjectMap', { id: { from: session.peers.self } })
   }
   if (bits & ImageFeature['object-map']) {
     await session.exclusive(async () => {

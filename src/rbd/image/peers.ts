@@ -91,7 +91,7 @@ export class Peers {
   }
 
   /** Resolves once all have answered, or have not in time. */
-  tell<Op extends NotifyOp>(op: Op, fields: NotifyFields<Op>): Promise<NotifyResult> {
+  notify<Op extends NotifyOp>(op: Op, fields: NotifyFields<Op>): Promise<NotifyResult> {
     return this.#io.notify(this.#oid, encodeNotify(op, fields), { timeoutMs: NOTIFY_MS })
   }
 
@@ -105,7 +105,7 @@ export class Peers {
     try {
       let result = negativeErrno('ETIMEDOUT')
       for (let attempt = 0; attempt < QUIESCE_ATTEMPTS; attempt++) {
-        const { acks, timeouts } = await this.tell('quiesce', { id })
+        const { acks, timeouts } = await this.notify('quiesce', { id })
         if (timeouts.some(isLibrbd)) continue
         result = decodeAnswers(acks).find((answer) => answer < 0 && answer !== negativeErrno('EOPNOTSUPP')) ?? 0
         break
@@ -114,7 +114,7 @@ export class Peers {
       return await action()
     } finally {
       // Who does not hear it goes on after a while by itself.
-      await this.tell('unquiesce', { id }).catch(() => {})
+      await this.notify('unquiesce', { id }).catch(() => {})
     }
   }
 

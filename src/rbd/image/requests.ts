@@ -83,7 +83,7 @@ export class OwnerRequests {
 
   /** Who does not hear it asks again. */
   #complete(id: RequestId, result: number): void {
-    this.#session.peers.tell('complete', { id, result }).catch(() => {})
+    this.#session.peers.notify('complete', { id, result }).catch(() => {})
   }
 
   async #run(id: RequestId, work: Work, signal: AbortSignal): Promise<number> {
@@ -93,7 +93,7 @@ export class OwnerRequests {
     const onProgress = (done: number, total: number): void => {
       if (clock.monotonic() - toldAt < PROGRESS_EVERY_MS) return
       toldAt = clock.monotonic()
-      peers.tell('progress', { id, done, total }).catch(() => {})
+      peers.notify('progress', { id, done, total }).catch(() => {})
     }
     try {
       await work({ signal, onProgress })

@@ -9,7 +9,7 @@ import { encodeU64 } from '../records/encoding.ts'
 import { changeLineage } from './lineage.ts'
 import type { ImageSession } from './session.ts'
 import { OBJECTS_AT_A_TIME } from './view.ts'
-import { copyUpAbsent, entered, hideObject, removeObject } from './writer.ts'
+import { copyUpAbsent, hideObject, removeObject, withObjectMapEntry } from './writer.ts'
 
 export type Progress = (done: number, total: number) => void
 export interface LongCallOptions extends CallOptions {
@@ -92,7 +92,7 @@ export async function shrink(session: ImageSession, size: number, options: LongC
     }
     if (!view.mayExist(objectNo)) return
     const cut = () => session.dataIo.operate(view.oid(objectNo), (op) => op.assertExists().truncate(used))
-    await absent(entered(session, view, objectNo, cut))
+    await absent(withObjectMapEntry(session, view, objectNo, cut))
   })
   await changeLineage(session, ({ parent }) => ({
     size,

@@ -12,7 +12,7 @@ import { changeHeader, type Header, type HeaderChange, layoutOf, readHeader, typ
 import { headerObject, METADATA_PREFIX, objectMapObject } from '../records/names.ts'
 import type { NotifyMessage, Request } from '../records/notify.ts'
 import { breakMapLock, loadStates, ObjectMap } from '../records/object-map.ts'
-import { Gate } from './gate.ts'
+import { WriteGate } from './gate.ts'
 import { ExclusiveLock } from './lock.ts'
 import { Peers } from './peers.ts'
 import { openDataPool, openParent, View } from './view.ts'
@@ -37,7 +37,7 @@ export class ImageSession {
   readonly id: string
   readonly oid: string
   readonly readOnly: boolean
-  readonly gate = new Gate()
+  readonly gate = new WriteGate()
   /** The snapshot that is looked at; 0: the head. */
   readonly snapId: number
   #header: Header
@@ -77,7 +77,7 @@ export class ImageSession {
     this.#dataIo = dataIo
     this.#view = view
     this.peers = new Peers(this.io, this.oid, watchTimeoutMs, {
-      onMessage: (message, fromLibrbd) => this.#heard(message, fromLibrbd),
+      onMessage: (message, fromLibrbd) => this.#onNotify(message, fromLibrbd),
       onLost: (error) => void this.#watchLost(error),
     })
     this.#lock = new ExclusiveLock({
@@ -197,7 +197,7 @@ export class ImageSession {
     )
   }
 
-  async #heard(message: NotifyMessage, fromLibrbd: boolean): Promise<number | undefined> {
+  async #onNotify(message: NotifyMessage, fromLibrbd: boolean): Promise<number | undefined> {
     const { tenure, wanted } = this.#lock
     switch (message.op) {
       case 'headerUpdate':
@@ -226,7 +226,7 @@ export class ImageSession {
   }
   /** Tells the image's other openers that its header has changed; resolves once they know, or have not answered in time. */
   async announceChange(): Promise<void> {
-    await this.peers.tell('headerUpdate', { from: this.peers.self })
+    await this.peers.notify('headerUpdate', { from: this.peers.self })
   }
 
   // --- the header ---

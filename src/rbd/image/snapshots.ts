@@ -55,7 +55,7 @@ function checkFree(session: ImageSession, header: Header, name: string): void {
   }
 }
 
-function checkRoom(session: ImageSession, header: Header, name: string): void {
+function checkCanAddSnapshot(session: ImageSession, header: Header, name: string): void {
   checkFree(session, header, name)
   if (header.snaps.length < header.snapLimit) return
   throw new RadosError('EDQUOT', `image ${session.spec} has reached its limit of ${header.snapLimit} snapshots`)
@@ -82,13 +82,13 @@ export async function createSnapshot(session: ImageSession, name: string, option
 
 /** With the gate closed. @throws RadosError ESTALE: the image has no lock, and a snapshot of another client has overtaken this one. */
 async function addSnapshot(session: ImageSession, name: string): Promise<number> {
-  checkRoom(session, session.header, name)
+  checkCanAddSnapshot(session, session.header, name)
   const id = await session.bareDataIo.createSelfManagedSnap()
   const states = session.objectMap?.states
   try {
     if (states) await saveStates(session.io, objectMapObject(session.id, id), states)
     await session.change((header) => {
-      checkRoom(session, header, name)
+      checkCanAddSnapshot(session, header, name)
       if (header.snapSeq >= id) throw new RadosError('ESTALE', `image ${session.spec} has a newer snapshot than ${id}`)
       const snap: SnapRecord = {
         id,

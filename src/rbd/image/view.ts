@@ -1,6 +1,6 @@
 // An image as it is read: the head or a snapshot, and behind it, where an object is absent, its parent's snapshot.
 
-import { forEachLimit, giveBack } from '../../base/mod.ts'
+import { forEachLimit, releaseBuffer } from '../../base/mod.ts'
 import { ImageFeature } from '../../ceph/encoding/mod.ts'
 import { absent, mapExtent, objectBytes, objectToFile, type Piece, type Striping } from '../../librados/mod.ts'
 import { type CallOptions, type IoCtx, RadosError, type SparseData } from '../../librados/types.ts'
@@ -95,7 +95,7 @@ export class View {
     await forEachLimit(pieces, 4, async ({ offset, length, at }) => {
       const data = await this.io.read(this.oid(objectNo), { offset, length, ...options, unordered: true })
       into.set(data, at)
-      giveBack(data)
+      releaseBuffer(data)
     })
   }
   async #fromParent(objectNo: number, pieces: readonly Piece[], into: Uint8Array, options: CallOptions): Promise<void> {

@@ -29,7 +29,12 @@ function trimmed(data: Uint8Array): Uint8Array {
  * Enters an object in the map around an action after which it exists. Over a parent it is `pending` until then: librbd's flatten passes over
  * what the map calls existent, so after a crash between entry and object it would drop the parent's bytes.
  */
-export async function entered(session: ImageSession, view: View, objectNo: number, action: () => Promise<unknown>): Promise<void> {
+export async function withObjectMapEntry(
+  session: ImageSession,
+  view: View,
+  objectNo: number,
+  action: () => Promise<unknown>,
+): Promise<void> {
   const map = session.objectMap
   const unsure = view.parentBytes(objectNo) > 0 && !map?.exists(objectNo)
   await map?.set([objectNo], unsure ? ObjectState.pending : ObjectState.exists)
@@ -51,7 +56,7 @@ async function copyUp(session: ImageSession, view: View, objectNo: number, optio
     if (!map.mayExist(objectNo)) await map.set([objectNo], state)
     if (session.has('fast-diff')) state = ObjectState.existsClean
   }
-  await entered(session, view, objectNo, async () => {
+  await withObjectMapEntry(session, view, objectNo, async () => {
     try {
       const bare = session.bareDataIo.withSnapContext(NO_SNAPS)
       await bare.operate(view.oid(objectNo), (op) => op.create({ exclusive: true }).write(data, 0), options)
@@ -71,7 +76,7 @@ async function changeObject(
   { replacesAll, ...options }: CallOptions & { replacesAll: boolean },
 ): Promise<void> {
   const apply = (steps: typeof build): Promise<void> =>
-    entered(session, view, objectNo, () => session.dataIo.operate(view.oid(objectNo), steps, options))
+    withObjectMapEntry(session, view, objectNo, () => session.dataIo.operate(view.oid(objectNo), steps, options))
   if (view.parentBytes(objectNo) === 0 || (replacesAll && session.header.snaps.length === 0)) return apply(build)
   for (let attempt = 1; ; attempt++) {
     try {
@@ -147,7 +152,9 @@ export async function removeObject(session: ImageSession, view: View, objectNo: 
 /** An empty object in place of what the parent shows. Snapshots keep seeing it. */
 export async function hideObject(session: ImageSession, view: View, objectNo: number, options: CallOptions = {}): Promise<void> {
   if (session.header.snaps.length > 0) await copyUpAbsent(session, view, objectNo, options)
-  await entered(session, view, objectNo, () => session.dataIo.operate(view.oid(objectNo), (op) => op.create().truncate(0), options))
+  await withObjectMapEntry(session, view, objectNo, () =>
+    session.dataIo.operate(view.oid(objectNo), (op) => op.create().truncate(0), options),
+  )
 }
 
 /** Copy-up unless the object is there. */

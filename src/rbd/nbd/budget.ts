@@ -40,7 +40,7 @@ export class Budget {
     return true
   }
 
-  give(bytes: number): void {
+  release(bytes: number): void {
     this.#taken -= bytes
     if (this.#waiting.size === 0) return
     const waiting = [...this.#waiting]

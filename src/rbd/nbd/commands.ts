@@ -4,7 +4,7 @@ import type { BlockDevice, BlockExtent } from '../types.ts'
 import { command, commandFlag, type NbdError, nbdError } from './protocol.ts'
 import type { RequestHeader } from './requests.ts'
 
-export interface Negotiated {
+export interface NegotiatedFeatures {
   readonly structured: boolean
   /** base:allocation was selected for this export. */
   readonly blockStatus: boolean
@@ -33,7 +33,7 @@ const refuse = (error: NbdError, message: string): Refusal => ({ error, message 
 export function refusal(
   { type, flags, offset, length, tooLong }: RequestHeader,
   device: Pick<BlockDevice, 'size' | 'readOnly' | 'blockSizes'>,
-  { structured, blockStatus }: Negotiated,
+  { structured, blockStatus }: NegotiatedFeatures,
   requestBytesMax: number,
 ): Refusal | undefined {
   const allowed = flagsOf.get(type)

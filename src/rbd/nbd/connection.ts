@@ -1,6 +1,6 @@
 // One client's connection: carries out what the handshake asks for, upgrades to TLS, then runs the session on its export until either side ends.
 import type { Socket } from 'node:net'
-import { type Chunks, giveBack, type Logger, SepiolaError } from '../../base/mod.ts'
+import { type Chunks, type Logger, releaseBuffer, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Budget } from './budget.ts'
 import type { ExportLease, Exports } from './exports.ts'
@@ -226,7 +226,7 @@ export class NbdConnection {
     }
     this.#unsentReplies++
     const sent = (): void => {
-      chunks.forEach(giveBack)
+      chunks.forEach(releaseBuffer)
       if (--this.#unsentReplies === 0 && !socket.destroyed) this.#session?.receive()
     }
     for (const [i, chunk] of chunks.entries()) socket.write(chunk, i === chunks.length - 1 ? sent : undefined)

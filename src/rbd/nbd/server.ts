@@ -57,7 +57,7 @@ export interface NbdServer {
   stop(graceMs?: number): Promise<void>
 }
 
-const FAILURES_TOLD_MAX = 1000
+const FAILURES_LOGGED_MAX = 1000
 const STOP_GRACE_MS = 10_000
 /** Silence after which the system asks a client's machine whether it is still there. */
 const KEEP_ALIVE_MS = 30_000
@@ -104,7 +104,7 @@ export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
     // A client may go on for long: each kind of failure of a device is told once.
     if (!failed.has(`${name} ${code}`))
       log.warn({ device: name, err: isError(error) ? error.message : String(error) }, 'an nbd request failed')
-    if (failed.size < FAILURES_TOLD_MAX) failed.add(`${name} ${code}`)
+    if (failed.size < FAILURES_LOGGED_MAX) failed.add(`${name} ${code}`)
     if (code !== 'ESHUTDOWN' || shutOut) return
     shutOut = true
     options.onShutOut?.(error as SepiolaError)

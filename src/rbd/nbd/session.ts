@@ -3,7 +3,7 @@
 import type { Chunks } from '../../base/mod.ts'
 import type { BlockDevice, BlockExtent } from '../types.ts'
 import type { Budget, PendingWrite } from './budget.ts'
-import { descriptors, type Negotiated, nbdErrorOf, type Refusal, refusal, runsOf } from './commands.ts'
+import { descriptors, type NegotiatedFeatures, nbdErrorOf, type Refusal, refusal, runsOf } from './commands.ts'
 import type { Inbox } from './inbox.ts'
 import { command, commandFlag, nbdError } from './protocol.ts'
 import { blockStatusChunk, dataChunk, errorChunk, holeChunk, noneChunk, simpleReply } from './replies.ts'
@@ -40,7 +40,7 @@ const shutdown: Refusal = { error: nbdError.ESHUTDOWN, message: 'the server is s
 
 export class Session {
   readonly #device: BlockDevice
-  readonly #negotiated: Negotiated
+  readonly #negotiated: NegotiatedFeatures
   readonly #port: SessionPort
   readonly #limits: SessionLimits
   readonly #budget: Budget
@@ -50,7 +50,7 @@ export class Session {
   /** The bytes reserved for the request that is being read. */
   #reserved: number | undefined
   #pendingWrite: PendingWrite | undefined
-  #inWork = 0
+  #inFlight = 0
   /** The size of the replies to the reads that are in work. */
   #readBytes = 0
   #state: 'serving' | 'stopping' | 'ended' = 'serving'
@@ -58,7 +58,7 @@ export class Session {
 
   constructor(given: {
     device: BlockDevice
-    negotiated: Negotiated
+    negotiated: NegotiatedFeatures
     port: SessionPort
     limits: SessionLimits
     budget: Budget
@@ -75,8 +75,8 @@ export class Session {
     this.#reader = new RequestReader(given.inbox, given.limits.requestBytesMax)
   }
 
-  get requestsInWork(): number {
-    return this.#inWork
+  get requestsInFlight(): number {
+    return this.#inFlight
   }
 
   /** Bytes came, or room did. */
@@ -134,13 +134,13 @@ export class Session {
     this.#gone.abort()
     this.#endPayload()
     this.#budget.forget(this.receive)
-    if (this.#reserved !== undefined) this.#budget.give(this.#reserved)
+    if (this.#reserved !== undefined) this.#budget.release(this.#reserved)
     this.#reserved = undefined
     return this.#idle()
   }
 
   #idle(): Promise<void> {
-    if (this.#inWork === 0) return Promise.resolve()
+    if (this.#inFlight === 0) return Promise.resolve()
     return new Promise((resolve) => {
       const before = this.#onIdle
       this.#onIdle = () => {
@@ -152,7 +152,7 @@ export class Session {
 
   #reserve({ type, length, tooLong }: RequestHeader): boolean {
     const { requestsMax, queuedBytesMax, requestBytesMax } = this.#limits
-    if (this.#inWork >= requestsMax || this.#port.queuedBytes + this.#readBytes > queuedBytesMax) return false
+    if (this.#inFlight >= requestsMax || this.#port.queuedBytes + this.#readBytes > queuedBytesMax) return false
     const data = type === command.READ || type === command.WRITE
     const bytes = tooLong ? 0 : Math.min(data ? length : type === command.CACHE ? PIECE_BYTES : 0, requestBytesMax)
     if (!this.#budget.tryTake(bytes, this.receive)) return false
@@ -162,19 +162,19 @@ export class Session {
 
   #begin(header: RequestHeader, payload: Chunks, bytes: number): void {
     if (header.type === command.DISC) {
-      this.#budget.give(bytes)
+      this.#budget.release(bytes)
       this.#state = 'ended'
       void this.#idle().then(() => this.#port.end())
       return
     }
     const refused = this.#state === 'stopping' ? shutdown : refusal(header, this.#device, this.#negotiated, this.#limits.requestBytesMax)
     if (refused) {
-      this.#budget.give(bytes)
+      this.#budget.release(bytes)
       this.#refuse(header, refused)
       return
     }
     const readBytes = header.type === command.READ ? bytes : 0
-    this.#inWork++
+    this.#inFlight++
     this.#readBytes += readBytes
     this.#perform(header, payload)
       .then(
@@ -185,10 +185,10 @@ export class Session {
         },
       )
       .finally(() => {
-        this.#inWork--
+        this.#inFlight--
         this.#readBytes -= readBytes
-        this.#budget.give(bytes)
-        if (this.#inWork === 0) {
+        this.#budget.release(bytes)
+        if (this.#inFlight === 0) {
           const idle = this.#onIdle
           this.#onIdle = undefined
           idle?.()

@@ -1,7 +1,7 @@
 // The header of an image, `rbd_header.ID`: its omap, key by key as Ceph's cls_rbd keeps it. Every change is one compound operation that is
 // guarded by the version it was computed from, so a header is always whole and no change is lost.
 
-import { compareUtf8, EMPTY_BYTES, keptName } from '../../base/mod.ts'
+import { compareUtf8, decodeName, EMPTY_BYTES } from '../../base/mod.ts'
 import {
   type Codec,
   childSpec,
@@ -181,7 +181,7 @@ function parseHeader(oid: string, id: string, version: number, omap: ReadonlyMap
       if (snap.id > snapSeq) bad('snap_seq', `${snapSeq} is below snapshot ${snap.id}`)
       snaps.push(snap)
       if (snap.childCount > 0) children.set(snap.id, field(snapChildrenKey(snap.id), list(childSpec)))
-    } else if (key.startsWith(METADATA_PREFIX)) metadata.set(key.slice(METADATA_PREFIX.length), keptName(value))
+    } else if (key.startsWith(METADATA_PREFIX)) metadata.set(key.slice(METADATA_PREFIX.length), decodeName(value))
   }
   const parent = maybe('parent', imageParent)
   return {

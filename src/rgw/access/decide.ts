@@ -8,7 +8,7 @@
 //
 // Pure and synchronous: whoever asks has the bucket's record and the object's head at hand.
 import { type AclRule, aclRuleOf, type Grant, grants } from './acl.ts'
-import { explain, type Found, findStatement, type Policy, type Question, supportedPart } from './policy.ts'
+import { type AccessQuery, explain, findStatement, type Policy, type StatementMatch, supportedPart } from './policy.ts'
 import type { Requester } from './principals.ts'
 
 export type Ownership = 'ObjectWriter' | 'BucketOwnerPreferred' | 'BucketOwnerEnforced'
@@ -40,7 +40,7 @@ export interface Decision {
   readonly allowed: boolean
   /** For people. */
   readonly reason: string
-  readonly by?: Found | undefined
+  readonly by?: StatementMatch | undefined
 }
 
 const isOwner: Decision = { allowed: true, reason: 'the requester owns the bucket' }
@@ -51,14 +51,14 @@ const owns = ({ uid, role }: Requester, owner: string): boolean => uid !== undef
 /** Whoever locks itself out by a policy can still take the policy away, unless it has confirmed that. Then another user who is an admin can. */
 const policyActions = new Set(['s3:GetBucketPolicy', 's3:PutBucketPolicy', 's3:DeleteBucketPolicy'])
 
-const stated = (allowed: boolean, found: Found): Decision => ({
+const statementDecision = (allowed: boolean, found: StatementMatch): Decision => ({
   allowed,
   reason: explain(found),
   by: found,
 })
 
 /** @param object undefined: there is none yet, or the bucket itself is meant. */
-export function decide(question: Question, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
+export function decide(question: AccessQuery, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
   const { who, action } = question
   const ownsBucket = bucket !== undefined && owns(who, bucket.owner)
   if (ownsBucket && !bucket.policy && !bucket.acl && !object?.acl && who.policies.length === 0 && !who.sessionPolicies) return isOwner
@@ -68,15 +68,15 @@ export function decide(question: Question, bucket: BucketAccess | undefined, obj
   // The owner has not confirmed the wider effect that an unsupported statement has now.
   const binding = !policyActions.has(action) ? ofBucket : mayMend ? [] : ownsBucket ? ofBucket.map(supportedPart) : ofBucket
   const denied = findStatement(own, 'Deny', question) ?? findStatement(binding, 'Deny', question)
-  if (denied) return stated(false, denied)
+  if (denied) return statementDecision(false, denied)
   for (const policy of who.sessionPolicies ?? []) {
     if (!findStatement([policy], 'Allow', question)) return { allowed: false, reason: `${policy.name} does not allow it` }
   }
   const allowed = findStatement(who.policies, 'Allow', question)
-  if (allowed) return stated(true, allowed)
+  if (allowed) return statementDecision(true, allowed)
   const open = findStatement(ofBucket, 'Allow', question)
   const restricted = open !== undefined && bucket?.restrictPublicBuckets === true && bucket.isPolicyPublic && who.uid !== bucket.owner
-  if (open && !restricted) return stated(true, open)
+  if (open && !restricted) return statementDecision(true, open)
   const rest = byOwnerOrAcl(who, action, bucket, object, relation)
   if (rest.allowed || !restricted) return rest
   return { allowed: false, reason: "the bucket's policy is public, which its public access block restricts to the owner" }
@@ -105,21 +105,21 @@ function byOwnerOrAcl(
   // In buckets of its own an admin is a user like others: what ACLs and policies do can be tried out there.
   if (who.admin && !who.role && !ownsBucket) return isAdmin
   if (relation === 'initiator') return { allowed: true, reason: 'the requester initiated the upload' }
-  if (relation === 'stranger' && !ownsBucket) return nobody(who, "an ACL grants nothing on another user's upload")
+  if (relation === 'stranger' && !ownsBucket) return implicitDeny(who, "an ACL grants nothing on another user's upload")
   const rule = aclRuleOf(grantedWith(action, ownsBucket, relation))
-  if (!rule) return ownsBucket ? isOwner : nobody(who, 'only the owner of the bucket may do it')
+  if (!rule) return ownsBucket ? isOwner : implicitDeny(who, 'only the owner of the bucket may do it')
   const [of, permission] = rule
-  if (of === 'object' && !object) return ownsBucket ? isOwner : nobody(who, 'there is no such object')
+  if (of === 'object' && !object) return ownsBucket ? isOwner : implicitDeny(who, 'there is no such object')
   const owner = of === 'object' ? (object as ObjectAccess).owner : bucket.owner
   const list = of === 'object' ? (object as ObjectAccess).acl : bucket.acl
-  if (bucket.ownership === 'BucketOwnerEnforced') return ownsBucket ? isOwner : nobody(who, 'the bucket has no ACLs')
+  if (bucket.ownership === 'BucketOwnerEnforced') return ownsBucket ? isOwner : implicitDeny(who, 'the bucket has no ACLs')
   // What an ACL lets nobody do any more, its owner can still let somebody do.
   if (owns(who, owner) && (!list || permission.endsWith('_ACP'))) return of === 'object' && !ownsBucket ? isObjectOwner : isOwner
   if (of === 'object' && !list && ownsBucket) return isOwner
   if (action === 's3:GetObject' && readsContainer(who, bucket, list)) return { allowed: true, reason: 'X-Container-Read grants it' }
   return grants(list ?? [], permission, who, bucket.ignorePublicAcls)
     ? { allowed: true, reason: `the ACL of the ${of} grants ${permission}` }
-    : nobody(who, `the ACL of the ${of} does not grant ${permission}`)
+    : implicitDeny(who, `the ACL of the ${of} does not grant ${permission}`)
 }
 
 /** A container's readers get the objects that its owner may read: nobody passes on more than they have. */
@@ -132,7 +132,7 @@ const readsContainer = (
   grants(acl, 'READ_OBJECTS', who, ignorePublicAcls || restrictPublicBuckets) &&
   (!ofObject || grants(ofObject, 'READ', { uid: owner, admin: false, policies: [] }, ignorePublicAcls))
 
-const nobody = ({ role }: Requester, reason: string): Decision => ({
+const implicitDeny = ({ role }: Requester, reason: string): Decision => ({
   allowed: false,
   reason: `no policy allows it, and ${role ? 'a role has nothing but its policies' : reason}`,
 })

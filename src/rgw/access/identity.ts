@@ -21,14 +21,14 @@ export const managedPolicy = (arn: string): string | undefined => {
   return Object.hasOwn(managedPolicies, name) ? managedPolicies[name] : undefined
 }
 
-interface Holder {
+interface PolicyHolder {
   readonly policies: readonly { readonly name: string; readonly value: string }[]
   readonly attached: readonly string[]
 }
 
 const read = (text: string, name: string): Policy => parseStoredPolicy(text, 'identity', name)
 
-export const identityPolicies = ({ policies, attached }: Holder, whose: string): readonly Policy[] => [
+export const identityPolicies = ({ policies, attached }: PolicyHolder, whose: string): readonly Policy[] => [
   ...policies.map(({ name, value }) => read(value, `policy ${name} of ${whose}`)),
   ...attached.map((arn) => read(managedPolicy(arn) ?? '', `policy ${arn.slice(PREFIX.length)} of ${whose}`)),
 ]

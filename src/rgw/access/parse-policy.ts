@@ -16,7 +16,7 @@ import { LOG_SERVICE, type Principal, type Principals, parsePrincipals } from '.
 /** `bucket`: names principals, and resources of one bucket, if that is named. `identity`: a user's or a role's own. `trust`: who may act in a role. */
 export type PolicyKind = { readonly kind: 'bucket'; readonly bucket?: string } | { readonly kind: 'identity' | 'trust' }
 
-interface Parsing {
+interface ParseContext {
   readonly of: PolicyKind
   /** Whether ${...} is a variable. */
   readonly variables: boolean
@@ -59,7 +59,7 @@ function parseActions(value: unknown, not: boolean, { kind }: PolicyKind): State
 }
 
 /** Remembers the answers: there are few actions, and every request asks. */
-function remembering(covers: Statement['covers']): Statement['covers'] {
+function memoized(covers: Statement['covers']): Statement['covers'] {
   const answers = new Map<string, boolean>()
   return (action) => {
     const answer = answers.get(action) ?? covers(action)
@@ -72,7 +72,7 @@ function remembering(covers: Statement['covers']): Statement['covers'] {
  * @param restricts whether a match takes rights away. Calls accept an ARN with any region and account, so such a pattern also matches
  * without its own.
  */
-function parseResources(value: unknown, restricts: boolean, { of, variables }: Parsing): Pattern[] {
+function parseResources(value: unknown, restricts: boolean, { of, variables }: ParseContext): Pattern[] {
   return texts(value, 'resource').flatMap((one) => {
     if (one === '*') return [new Pattern(one)]
     const [arn, partition = '', service, region, account, name] = arnParts(one, variables)
@@ -152,7 +152,7 @@ const fields = ['Sid', 'Effect', 'Principal', 'NotPrincipal', 'Action', 'NotActi
 const duplicate = (name: string): PolicyError => new PolicyError(`An object of the policy has the key ${quote(name)} twice; merge the two`)
 
 /** @param repeated a key that its Condition element has twice. */
-function parseStatement(value: unknown, index: number, parsing: Parsing, repeated: string | undefined): Statement {
+function parseStatement(value: unknown, index: number, parsing: ParseContext, repeated: string | undefined): Statement {
   const { of, variables, isStored } = parsing
   if (!isObject(value)) throw new PolicyError('Policy has an invalid statement')
   onlyKnown(value, fields, 'a statement')
@@ -182,7 +182,7 @@ function parseStatement(value: unknown, index: number, parsing: Parsing, repeate
   const covers = parseActions(action.value, action.not, of)
   const principals = principal && part(() => parsePrincipals(principal.value, principal.not, of.kind === 'trust'))
   // Its answers are dropped after parsing, so that a cached policy holds only those that requests have asked for.
-  const scope = { covers: remembering(covers), principals, kind: of.kind }
+  const scope = { covers: memoized(covers), principals, kind: of.kind }
   const resources =
     resource &&
     part(() => {
@@ -211,7 +211,7 @@ function parseStatement(value: unknown, index: number, parsing: Parsing, repeate
     sid,
     effect,
     principals,
-    covers: remembering(covers),
+    covers: memoized(covers),
     resources,
     notResources,
     conditions,

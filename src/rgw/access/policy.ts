@@ -29,7 +29,7 @@ export interface Policy {
   readonly statements: readonly Statement[]
 }
 
-export interface Question {
+export interface AccessQuery {
   readonly who: Requester
   /** s3:GetObject */
   readonly action: string
@@ -43,9 +43,9 @@ export interface Question {
   /** Shared by the questions of one request. */
   readonly budget?: Budget | undefined
   /** Set for a preliminary question, which is answered as favourably as the values that are still unknown could make it. */
-  readonly pending?: Pending | undefined
+  readonly pending?: PendingValues | undefined
 }
-export interface Pending {
+export interface PendingValues {
   /** Whether the value of a condition key is still unknown. */
   isKey(name: string): boolean
   /** The resource is any object below `resource`, which ends with a slash. */
@@ -55,7 +55,7 @@ export interface Pending {
 /** What looking up a condition's key costs. */
 const CONDITION_STEPS = 50
 
-function coversResource({ effect, resources, notResources }: Statement, question: Question, budget: Budget): boolean {
+function coversResource({ effect, resources, notResources }: Statement, question: AccessQuery, budget: Budget): boolean {
   if (!resources) return true
   const { resource, alias, keys, pending } = question
   if (pending?.isObject) {
@@ -69,10 +69,10 @@ function coversResource({ effect, resources, notResources }: Statement, question
 }
 
 /** Why a statement says nothing about a question; undefined when it does. A statement that cannot be evaluated fails closed. */
-export const mismatch = (statement: Statement, question: Question): string | undefined =>
+export const mismatch = (statement: Statement, question: AccessQuery): string | undefined =>
   Budget.pass(question.budget, (budget) => mismatchWithin(statement, question, budget))
 
-function mismatchWithin(statement: Statement, question: Question, budget: Budget): string | undefined {
+function mismatchWithin(statement: Statement, question: AccessQuery, budget: Budget): string | undefined {
   const { who, action, keys, pending, hasOwnAllow } = question
   const { effect, principals, covers, resources, conditions, unsupported } = statement
   const isDeny = effect === 'Deny'
@@ -94,13 +94,13 @@ function mismatchWithin(statement: Statement, question: Question, budget: Budget
   }
 }
 
-export interface Found {
+export interface StatementMatch {
   readonly policy: Policy
   readonly statement: Statement
 }
 
 /** The first statement with this effect that speaks of the question. */
-export function findStatement(policies: readonly Policy[], effect: Statement['effect'], question: Question): Found | undefined {
+export function findStatement(policies: readonly Policy[], effect: Statement['effect'], question: AccessQuery): StatementMatch | undefined {
   if (policies.length === 0) return undefined
   return Budget.pass(question.budget, (budget) => {
     for (const policy of policies) {
@@ -113,7 +113,7 @@ export function findStatement(policies: readonly Policy[], effect: Statement['ef
 }
 
 /** The reason for a decision, for people. */
-export function explain({ policy, statement: { effect, sid, number, unsupported } }: Found): string {
+export function explain({ policy, statement: { effect, sid, number, unsupported } }: StatementMatch): string {
   const reason = `${policy.name} ${effect === 'Allow' ? 'allows' : 'denies'} it in statement ${sid || number}`
   return unsupported === undefined ? reason : `${reason}, which cannot be evaluated and must be replaced (${unsupported})`
 }

@@ -14,7 +14,7 @@ export interface Tag {
 }
 
 /** What temporary credentials tell about their origin. */
-export interface TokenFacts {
+export interface TokenInfo {
   readonly issuedMs: number
   /** The ARN of the identity provider, for the session of a web identity. */
   readonly provider?: string | undefined
@@ -43,7 +43,7 @@ export interface Requester {
   /** The tags of its role, or else of its user. */
   readonly tags?: readonly Tag[] | undefined
   /** Set: it signs with temporary credentials. */
-  readonly token?: TokenFacts | undefined
+  readonly token?: TokenInfo | undefined
   /** What it is allowed and denied wherever it goes. */
   readonly policies: readonly Policy[]
   /** Each must allow a thing, too, where a session was opened with them. */
@@ -142,9 +142,9 @@ export function parsePrincipals(value: unknown, not: boolean, federated: boolean
  * `broad`: whoever may be meant. `narrow`: only who is certainly meant.
  * `direct`: as narrow, but an account does not stand for sessions of roles. Naming an account only delegates to their own policies.
  */
-export type Reading = 'broad' | 'narrow' | 'direct'
+export type MatchMode = 'broad' | 'narrow' | 'direct'
 
-function isNamed(principal: Principal, who: Requester, reading: Reading, budget: Budget): boolean {
+function isNamed(principal: Principal, who: Requester, reading: MatchMode, budget: Budget): boolean {
   const { uid, role, subuser } = who
   if (uid === undefined) return principal.type === 'service' && principal.name === who.service
   if (who.provider !== undefined) return principal.type === 'provider' && `${PROVIDER_ARN}${principal.name}` === who.provider
@@ -178,7 +178,7 @@ function isNamed(principal: Principal, who: Requester, reading: Reading, budget:
 }
 
 /** Whether a statement speaks of this requester. An exemption by NotPrincipal is always read narrowly. @throws EvaluationError. */
-export const includes = ({ not, anybody, named }: Principals, who: Requester, reading: Reading, budget: Budget): boolean =>
+export const includes = ({ not, anybody, named }: Principals, who: Requester, reading: MatchMode, budget: Budget): boolean =>
   (anybody || named.some((one) => isNamed(one, who, not ? 'narrow' : reading, budget))) !== not
 
 /** Whether it names a fixed set of users and roles, and not everyone who can sign. */

@@ -7,7 +7,7 @@ import { globalKey, type RequestContext, tagValues } from '../access/global-keys
 import { isKnownAction, knownActions } from '../access/known-actions.ts'
 import { parsePolicy } from '../access/parse-policy.ts'
 import { type Keys, Pattern } from '../access/pattern.ts'
-import { mismatch, type Policy, type Question } from '../access/policy.ts'
+import { type AccessQuery, mismatch, type Policy } from '../access/policy.ts'
 import { PolicyError } from '../access/policy-error.ts'
 import { arnOf, type Requester } from '../access/principals.ts'
 import type { Head } from '../bucket/layout.ts'
@@ -131,7 +131,7 @@ export async function testAccess(store: Store, test: AccessTest): Promise<object
     const who = await requesterFor(store, test)
     const head = test.key === undefined ? undefined : await store.objects.peek(bucket, test.key)
     const object: ObjectAccess | undefined = head && { owner: head.owner, acl: grantsOf(head.acl) }
-    const question: Question = {
+    const question: AccessQuery = {
       who,
       action: knownActions.find((name) => name.toLowerCase() === action.toLowerCase()) ?? action,
       resource: `arn:aws:s3:::${bucket.name}${test.key === undefined ? '' : `/${test.key}`}`,

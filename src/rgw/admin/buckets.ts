@@ -11,13 +11,13 @@ import type { User } from '../users.ts'
 import { inBucket } from './open.ts'
 import { objectsOf } from './usage.ts'
 
-export interface Work {
+export interface BulkOptions {
   /** How many objects at once. */
   readonly atOnce?: number | undefined
   readonly signal?: AbortSignal | undefined
   readonly onProgress?: ((done: number) => void) | undefined
 }
-const AT_ONCE = 32
+const CONCURRENCY = 32
 /** Clients may write while a bucket is being emptied. */
 const ROUNDS = 5
 
@@ -25,10 +25,10 @@ async function forEachObject(
   store: Store,
   bucket: Bucket,
   after: string,
-  work: Work,
+  work: BulkOptions,
   act: (version: ListedVersion) => Promise<unknown>,
 ): Promise<number> {
-  const { atOnce = AT_ONCE, signal, onProgress } = work
+  const { atOnce = CONCURRENCY, signal, onProgress } = work
   let done = 0
   await forEachLimit(objectsOf(store, bucket, after), atOnce, async (version) => {
     signal?.throwIfAborted()
@@ -40,7 +40,7 @@ async function forEachObject(
 }
 
 /** Its unfinished uploads go with it. @returns its id. @throws SepiolaError ENOENT, ENOTEMPTY. */
-export async function removeBucket(store: Store, name: string, options: Work & { readonly purge: boolean }): Promise<string> {
+export async function removeBucket(store: Store, name: string, options: BulkOptions & { readonly purge: boolean }): Promise<string> {
   checkOptions(options, { atOnce: 'number', signal: 'signal', onProgress: 'function', purge: 'boolean' })
   const { purge, ...work } = options
   return inBucket(name, async () => {
@@ -97,7 +97,7 @@ export function unlinkBucket(store: Store, name: string, uid: string): Promise<v
 }
 
 /** Links a bucket and makes its objects the user's; those after `marker`. @returns how many objects it has looked at. @throws as linkBucket. */
-export async function chownBucket(store: Store, name: string, uid: string, marker: string, work: Work): Promise<number> {
+export async function chownBucket(store: Store, name: string, uid: string, marker: string, work: BulkOptions): Promise<number> {
   checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return inBucket(name, async () => {
     const bucket = await linkBucket(store, name, uid)
@@ -117,7 +117,7 @@ const givenTo = (version: Version, owner: string): Version => ({ ...version, ent
 const isGone = (error: unknown): boolean => error instanceof S3Error && (error.code === 'NoSuchKey' || error.code === 'NoSuchVersion')
 
 /** Gives a user another id, with its keys, buckets and objects; requests may be refused meanwhile. @throws SepiolaError ENOENT, EEXIST, EINVAL. */
-export async function renameUser(store: Store, uid: string, newUid: string, work: Work): Promise<User> {
+export async function renameUser(store: Store, uid: string, newUid: string, work: BulkOptions): Promise<User> {
   checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return store.users.rename(uid, newUid, async () => {
     await store.events.topics.rename(await store.users.info(uid), newUid)
@@ -205,14 +205,14 @@ export async function* radosObjectsOf(store: Store, name: string): AsyncGenerato
   }
 }
 
-export interface ListedWrongly {
+export interface BucketListMismatch {
   readonly bucket: string
   readonly what: 'is not there' | 'belongs to another' | 'is not listed'
 }
 /** Compares a user's list with the buckets' own records. @throws SepiolaError ENOENT. */
-export async function checkUser(store: Store, uid: string, fix: boolean): Promise<ListedWrongly[]> {
+export async function checkUser(store: Store, uid: string, fix: boolean): Promise<BucketListMismatch[]> {
   await store.users.info(uid)
-  const wrong: ListedWrongly[] = []
+  const wrong: BucketListMismatch[] = []
   const listed = new Set(await store.users.bucketNames(uid))
   for (const name of listed) {
     const bucket = await store.buckets.find(name)

@@ -7,13 +7,13 @@ import { olderVersions, readHistory } from '../bucket/history.ts'
 import { readEntry } from '../bucket/index.ts'
 import { type Bucket, type DirEntry, decodeRecord, historyName, keyOfHead, recordOf, shardName } from '../bucket/layout.ts'
 import type { Store } from '../store.ts'
-import type { Work } from './buckets.ts'
+import type { BulkOptions } from './buckets.ts'
 import { inBucket } from './open.ts'
 import { count, newTally, objectsOf, type Tally, uploadsOf, uploadUsage, usageJson } from './usage.ts'
 
-const AT_ONCE = 32
+const CONCURRENCY = 32
 
-export interface CheckOptions extends Work {
+export interface CheckOptions extends BulkOptions {
   /** Mend what is wrong. */
   readonly fix: boolean
   /** Look at every head, also at those that the index does not name: reads the names of all objects in the pool. */
@@ -89,7 +89,7 @@ async function compareHeads(
   bucket: Bucket,
   indexed: ReadonlyMap<string, DirEntry>,
   calculated: Tally,
-  { fix, atOnce = AT_ONCE, signal, onProgress }: CheckOptions,
+  { fix, atOnce = CONCURRENCY, signal, onProgress }: CheckOptions,
 ): Promise<string[]> {
   const keys = new Set(indexed.keys())
   for await (const { oid } of store.context.pools.data.list()) {

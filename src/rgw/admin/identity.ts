@@ -2,7 +2,7 @@
 import { checkOptions, SepiolaError } from '../../base/mod.ts'
 import { managedPolicy, subuserPermissions } from '../access/identity.ts'
 import type { Store } from '../store.ts'
-import type { AccessKey, Named, User } from '../users.ts'
+import type { AccessKey, NameValue, User } from '../users.ts'
 
 const invalid = (message: string): SepiolaError => new SepiolaError('EINVAL', message)
 
@@ -12,7 +12,7 @@ const capTypes =
   )
 
 /** `users=read, write; roles=*` */
-function parseCaps(text: string): Named[] {
+function parseCaps(text: string): NameValue[] {
   return text
     .split(';')
     .filter((part) => part.trim() !== '')
@@ -85,17 +85,17 @@ export function removeSwiftKey(store: Store, uid: string, name: string): Promise
     return { ...user, swiftKeys: without(user.swiftKeys, name) }
   })
 }
-const without = (list: readonly Named[], name: string): Named[] => list.filter((one) => one.name !== name)
+const without = (list: readonly NameValue[], name: string): NameValue[] => list.filter((one) => one.name !== name)
 
-interface Attaching {
+interface AttachedPolicyHolder {
   readonly attached: readonly string[]
 }
 /** The holder with one of AWS's own policies more, or less. @throws SepiolaError ENOENT. */
-export function attach<T extends Attaching>(holder: T, arn: string, add: boolean): T {
+export function attach<T extends AttachedPolicyHolder>(holder: T, arn: string, add: boolean): T {
   if (add ? managedPolicy(arn) === undefined : !holder.attached.includes(arn)) throw new SepiolaError('ENOENT', `there is no policy ${arn}`)
   const others = holder.attached.filter((one) => one !== arn)
   return { ...holder, attached: add ? [...others, arn] : others }
 }
-export const attachedJson = ({ attached }: Attaching): object => ({
+export const attachedJson = ({ attached }: AttachedPolicyHolder): object => ({
   AttachedPolicies: attached.map((arn) => ({ PolicyName: arn.split('/').at(-1), PolicyArn: arn })),
 })

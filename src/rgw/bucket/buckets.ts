@@ -4,8 +4,8 @@
 // entries exists, so one that races with the bucket's deletion either keeps the bucket or fails, and never ends in the void.
 import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
-import { EVEN_IF_FULL, isThere, optionsToReplace, type WriteOp } from '../rados.ts'
-import { BriefCache } from './cache.ts'
+import { EVEN_IF_FULL, objectExists, optionsToReplace, type WriteOp } from '../rados.ts'
+import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
 import {
@@ -27,13 +27,13 @@ export type BucketSettings = Pick<pb.RgwBucket.$Properties, 'acl' | 'settings' |
 export class Buckets {
   readonly #context: StoreContext
   readonly #index: BucketIndex
-  readonly #cache: BriefCache<Bucket | undefined>
+  readonly #cache: TtlCache<Bucket | undefined>
   readonly #owned: OwnedBuckets
 
   constructor(context: StoreContext, index: BucketIndex) {
     this.#context = context
     this.#index = index
-    this.#cache = new BriefCache(context.env.clock)
+    this.#cache = new TtlCache(context.env.clock)
     this.#owned = new OwnedBuckets(context)
   }
 
@@ -262,7 +262,7 @@ export class Buckets {
     } catch (error) {
       if (!isCode(error, 'ENOENT')) throw error
       // Others have finished it before. Where the bucket has been removed since, its record must not come back.
-      if (!(await isThere(this.#context.pools.index, pendingName(bucket.id)))) await this.#removeRecord(renamed)
+      if (!(await objectExists(this.#context.pools.index, pendingName(bucket.id)))) await this.#removeRecord(renamed)
     } finally {
       this.#cache.delete(bucket.name)
       this.#cache.delete(renamed.name)

@@ -2,7 +2,7 @@
 // seen when the moment is over.
 import type { Clock } from '../../env/mod.ts'
 
-export class BriefCache<T> {
+export class TtlCache<T> {
   readonly #clock: Clock
   readonly #ttlMs: number
   readonly #max: number

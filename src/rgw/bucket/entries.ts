@@ -12,7 +12,7 @@ import { EVEN_IF_FULL } from '../rados.ts'
 import type { StoreContext } from './context.ts'
 import { HISTORY_BASE } from './history.ts'
 import { encodeEntry, entryKey, hiddenKey, shardName, splitTagged, tombstoneKey, versionBytes, versionOf } from './layout.ts'
-import { BATCH_MAX, type Pending, Progress } from './pendings.ts'
+import { BATCH_MAX, type PendingEntry, Progress } from './pendings.ts'
 
 /** What a head has come to: `entry` undefined: it was removed. */
 export interface Change {
@@ -21,11 +21,11 @@ export interface Change {
   readonly entry: pb.RgwDirEntry.$Properties | undefined
 }
 /** Omap keys that are set along with the changes, whatever these come to. */
-export interface Along {
+export interface ExtraKeys {
   readonly abandoned?: readonly string[]
 }
-interface Complete {
-  readonly pending: Pending
+interface Completion {
+  readonly pending: PendingEntry
   readonly change: Change
 }
 
@@ -43,9 +43,9 @@ const SWEEP_LINGERS = 50
 const GATHER_LINGERS = 10
 
 /** What a shard needs of its bucket's pending entries. */
-export interface Pendings {
+export interface PendingTracker {
   /** Called for each once its change is durable. */
-  end(pending: Pending): void
+  end(pending: PendingEntry): void
   /** Reads the keys for which anything is pending. */
   keys(): Promise<Set<string>>
   /** Changes whenever this gateway begins another. */
@@ -55,8 +55,8 @@ export interface Pendings {
 export class EntryWriter {
   readonly #context: StoreContext
   readonly #oid: string
-  readonly #pendings: Pendings
-  #completes: Complete[] = []
+  readonly #pendings: PendingTracker
+  #completes: Completion[] = []
   readonly #progress = new Progress()
   #flying = false
   #timer: { cancel(): void } | undefined
@@ -64,7 +64,7 @@ export class EntryWriter {
   #gathers = false
   #tombstones = false
 
-  constructor(context: StoreContext, bucketId: string, shard: number, pendings: Pendings) {
+  constructor(context: StoreContext, bucketId: string, shard: number, pendings: PendingTracker) {
     this.#context = context
     this.#oid = shardName(bucketId, shard)
     this.#pendings = pendings
@@ -78,7 +78,7 @@ export class EntryWriter {
     return this.#flying || this.waiting > 0
   }
 
-  complete(done: Complete): void {
+  complete(done: Completion): void {
     this.#completes.push(done)
     this.#progress.add()
     this.#pump()
@@ -139,7 +139,7 @@ export class EntryWriter {
   }
 
   /** Durable once resolved. A bucket that is gone needs nothing. */
-  async apply(changes: readonly Change[], { abandoned = [] }: Along = {}): Promise<void> {
+  async apply(changes: readonly Change[], { abandoned = [] }: ExtraKeys = {}): Promise<void> {
     let left = changes
     for (let attempt = 0; attempt < RETRIES; attempt++) {
       if (left.length + abandoned.length === 0) return

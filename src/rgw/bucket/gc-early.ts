@@ -6,12 +6,12 @@
 // - Claims on stripes that are being written stay until their time has come.
 import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../errors.ts'
-import { isThere } from '../rados.ts'
+import { objectExists } from '../rados.ts'
 import type { StoreContext } from './context.ts'
 import { abandonedKey, INDEX_SHARDS, type Piece, pendingKey, pendingName, shardName, shardOf, uploadName } from './layout.ts'
 
 /** One entry of the collector's log. */
-export interface Logged {
+export interface GcLogEntry {
   readonly shard: string
   readonly name: string
   readonly value: Uint8Array
@@ -21,12 +21,12 @@ export interface Logged {
 
 /** What this file needs of the collector (gc.ts). */
 interface GarbageLog {
-  entries(): AsyncIterable<Logged>
-  take(logged: Logged): Promise<number>
+  entries(): AsyncIterable<GcLogEntry>
+  take(logged: GcLogEntry): Promise<number>
   inUse(entry: pb.RgwGcEntry): Promise<(piece: Piece) => boolean>
 }
 
-export interface Collected {
+export interface GcResult {
   /** How many stripes went. */
   readonly removed: number
   /** Entries that stay until their time has come. */
@@ -34,7 +34,7 @@ export interface Collected {
 }
 
 /** @param onlyBucket of this bucket alone, by its id. */
-export async function collectEarly(context: StoreContext, gc: GarbageLog, onlyBucket?: string): Promise<Collected> {
+export async function collectEarly(context: StoreContext, gc: GarbageLog, onlyBucket?: string): Promise<GcResult> {
   const gone = new Map<string, Promise<boolean>>()
   const isGone = (id: string): Promise<boolean> => {
     const known = gone.get(id) ?? isBucketGone(context, id)
@@ -54,14 +54,14 @@ export async function collectEarly(context: StoreContext, gc: GarbageLog, onlyBu
 /** A removal that fails halfway puts back what it took of the index, and never takes all of it. */
 async function isBucketGone({ pools }: StoreContext, id: string): Promise<boolean> {
   const names = [pendingName(id), ...Array.from({ length: INDEX_SHARDS }, (_, shard) => shardName(id, shard))]
-  for (const name of names) if (await isThere(pools.index, name)) return false
+  for (const name of names) if (await objectExists(pools.index, name)) return false
   return true
 }
 
-async function isUnused(context: StoreContext, gc: GarbageLog, { entry }: Logged): Promise<boolean> {
+async function isUnused(context: StoreContext, gc: GarbageLog, { entry }: GcLogEntry): Promise<boolean> {
   const { bucketId, key, uploadId } = entry
   if (!entry.garbage) return false
-  if (uploadId !== '' && (await isThere(context.pools.nonEc, uploadName(bucketId, key, uploadId)))) return false
+  if (uploadId !== '' && (await objectExists(context.pools.nonEc, uploadName(bucketId, key, uploadId)))) return false
   if (await isPending(context, bucketId, key)) return false
   const inUse = await gc.inUse(entry)
   return !(entry.pieces ?? []).some(inUse) && !(entry.version && inUse({ tag: entry.headTag }))

@@ -1,7 +1,7 @@
 // Garbage collection, where it meets heads: which one refers to logged pieces, and the heads of versions that are gone.
 import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../errors.ts'
-import { isThere } from '../rados.ts'
+import { objectExists } from '../rados.ts'
 import type { StoreContext } from './context.ts'
 import { type OpenedObject, openHead, tagValue } from './heads.ts'
 import { headOf, namedIn, readHistory } from './history.ts'
@@ -34,7 +34,7 @@ export async function removeVersionHead(context: StoreContext, { bucketId, key, 
   }
   const history = await readHistory(context, bucketId, key, {}, 1)
   // While the object of before versions is there, a key without a history would have it again.
-  if (!history?.version || history.newest.length > 0 || (await isThere(data, oid))) return
+  if (!history?.version || history.newest.length > 0 || (await objectExists(data, oid))) return
   const { version } = history
   await quietly(index.operate(historyName(bucketId, key), (op) => op.assertExists().assertVersion(version).remove()))
 }

@@ -7,7 +7,7 @@ import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../rados.ts'
 import { newTag, type StoreContext } from './context.ts'
-import { collectEarly, type Logged } from './gc-early.ts'
+import { collectEarly, type GcLogEntry } from './gc-early.ts'
 import { referringHead, removeVersionHead } from './gc-heads.ts'
 import { decodeRecord, encodeRecord, type Piece, partKey, stripeName, stripesOf, uploadName } from './layout.ts'
 import { SpacePressure } from './space-pressure.ts'
@@ -40,7 +40,7 @@ const entryName = (dueMs: number, tag: string): string => `${String(Math.round(d
 const dueOf = (name: string): number => Number(name.slice(0, 16))
 const decodeEntry = (value: Uint8Array): pb.RgwGcEntry => decodeRecord(pb.RgwGcEntry, value, 'a garbage collection entry')
 
-interface Waiting {
+interface QueuedWrite {
   readonly add: (op: WriteOp) => void
   readonly resolve: () => void
   readonly reject: (error: unknown) => void
@@ -49,7 +49,7 @@ interface Waiting {
 class SharedWriter {
   readonly #context: StoreContext
   readonly #oid: string
-  #waiting: Waiting[] = []
+  #waiting: QueuedWrite[] = []
   #flying = false
   constructor(context: StoreContext, oid: string) {
     this.#context = context
@@ -211,7 +211,7 @@ export class GarbageCollector {
   }
 
   /** The whole log, each shard in the order of time. Ends early when the collector is stopped. */
-  async *entries(): AsyncGenerator<Logged> {
+  async *entries(): AsyncGenerator<GcLogEntry> {
     for (const shard of shardNames) {
       try {
         for await (const [name, value] of this.#context.pools.gc.omapEntries(shard, { pageSize: 100 })) {
@@ -225,7 +225,7 @@ export class GarbageCollector {
   }
 
   /** Removes what an entry names, unless it is in use, and the entry. @returns how many stripes went. */
-  take({ shard, name, value }: Logged): Promise<number> {
+  take({ shard, name, value }: GcLogEntry): Promise<number> {
     return this.#processEntry(shard, name, value, this.#context.env.clock.now())
   }
 

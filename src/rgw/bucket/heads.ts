@@ -24,7 +24,7 @@ export interface OpenedObject {
   readonly versionId?: string | undefined
   readonly lock?: Lock | undefined
 }
-export interface Want {
+export interface ReadRange {
   readonly offset: number
   readonly length: number | undefined
 }
@@ -46,7 +46,7 @@ export async function openHead(
   { pools: { data: pool } }: StoreContext,
   oid: string,
   key: string,
-  want?: Want,
+  want?: ReadRange,
   signal?: AbortSignal,
 ): Promise<OpenedObject | undefined> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -31,7 +31,7 @@ export const versionId = (order: number, tag: string): string =>
 export const tagOf = ({ id }: Pick<Version, 'id'>): string => id.slice(ORDER_DIGITS)
 const orderOf = ({ id }: Version): number => Number.MAX_SAFE_INTEGER - Number.parseInt(id.slice(0, ORDER_DIGITS), 16)
 /** As clients know it. */
-export const shownId = (version: Pick<Version, 'id' | 'isNull'>): string => (version.isNull ? 'null' : version.id)
+export const clientVersionId = (version: Pick<Version, 'id' | 'isNull'>): string => (version.isNull ? 'null' : version.id)
 export const headOf = (bucketId: string, key: string, version: Version): string =>
   version.first ? headName(bucketId, key) : versionHeadName(bucketId, key, tagOf(version))
 
@@ -189,4 +189,4 @@ export async function changeHistory(
 
 /** What the index says of a key whose newest versions are these. */
 export const historyEntry = ([newest, ...older]: readonly Version[]): pb.RgwDirEntry.$Properties | undefined =>
-  newest && { ...newest.entry, versionId: shownId(newest), marker: newest.marker, more: older.length > 0 }
+  newest && { ...newest.entry, versionId: clientVersionId(newest), marker: newest.marker, more: older.length > 0 }

@@ -12,7 +12,7 @@ import { SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
 import { EVEN_IF_FULL } from '../rados.ts'
 import type { StoreContext } from './context.ts'
-import { type Along, type Change, EntryWriter } from './entries.ts'
+import { type Change, EntryWriter, type ExtraKeys } from './entries.ts'
 import { HISTORY_BASE, historyEntry, readHistory } from './history.ts'
 import {
   abandonedKey,
@@ -27,9 +27,9 @@ import {
   shardOf,
   splitTagged,
 } from './layout.ts'
-import { type Pending, PendingWriter, VERSION_KIND, WAITING_MAX } from './pendings.ts'
+import { type PendingEntry, PendingWriter, VERSION_KIND, WAITING_MAX } from './pendings.ts'
 
-export type { Pending }
+export type { PendingEntry }
 
 /** How an operation on a head came out. `unchanged`: it did not happen. */
 export type Outcome =
@@ -128,13 +128,13 @@ export class BucketIndex {
    * Durable once resolved. Every prepare must be followed by `complete`.
    * @throws S3Error NoSuchBucket, SlowDown. VersionsBegun when the bucket has come to keep versions since its record was read.
    */
-  prepare(bucket: Bucket, key: string, tag: string, kind: 'put' | 'delete'): Promise<Pending> {
+  prepare(bucket: Bucket, key: string, tag: string, kind: 'put' | 'delete'): Promise<PendingEntry> {
     if (this.#entriesOf(bucket, key).waiting >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
     return this.#pendingsOf(bucket.id).prepare(key, tag, bucket.versioning === '' ? kind : VERSION_KIND, kind === 'delete')
   }
 
   /** Queues the second phase; never fails. */
-  complete(bucket: Bucket, pending: Pending, outcome: Outcome): void {
+  complete(bucket: Bucket, pending: PendingEntry, outcome: Outcome): void {
     const { key, tag } = pending
     if (outcome.kind === 'unchanged') this.#pendingsOf(bucket.id).end(key, tag)
     else {
@@ -149,7 +149,7 @@ export class BucketIndex {
    */
   async reconcile(bucket: Bucket, key: string, tag: string, { abandoned = false } = {}): Promise<void> {
     if (bucket.versioning !== '') await this.#onLost(bucket, key, tag)
-    const along: Along = abandoned ? { abandoned: [abandonedKey(key, tag)] } : {}
+    const along: ExtraKeys = abandoned ? { abandoned: [abandonedKey(key, tag)] } : {}
     await this.#entriesOf(bucket, key).apply([await this.#lookAt(bucket, key)], along)
     this.#pendingsOf(bucket.id).end(key, tag)
   }

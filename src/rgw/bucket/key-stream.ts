@@ -3,7 +3,7 @@
 
 import { createCipheriv, createHmac } from 'node:crypto'
 import type { pb } from '../../../proto/mod.ts'
-import { markSole } from '../../base/mod.ts'
+import { markExclusive } from '../../base/mod.ts'
 import type { OpenedObject } from './heads.ts'
 import type { Piece } from './layout.ts'
 
@@ -55,7 +55,7 @@ export async function* decrypted(
       const { size, tag } = runs[run] ?? { size: Number.POSITIVE_INFINITY, tag: '' }
       decrypt ??= keyStream(objectKey, tag, at - before)
       const part = chunk.subarray(done, done + before + size - at)
-      plain.push(markSole(decrypt(part)))
+      plain.push(markExclusive(decrypt(part)))
       done += part.byteLength
       at += part.byteLength
     }

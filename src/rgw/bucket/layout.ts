@@ -65,7 +65,7 @@ export function versionBytes(version: number): Uint8Array {
 }
 export const versionOf = (bytes: Uint8Array): number => Number(Buffer.from(bytes.buffer, bytes.byteOffset, 8).readBigUInt64BE())
 
-interface Versioned {
+interface VersionedRecord {
   v: number
   compat: number
 }
@@ -80,7 +80,7 @@ const VERSIONS_VERSION = 2
 
 /** A record's bytes, stamped with its version. */
 export const encodeRecord = <In extends object, Out>(
-  codec: Codec<In & Partial<Versioned>, Out>,
+  codec: Codec<In & Partial<VersionedRecord>, Out>,
   value: In,
   version = RECORD_VERSION,
 ): Uint8Array => codec.encode({ ...value, v: version, compat: version })
@@ -95,7 +95,7 @@ export function decodeRecord<Out extends object>(codec: Codec<never, Out>, bytes
   } catch (cause) {
     throw new SepiolaError('EIO', `${what} cannot be read: ${(cause as Error).message}`, { cause })
   }
-  const { v, compat } = record as unknown as Versioned
+  const { v, compat } = record as unknown as VersionedRecord
   if (v === 0) throw new SepiolaError('EIO', `${what} is not what it should be`)
   if (compat > VERSIONS_VERSION) throw new SepiolaError('EIO', `${what} was written by a newer version (needs at least ${compat})`)
   return record

@@ -3,7 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { compareUtf8 } from '../../base/mod.ts'
 import type { StoreContext } from './context.ts'
-import { olderVersions, readHistory, shownId, type Version } from './history.ts'
+import { clientVersionId, olderVersions, readHistory, type Version } from './history.ts'
 import type { BucketIndex } from './index.ts'
 import type { Bucket, DirEntry } from './layout.ts'
 import { folderOf, type Listing, type ListQuery, listAllKeys } from './list.ts'
@@ -36,7 +36,7 @@ const FIRST_LOOK = 16
 
 const listed = (key: string, version: Version, newer: Version | undefined): ListedVersion => ({
   key,
-  id: shownId(version),
+  id: clientVersionId(version),
   marker: version.marker,
   latest: newer === undefined,
   entry: (version.entry ?? nothing) as DirEntry,

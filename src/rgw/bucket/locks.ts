@@ -9,7 +9,7 @@ export type Lock = pb.RgwLock.$Properties
 
 /** The bucket's setting, and the name of its sub-resource. */
 export const LOCK_SETTING = 'object-lock'
-export const keepsLocks = (bucket: Bucket): boolean => settingOf(bucket, LOCK_SETTING) !== undefined
+export const hasObjectLock = (bucket: Bucket): boolean => settingOf(bucket, LOCK_SETTING) !== undefined
 
 const isRetained = ({ retainUntilMs }: Lock, nowMs: number): boolean => (retainUntilMs ?? 0) > nowMs
 

@@ -318,13 +318,13 @@ export class Multipart {
       uploadId,
       lock: upload.lock ?? undefined,
       condition: (current) => {
-        if (current?.uploadId === uploadId) throw new AlreadyComplete()
+        if (current?.uploadId === uploadId) throw new AlreadyCompleteError()
         options.condition?.(current)
       },
     })
-    if (refused !== undefined && !(refused instanceof AlreadyComplete)) throw refused
+    if (refused !== undefined && !(refused instanceof AlreadyCompleteError)) throw refused
     await this.#forget(bucket, key, uploadId, refused ? [] : parts)
-    return refused instanceof AlreadyComplete ? this.#completedHead(now, key, uploadId) : written
+    return refused instanceof AlreadyCompleteError ? this.#completedHead(now, key, uploadId) : written
   }
 
   /** What the upload has become. @throws S3Error NoSuchUpload. */
@@ -384,7 +384,7 @@ export class Multipart {
   }
 }
 
-class AlreadyComplete extends Error {}
+class AlreadyCompleteError extends Error {}
 
 const pieceOf = ({ number, size, tag, stripeSize, pool }: pb.RgwPart): Piece => ({ number, size, tag, stripeSize, pool })
 

@@ -8,17 +8,17 @@ import { isCode, S3Error } from '../errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../rados.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import type { GarbageCollector, Intent } from './gc.ts'
-import { type OpenedObject, openHead, readObject, tagValue, type Want } from './heads.ts'
-import type { BucketIndex, Outcome, Pending } from './index.ts'
+import { type OpenedObject, openHead, type ReadRange, readObject, tagValue } from './heads.ts'
+import type { BucketIndex, Outcome, PendingEntry } from './index.ts'
 import { decrypted, keyStream, type ObjectCrypt } from './key-stream.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, type Metadata, type Piece, TAG_XATTR } from './layout.ts'
 import type { Lock } from './locks.ts'
-import { VersionsBegun } from './pendings.ts'
+import { VersioningStartedError } from './pendings.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 import type { Placement } from './storage-classes.ts'
 import { type ByteBudget, type Pacing, StripeWriter } from './stripes.ts'
-import type { Removed, RemoveOptions, StoredHead, Versions } from './versions.ts'
+import type { RemoveOptions, RemoveResult, StoredHead, Versions } from './versions.ts'
 
 export type { OpenedObject }
 
@@ -56,7 +56,7 @@ export interface PutOptions {
 const ATTEMPTS = 20
 
 /** What a head is expected to be when it is replaced. */
-type Expected = { readonly kind: 'no tails' } | { readonly kind: 'absent' } | { readonly kind: 'tag'; readonly tag: string }
+type ExpectedHead = { readonly kind: 'no tails' } | { readonly kind: 'absent' } | { readonly kind: 'tag'; readonly tag: string }
 
 export class S3Objects {
   readonly #context: StoreContext
@@ -95,11 +95,11 @@ export class S3Objects {
     tag: string,
     kind: 'put' | 'delete',
     early = this.#index.prepare(bucket, key, tag, kind),
-  ): Promise<{ bucket: Bucket; pending: Pending }> {
+  ): Promise<{ bucket: Bucket; pending: PendingEntry }> {
     try {
       return { bucket, pending: await early }
     } catch (error) {
-      if (!(error instanceof VersionsBegun)) throw error
+      if (!(error instanceof VersioningStartedError)) throw error
       const now = await this.#reread(bucket)
       return { bucket: now, pending: await this.#index.prepare(now, key, tag, kind) }
     }
@@ -171,7 +171,7 @@ export class S3Objects {
       await leaveIndex()
       throw error
     }
-    let pending: Pending
+    let pending: PendingEntry
     try {
       ;({ bucket, pending } = await this.prepare(bucket, key, tag, 'put', early))
     } catch (error) {
@@ -198,7 +198,7 @@ export class S3Objects {
   async replaceHead(
     bucket: Bucket,
     key: string,
-    first: Pending,
+    first: PendingEntry,
     record: pb.RgwHead.$Properties,
     data: readonly Uint8Array[],
     options: { condition?: PutOptions['condition']; blind: boolean; uploadId?: string; lock?: Lock | undefined },
@@ -209,7 +209,7 @@ export class S3Objects {
       const { refused, versionId } = await this.#versions.put(bucket, key, pending, head, data, options)
       return { head: { ...head, versionId }, refused }
     }
-    let expected: Expected | undefined = options.blind ? { kind: 'no tails' } : undefined
+    let expected: ExpectedHead | undefined = options.blind ? { kind: 'no tails' } : undefined
     try {
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
         if (this.#context.env.clock.now() - pending.startedMs > this.#context.limits.pendingStaleMs / 2) {
@@ -251,7 +251,13 @@ export class S3Objects {
   }
 
   /** @returns the head's version; undefined when it is not what was expected. */
-  async #writeHead(bucket: Bucket, key: string, head: Head, data: readonly Uint8Array[], expected: Expected): Promise<number | undefined> {
+  async #writeHead(
+    bucket: Bucket,
+    key: string,
+    head: Head,
+    data: readonly Uint8Array[],
+    expected: ExpectedHead,
+  ): Promise<number | undefined> {
     const record = encodeRecord(pb.RgwHead, head)
     const fill = (op: WriteOp): WriteOp => op.writeFull(data).setXattr(HEAD_XATTR, record).setXattr(TAG_XATTR, tagValue(head))
     const name = headName(bucket.id, key)
@@ -270,7 +276,7 @@ export class S3Objects {
   }
 
   /** An answer was lost: the index finds out from the head. */
-  #settle(bucket: Bucket, pending: Pending): void {
+  #settle(bucket: Bucket, pending: PendingEntry): void {
     this.#index.reconcile(bucket, pending.key, pending.tag).catch(() => {})
   }
 
@@ -279,7 +285,7 @@ export class S3Objects {
   }
 
   /** Head and, on request, bytes of its data; of the newest version, or of one by its id. @throws S3Error NoSuchKey, NoSuchVersion, MethodNotAllowed. */
-  async open(bucket: Bucket, key: string, want: Want | undefined, signal?: AbortSignal, versionId?: string): Promise<OpenedObject> {
+  async open(bucket: Bucket, key: string, want: ReadRange | undefined, signal?: AbortSignal, versionId?: string): Promise<OpenedObject> {
     const opened = await this.#openMaybe(bucket, key, want, signal, versionId)
     if (opened) return opened
     if (versionId === undefined || versionId === 'null') throw new S3Error('NoSuchKey', undefined, { Key: key })
@@ -303,7 +309,7 @@ export class S3Objects {
     return head?.uploadId === uploadId ? head : undefined
   }
 
-  #openMaybe(bucket: Bucket, key: string, want?: Want, signal?: AbortSignal, versionId?: string): Promise<OpenedObject | undefined> {
+  #openMaybe(bucket: Bucket, key: string, want?: ReadRange, signal?: AbortSignal, versionId?: string): Promise<OpenedObject | undefined> {
     if (bucket.versioning !== '') return this.#versions.open(bucket, key, want, signal, versionId)
     if (versionId !== undefined && versionId !== 'null') return Promise.resolve(undefined)
     return openHead(this.#context, headName(bucket.id, key), key, want, signal)
@@ -327,7 +333,12 @@ export class S3Objects {
    * Gone once resolved, whether or not it was there. `condition` may throw. In a bucket that keeps versions a delete marker takes its place, unless
    * `versionId` names what is to go.
    */
-  async remove(given: Bucket, key: string, condition?: (current: Head | undefined) => void, options: RemoveOptions = {}): Promise<Removed> {
+  async remove(
+    given: Bucket,
+    key: string,
+    condition?: (current: Head | undefined) => void,
+    options: RemoveOptions = {},
+  ): Promise<RemoveResult> {
     const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
     if (bucket.versioning !== '') return this.#versions.remove(bucket, key, pending, { ...options, condition })
     // The one version that such a bucket has of a key is called null.
@@ -336,7 +347,7 @@ export class S3Objects {
     return {}
   }
 
-  async #removeOnly(bucket: Bucket, key: string, pending: Pending, condition: PutOptions['condition']): Promise<void> {
+  async #removeOnly(bucket: Bucket, key: string, pending: PendingEntry, condition: PutOptions['condition']): Promise<void> {
     const name = headName(bucket.id, key)
     let expected: string | undefined
     try {
@@ -347,7 +358,7 @@ export class S3Objects {
             condition?.(current?.head)
           } catch (refused) {
             this.#index.complete(bucket, pending, { kind: 'unchanged' })
-            throw Object.assign(new Refused(), { refused })
+            throw Object.assign(new ConditionRefusal(), { refused })
           }
           if (!current) return this.#index.complete(bucket, pending, { kind: 'unchanged' })
           if (current.pieces.length > 0) await this.#deferTails(bucket, key, current)
@@ -358,7 +369,7 @@ export class S3Objects {
         if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
       }
     } catch (error) {
-      if (error instanceof Refused) throw error.refused
+      if (error instanceof ConditionRefusal) throw error.refused
       this.#settle(bucket, pending)
       throw error
     }
@@ -422,6 +433,6 @@ export class S3Objects {
   }
 }
 
-class Refused extends Error {
+class ConditionRefusal extends Error {
   refused: unknown
 }

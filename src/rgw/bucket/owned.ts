@@ -20,7 +20,7 @@ export interface BucketRange {
   readonly after?: string
 }
 
-interface Seen {
+interface BucketListState {
   readonly count: number
   readonly has: boolean
   /** Undefined: there is no object yet. */
@@ -59,7 +59,7 @@ export class OwnedBuckets {
     return (await this.#look(owner, '')).count >= number && (await this.list(owner)).length >= number
   }
 
-  async #look(owner: string, name: string): Promise<Seen> {
+  async #look(owner: string, name: string): Promise<BucketListState> {
     const { users } = this.#context.pools
     try {
       const [stat, header, found] = await users.operateRead(userBuckets(owner), (op) => op.stat().omapGetHeader().omapGetByKeys([name]))

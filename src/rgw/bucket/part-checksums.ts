@@ -1,6 +1,6 @@
 // The checksum of an object made of parts: what the client names at the end is compared with the parts' own, or with the data itself.
 import type { pb } from '../../../proto/mod.ts'
-import { giveBack } from '../../base/mod.ts'
+import { releaseBuffer } from '../../base/mod.ts'
 import {
   type ChecksumAlgorithm,
   type ChecksumType,
@@ -22,7 +22,7 @@ export async function sumOf(algorithm: ChecksumAlgorithm, chunks: AsyncIterable<
   const sum = startChecksum(algorithm)
   for await (const chunk of chunks) {
     sum.update(chunk)
-    giveBack(chunk)
+    releaseBuffer(chunk)
   }
   return sum.digest()
 }

@@ -9,23 +9,23 @@ import { CLOSED_XATTR, encodeRecord, pendingKey, pendingName } from './layout.ts
 import { isRefusedForSpace } from './space-pressure.ts'
 
 /** A durable pending entry: its holder must complete it. */
-export interface Pending {
+export interface PendingEntry {
   readonly key: string
   readonly tag: string
   readonly startedMs: number
 }
-interface Prepare {
-  readonly pending: Pending
+interface QueuedPrepare {
+  readonly pending: PendingEntry
   readonly kind: string
   readonly isDeletion: boolean
-  readonly resolve: (pending: Pending) => void
+  readonly resolve: (pending: PendingEntry) => void
   readonly reject: (error: unknown) => void
 }
 
 /** The `op` of operations that know of versions. */
 export const VERSION_KIND = 'version'
 /** The bucket keeps versions now, and whoever does not know it must read its record again. */
-export class VersionsBegun extends Error {}
+export class VersioningStartedError extends Error {}
 
 export const BATCH_MAX = 200
 export const WAITING_MAX = 10_000
@@ -58,7 +58,7 @@ export class PendingWriter {
   readonly #context: StoreContext
   readonly #bucketId: string
   readonly #onRefused: (error: unknown) => void
-  #prepares: Prepare[] = []
+  #prepares: QueuedPrepare[] = []
   #ended: string[] = []
   readonly #ends = new Progress()
   #flying = false
@@ -77,7 +77,7 @@ export class PendingWriter {
   }
 
   /** Durable once resolved. @throws S3Error NoSuchBucket, SlowDown; VersionsBegun. */
-  prepare(key: string, tag: string, kind: string, isDeletion: boolean): Promise<Pending> {
+  prepare(key: string, tag: string, kind: string, isDeletion: boolean): Promise<PendingEntry> {
     if (this.#prepares.length >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
     const pending = { key, tag, startedMs: this.#context.env.clock.now() }
     return new Promise((resolve, reject) => {
@@ -137,7 +137,7 @@ export class PendingWriter {
       for (const { resolve, pending } of prepares) resolve(pending)
     } catch (error) {
       if (isCode(error, 'ECANCELED')) {
-        for (const { reject } of prepares) reject(new VersionsBegun())
+        for (const { reject } of prepares) reject(new VersioningStartedError())
         this.#ended.unshift(...ended.splice(0))
         return
       }
@@ -155,7 +155,12 @@ export class PendingWriter {
     }
   }
 
-  #write(prepares: readonly Prepare[], ended: readonly string[], mustBeOpen: boolean, options?: typeof EVEN_IF_FULL): Promise<unknown> {
+  #write(
+    prepares: readonly QueuedPrepare[],
+    ended: readonly string[],
+    mustBeOpen: boolean,
+    options?: typeof EVEN_IF_FULL,
+  ): Promise<unknown> {
     return this.#context.pools.index.operate(
       pendingName(this.#bucketId),
       (op) => {

@@ -1,6 +1,6 @@
 // Tracks the data that uploads hold until it fills a stripe or is written with the head. Every few seconds each upload writes out what it has held
 // since the previous tick, and only a few uploads keep the first bytes of a large object for its head. Thousands of slow clients thus cost little memory.
-import { PassingSet } from '../../base/mod.ts'
+import { ChurnSet } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
 import type { MemoryBudget } from '../memory.ts'
 
@@ -8,7 +8,7 @@ const PERIOD_MS = 5000
 /** Kept heads cannot be reclaimed, so they get only this part of the memory budget. */
 const HEADS_SHARE = 1 / 4
 
-export interface Holding {
+export interface BufferingUpload {
   /** What was held the last time already is to be written out. */
   tick(): void
 }
@@ -17,7 +17,7 @@ export class SlowUploads {
   readonly memory: MemoryBudget
   readonly #timers: Timers
   readonly #maxBytes: number
-  readonly #uploads = new PassingSet<Holding>()
+  readonly #uploads = new ChurnSet<BufferingUpload>()
   #timer: { cancel(): void } | undefined
   #bytes = 0
   #headBytes = 0
@@ -28,7 +28,7 @@ export class SlowUploads {
     this.#maxBytes = maxBytes
   }
 
-  add(upload: Holding): void {
+  add(upload: BufferingUpload): void {
     this.#uploads.add(upload)
     this.#timer ??= this.#timers.every(PERIOD_MS, () => {
       for (const one of this.#uploads) one.tick()
@@ -37,7 +37,7 @@ export class SlowUploads {
       this.#timer = undefined
     })
   }
-  delete(upload: Holding): void {
+  delete(upload: BufferingUpload): void {
     this.#uploads.delete(upload)
   }
 

@@ -3,7 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../errors.ts'
-import { BriefCache } from './cache.ts'
+import { TtlCache } from './cache.ts'
 import type { StoreContext } from './context.ts'
 import { decodeRecord, encodeRecord } from './layout.ts'
 
@@ -30,11 +30,11 @@ const usualPool = (name: string): string => `default.rgw.${name.toLowerCase()}.d
 
 export class StorageClasses {
   readonly #pools: StoreContext['pools']
-  readonly #cache: BriefCache<Placement>
+  readonly #cache: TtlCache<Placement>
 
   constructor({ env, pools }: StoreContext) {
     this.#pools = pools
-    this.#cache = new BriefCache(env.clock)
+    this.#cache = new TtlCache(env.clock)
   }
 
   /** The pool of each class, by name. */

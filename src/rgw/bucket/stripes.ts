@@ -1,6 +1,6 @@
 // Object data as RADOS objects of one stripe each: written with several in flight while the client is still sending, read with a
 // few ahead of what the client has taken. Memory stays within the window whatever the object's size, and within the memory budget.
-import { giveBack, SepiolaError } from '../../base/mod.ts'
+import { releaseBuffer, SepiolaError } from '../../base/mod.ts'
 import { ChunkList } from '../chunk-list.ts'
 import { type MemoryAccount, MINIMUM_BYTES } from '../memory.ts'
 import type { StoreContext } from './context.ts'
@@ -328,6 +328,6 @@ export async function* readExtents(
     }
   } finally {
     pacing?.memory.release(current)
-    for (const { length, bytes } of reads) void bytes.then(giveBack, () => {}).then(() => pacing?.memory.release(length))
+    for (const { length, bytes } of reads) void bytes.then(releaseBuffer, () => {}).then(() => pacing?.memory.release(length))
   }
 }

@@ -17,7 +17,7 @@ import type { Placement } from './storage-classes.ts'
 import { type ByteBudget, StripeWriter } from './stripes.ts'
 import type { StoredHead, Versions } from './versions.ts'
 
-interface Parts {
+interface TransitionServices {
   readonly objects: S3Objects
   readonly versions: Versions
   readonly gc: GarbageCollector
@@ -27,9 +27,9 @@ interface Parts {
 
 export class Transitions {
   readonly #context: StoreContext
-  readonly #parts: Parts
+  readonly #parts: TransitionServices
 
-  constructor(context: StoreContext, parts: Parts) {
+  constructor(context: StoreContext, parts: TransitionServices) {
     this.#context = context
     this.#parts = parts
   }

@@ -12,6 +12,7 @@ import type { GarbageCollector } from './gc.ts'
 import { type OpenedObject, openHead, tagValue } from './heads.ts'
 import {
   changeHistory,
+  clientVersionId,
   firstHistory,
   HISTORY_BASE,
   type History,
@@ -20,11 +21,10 @@ import {
   headOf,
   historyEntry,
   readHistory,
-  shownId,
   tagOf,
   type Version,
 } from './history.ts'
-import { type BucketIndex, type Outcome, type Pending, pendingEntries } from './index.ts'
+import { type BucketIndex, type Outcome, type PendingEntry, pendingEntries } from './index.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, versionHeadName } from './layout.ts'
 import { checkRemoval, type Lock } from './locks.ts'
 import { VERSION_KIND } from './pendings.ts'
@@ -33,14 +33,14 @@ import { isRefusedForSpace } from './space-pressure.ts'
 const ATTEMPTS = 50
 
 /** `seen`: what the key's history has just been. `bypass`: of governance mode. */
-type Looked = HistoryQuery & { readonly seen?: Promise<History>; readonly bypass?: boolean }
+type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History>; readonly bypass?: boolean }
 type Condition = ((current: Head | undefined) => void) | undefined
 
 /** A head that has been written, and the id of the version that it is in a bucket that makes one of each. */
 export type StoredHead = Head & { readonly versionId?: string | undefined }
 
 /** What a DELETE has done: the delete marker that it has made, or the version that it has removed. */
-export interface Removed {
+export interface RemoveResult {
   readonly versionId?: string | undefined
   readonly marker?: boolean | undefined
 }
@@ -60,7 +60,7 @@ export class Versions {
   readonly #index: BucketIndex
   readonly #gc: GarbageCollector
   /** The last change under way of each key. */
-  readonly #turns = new Map<string, Promise<unknown>>()
+  readonly #lastChanges = new Map<string, Promise<unknown>>()
 
   constructor(context: StoreContext, index: BucketIndex, gc: GarbageCollector) {
     this.#context = context
@@ -72,7 +72,7 @@ export class Versions {
   async put(
     bucket: Bucket,
     key: string,
-    pending: Pending,
+    pending: PendingEntry,
     head: Head,
     data: readonly Uint8Array[],
     { condition, uploadId = '', lock }: { condition?: Condition; uploadId?: string | undefined; lock?: Lock | undefined },
@@ -99,14 +99,14 @@ export class Versions {
         const version = { isNull, uploadId, entry: entryOf(head), lock }
         return { add: { tag: head.tag, version }, remove: isNull ? now.nullVersion : undefined }
       })
-      return { versionId: made?.added && shownId(made.added) }
+      return { versionId: made?.added && clientVersionId(made.added) }
     } catch (error) {
       this.#gc.pressure.noteError(error)
       if (!isWritten && isRefusedForSpace(error)) {
         this.#index.complete(bucket, pending, { kind: 'unchanged' })
         return { refused: error }
       }
-      if (!(error instanceof Refused)) throw error
+      if (!(error instanceof ChangeRefusal)) throw error
       await this.#context.pools.data.remove(oid).catch(() => {})
       return { refused: error.refused }
     }
@@ -136,9 +136,9 @@ export class Versions {
   async remove(
     bucket: Bucket,
     key: string,
-    pending: Pending,
+    pending: PendingEntry,
     { versionId, owner = bucket.owner, condition, check, bypass = false }: RemoveOptions & { condition?: Condition },
-  ): Promise<Removed> {
+  ): Promise<RemoveResult> {
     const isNull = bucket.versioning !== 'Enabled'
     let removed: Version | undefined
     try {
@@ -154,10 +154,10 @@ export class Versions {
         condition?.(removed && (await this.#currentHead(bucket, key, { ...now, newest: [removed] })))
         return removed && { remove: removed }
       })
-      if (versionId === undefined) return { versionId: made?.added && shownId(made.added), marker: true }
+      if (versionId === undefined) return { versionId: made?.added && clientVersionId(made.added), marker: true }
       return { versionId, marker: removed?.marker }
     } catch (error) {
-      throw error instanceof Refused ? error.refused : error
+      throw error instanceof ChangeRefusal ? error.refused : error
     }
   }
 
@@ -172,7 +172,7 @@ export class Versions {
       })
       return made !== undefined
     } catch (error) {
-      throw error instanceof Refused ? error.refused : error
+      throw error instanceof ChangeRefusal ? error.refused : error
     }
   }
 
@@ -180,16 +180,16 @@ export class Versions {
   async #change(
     bucket: Bucket,
     key: string,
-    pending: Pending,
-    query: Looked,
+    pending: PendingEntry,
+    query: HistoryLookup,
     decide: (now: History) => Promise<HistoryChange | undefined>,
   ): Promise<{ added: Version | undefined } | undefined> {
     try {
-      const made = await this.#inTurn(`${bucket.id}_${key}`, () => this.#tryChange(bucket, key, query, decide))
+      const made = await this.#serialized(`${bucket.id}_${key}`, () => this.#tryChange(bucket, key, query, decide))
       this.#index.complete(bucket, pending, made?.outcome ?? { kind: 'unchanged' })
       return made
     } catch (error) {
-      if (error instanceof Refused) this.#index.complete(bucket, pending, { kind: 'unchanged' })
+      if (error instanceof ChangeRefusal) this.#index.complete(bucket, pending, { kind: 'unchanged' })
       else this.#index.reconcile(bucket, key, pending.tag).catch(() => {})
       throw error
     }
@@ -198,7 +198,7 @@ export class Versions {
   async #tryChange(
     bucket: Bucket,
     key: string,
-    { seen, bypass = false, ...query }: Looked,
+    { seen, bypass = false, ...query }: HistoryLookup,
     decide: (now: History) => Promise<HistoryChange | undefined>,
   ): Promise<{ added: Version | undefined; outcome: Outcome } | undefined> {
     const deferred = new Set<string>()
@@ -209,7 +209,7 @@ export class Versions {
         change = await decide(now)
         checkRemoval(change?.remove?.lock, this.#context.env.clock.now(), bypass)
       } catch (refused) {
-        throw new Refused(refused)
+        throw new ChangeRefusal(refused)
       }
       if (!change) return undefined
       if (change.remove && !deferred.has(change.remove.id)) await this.#defer(bucket, key, change.remove)
@@ -222,7 +222,7 @@ export class Versions {
       }
       if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
     }
-    throw new Refused(new S3Error('OperationAborted'))
+    throw new ChangeRefusal(new S3Error('OperationAborted'))
   }
 
   async #look(bucket: Bucket, key: string, query: HistoryQuery): Promise<History> {
@@ -231,7 +231,7 @@ export class Versions {
 
   /** What a key's first history is to hold. Nobody writes to the object of before versions any more then. */
   async #begin(bucket: Bucket, key: string, { id }: HistoryQuery): Promise<History> {
-    while (await this.#isOldWriteUnderWay(bucket, key)) {
+    while (await this.#isUnversionedWritePending(bucket, key)) {
       await this.#index.flush(bucket)
       await sleep(this.#context.env.timers, this.#context.limits.completeLingerMs)
     }
@@ -239,7 +239,7 @@ export class Versions {
     return { ...now, named: now.newest.find((version) => version.id === id) }
   }
 
-  async #isOldWriteUnderWay(bucket: Bucket, key: string): Promise<boolean> {
+  async #isUnversionedWritePending(bucket: Bucket, key: string): Promise<boolean> {
     const { env, limits } = this.#context
     if (env.clock.now() - bucket.versionedMs > 2 * limits.pendingStaleMs) return false
     for await (const { op, startedMs } of pendingEntries(this.#context, bucket.id, { prefix: `${key}\u0000`, after: '' })) {
@@ -263,14 +263,14 @@ export class Versions {
     }
   }
 
-  #inTurn<T>(name: string, act: () => Promise<T>): Promise<T> {
-    const before = this.#turns.get(name) ?? Promise.resolve()
+  #serialized<T>(name: string, act: () => Promise<T>): Promise<T> {
+    const before = this.#lastChanges.get(name) ?? Promise.resolve()
     const turn = before.catch(() => {}).then(act)
     const end = turn.finally(() => {
-      if (this.#turns.get(name) === end) this.#turns.delete(name)
+      if (this.#lastChanges.get(name) === end) this.#lastChanges.delete(name)
     })
     end.catch(() => {})
-    this.#turns.set(name, end)
+    this.#lastChanges.set(name, end)
     return turn
   }
 
@@ -296,14 +296,14 @@ export class Versions {
       if (!version || (byId && version.isNull)) return undefined
       if (version.marker) throw markerError(version, key, versionId)
       const opened = await openHead(this.#context, headOf(bucket.id, key, version), key, want, signal)
-      if (opened) return { ...opened, versionId: shownId(version), lock: version.lock ?? undefined }
+      if (opened) return { ...opened, versionId: clientVersionId(version), lock: version.lock ?? undefined }
       // It has been removed meanwhile.
     }
     throw new S3Error('SlowDown')
   }
 }
 
-class Refused extends Error {
+class ChangeRefusal extends Error {
   readonly refused: unknown
   constructor(refused: unknown) {
     super('refused')
@@ -313,7 +313,7 @@ class Refused extends Error {
 
 /** A delete marker is as nothing to whoever asks for the key, and can only be deleted by whoever asks for itself. */
 function markerError(version: Version, key: string, versionId: string | undefined): S3Error {
-  const headers = { 'x-amz-delete-marker': 'true', 'x-amz-version-id': shownId(version) }
+  const headers = { 'x-amz-delete-marker': 'true', 'x-amz-version-id': clientVersionId(version) }
   if (versionId === undefined) return new S3Error('NoSuchKey', undefined, { Key: key }, { headers })
   const lastModified = new Date(version.entry?.mtimeMs ?? 0).toUTCString()
   return new S3Error(

@@ -1,6 +1,6 @@
 // MD5 and SHA-256 of a request's body. A long one is hashed by another thread, where there is one, while the gateway receives and sends on.
 import { createHash, type Hash, hash } from 'node:crypto'
-import type { Later } from '../../base/mod.ts'
+import type { MaybePromise } from '../../base/mod.ts'
 import type { Digested, Digests, RunningDigests } from '../../env/mod.ts'
 
 export class BodyDigests {
@@ -22,7 +22,7 @@ export class BodyDigests {
   }
 
   /** What it returns must be awaited before the next call. */
-  update(bytes: Uint8Array): Later<void> {
+  update(bytes: Uint8Array): MaybePromise<void> {
     if (this.#running) return this.#running.update(bytes)
     if (bytes.byteLength === 0) return
     if (!this.#isBegun) {
@@ -30,7 +30,7 @@ export class BodyDigests {
       const begun = this.#threads?.begin(this.#length, this.#withSha256)
       if (begun) return this.#handOver(begun, bytes)
     }
-    if (bytes.byteLength === this.#length) this.#digested = this.#atOnce(bytes)
+    if (bytes.byteLength === this.#length) this.#digested = this.#inOneCall(bytes)
     else {
       this.#hashes ??= { md5: createHash('md5'), sha256: this.#withSha256 ? createHash('sha256') : undefined }
       this.#hashes.md5.update(bytes)
@@ -44,14 +44,14 @@ export class BodyDigests {
     else await this.update(bytes)
   }
 
-  #atOnce(bytes: Uint8Array | string): Digested {
+  #inOneCall(bytes: Uint8Array | string): Digested {
     return { md5: hash('md5', bytes, 'hex'), sha256: this.#withSha256 ? hash('sha256', bytes, 'hex') : undefined }
   }
 
-  end(): Later<Digested> {
+  end(): MaybePromise<Digested> {
     if (this.#running) return this.#running.end()
     if (this.#hashes) return { md5: this.#hashes.md5.digest('hex'), sha256: this.#hashes.sha256?.digest('hex') }
-    return this.#digested ?? this.#atOnce('')
+    return this.#digested ?? this.#inOneCall('')
   }
 
   /** Lets a thread forget a body that has not come to its end. */

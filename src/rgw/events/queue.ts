@@ -40,7 +40,7 @@ export interface Delivery {
   readonly retryMs?: number | undefined
 }
 
-interface Held {
+interface StoredEvent {
   readonly name: string
   readonly event: QueuedEvent
 }
@@ -143,7 +143,7 @@ export class EventQueue {
     if (!(await this.#hold())) return { retryMs: this.#context.limits.eventLeaseMs / 10 }
     // Whoever held the lease before may have delivered some of them.
     if (!isHolder) entries = await read()
-    const groups = new Map<string, Held[]>()
+    const groups = new Map<string, StoredEvent[]>()
     for (const [name, value] of entries) {
       const event = decodeRecord(pb.RgwEvent, value, 'an event')
       const group = groups.get(event.group)
@@ -166,7 +166,7 @@ export class EventQueue {
   }
 
   /** @returns whether the event is done with. */
-  async #take({ name, event }: Held, delivery: Delivery): Promise<boolean> {
+  async #take({ name, event }: StoredEvent, delivery: Delivery): Promise<boolean> {
     const { signal } = this.#stopping
     const { env, log } = this.#context
     if (signal.aborted || !(await this.#hold())) return false

@@ -1,7 +1,7 @@
 // Topics, to which notifications go: a record of each by its name, and beside it an object that holds what has yet to be delivered.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
-import { BriefCache } from '../bucket/cache.ts'
+import { TtlCache } from '../bucket/cache.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
@@ -46,11 +46,11 @@ export const topicOfArn = (arn: string): string | undefined => /^arn:aws:sns:[^:
 
 export class Topics {
   readonly #context: StoreContext
-  readonly #cache: BriefCache<Topic | undefined>
+  readonly #cache: TtlCache<Topic | undefined>
 
   constructor(context: StoreContext) {
     this.#context = context
-    this.#cache = new BriefCache(context.env.clock)
+    this.#cache = new TtlCache(context.env.clock)
   }
 
   /** Remembered for a few seconds. */

@@ -53,11 +53,11 @@ const HELD_BYTES_MAX = 64 << 10
 const HELD_PIECES_MAX = 64
 
 /** All connections read here, unless a body has a place of its own. What is kept of it is copied out at once. */
-const landing = Buffer.allocUnsafeSlow(64 << 10)
+const sharedReadBuffer = Buffer.allocUnsafeSlow(64 << 10)
 /** A body's next place is at most so many times what its client has sent: to announce much must cost no memory. */
-const PLACE_GROWTH = 16
+const BODY_BUFFER_GROWTH = 16
 /** A place cannot be taken back from a stalled client, so all places together get only this part of the memory budget. */
-const PLACES_SHARE = 1 / 8
+const BODY_BUFFERS_SHARE = 1 / 8
 
 export class HttpConnection implements RequestSink, BodySource {
   readonly timers: Timers
@@ -79,8 +79,8 @@ export class HttpConnection implements RequestSink, BodySource {
   #heldBytes = 0
   #isPaused = false
   /** The rest of the buffer into which a body is being read. */
-  #place: Buffer | undefined
-  #placeBytes = 0
+  #bodyBuffer: Buffer | undefined
+  #bodyBufferBytes = 0
 
   /** @param open gives the socket, which reads in this way if it can, and else has `data` events. */
   constructor(host: ConnectionHost, open: (onread: OnReadOpts) => Socket) {
@@ -89,9 +89,9 @@ export class HttpConnection implements RequestSink, BodySource {
     this.idleMs = host.limits.idleMs
     this.#reader = new RequestReader(this, host.limits.maxHeaderBytes)
     const socket = open({
-      buffer: () => this.#nextPlace(),
+      buffer: () => this.#nextReadBuffer(),
       callback: (length, buffer) => {
-        this.#place = buffer !== landing && length < buffer.byteLength ? (buffer as Buffer).subarray(length) : undefined
+        this.#bodyBuffer = buffer !== sharedReadBuffer && length < buffer.byteLength ? (buffer as Buffer).subarray(length) : undefined
         this.#onBytes(buffer as Buffer, length)
         return true
       },
@@ -145,21 +145,21 @@ export class HttpConnection implements RequestSink, BodySource {
 
   // --- bytes in ---
 
-  #nextPlace(): Buffer {
-    if (this.#place) return this.#place
-    this.#releasePlace()
-    if (this.#state !== 'serving') return landing
+  #nextReadBuffer(): Buffer {
+    if (this.#bodyBuffer) return this.#bodyBuffer
+    this.#releaseBodyBuffer()
+    if (this.#state !== 'serving') return sharedReadBuffer
     const { places, memory } = this.#host
-    const available = Math.floor((PLACES_SHARE * memory.maxBytes - places.bytes) / 8)
-    const length = Math.min(this.#reader.dataLeft, this.#host.share(), PLACE_GROWTH * this.#bodyBytes, available)
-    if (length < landing.byteLength) return landing
-    this.#placeBytes = length
+    const available = Math.floor((BODY_BUFFERS_SHARE * memory.maxBytes - places.bytes) / 8)
+    const length = Math.min(this.#reader.dataLeft, this.#host.share(), BODY_BUFFER_GROWTH * this.#bodyBytes, available)
+    if (length < sharedReadBuffer.byteLength) return sharedReadBuffer
+    this.#bodyBufferBytes = length
     places.charge(length)
     return Buffer.allocUnsafeSlow(length)
   }
-  #releasePlace(): void {
-    if (this.#placeBytes > 0) this.#host.places.release(this.#placeBytes)
-    this.#placeBytes = 0
+  #releaseBodyBuffer(): void {
+    if (this.#bodyBufferBytes > 0) this.#host.places.release(this.#bodyBufferBytes)
+    this.#bodyBufferBytes = 0
   }
 
   #onBytes(bytes: Buffer, length: number): void {
@@ -235,7 +235,7 @@ export class HttpConnection implements RequestSink, BodySource {
       return
     }
     let chunk: Uint8Array = bytes.subarray(from, to)
-    if (bytes === landing) {
+    if (bytes === sharedReadBuffer) {
       // A slow client's few bytes must not keep a shared buffer.
       const copy = length === this.#exchange?.head.length ? allocateBytes(length) : Buffer.allocUnsafeSlow(length)
       copy.set(chunk)
@@ -343,7 +343,7 @@ export class HttpConnection implements RequestSink, BodySource {
     if (this.#state === 'closing') return
     const exchange = this.#state === 'serving' ? this.#exchange : undefined
     this.#state = 'closing'
-    this.#releasePlace()
+    this.#releaseBodyBuffer()
     this.#endDeadline()
     this.#stopReceiving()
     if (!exchange) return

@@ -89,8 +89,8 @@ export class Reply {
 
   /** The head of an answer whose body follows by `write` and `end`. @param length undefined: it is not known. */
   begin(status: number, headers: Headers | undefined, length: number | undefined): void {
-    this.#isChunked = length === undefined && !this.#request.isOld
-    if (length === undefined && this.#request.isOld) this.closes = true
+    this.#isChunked = length === undefined && !this.#request.isHttp10
+    if (length === undefined && this.#request.isHttp10) this.closes = true
     const framing = this.#isChunked ? 'Transfer-Encoding: chunked\r\n' : length === undefined ? '' : `content-length: ${length}\r\n`
     this.#unsent = this.#head(status, headers, framing)
   }

@@ -10,7 +10,7 @@ export interface RequestHead {
   /** Of its body. */
   readonly length: number | 'chunked'
   /** HTTP/1.0, which knows nothing of chunks. */
-  readonly isOld: boolean
+  readonly isHttp10: boolean
   readonly keepsAlive: boolean
   readonly expectsContinue: boolean
 }
@@ -85,7 +85,7 @@ export function parseHead(text: string): RequestHead {
     url: text.slice(space + 1, lineEnd - ' HTTP/1.1'.length),
     rawHeaders,
     length: lengthOf(declared, codings, isOld),
-    isOld,
+    isHttp10: isOld,
     keepsAlive: wishes === undefined ? !isOld : !wishes.includes('close') && (!isOld || wishes.includes('keep-alive')),
     expectsContinue: expect !== undefined && !isOld && listOf(expect).includes('100-continue'),
   }

@@ -28,7 +28,7 @@ export class RequestReader {
   #isChunked = false
   #dataLeft = 0
   /** How many bytes the head, the line of a chunk's size or the trailers may yet have. */
-  #room: number
+  #bytesLeft: number
   /** A head or line that is not complete, and its last characters, in which its end may have begun. */
   #partial = ''
   #tail = ''
@@ -37,7 +37,7 @@ export class RequestReader {
   constructor(sink: RequestSink, maxBytes: number) {
     this.#sink = sink
     this.#maxBytes = maxBytes
-    this.#room = maxBytes
+    this.#bytesLeft = maxBytes
   }
 
   get isInBody(): boolean {
@@ -73,20 +73,20 @@ export class RequestReader {
     const isHead = this.#state === 'head'
     if (isHead && this.#partial === '' && (bytes[from] === CR || bytes[from] === LF)) {
       // Some clients end a body with a line that is not counted.
-      if (--this.#room < 0) throw new BadMessage(true)
+      if (--this.#bytesLeft < 0) throw new BadMessage(true)
       return from + 1
     }
     const mark = isHead ? HEAD_END : LINE_END
-    const limit = Math.min(to, from + this.#room)
+    const limit = Math.min(to, from + this.#bytesLeft)
     const found =
       this.#partial === ''
         ? bytes.subarray(from, limit).indexOf(mark)
         : (this.#tail + bytes.toString('latin1', from, limit)).indexOf(mark.toString())
     const end = found < 0 ? limit : from + found + mark.length - this.#tail.length
     const text = bytes.toString('latin1', from, end)
-    this.#room -= end - from
+    this.#bytesLeft -= end - from
     if (found < 0) {
-      if (this.#room === 0) throw new BadMessage(true)
+      if (this.#bytesLeft === 0) throw new BadMessage(true)
       if (FORBIDDEN.test(this.#tail + text)) throw new BadMessage()
       this.#partial += text
       this.#tail = (this.#tail + text).slice(1 - mark.length)
@@ -101,7 +101,7 @@ export class RequestReader {
   }
 
   #onHead(head: RequestHead): void {
-    this.#room = this.#maxBytes
+    this.#bytesLeft = this.#maxBytes
     this.#isChunked = head.length === 'chunked'
     this.#dataLeft = head.length === 'chunked' ? 0 : head.length
     this.#state = this.#isChunked ? 'size' : 'data'
@@ -114,7 +114,7 @@ export class RequestReader {
     if (this.#state === 'size') {
       const size = SIZE_LINE.exec(line)?.[1]
       if (size === undefined) throw new BadMessage()
-      this.#room = this.#maxBytes
+      this.#bytesLeft = this.#maxBytes
       this.#dataLeft = Number.parseInt(size, 16)
       this.#state = this.#dataLeft > 0 ? 'data' : 'trailer'
     } else if (this.#state === 'end of chunk') {
@@ -126,7 +126,7 @@ export class RequestReader {
 
   #end(): void {
     this.#state = 'head'
-    this.#room = this.#maxBytes
+    this.#bytesLeft = this.#maxBytes
     this.#sink.end()
   }
 }

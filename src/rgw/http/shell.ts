@@ -5,7 +5,7 @@
 
 import { createServer, type OnReadOpts, type Server, Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
-import { EMPTY_BYTES, giveBack, isBytes, isError, type Logger, SepiolaError, utf8 } from '../../base/mod.ts'
+import { EMPTY_BYTES, isBytes, isError, type Logger, releaseBuffer, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
@@ -35,7 +35,7 @@ export interface HttpServerOptions extends Observers {
   readonly memory: MemoryBudget
 }
 
-export class HttpShell implements ConnectionHost {
+export class HttpServer implements ConnectionHost {
   readonly env: HttpServerOptions['env']
   readonly limits: HttpLimits
   readonly memory: MemoryBudget
@@ -217,7 +217,7 @@ export class HttpShell implements ConnectionHost {
       return this.#stream({ ...answer, headers, length }, once(bytes), exchange, notes)
     }
     if (status < 400) notes.sentBytes = bytes.byteLength
-    reply.send(status, headers, length, bytes, () => giveBack(bytes))
+    reply.send(status, headers, length, bytes, () => releaseBuffer(bytes))
     return undefined
   }
 
@@ -240,7 +240,7 @@ export class HttpShell implements ConnectionHost {
     } finally {
       download.close()
     }
-    if (answer.cut) return cutBehind(exchange)
+    if (answer.cut) return cutAfterFlush(exchange)
     if (download.sentBytes !== (answer.length ?? download.sentBytes))
       throw new SepiolaError('EIO', `an object ended after ${download.sentBytes} of ${answer.length} bytes`)
     connection.restartTimeout()
@@ -289,7 +289,7 @@ async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 }
 
 /** A fault on purpose: the connection ends when what has been written has left. */
-async function cutBehind({ reply, connection }: Exchange): Promise<void> {
+async function cutAfterFlush({ reply, connection }: Exchange): Promise<void> {
   await connection.waitFor(new Promise<void>((sent) => reply.write(EMPTY_BYTES, sent)))
   connection.cut()
 }

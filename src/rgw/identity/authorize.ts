@@ -6,7 +6,7 @@
 //   SNS   needs an Allow in a role's session. Users manage their own topics (topics.ts).
 import { carriesKey } from '../access/condition-keys.ts'
 import { globalKey, tagValues } from '../access/global-keys.ts'
-import { explain, findStatement, type Question, supportedPart } from '../access/policy.ts'
+import { type AccessQuery, explain, findStatement, supportedPart } from '../access/policy.ts'
 import { arnOf } from '../access/principals.ts'
 import type { Permission, ServiceCall, Target } from './call.ts'
 import { ServiceError } from './service-error.ts'
@@ -27,7 +27,7 @@ function keyValues(call: ServiceCall, target: Target, key: string): readonly str
   return globalKey({ who, peer, headers, region, nowMs: store.context.env.clock.now(), resourceOwner: target.owner }, key)
 }
 
-export const questionOf = (call: ServiceCall, [action, target]: Permission): Question => ({
+export const questionOf = (call: ServiceCall, [action, target]: Permission): AccessQuery => ({
   who: call.requester,
   action,
   resource: target.arn,
@@ -49,7 +49,7 @@ const openToSelf = new Set(['iam:GetUser', 'iam:ListAccessKeys'])
 const repairing = new Set(['iam:ListUserPolicies', 'iam:GetUserPolicy', 'iam:PutUserPolicy', 'iam:DeleteUserPolicy'])
 
 /** Why the caller's own policies forbid it, if they do. */
-export function prohibition(call: ServiceCall, question: Question): string | undefined {
+export function prohibition(call: ServiceCall, question: AccessQuery): string | undefined {
   const { admin, policies, sessionPolicies = [] } = question.who
   const isRepair = admin && repairing.has(question.action) && isAboutCaller(call)
   const denial = findStatement([...(isRepair ? policies.map(supportedPart) : policies), ...sessionPolicies], 'Deny', question)
@@ -65,7 +65,7 @@ function hasCapability({ user }: ServiceCall, action: string): boolean {
   return granted.includes('*') || granted.includes(/^iam:(?:Get|List)/.test(action) ? 'read' : 'write')
 }
 
-function refusal(call: ServiceCall, question: Question): string | undefined {
+function refusal(call: ServiceCall, question: AccessQuery): string | undefined {
   const { who, action } = question
   const isIam = action.startsWith('iam:')
   if (isIam && who.token && !who.role) return 'credentials from GetSessionToken cannot call IAM'

@@ -3,12 +3,12 @@
 import { SepiolaError } from '../../base/mod.ts'
 import type { Requester } from '../access/principals.ts'
 import { S3Error, s3ErrorOf } from '../errors.ts'
-import { gather } from '../gather.ts'
+import { bufferBody } from '../gather.ts'
 import type { ParsedRequest, Peer, RawBody } from '../request.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { sha256Hex } from '../sigv4/canonical.ts'
 import type { Store } from '../store.ts'
-import type { Named, User } from '../users.ts'
+import type { NameValue, User } from '../users.ts'
 import { type XmlNode, xmlDocument } from '../xml.ts'
 import type { Input } from './input.ts'
 import type { FetchJson } from './provider-keys.ts'
@@ -36,7 +36,7 @@ export interface Target {
   readonly arn: string
   /** Another name under which a Deny applies too. */
   readonly alias?: string | undefined
-  readonly tags?: readonly Named[] | undefined
+  readonly tags?: readonly NameValue[] | undefined
   /** The owner of a topic. */
   readonly owner?: string | undefined
 }
@@ -67,7 +67,7 @@ export async function readParams(body: RawBody): Promise<{ readonly text: string
     if (size > BODY_MAX_BYTES) throw new S3Error('MaxMessageLengthExceeded')
     return chunk
   }
-  const bytes = await gather({ next }, BODY_MAX_BYTES, body)
+  const bytes = await bufferBody({ next }, BODY_MAX_BYTES, body)
   return { text: new TextDecoder().decode(bytes), hash: sha256Hex(bytes) }
 }
 

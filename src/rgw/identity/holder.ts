@@ -2,14 +2,14 @@
 import { claimKeys } from '../access/condition-keys.ts'
 import { subuserBound } from '../access/identity.ts'
 import { parseStoredPolicy } from '../access/parse-policy.ts'
-import { PROVIDER_ARN, type Requester, type TokenFacts } from '../access/principals.ts'
+import { PROVIDER_ARN, type Requester, type TokenInfo } from '../access/principals.ts'
 import { S3Error } from '../errors.ts'
 import type { SignedHead } from '../sigv4/canonical.ts'
 import type { Store } from '../store.ts'
 import { anonymous, requesterOf, type User, uniqueIdOf } from '../users.ts'
 import type { IssuedSession } from './sessions.ts'
 
-export interface Holder {
+export interface KeyHolder {
   readonly user: User
   readonly secret: string
   readonly requester: Requester
@@ -26,7 +26,7 @@ export const tokenOf = ({ headers, query }: Pick<SignedHead, 'headers' | 'query'
 const unknown = (accessKey: string): S3Error => new S3Error('InvalidAccessKeyId', undefined, { AWSAccessKeyId: accessKey })
 
 /** @throws S3Error InvalidAccessKeyId, InvalidToken, ExpiredToken, AccessDenied for one who is suspended. */
-export async function holderOf(store: Store, accessKey: string, token: string | undefined): Promise<Holder> {
+export async function holderOf(store: Store, accessKey: string, token: string | undefined): Promise<KeyHolder> {
   // Test setups leave a made-up token beside a user's own key.
   const holder =
     token === undefined || (await store.users.byAccessKey(accessKey))
@@ -36,7 +36,7 @@ export async function holderOf(store: Store, accessKey: string, token: string | 
   return holder
 }
 
-async function ofUser({ users }: Store, accessKey: string): Promise<Holder> {
+async function ofUser({ users }: Store, accessKey: string): Promise<KeyHolder> {
   const user = await users.byAccessKey(accessKey)
   const key = user?.keys.find((one) => one.accessKey === accessKey)
   if (!user || !key || key.inactive) throw unknown(accessKey)
@@ -51,11 +51,11 @@ export function subuserRequester(user: User, subuser: string): Requester {
   return { ...requesterOf(user), subuser, sessionPolicies: [subuserBound(permission)] }
 }
 
-function factsOf({ issuedMs, provider, claims = {} }: IssuedSession): TokenFacts {
+function factsOf({ issuedMs, provider, claims = {} }: IssuedSession): TokenInfo {
   return provider === undefined ? { issuedMs } : { issuedMs, provider: `${PROVIDER_ARN}${provider}`, claims: claimKeys(provider, claims) }
 }
 
-async function ofSession({ users, roles, sessions }: Store, accessKey: string, text: string): Promise<Holder> {
+async function ofSession({ users, roles, sessions }: Store, accessKey: string, text: string): Promise<KeyHolder> {
   const { session, secretKey: secret } = await sessions.open(text, accessKey)
   const { uid, userId, subuser, role: roleName, roleId, name = '' } = session
   const user = uid.startsWith(WEB_IDENTITY)

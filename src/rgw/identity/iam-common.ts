@@ -1,6 +1,6 @@
 // Shared parts of IAM's operations on users, roles and identity providers: their targets, pages of lists, and tags.
 import { roleArn, userArn } from '../access/principals.ts'
-import { isUid, type Named } from '../users.ts'
+import { isUid, type NameValue } from '../users.ts'
 import type { XmlNode } from '../xml.ts'
 import { listOf, type Permission, type ServiceCall, type ServiceOperation, type ServiceOperations, type Target } from './call.ts'
 import { ServiceError } from './service-error.ts'
@@ -15,8 +15,8 @@ export const limitExceeded = (message: string): ServiceError => new ServiceError
 /** What users and roles have in common. */
 export interface Identity {
   readonly path?: string | undefined
-  readonly tags?: readonly Named[] | undefined
-  readonly policies: readonly Named[]
+  readonly tags?: readonly NameValue[] | undefined
+  readonly policies: readonly NameValue[]
   readonly attached: readonly string[]
 }
 export interface IdentityType {
@@ -102,16 +102,16 @@ export function page<T>(
   return { [element]: listOf(shown.map(nodeOf)), IsTruncated, Marker: IsTruncated ? markerOf(nameOf(shown.at(-1) as T)) : undefined }
 }
 
-const tagNode = ({ name, value }: Named): XmlNode => ({ Key: name, Value: value })
-export const tagsNode = (tags: readonly Named[] = []): XmlNode | undefined => (tags.length > 0 ? listOf(tags.map(tagNode)) : undefined)
+const tagNode = ({ name, value }: NameValue): XmlNode => ({ Key: name, Value: value })
+export const tagsNode = (tags: readonly NameValue[] = []): XmlNode | undefined => (tags.length > 0 ? listOf(tags.map(tagNode)) : undefined)
 
 /** IAM's tag keys ignore case. */
-function withoutTags(tags: readonly Named[], names: readonly string[]): Named[] {
+function withoutTags(tags: readonly NameValue[], names: readonly string[]): NameValue[] {
   const removed = new Set(names.map((name) => name.toLowerCase()))
   return tags.filter(({ name }) => !removed.has(name.toLowerCase()))
 }
 /** The call's tags, added to those that are there. @throws ServiceError. */
-export function withNewTags({ input }: ServiceCall, before: readonly Named[] = []): Named[] {
+export function withNewTags({ input }: ServiceCall, before: readonly NameValue[] = []): NameValue[] {
   const added = input.tags
   const names = added.map(({ name }) => name.toLowerCase())
   if (new Set(names).size < names.length) throw new ServiceError('InvalidInput', 'Tags has the same key twice. Tag keys ignore case.')

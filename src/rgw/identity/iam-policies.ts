@@ -1,12 +1,12 @@
 // IAM's operations on the inline and attached policies of users and roles.
 import { managedPolicy } from '../access/identity.ts'
-import type { Named } from '../users.ts'
+import type { NameValue } from '../users.ts'
 import type { ServiceOperations } from './call.ts'
 import { type IdentityType, limitExceeded, noSuchEntity, onExisting, PAGING, page, ROLE, USER } from './iam-common.ts'
 import { checkPolicy, POLICIES_MAX, policySize } from './roles.ts'
 
-const without = (policies: readonly Named[], name: string): Named[] => policies.filter((policy) => policy.name !== name)
-const totalSize = (policies: readonly Named[]): number => policies.reduce((sum, { value }) => sum + policySize(value), 0)
+const without = (policies: readonly NameValue[], name: string): NameValue[] => policies.filter((policy) => policy.name !== name)
+const totalSize = (policies: readonly NameValue[]): number => policies.reduce((sum, { value }) => sum + policySize(value), 0)
 
 function operationsOf(of: IdentityType): ServiceOperations {
   const { type } = of

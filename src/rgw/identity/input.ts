@@ -1,7 +1,7 @@
 // Decodes the parameters of a call by the operation's service model. Decoding consumes the parameters that the operation honours, and a
 // call with any parameter left over is refused, so that none can be dropped.
 import { quote } from '../access/policy-error.ts'
-import type { Named } from '../users.ts'
+import type { NameValue } from '../users.ts'
 import { ServiceError } from './service-error.ts'
 import type { Shape } from './shape.ts'
 
@@ -37,16 +37,16 @@ export class Input {
     return (this.#values.get(name) ?? new Map()) as ReadonlyMap<string, string>
   }
   /** The parameter Tags. */
-  get tags(): Named[] {
+  get tags(): NameValue[] {
     const list = (this.#values.get('Tags') ?? []) as readonly ReadonlyMap<string, string>[]
     return list.map((tag) => ({ name: tag.get('Key') as string, value: tag.get('Value') as string }))
   }
 }
 
 /** The parameters that have not been decoded yet. */
-type Unread = Map<string, string>
+type UnreadParams = Map<string, string>
 
-function take(unread: Unread, name: string): string | undefined {
+function take(unread: UnreadParams, name: string): string | undefined {
   const value = unread.get(name)
   unread.delete(name)
   return value
@@ -70,7 +70,7 @@ function decodeScalar(text: string, name: string, shape: Shape): Value {
 }
 
 /** NAME.member.1, NAME.member.2 ... Clients send an empty list as NAME with an empty value. */
-function decodeList(unread: Unread, name: string, shape: Shape): Value | undefined {
+function decodeList(unread: UnreadParams, name: string, shape: Shape): Value | undefined {
   const isGiven = unread.get(name) === '' && unread.delete(name)
   const items: Value[] = []
   for (;;) {
@@ -84,7 +84,7 @@ function decodeList(unread: Unread, name: string, shape: Shape): Value | undefin
 }
 
 /** NAME.entry.N.key and NAME.entry.N.value, in any order. */
-function decodeMap(unread: Unread, name: string): Value {
+function decodeMap(unread: UnreadParams, name: string): Value {
   if (unread.get(name) === '') unread.delete(name)
   const map = new Map<string, string>()
   for (const [parameter, key] of unread) {
@@ -96,7 +96,7 @@ function decodeMap(unread: Unread, name: string): Value {
   return map
 }
 
-function decodeMembers(unread: Unread, prefix: string, members: readonly (readonly [string, Shape])[]): Map<string, Value> {
+function decodeMembers(unread: UnreadParams, prefix: string, members: readonly (readonly [string, Shape])[]): Map<string, Value> {
   const values = new Map<string, Value>()
   for (const [member, shape] of members) {
     const value = decode(unread, `${prefix}${member}`, shape)
@@ -110,7 +110,7 @@ function checkRequired(values: ReadonlyMap<string, Value>, prefix: string, { req
   if (missing) throw missingParameter(`${prefix}${missing}`)
 }
 
-function decode(unread: Unread, name: string, shape: Shape): Value | undefined {
+function decode(unread: UnreadParams, name: string, shape: Shape): Value | undefined {
   if (shape.type === 'list') return decodeList(unread, name, shape)
   if (shape.type === 'map') return decodeMap(unread, name)
   if (shape.type === 'structure') {
@@ -145,7 +145,7 @@ export function decodeInput(
   takes: readonly string[],
   params: readonly (readonly [string, string])[],
 ): Input {
-  const unread: Unread = new Map()
+  const unread: UnreadParams = new Map()
   for (const [name, value] of params) {
     if (unread.has(name)) throw invalid(`The parameter ${quote(name)} is given twice.`)
     unread.set(name, value)

@@ -6,7 +6,7 @@ import { PROVIDER_ARN } from '../access/principals.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
 import type { Pools } from '../rados.ts'
-import { type Named, namedOf } from '../users.ts'
+import { type NameValue, namedOf } from '../users.ts'
 import { ProviderKeys } from './provider-keys.ts'
 
 export interface Provider {
@@ -17,7 +17,7 @@ export interface Provider {
   /** SHA-1 digests of certificates that are trusted for it, beside the system's authorities. */
   readonly thumbprints: readonly string[]
   readonly createdMs: number
-  readonly tags?: readonly Named[] | undefined
+  readonly tags?: readonly NameValue[] | undefined
 }
 
 const URL_MAX = 255

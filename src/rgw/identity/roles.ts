@@ -7,11 +7,11 @@ import { type PolicyKind, parsePolicy, parseStoredPolicy } from '../access/parse
 import type { Policy } from '../access/policy.ts'
 import { PolicyError } from '../access/policy-error.ts'
 import { type Requester, roleArn } from '../access/principals.ts'
-import { BriefCache } from '../bucket/cache.ts'
+import { TtlCache } from '../bucket/cache.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../errors.ts'
 import { optionsToReplace, type Pools } from '../rados.ts'
-import { type Named, namedOf } from '../users.ts'
+import { type NameValue, namedOf } from '../users.ts'
 
 export interface Role {
   readonly name: string
@@ -21,9 +21,9 @@ export interface Role {
   readonly createdMs: number
   readonly trust: string
   readonly maxSessionS: number
-  readonly policies: readonly Named[]
+  readonly policies: readonly NameValue[]
   readonly attached: readonly string[]
-  readonly tags: readonly Named[]
+  readonly tags: readonly NameValue[]
 }
 
 export const SESSION_MIN_S = 900
@@ -64,14 +64,14 @@ export function checkSessionLength(seconds: number): number {
 export class Roles {
   readonly #env: Pick<Env, 'clock' | 'random'>
   readonly #pool: Pools['roles']
-  readonly #cache: BriefCache<Role | undefined>
+  readonly #cache: TtlCache<Role | undefined>
   readonly #policies = new WeakMap<Role, readonly Policy[]>()
   readonly #trusts = new WeakMap<Role, Policy>()
 
   constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'roles'>) {
     this.#env = env
     this.#pool = pools.roles
-    this.#cache = new BriefCache(env.clock)
+    this.#cache = new TtlCache(env.clock)
   }
 
   /** @throws SepiolaError EEXIST, EINVAL. */

@@ -1,7 +1,7 @@
 // STS: temporary credentials, for oneself or for a role that one may act in.
 import { claimKeys, sessionClaims } from '../access/condition-keys.ts'
 import { userIdOf } from '../access/global-keys.ts'
-import { explain, findStatement, type Question } from '../access/policy.ts'
+import { type AccessQuery, explain, findStatement } from '../access/policy.ts'
 import { arnOf, type Requester, roleArn, sessionArn } from '../access/principals.ts'
 import { uniqueIdOf } from '../users.ts'
 import type { XmlNode } from '../xml.ts'
@@ -40,7 +40,7 @@ async function trustingRole(call: ServiceCall, action: string, claims?: Readonly
   if (!role || roleArn(role.name, role.path) !== arn.replace(/^arn:aws[a-z-]*:iam::[^:]*:/, 'arn:aws:iam:::'))
     throw refused('there is no such role')
   const asked = questionOf(call, [action, identityTarget(ROLE, role.name, role)])
-  const own: Question = { ...asked, keys: (key) => asked.keys(key) ?? claims?.get(key) }
+  const own: AccessQuery = { ...asked, keys: (key) => asked.keys(key) ?? claims?.get(key) }
   const prohibited = prohibition(call, own)
   if (prohibited !== undefined) throw refused(prohibited)
   const question = { ...own, hasOwnAllow: findStatement(call.requester.policies, 'Allow', own) !== undefined }

@@ -9,7 +9,7 @@ import { isCode } from '../errors.ts'
 import { EVEN_IF_FULL } from '../rados.ts'
 import { activeRules, DAY_MS, invalidRules } from './rules.ts'
 
-import { LifecycleRun, type Processed, type RunParts } from './run.ts'
+import { type LifecycleCounts, LifecycleRun, type LifecycleServices } from './run.ts'
 
 const RUNS_OBJECT = 'lc'
 /** How often a gateway looks at its clock, and at the length of a day. */
@@ -18,17 +18,17 @@ const TICK_MS = 500
 const RUNS_A_SHORT_DAY = 4
 /** A start has other things to do first. */
 const FIRST_RUN_MS = 60_000
-const AT_ONCE = 16
+const CONCURRENCY = 16
 
 export class Lifecycle {
   readonly #context: StoreContext
   readonly #buckets: Buckets
-  readonly #parts: RunParts
+  readonly #parts: LifecycleServices
   readonly #stopping = new AbortController()
   #timer: { cancel(): void } | undefined
   #running: Promise<void> | undefined
 
-  constructor(context: StoreContext, buckets: Buckets, parts: RunParts) {
+  constructor(context: StoreContext, buckets: Buckets, parts: LifecycleServices) {
     this.#context = context
     this.#buckets = buckets
     this.#parts = parts
@@ -62,14 +62,14 @@ export class Lifecycle {
   }
 
   /** Carries out a bucket's rules as they stand at a time. @throws what the cluster answers. */
-  process(bucket: Bucket, nowMs: number): Promise<Processed> {
+  process(bucket: Bucket, nowMs: number): Promise<LifecycleCounts> {
     return new LifecycleRun(this.#context, this.#parts, bucket, nowMs).run(this.#stopping.signal)
   }
 
   /** Buckets with enabled or invalid rules, sorted by name. */
   async bucketsWithRules(): Promise<Bucket[]> {
     const found: Bucket[] = []
-    await forEachLimit(await this.#buckets.names(), AT_ONCE, async (name) => {
+    await forEachLimit(await this.#buckets.names(), CONCURRENCY, async (name) => {
       const bucket = await this.#buckets.find(name)
       if (bucket && activeRules(bucket).length + invalidRules(bucket).length > 0) found.push(bucket)
     })

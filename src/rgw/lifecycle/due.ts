@@ -1,17 +1,17 @@
 // Works out what lifecycle rules want of one version at a time. As with AWS a removal for good comes before a move, and a move before a delete marker.
 import type { ListedVersion } from '../bucket/list-versions.ts'
 import { classOf, isArchive, mayMove } from '../bucket/storage-classes.ts'
-import { dueMs, expiryOf, isAbout, type LifecycleRule } from './rules.ts'
+import { appliesTo, dueMs, expiryOf, type LifecycleRule } from './rules.ts'
 
 const SMALL_BYTES = 128 << 10
 
 /** A version with its place among those of its key. */
-export interface Placed extends ListedVersion {
+export interface RankedVersion extends ListedVersion {
   /** How many are newer, the newest not counted. */
   readonly newer: number
   readonly isOnly: boolean
 }
-export interface Moment {
+export interface EvaluationContext {
   readonly nowMs: number
   /** How long a day lasts; 0 or less: a real one. */
   readonly daySeconds: number
@@ -19,14 +19,14 @@ export interface Moment {
   /** Which small objects stay where they are: all_storage_classes_128K, varies_by_storage_class; '': none. */
   readonly minimum: string
 }
-export interface Due {
+export interface DueActions {
   readonly expires: boolean
   readonly moveTo: string | undefined
 }
 
 const namesSize = ({ largerThan, smallerThan }: LifecycleRule): boolean => largerThan !== undefined || smallerThan !== undefined
 
-function expires(rule: LifecycleRule, version: Placed, { nowMs, daySeconds }: Moment): boolean {
+function expires(rule: LifecycleRule, version: RankedVersion, { nowMs, daySeconds }: EvaluationContext): boolean {
   const { latest, marker, newer, isOnly, entry, supersededMs = 0 } = version
   if (!latest) return rule.oldDays !== undefined && newer >= rule.oldKept && dueMs(supersededMs, rule.oldDays, daySeconds) <= nowMs
   if (marker && !isOnly) return false
@@ -35,7 +35,11 @@ function expires(rule: LifecycleRule, version: Placed, { nowMs, daySeconds }: Mo
 }
 
 /** The transitions of a rule whose time has come. */
-function movesOf(rule: LifecycleRule, version: Placed, { nowMs, daySeconds, minimum }: Moment): { to: string; atMs: number }[] {
+function movesOf(
+  rule: LifecycleRule,
+  version: RankedVersion,
+  { nowMs, daySeconds, minimum }: EvaluationContext,
+): { to: string; atMs: number }[] {
   const { latest, newer, entry, supersededMs } = version
   const isSmall = minimum !== '' && entry.size < SMALL_BYTES && !namesSize(rule)
   return (latest ? rule.transitions : rule.oldTransitions.filter(({ kept }) => newer >= kept))
@@ -44,11 +48,11 @@ function movesOf(rule: LifecycleRule, version: Placed, { nowMs, daySeconds, mini
 }
 
 /** Tags are the caller's matter: every rule counts as if the version had those that it names. */
-export function dueOf(rules: readonly LifecycleRule[], version: Placed, moment: Moment): Due {
+export function dueOf(rules: readonly LifecycleRule[], version: RankedVersion, moment: EvaluationContext): DueActions {
   const { key, marker, latest, entry } = version
   // A marker has no tags, and no size either.
   const about = rules.filter((rule) =>
-    marker ? key.startsWith(rule.prefix) && rule.tags.length === 0 && !namesSize(rule) : isAbout(rule, key, entry.size),
+    marker ? key.startsWith(rule.prefix) && rule.tags.length === 0 && !namesSize(rule) : appliesTo(rule, key, entry.size),
   )
   const ends = about.some((rule) => expires(rule, version, moment))
   if (marker || (ends && !(latest && moment.keepsVersions))) return { expires: ends, moveTo: undefined }

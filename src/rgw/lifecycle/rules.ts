@@ -193,7 +193,7 @@ export function dueMs(sinceMs: number, days: number, debugSeconds: number): numb
 }
 
 /** Whether a rule is about an object of this key and size; tags are another matter. */
-export const isAbout = (
+export const appliesTo = (
   { prefix, largerThan = -1, smallerThan = Number.POSITIVE_INFINITY }: LifecycleRule,
   key: string,
   size: number,

@@ -17,12 +17,12 @@ import type { Transitions } from '../bucket/transitions.ts'
 import { S3Error } from '../errors.ts'
 import type { Events } from '../events/mod.ts'
 import { type KeyChange, serviceCause } from '../events/record.ts'
-import { dueOf, type Moment, type Placed } from './due.ts'
+import { dueOf, type EvaluationContext, type RankedVersion } from './due.ts'
 import { activeRules, dueMs, hasTags, invalidRules, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
 
-const AT_ONCE = 16
+const CONCURRENCY = 16
 
-export interface Processed {
+export interface LifecycleCounts {
   /** Newest versions, which became delete markers in buckets that keep versions. */
   objects: number
   versions: number
@@ -32,7 +32,7 @@ export interface Processed {
   moved: number
 }
 
-export interface RunParts {
+export interface LifecycleServices {
   readonly index: BucketIndex
   readonly objects: S3Objects
   readonly multipart: Multipart
@@ -50,12 +50,12 @@ function checkSame({ entry }: ListedVersion, now: Head | Version['entry']): void
 
 export class LifecycleRun {
   readonly #context: StoreContext
-  readonly #parts: RunParts
+  readonly #parts: LifecycleServices
   readonly #bucket: Bucket
-  readonly #moment: Moment
-  readonly #done: Processed = { objects: 0, versions: 0, markers: 0, uploads: 0, moved: 0 }
+  readonly #moment: EvaluationContext
+  readonly #done: LifecycleCounts = { objects: 0, versions: 0, markers: 0, uploads: 0, moved: 0 }
 
-  constructor(context: StoreContext, parts: RunParts, bucket: Bucket, nowMs: number) {
+  constructor(context: StoreContext, parts: LifecycleServices, bucket: Bucket, nowMs: number) {
     this.#context = context
     this.#parts = parts
     this.#bucket = bucket
@@ -68,13 +68,13 @@ export class LifecycleRun {
   }
 
   /** @param stop ends it early. @throws what the cluster answers. */
-  async run(stop: AbortSignal): Promise<Processed> {
+  async run(stop: AbortSignal): Promise<LifecycleCounts> {
     for (const { id, error } of invalidRules(this.#bucket))
       this.#context.log.warn({ bucket: this.#bucket.name, rule: id, err: error }, 'skipped an invalid lifecycle rule; set the rules again')
     const rules = activeRules(this.#bucket)
     for (const prefix of widest(rules)) {
       const within = rules.filter((rule) => rule.prefix.startsWith(prefix))
-      await forEachLimit(this.#placed(prefix, stop), AT_ONCE, (version) => unlessRefused(this.#handle(within, version)))
+      await forEachLimit(this.#rankedVersions(prefix, stop), CONCURRENCY, (version) => unlessRefused(this.#handle(within, version)))
       await this.#abortUploads(within, prefix)
     }
     if (Object.values(this.#done).some((count) => count > 0))
@@ -82,7 +82,7 @@ export class LifecycleRun {
     return this.#done
   }
 
-  async *#placed(prefix: string, stop: AbortSignal): AsyncGenerator<Placed> {
+  async *#rankedVersions(prefix: string, stop: AbortSignal): AsyncGenerator<RankedVersion> {
     let before: ListedVersion | undefined
     let newer = -1
     for await (const version of allVersions(this.#context, this.#parts.index, this.#bucket, { prefix })) {
@@ -95,7 +95,7 @@ export class LifecycleRun {
     if (before) yield { ...before, newer, isOnly: before.latest }
   }
 
-  async #handle(rules: readonly LifecycleRule[], version: Placed): Promise<void> {
+  async #handle(rules: readonly LifecycleRule[], version: RankedVersion): Promise<void> {
     const isDue = (rule: LifecycleRule): boolean => {
       const { expires, moveTo } = dueOf([rule], version, this.#moment)
       return expires || moveTo !== undefined
@@ -113,7 +113,7 @@ export class LifecycleRun {
     if (expires) await this.#remove(version)
   }
 
-  async #move(version: Placed, storageClass: string): Promise<void> {
+  async #move(version: RankedVersion, storageClass: string): Promise<void> {
     const { objects, classes, transitions } = this.#parts
     const placement = await classes.placementOf(storageClass)
     const opened = await objects.open(this.#bucket, version.key, { offset: 0, length: undefined }, undefined, version.id)
@@ -123,7 +123,7 @@ export class LifecycleRun {
     await this.#announce('LifecycleTransition', { ...moved, key: version.key })
   }
 
-  async #remove(version: Placed): Promise<void> {
+  async #remove(version: RankedVersion): Promise<void> {
     const { key, id, latest, marker } = version
     const isCurrent = latest && !marker
     const check = (now: Version | undefined, newest: readonly Version[]): void => {
@@ -153,7 +153,7 @@ export class LifecycleRun {
     const about = rules.filter(({ uploadDays }) => uploadDays !== undefined)
     for (let after = '', more = about.length > 0; more; ) {
       const page = await listUploads(this.#context, this.#bucket, { prefix, delimiter: '', after, max: 1000 })
-      await forEachLimit(page.uploads, AT_ONCE, async ({ key, uploadId, upload }) => {
+      await forEachLimit(page.uploads, CONCURRENCY, async ({ key, uploadId, upload }) => {
         const isDue = ({ prefix, uploadDays = 0 }: LifecycleRule): boolean =>
           key.startsWith(prefix) && dueMs(upload.startedMs, uploadDays, daySeconds) <= nowMs
         if (about.some(isDue))

@@ -16,7 +16,7 @@ export interface Batch {
 /** @returns the key of the object that it has written. */
 export type Deliver = (batch: Batch) => Promise<string>
 
-export class LogGatherer {
+export class LogBatcher {
   readonly #context: Pick<StoreContext, 'env' | 'log'>
   readonly #deliver: Deliver
   readonly #open = new Map<string, Batch & { bytes: number; readonly timer: { cancel(): void } }>()

@@ -4,7 +4,7 @@ import { globalKey } from '../access/global-keys.ts'
 import type { Keys } from '../access/pattern.ts'
 import { LOG_SERVICE } from '../access/principals.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { keepsLocks } from '../bucket/locks.ts'
+import { hasObjectLock } from '../bucket/locks.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { accessOf } from '../bucket-access.ts'
 import { S3Error } from '../errors.ts'
@@ -71,5 +71,5 @@ export function checkTarget(source: Bucket, target: Bucket | undefined, key: str
   const { allowed, by } = decide({ who, action: 's3:PutObject', resource: `arn:aws:s3:::${target.name}/${key}`, keys }, accessOf(target))
   if (!allowed && (by || source.owner !== target.owner))
     throw new S3Error('AccessDenied', `The policy of the target bucket does not let ${LOG_SERVICE} write there.`)
-  if (keepsLocks(target)) throw new S3Error('InvalidTargetBucketForLogging', 'A bucket with Object Lock takes no logs.')
+  if (hasObjectLock(target)) throw new S3Error('InvalidTargetBucketForLogging', 'A bucket with Object Lock takes no logs.')
 }

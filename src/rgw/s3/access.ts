@@ -3,7 +3,7 @@
 import { aclRuleOf } from '../access/acl.ts'
 import { Budget, REQUEST_STEPS } from '../access/budget.ts'
 import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../access/decide.ts'
-import type { Pending } from '../access/policy.ts'
+import type { PendingValues } from '../access/policy.ts'
 import type { Requester } from '../access/principals.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
@@ -31,7 +31,7 @@ export interface CallAccess {
 }
 
 /** What is asked for: the call's own action on its own key, unless others are named. */
-export interface Asked {
+export interface AccessScope {
   readonly action?: string
   /** '' for the bucket itself. */
   readonly key?: string
@@ -45,7 +45,7 @@ export interface Asked {
 const objectOf = (head: Head): ObjectAccess => ({ owner: head.owner, acl: grantsOf(head.acl) })
 const arnOfResource = (bucket: string, key: string): string => `arn:aws:s3:::${bucket}${key === '' ? '' : `/${key}`}`
 
-function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: Asked, head?: Head, pending?: Pending): Decision {
+function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head, pending?: PendingValues): Decision {
   const { access } = call
   const { requestTags, locationConstraint } = asked
   const versionId = asked.key === undefined ? call.query.get('versionId') : asked.versionId
@@ -61,7 +61,7 @@ function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: Asked, head
   return decide(question, bucket && accessOf(bucket), head && objectOf(head), asked.relation)
 }
 
-function refuse(call: S3Call, bucket: Bucket | undefined, asked: Asked, reason: string): S3Error {
+function refuse(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, reason: string): S3Error {
   const { access, id, store } = call
   const [action, key] = [asked.action ?? access.action, asked.key ?? call.key]
   const who = access.requester.uid ?? 'anonymous'
@@ -69,18 +69,18 @@ function refuse(call: S3Call, bucket: Bucket | undefined, asked: Asked, reason: 
   return new S3Error('AccessDenied')
 }
 
-export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: Asked, head?: Head): boolean =>
+export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): boolean =>
   decisionOf(call, bucket, asked, head).allowed
 
 /** @param bucket undefined: the service itself is asked. @throws S3Error AccessDenied. */
-export function permit(call: S3Call, bucket: Bucket | undefined, asked: Asked = {}, head?: Head): void {
+export function permit(call: S3Call, bucket: Bucket | undefined, asked: AccessScope = {}, head?: Head): void {
   call.access.decided = true
   const decision = decisionOf(call, bucket, asked, head)
   if (!decision.allowed) throw refuse(call, bucket, asked, decision.reason)
 }
 
 /** For an action that needs no Allow of its own in this call. @throws S3Error AccessDenied if a policy denies it explicitly. */
-export function checkNotDenied(call: S3Call, bucket: Bucket | undefined, asked: Asked, head?: Head): void {
+export function checkNotDenied(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): void {
   const { allowed, by, reason } = decisionOf(call, bucket, asked, head)
   if (!allowed && by) throw refuse(call, bucket, asked, reason)
 }
@@ -95,8 +95,11 @@ const lateKeys = [
   's3:locationconstraint',
 ]
 const isLateKey = (name: string): boolean => lateKeys.some((prefix) => name.startsWith(prefix))
-const pendingDocument: Pending = { isKey: isLateKey, isObject: false }
-const pendingObjects: Pending = { isKey: (name) => name === 's3:versionid' || name === 's3:if-match' || isLateKey(name), isObject: true }
+const pendingDocument: PendingValues = { isKey: isLateKey, isObject: false }
+const pendingObjects: PendingValues = {
+  isKey: (name) => name === 's3:versionid' || name === 's3:if-match' || isLateKey(name),
+  isObject: true,
+}
 
 /**
  * Refuses a call that no document and no object could make acceptable, so that it costs no parsing. This does not replace `permit`.
@@ -163,13 +166,13 @@ async function bucketOf(call: S3Call, name: string, expectation: string): Promis
 }
 
 /** A head that is there, if the call may do with it what it asks for. @throws S3Error AccessDenied. */
-export function permitHead(call: S3Call, bucket: Bucket, head: Head, asked: Asked = {}): Head {
+export function permitHead(call: S3Call, bucket: Bucket, head: Head, asked: AccessScope = {}): Head {
   permit(call, bucket, asked, head)
   return head
 }
 
 /** Tells only those of a missing object, or of a delete marker, who may list its key. */
-export async function concealing<T>(call: S3Call, bucket: Bucket, asked: Asked, work: Promise<T>): Promise<T> {
+export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessScope, work: Promise<T>): Promise<T> {
   try {
     return await work
   } catch (error) {
@@ -186,7 +189,7 @@ export async function openObject(
   call: S3Call,
   bucket: Bucket,
   want: { readonly offset: number; readonly length: number | undefined } | undefined,
-  asked: Asked = {},
+  asked: AccessScope = {},
 ): Promise<OpenedObject> {
   const [key, versionId] = asked.key === undefined ? [call.key, versionOf(call.query)] : [asked.key, asked.versionId]
   const opened = await concealing(call, bucket, asked, call.store.objects.open(bucket, key, want, call.signal, versionId))

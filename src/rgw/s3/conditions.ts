@@ -69,12 +69,12 @@ export function writeCondition(call: S3Call, bucket: Bucket): ((current: Head | 
 }
 
 /** What a deletion demands of the object that goes. */
-export interface RemovalDemands {
+export interface RemovalPreconditions {
   readonly etag?: string | undefined
   readonly modified?: string | undefined
   readonly size?: string | undefined
 }
-export const removalDemands = (headers: ReadonlyMap<string, string>): RemovalDemands => ({
+export const removalPreconditions = (headers: ReadonlyMap<string, string>): RemovalPreconditions => ({
   etag: headers.get('if-match'),
   modified: headers.get('x-amz-if-match-last-modified-time'),
   size: headers.get('x-amz-if-match-size'),
@@ -85,7 +85,7 @@ export function removalCondition(
   call: S3Call,
   bucket: Bucket,
   target: Target,
-  { etag, modified, size }: RemovalDemands,
+  { etag, modified, size }: RemovalPreconditions,
 ): ((current: Head | undefined) => void) | undefined {
   if (etag === undefined && modified === undefined && size === undefined) return undefined
   const at = dateOf(modified)

@@ -5,13 +5,13 @@ import { ofOwner } from '../access/acl.ts'
 import { readDocument } from '../body.ts'
 import type { BucketSettings } from '../bucket/buckets.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { keepsLocks, LOCK_SETTING } from '../bucket/locks.ts'
+import { hasObjectLock, LOCK_SETTING } from '../bucket/locks.ts'
 import { settingOf } from '../bucket/settings.ts'
 import { aclRecord, grantsOf } from '../bucket-access.ts'
 import { S3Error } from '../errors.ts'
 import { isBucketName } from '../request.ts'
 import { parseXml, xmlDocument } from '../xml.ts'
-import { type Asked, checkNotDenied, isAllowed, permit, precheck } from './access.ts'
+import { type AccessScope, checkNotDenied, isAllowed, permit, precheck } from './access.ts'
 import { ownershipControls, ownerships } from './access-settings.ts'
 import { checkAcl, grantsOfHeaders } from './grantees.ts'
 import { checkTags } from './metadata.ts'
@@ -40,7 +40,7 @@ async function accessSettings(call: S3Call): Promise<BucketSettings> {
 }
 
 /** s3:CreateBucket, and the action of each setting that the request makes. @param existing the bucket, if it is created again. @throws S3Error AccessDenied. */
-function permitSettings(call: S3Call, existing: Bucket | undefined, { acl, settings }: BucketSettings, asked: Asked): void {
+function permitSettings(call: S3Call, existing: Bucket | undefined, { acl, settings }: BucketSettings, asked: AccessScope): void {
   const sets = (name: string): boolean => settings?.some((setting) => setting.name === name) ?? false
   const actions = [
     's3:CreateBucket',
@@ -54,13 +54,13 @@ function permitSettings(call: S3Call, existing: Bucket | undefined, { acl, setti
 }
 
 /** In us-east-1 the owner may create a bucket again, which replaces its ACL. @throws S3Error BucketAlreadyOwnedByYou, AccessDenied. */
-async function createAgain(call: S3Call, settings: BucketSettings, asked: Asked, alreadyOwned: unknown): Promise<void> {
+async function createAgain(call: S3Call, settings: BucketSettings, asked: AccessScope, alreadyOwned: unknown): Promise<void> {
   const { buckets } = call.store
   const check = (existing: Bucket): void => {
     // A client must not believe that the bucket has locks, tags or an ownership that it lacks.
     const has = ({ name, document }: pb.RgwSetting.$Properties): boolean =>
       name === LOCK_SETTING
-        ? keepsLocks(existing)
+        ? hasObjectLock(existing)
         : Buffer.from(document ?? '').equals(settingOf(existing, name ?? '') ?? new Uint8Array(0))
     if (existing.owner !== call.user.uid || regionOf(existing, call.region) !== 'us-east-1' || !settings.settings?.every(has))
       throw alreadyOwned

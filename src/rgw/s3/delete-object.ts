@@ -1,6 +1,6 @@
 // DELETE /bucket/key
-import type { Removed } from '../bucket/versions.ts'
-import { removalCondition, removalDemands } from './conditions.ts'
+import type { RemoveResult } from '../bucket/versions.ts'
+import { removalCondition, removalPreconditions } from './conditions.ts'
 import { announceRemoval } from './events.ts'
 import { bypassOf } from './object-lock.ts'
 import { type Operation, ownBucket } from './operation.ts'
@@ -9,7 +9,7 @@ import { versionHeaders, versionOf } from './version-ids.ts'
 export const deleteObject: Operation = async (call) => {
   const versionId = versionOf(call.query)
   const bucket = await ownBucket(call)
-  const condition = removalCondition(call, bucket, { key: call.key, versionId }, removalDemands(call.headers))
+  const condition = removalCondition(call, bucket, { key: call.key, versionId }, removalPreconditions(call.headers))
   const removed = await call.store.objects.remove(bucket, call.key, condition, {
     versionId,
     owner: call.user.uid,
@@ -19,4 +19,4 @@ export const deleteObject: Operation = async (call) => {
   return { status: 204, headers: { ...versionHeaders(removed.versionId), ...markerHeader(removed) } }
 }
 
-const markerHeader = ({ marker }: Removed): Record<string, string> => (marker ? { 'x-amz-delete-marker': 'true' } : {})
+const markerHeader = ({ marker }: RemoveResult): Record<string, string> => (marker ? { 'x-amz-delete-marker': 'true' } : {})

@@ -44,7 +44,7 @@ function customerKey(headers: ReadonlyMap<string, string>, prefix: string): { ke
   return { key, md5 }
 }
 
-interface Default {
+interface DefaultEncryption {
   readonly mode: Mode
   readonly keyId: string
   readonly bucketKey: boolean
@@ -52,7 +52,7 @@ interface Default {
 }
 
 /** @throws S3Error MalformedXML. */
-function defaultOf(document: XmlElement): Default {
+function defaultOf(document: XmlElement): DefaultEncryption {
   const rule = document.must('Rule')
   const given = rule.one('ApplyServerSideEncryptionByDefault')
   const mode = MODES.find((one) => one === (given?.must('SSEAlgorithm').text.trim() ?? 'AES256'))

@@ -11,7 +11,7 @@ import { checkRead, notModifiedHeaders, rangeHolds } from './conditions.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { applyOverrides, objectHeaders } from './metadata.ts'
-import { HEAD_MAX_BYTES, openData, type Wanted } from './object-data.ts'
+import { type ExpectedRange, HEAD_MAX_BYTES, openData } from './object-data.ts'
 import { lockHeaders } from './object-lock.ts'
 import { type Operation, ownBucket, type S3Call, type S3Response } from './operation.ts'
 import { checkReadable, classHeaders } from './restore-object.ts'
@@ -109,7 +109,7 @@ function spanFor({ headers }: S3Call, opened: OpenedObject, partNumber: number |
 }
 
 /** The bytes to read along with the metadata, before the object's size is known. */
-export function wantedBy({ headers }: Pick<S3Call, 'headers'>): Wanted {
+export function expectedRangeOf({ headers }: Pick<S3Call, 'headers'>): ExpectedRange {
   const range = headers.has('if-range') ? undefined : parseRange(headers.get('range'))
   if (!range) return { offset: 0 }
   // A suffix, or a range beyond every head.
@@ -127,7 +127,7 @@ export const getObject: Operation = async (call) => {
     const { head } = await openObject(call, bucket, undefined)
     if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
   }
-  const data = await openData(call, bucket, wantedBy(call))
+  const data = await openData(call, bucket, expectedRangeOf(call))
   const { opened } = data
   const { head } = opened
   if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }

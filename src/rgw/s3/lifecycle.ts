@@ -6,7 +6,7 @@ import type { Bucket, Head } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
 import { STANDARD } from '../bucket/storage-classes.ts'
 import { S3Error } from '../errors.ts'
-import { activeRules, dueMs, expiryOf, hasTags, isAbout, LIFECYCLE_SETTING, MINIMUM_SETTING, rulesOf } from '../lifecycle/rules.ts'
+import { activeRules, appliesTo, dueMs, expiryOf, hasTags, LIFECYCLE_SETTING, MINIMUM_SETTING, rulesOf } from '../lifecycle/rules.ts'
 import { contentOf, parseXml, xmlDocument } from '../xml.ts'
 import { updateBucket } from './access.ts'
 import { httpTime, type Operation, ownBucket } from './operation.ts'
@@ -53,7 +53,7 @@ export const putLifecycle: Operation = async (call) => {
 
 /** Of the newest version, when a rule is going to remove it. Answers count real days, however short `rgw_lc_debug_interval` makes them. */
 export function expirationHeader(bucket: Bucket, key: string, head: Head): Record<string, string> {
-  const about = activeRules(bucket).filter((rule) => isAbout(rule, key, head.size) && hasTags(rule, head.metadata?.tags))
+  const about = activeRules(bucket).filter((rule) => appliesTo(rule, key, head.size) && hasTags(rule, head.metadata?.tags))
   const expiry = expiryOf(about, head.mtimeMs, 0)
   return expiry ? { 'x-amz-expiration': `expiry-date="${httpTime(expiry.atMs)}", rule-id="${encodeURIComponent(expiry.rule.id)}"` } : {}
 }

@@ -68,7 +68,7 @@ const ofObjects: Names = {
 const copies: Names = { PutObject: 'CopyObject', UploadPart: 'UploadPartCopy' }
 const lists = new Set(['analytics', 'inventory', 'metrics', 'intelligent-tiering'])
 
-export interface Named {
+export interface OperationRequest {
   readonly method: string
   readonly bucket: string
   readonly key: string
@@ -77,7 +77,7 @@ export interface Named {
 }
 
 /** '' for what is no operation of S3. */
-export function operationName({ method, bucket, key, query, headers }: Named): string {
+export function operationName({ method, bucket, key, query, headers }: OperationRequest): string {
   if (bucket === '') return method === 'GET' ? 'ListBuckets' : ''
   const names = key === '' ? ofBuckets : ofObjects
   const sub = method === 'HEAD' ? '' : ([...query.names()].find((name) => `${method} ${name}` in names) ?? '')

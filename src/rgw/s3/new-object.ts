@@ -6,7 +6,7 @@ import type { Bucket, Metadata } from '../bucket/layout.ts'
 import type { Lock } from '../bucket/locks.ts'
 import { type Placement, STANDARD } from '../bucket/storage-classes.ts'
 import { accessOf, aclRecord } from '../bucket-access.ts'
-import { type Asked, checkNotDenied, permit } from './access.ts'
+import { type AccessScope, checkNotDenied, permit } from './access.ts'
 import { checkAcl, grantsOfHeaders } from './grantees.ts'
 import { newLock } from './object-lock.ts'
 import type { S3Call } from './operation.ts'
@@ -20,7 +20,7 @@ export interface NewObject {
   readonly placement: Placement | undefined
 }
 
-const speaksOfAcl = (headers: S3Call['headers']): boolean => {
+const hasAclHeaders = (headers: S3Call['headers']): boolean => {
   if (headers.has('x-amz-acl')) return true
   for (const name of headers.keys()) if (name.startsWith('x-amz-grant-')) return true
   return false
@@ -53,12 +53,12 @@ export async function newObject(call: S3Call, bucket: Bucket, metadata: Metadata
 const sharesObject = (grants: readonly Grant[], writer: string, bucket: Bucket): boolean =>
   grants.some(({ id }) => id !== writer && id !== bucket.owner)
 
-async function ownerAndAcl(call: S3Call, bucket: Bucket, asked: Asked): Promise<Pick<NewObject, 'owner' | 'acl'>> {
+async function ownerAndAcl(call: S3Call, bucket: Bucket, asked: AccessScope): Promise<Pick<NewObject, 'owner' | 'acl'>> {
   const { uid, admin } = call.access.requester
   const { ownership } = accessOf(bucket)
   // What nobody has signed is the bucket owner's: somebody must be able to read it.
   const writer = ownership === 'BucketOwnerEnforced' ? bucket.owner : (uid ?? bucket.owner)
-  const given = speaksOfAcl(call.headers) ? await grantsOfHeaders(call, writer, bucket.owner) : undefined
+  const given = hasAclHeaders(call.headers) ? await grantsOfHeaders(call, writer, bucket.owner) : undefined
   if (given) {
     const check = sharesObject(given, writer, bucket) ? permit : checkNotDenied
     check(call, bucket, { ...asked, action: 's3:PutObjectAcl' })

@@ -2,12 +2,12 @@
 //
 // A PUT replaces an object's head at once, whereas its stripes stay readable. The data in the head is therefore read in the same operation as the
 // metadata. Only when memory is short is it read again later; that read fails if the object has been replaced, and never returns other data.
-import { EMPTY_BYTES, giveBack, markSole } from '../../base/mod.ts'
+import { EMPTY_BYTES, markExclusive, releaseBuffer } from '../../base/mod.ts'
 import type { OpenedObject } from '../bucket/heads.ts'
 import { decrypted } from '../bucket/key-stream.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { MINIMUM_BYTES, type Reclaimable } from '../memory.ts'
-import { type Asked, openObject } from './access.ts'
+import { type AccessScope, openObject } from './access.ts'
 import type { S3Call } from './operation.ts'
 
 /** How long a request waits for the memory to read a head in one piece. */
@@ -19,19 +19,19 @@ const PART_BYTES = 200
 export const HEAD_MAX_BYTES = 64 << 20
 
 /** The bytes that the caller expects to read. Without a length: to the end. */
-export interface Wanted {
+export interface ExpectedRange {
   readonly offset: number
   readonly length?: number | undefined
 }
 
 /** @param wanted undefined: the caller will probably read no data. @throws S3Error NoSuchKey, AccessDenied. */
-export async function openData(call: S3Call, bucket: Bucket, wanted: Wanted | undefined, asked?: Asked): Promise<ObjectData> {
+export async function openData(call: S3Call, bucket: Bucket, wanted: ExpectedRange | undefined, asked?: AccessScope): Promise<ObjectData> {
   const opened = await (wanted ? openWithData(call, bucket, wanted, asked) : openObject(call, bucket, undefined, asked))
   if (opened.parts.length > 0) await call.memory.reserve(PART_BYTES * opened.parts.length)
   return new ObjectData(call, bucket, opened)
 }
 
-async function openWithData(call: S3Call, bucket: Bucket, wanted: Wanted, asked?: Asked): Promise<OpenedObject> {
+async function openWithData(call: S3Call, bucket: Bucket, wanted: ExpectedRange, asked?: AccessScope): Promise<OpenedObject> {
   const { memory, options } = call
   const { offset, length = HEAD_MAX_BYTES } = wanted
   // The size is not known yet. Unless memory is plentiful, the first attempt is for a small object.
@@ -42,7 +42,7 @@ async function openWithData(call: S3Call, bucket: Bucket, wanted: Wanted, asked?
   const inHead = Math.min(length, opened.head.headSize - offset)
   if (inHead > guess) {
     memory.release(opened.data.byteLength)
-    giveBack(opened.data)
+    releaseBuffer(opened.data)
     opened = { ...opened, data: EMPTY_BYTES }
     if (await memory.tryReserve(inHead, HEAD_TIMEOUT_MS)) opened = await openCharged(call, bucket, offset, inHead, asked)
   }
@@ -50,7 +50,7 @@ async function openWithData(call: S3Call, bucket: Bucket, wanted: Wanted, asked?
 }
 
 /** `length` bytes have been charged. Afterwards only the data that was read is. */
-async function openCharged(call: S3Call, bucket: Bucket, offset: number, length: number, asked?: Asked): Promise<OpenedObject> {
+async function openCharged(call: S3Call, bucket: Bucket, offset: number, length: number, asked?: AccessScope): Promise<OpenedObject> {
   try {
     const opened = await openObject(call, bucket, { offset, length }, asked)
     call.memory.charge(opened.data.byteLength)
@@ -105,7 +105,7 @@ export class ObjectData {
   }
 
   #plain(chunks: AsyncGenerator<Uint8Array>, from: number, key: Uint8Array | undefined): AsyncGenerator<Uint8Array> {
-    return key ? decrypted(chunks, this.opened, from, key, giveBack) : chunks
+    return key ? decrypted(chunks, this.opened, from, key, releaseBuffer) : chunks
   }
 
   /** Releases what the object holds before the request ends. It cannot be read afterwards. */
@@ -143,7 +143,7 @@ export class ObjectData {
     const kept = this.keep()
     let at = from
     while (at < to) {
-      const piece = markSole(new Uint8Array(this.#firstOf(at, Math.min(to, at + MINIMUM_BYTES))))
+      const piece = markExclusive(new Uint8Array(this.#firstOf(at, Math.min(to, at + MINIMUM_BYTES))))
       if (piece.byteLength === 0) break
       at += piece.byteLength
       kept.sinceMs = memory.budget.now()
@@ -156,6 +156,6 @@ export class ObjectData {
     const first = this.#first
     this.#first = EMPTY_BYTES
     this.#call.memory.release(first.byteLength)
-    giveBack(first)
+    releaseBuffer(first)
   }
 }

@@ -1,13 +1,13 @@
 // Object Lock: a bucket's configuration, and retention and legal hold of versions.
 import { readDocument } from '../body.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { checkRetention, keepsLocks, LOCK_SETTING, type Lock } from '../bucket/locks.ts'
+import { checkRetention, hasObjectLock, LOCK_SETTING, type Lock } from '../bucket/locks.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
 import { settingOf } from '../bucket/settings.ts'
 import { S3Error } from '../errors.ts'
 import { parseIsoTime } from '../xml/schema.ts'
 import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml.ts'
-import { type Asked, isAllowed, openObject } from './access.ts'
+import { type AccessScope, isAllowed, openObject } from './access.ts'
 import { type Operation, ownBucket, type S3Call } from './operation.ts'
 import type { Setting } from './settings.ts'
 import { versionHeaders } from './version-ids.ts'
@@ -105,7 +105,7 @@ export function lockHeaders(call: S3Call, bucket: Bucket, { head, lock }: Opened
 }
 
 /** Whether the client asks to pass over governance mode, and may. */
-export function bypassOf(call: S3Call, bucket: Bucket, asked: Asked = {}): boolean {
+export function bypassOf(call: S3Call, bucket: Bucket, asked: AccessScope = {}): boolean {
   if (call.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() !== 'true') return false
   return isAllowed(call, bucket, { ...asked, action: 's3:BypassGovernanceRetention' })
 }
@@ -114,7 +114,7 @@ export function bypassOf(call: S3Call, bucket: Bucket, asked: Asked = {}): boole
 async function openLocked(call: S3Call): Promise<{ bucket: Bucket; opened: OpenedObject }> {
   const bucket = await ownBucket(call)
   const opened = await openObject(call, bucket, undefined)
-  if (!keepsLocks(bucket)) throw noLocks()
+  if (!hasObjectLock(bucket)) throw noLocks()
   return { bucket, opened }
 }
 

@@ -3,11 +3,11 @@
 import type { Options } from '../../base/mod.ts'
 import type { Bucket, Metadata } from '../bucket/layout.ts'
 import { S3Error } from '../errors.ts'
-import type { LogGatherer } from '../logs/gatherer.ts'
+import type { LogBatcher } from '../logs/gatherer.ts'
 import type { MasterKeys } from '../master-keys.ts'
 import type { MemoryAccount } from '../memory.ts'
 import type { Peer, Query, RawBody } from '../request.ts'
-import type { Verified } from '../sigv4/authenticate.ts'
+import type { VerifiedSignature } from '../sigv4/authenticate.ts'
 import type { Store } from '../store.ts'
 import type { User } from '../users.ts'
 import type { CallAccess } from './access.ts'
@@ -28,13 +28,13 @@ export interface S3Call {
   /** Who asks; `anonymous` for whoever has not signed. */
   readonly user: User
   readonly access: CallAccess
-  readonly verified: Verified
+  readonly verified: VerifiedSignature
   readonly body: RawBody
   readonly signal: AbortSignal
   readonly memory: MemoryAccount
   readonly store: Store
   readonly keys: MasterKeys
-  readonly logs: LogGatherer
+  readonly logs: LogBatcher
   readonly region: string
   readonly options: Options
   /** For a new object, in place of what the headers say: Swift has metadata that no header of S3 carries. */

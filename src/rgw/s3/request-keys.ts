@@ -10,7 +10,7 @@ import type { S3Call } from './operation.ts'
 import { parseTagging, type Tag } from './tags.ts'
 
 /** What the request itself does not tell. */
-export interface Known {
+export interface KeyContext {
   /** The action in question: the call's own, or one that it needs besides. */
   readonly action: string
   readonly bucketOwner?: string | undefined
@@ -24,7 +24,7 @@ export interface Known {
   readonly locationConstraint?: string | undefined
 }
 
-type Source = (call: S3Call, known: Known) => string | readonly string[] | undefined
+type Source = (call: S3Call, known: KeyContext) => string | readonly string[] | undefined
 
 const nowOf = (call: S3Call): number => call.store.context.env.clock.now()
 const isSigned = ({ access }: S3Call): boolean => access.requester.uid !== undefined
@@ -86,7 +86,7 @@ const sources: Readonly<Record<string, Source>> = {
   's3:x-amz-copy-source': copySource,
 }
 
-export function requestKeys(call: S3Call, known: Known): Keys {
+export function requestKeys(call: S3Call, known: KeyContext): Keys {
   let tags = known.requestTags
   const requestTags = (): readonly Tag[] => (tags ??= parseTagging(call.headers.get('x-amz-tagging') ?? ''))
   return (name) => {

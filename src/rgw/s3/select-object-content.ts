@@ -1,7 +1,7 @@
 // POST /bucket/key?select: answers a query in SQL on an object, to whoever may GET that object.
 import { readDocument } from '../body.ts'
 import { type MemoryAccount, memoryExhausted } from '../memory.ts'
-import type { Hold } from '../select/limits.ts'
+import type { ReportMemory } from '../select/limits.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { openData } from './object-data.ts'
 import { type Operation, ownBucket } from './operation.ts'
@@ -19,7 +19,7 @@ const COVERED_BYTES = 256 << 10
 const GRANTED_BYTES = 1 << 20
 
 /** The largest size stays charged until the request ends. A query does not wait for memory, because it would keep its data while waiting. */
-function holdIn(account: MemoryAccount): Hold {
+function holdIn(account: MemoryAccount): ReportMemory {
   let held = COVERED_BYTES
   return (bytes) => {
     if (bytes <= held) return

@@ -1,6 +1,6 @@
 // GET and PUT /bucket?versioning
 import { readDocument } from '../body.ts'
-import { keepsLocks } from '../bucket/locks.ts'
+import { hasObjectLock } from '../bucket/locks.ts'
 import { S3Error } from '../errors.ts'
 import { parseXml, xmlDocument } from '../xml.ts'
 import { permitAgain } from './access.ts'
@@ -28,7 +28,7 @@ export const putBucketVersioning: Operation = async (call) => {
   }
   await call.store.buckets.setVersioning(call.bucket, status, (current) => {
     permitAgain(call, current)
-    if (status === 'Suspended' && keepsLocks(current)) {
+    if (status === 'Suspended' && hasObjectLock(current)) {
       const message = 'An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.'
       throw new S3Error('InvalidBucketState', message)
     }

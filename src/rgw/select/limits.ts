@@ -17,7 +17,7 @@ const STEPS_MAX = 1 << 24
  * Reports the estimated memory of one part of a query: its statement, its input or its result. Parsed data can be many times larger than
  * its text, and a query keeps it while other queries run. @throws S3Error SlowDown.
  */
-export type Hold = (bytes: number) => void
+export type ReportMemory = (bytes: number) => void
 
 export const recordTooLarge = (where: 'input' | 'result'): S3Error =>
   new S3Error('OverMaxRecordSize', `A record of the ${where} is larger than ${RECORD_MAX_BYTES} bytes.`)

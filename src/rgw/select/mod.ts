@@ -9,12 +9,12 @@ import type { Env } from '../../env/mod.ts'
 import { s3ErrorOf } from '../errors.ts'
 import { bareMessage, type Counts, countsMessage, errorMessage, recordsMessage } from './event-stream.ts'
 import { type RowWriter, rowWriter } from './formats/writer.ts'
-import type { Hold } from './limits.ts'
+import type { ReportMemory } from './limits.ts'
 import { parseSelectRequest, type SelectRequest } from './request.ts'
 import { type Source, scan } from './scan.ts'
 import { Query } from './sql/query.ts'
 import { parseStatement } from './sql/statement.ts'
-import { Turns } from './turns.ts'
+import { TimeSlices } from './turns.ts'
 import type { Struct, Value } from './values/value.ts'
 
 /** Rows are sent once they have so many characters. */
@@ -28,7 +28,7 @@ export interface SelectCall {
   readonly log: Logger
   readonly signal: AbortSignal
   /** Called once for each part of the query. */
-  newHold(): Hold
+  newHold(): ReportMemory
 }
 
 /** @param document the request's body. @throws S3Error. */
@@ -42,8 +42,8 @@ class Selection {
   readonly #pieces: AsyncIterable<Iterable<Value>>
   readonly #query: Query
   readonly #write: RowWriter
-  readonly #turns: Turns
-  readonly #holdResult: Hold
+  readonly #turns: TimeSlices
+  readonly #holdResult: ReportMemory
   #batch = ''
   #reportedMs: number
 
@@ -55,7 +55,7 @@ class Selection {
     this.#query = new Query(statement, request.input.format, call.env.clock.now())
     this.#write = rowWriter(request.output)
     this.#holdResult = call.newHold()
-    this.#turns = new Turns(call.env)
+    this.#turns = new TimeSlices(call.env)
     this.#reportedMs = call.env.clock.monotonic()
   }
 

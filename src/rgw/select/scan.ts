@@ -5,7 +5,7 @@ import { S3Error } from '../errors.ts'
 import type { Counts } from './event-stream.ts'
 import { CsvReader } from './formats/csv-reader.ts'
 import { jsonReader } from './formats/json-reader.ts'
-import { type Hold, RECORD_MAX_BYTES, recordTooLarge } from './limits.ts'
+import { RECORD_MAX_BYTES, type ReportMemory, recordTooLarge } from './limits.ts'
 import type { SelectRequest } from './request.ts'
 import type { WildStep } from './values/path.ts'
 import type { Value } from './values/value.ts'
@@ -83,7 +83,7 @@ export async function* scan(
   request: SelectRequest,
   path: readonly WildStep[],
   counts: Counts,
-  hold: Hold,
+  hold: ReportMemory,
 ): AsyncGenerator<Iterable<Value>> {
   const { input, isGzip } = request
   const [from, to] = await spanOf(source, request)

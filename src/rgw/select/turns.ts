@@ -1,11 +1,11 @@
 // Shares the gateway's one thread. Queries wait in one line, and each turn of the event loop lets one of them work for a few milliseconds.
 import type { Env } from '../../env/mod.ts'
 
-const TURN_MS = 4
+const SLICE_MS = 4
 
 const lastInLine = new WeakMap<Env['timers'], Promise<void>>()
 
-export class Turns {
+export class TimeSlices {
   readonly #env: Pick<Env, 'clock' | 'timers'>
   #endMs = Number.NEGATIVE_INFINITY
 
@@ -22,6 +22,6 @@ export class Turns {
     const turn = Promise.resolve(lastInLine.get(timers)).then(() => new Promise<void>((resolve) => timers.soon(resolve)))
     lastInLine.set(timers, turn)
     await turn
-    this.#endMs = clock.monotonic() + TURN_MS
+    this.#endMs = clock.monotonic() + SLICE_MS
   }
 }

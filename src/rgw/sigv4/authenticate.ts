@@ -20,7 +20,7 @@ export interface Claim {
 }
 
 /** A request whose signature held: what chunk signatures continue from. */
-export interface Verified {
+export interface VerifiedSignature {
   readonly claim: Claim
   readonly key: Uint8Array
 }
@@ -234,7 +234,7 @@ export function equalSignatures(a: string, b: string): boolean {
 }
 
 /** @throws S3Error SignatureDoesNotMatch. */
-export function verifySignature(head: SignedHead, claim: Claim, key: Uint8Array): Verified {
+export function verifySignature(head: SignedHead, claim: Claim, key: Uint8Array): VerifiedSignature {
   const canonical = canonicalRequest(head, claim.signedHeaders, claim.payloadHash, claim.presigned ? presignedName(head) : undefined)
   const text = stringToSign(claim.amzDate, claim.scope, canonical)
   if (!equalSignatures(sign(key, text), claim.signature)) {
@@ -251,7 +251,7 @@ export function verifySignature(head: SignedHead, claim: Claim, key: Uint8Array)
 const presignedName = (head: SignedHead): string => head.query.find(([name]) => /^x-amz-signature$/i.test(name))?.[0] ?? ''
 
 /** A version 2 URL says nothing about the body, and neither does a form. */
-export const unsigned = (accessKey: string, payloadHash = 'UNSIGNED-PAYLOAD'): Verified => ({
+export const unsigned = (accessKey: string, payloadHash = 'UNSIGNED-PAYLOAD'): VerifiedSignature => ({
   claim: {
     accessKey,
     scope: { date: '', region: '', service: 's3' },
@@ -265,7 +265,9 @@ export const unsigned = (accessKey: string, payloadHash = 'UNSIGNED-PAYLOAD'): V
 })
 
 /** A verified signature that does not cover the body, with what policy conditions can ask about it. Version 2 has no date or scope. */
-export function withoutPayload(signed: Pick<Claim, 'accessKey'> & Partial<Pick<Claim, 'amzDate' | 'scope' | 'presigned'>>): Verified {
+export function withoutPayload(
+  signed: Pick<Claim, 'accessKey'> & Partial<Pick<Claim, 'amzDate' | 'scope' | 'presigned'>>,
+): VerifiedSignature {
   const { claim, key } = unsigned(signed.accessKey)
   const { amzDate = claim.amzDate, scope = claim.scope, presigned = claim.presigned } = signed
   return { claim: { ...claim, amzDate, scope, presigned }, key }

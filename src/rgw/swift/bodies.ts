@@ -1,5 +1,5 @@
 // Bodies of requests. Swift's clients need not say beforehand how long one is.
-import { gather } from '../gather.ts'
+import { bufferBody } from '../gather.ts'
 import { type RawBody, strictText } from '../request.ts'
 import { SwiftError } from './errors.ts'
 
@@ -21,7 +21,7 @@ export const bodyOf = (chunks: AsyncIterator<Uint8Array, void>): RawBody => ({ n
 
 /** @throws SwiftError 400, 413. */
 export async function readText(body: RawBody, maxBytes: number): Promise<string> {
-  const text = strictText(await gather(bounded(body, maxBytes), maxBytes, body))
+  const text = strictText(await bufferBody(bounded(body, maxBytes), maxBytes, body))
   if (text === undefined) throw new SwiftError(400, 'The body must be UTF-8.')
   return text
 }

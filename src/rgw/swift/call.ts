@@ -33,13 +33,13 @@ export type Fields = Readonly<Record<string, string | undefined>>
 const pairsOf = (fields: Fields = {}): [string, string][] =>
   Object.entries(fields).filter((pair): pair is [string, string] => pair[1] !== undefined)
 
-interface Said {
+interface S3Parameters {
   readonly headers?: Fields
   readonly query?: Fields
 }
 
 /** The call as S3 would have it. The client's own headers stay behind, but for two that policies ask about. */
-export function asS3(call: SwiftCall, action: string, said: Said = {}): S3Call {
+export function asS3(call: SwiftCall, action: string, said: S3Parameters = {}): S3Call {
   const { claim, key } = unsigned('')
   return {
     ...call,
@@ -63,7 +63,7 @@ export async function containerOf({ store, account, container, requester, tempUr
 }
 
 /** The call's container, if the action is allowed there; see `ownBucket`. @throws S3Error. */
-export async function enter(call: SwiftCall, action: string, said?: Said): Promise<Bucket> {
+export async function enter(call: SwiftCall, action: string, said?: S3Parameters): Promise<Bucket> {
   await containerOf(call)
   return ownBucket(asS3(call, action, said))
 }

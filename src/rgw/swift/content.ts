@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto'
 import type { Head } from '../bucket/layout.ts'
 import { objectKey } from '../s3/encryption.ts'
-import { openData, type Wanted } from '../s3/object-data.ts'
+import { type ExpectedRange, openData } from '../s3/object-data.ts'
 import { checkReadable } from '../s3/restore-object.ts'
 import { asS3, enter, type SwiftCall } from './call.ts'
 
@@ -15,14 +15,14 @@ export interface Content {
   read(from: number, to: number): AsyncGenerator<Uint8Array, void>
 }
 /** An object's own bytes: of a large object, the manifest. */
-export interface Stored extends Content {
+export interface StoredContent extends Content {
   readonly head: Head
   /** Releases its memory before the request ends. */
   close(): void
 }
 
 /** @param want bytes to read along with the head. @param rereads `read` will be called more than once. @throws S3Error. */
-export async function open(call: SwiftCall, want?: Wanted, rereads = false): Promise<Stored> {
+export async function open(call: SwiftCall, want?: ExpectedRange, rereads = false): Promise<StoredContent> {
   const bucket = await enter(call, 's3:GetObject')
   const s3 = asS3(call, 's3:GetObject')
   const data = await openData(s3, bucket, want)

@@ -5,7 +5,7 @@ import { notImplemented, SwiftError } from './errors.ts'
 export const STORAGE_POLICY = 'default-placement'
 
 /** Headers that mean something to Swift or to S3. Others are of clients and proxies. */
-const demanding =
+const significantHeaders =
   /^(x-(account|amz|container|copy|delete|detect|fresh|history|if|object|remove|static|symlink|versions)-|x-timestamp$|destination|if-|content-(md5|range)$)/
 /** Metadata by which Swift switches on quotas, web sites and CORS. */
 const switches = /^x-(account|container)-meta-(quota-|web-|access-control-)/
@@ -23,10 +23,11 @@ const parameters = [
 ]
 
 /** @param obeyed the headers and parameters that the operation knows. @throws SwiftError 400, 501. */
-export function refuseDemands({ method, headers, query }: SwiftCall, obeyed: readonly RegExp[]): void {
+export function refuseUnsupported({ method, headers, query }: SwiftCall, obeyed: readonly RegExp[]): void {
   const isObeyed = (name: string): boolean => obeyed.some((pattern) => pattern.test(name))
   for (const [name, value] of headers) {
-    const isRefused = (switches.test(name) && value !== '') || (demanding.test(name) && !isObeyed(name) && !idle.test(`${name}:${value}`))
+    const isRefused =
+      (switches.test(name) && value !== '') || (significantHeaders.test(name) && !isObeyed(name) && !idle.test(`${name}:${value}`))
     if (isRefused) throw notImplemented(`The header ${name} in this ${method}`)
   }
   if (method === 'POST' && /^multipart\/form-data\b/i.test(headers.get('content-type') ?? '')) throw notImplemented('An upload by form')

@@ -17,13 +17,13 @@ import { usageOf } from './usage.ts'
 const KEYS_AT_A_TIME = 1000
 const HEADS_AT_A_TIME = 32
 
-interface Listed {
+interface ListedName {
   readonly name: string
   /** Undefined for a folder. */
   readonly entry?: Pick<Head, 'etag' | 'size' | 'mtimeMs' | 'metadata'>
 }
 
-async function* walk({ store, signal }: SwiftCall, bucket: Bucket, query: ListingQuery): AsyncGenerator<Listed> {
+async function* walk({ store, signal }: SwiftCall, bucket: Bucket, query: ListingQuery): AsyncGenerator<ListedName> {
   const max = query.reverse ? KEYS_AT_A_TIME : Math.min(query.limit, KEYS_AT_A_TIME)
   for (let { after } = query; ; ) {
     signal.throwIfAborted()
@@ -36,7 +36,7 @@ async function* walk({ store, signal }: SwiftCall, bucket: Bucket, query: Listin
 }
 
 /** `path` lists objects alone: a folder counts only where an object has its very name. */
-async function* walkPath(call: SwiftCall, bucket: Bucket, query: ListingQuery): AsyncGenerator<Listed> {
+async function* walkPath(call: SwiftCall, bucket: Bucket, query: ListingQuery): AsyncGenerator<ListedName> {
   for await (const { name, entry: listed } of walk(call, bucket, query)) {
     const entry = listed ?? (await call.store.objects.peek(bucket, name, call.signal))
     if (entry && name !== query.prefix) yield { name, entry }
@@ -44,7 +44,7 @@ async function* walkPath(call: SwiftCall, bucket: Bucket, query: ListingQuery): 
 }
 
 /** The index knows neither content types nor the sizes of large objects: the heads do. */
-async function detailed({ store, signal }: SwiftCall, bucket: Bucket, page: readonly Listed[]): Promise<Row[]> {
+async function detailed({ store, signal }: SwiftCall, bucket: Bucket, page: readonly ListedName[]): Promise<Row[]> {
   const rows: Row[] = [...page]
   await forEachLimit(page.entries(), HEADS_AT_A_TIME, async ([n, { name, entry }]) => {
     if (!entry) return

@@ -1,9 +1,9 @@
 // GET and HEAD of an object: conditions, one range or several, and manifests as such.
 import { checkRead, rangeHolds } from '../s3/conditions.ts'
-import { parseRange, spanOf, wantedBy } from '../s3/get-object.ts'
+import { expectedRangeOf, parseRange, spanOf } from '../s3/get-object.ts'
 import { quoted, type S3Response } from '../s3/operation.ts'
 import type { SwiftCall, SwiftOperation } from './call.ts'
-import { bytesContent, type Content, jsonContent, open, type Stored } from './content.ts'
+import { bytesContent, type Content, jsonContent, open, type StoredContent } from './content.ts'
 import { SwiftError } from './errors.ts'
 import { isStatic, largeContent, staticSegments } from './large.ts'
 import { metadataHeaders } from './metadata.ts'
@@ -64,7 +64,7 @@ function severalRanges(boundary: string, content: Content, spans: readonly Span[
 }
 
 /** The bytes that the client means, and the headers that come with them. */
-async function viewOf(call: SwiftCall, stored: Stored): Promise<[Content, Record<string, string>]> {
+async function viewOf(call: SwiftCall, stored: StoredContent): Promise<[Content, Record<string, string>]> {
   const joined = await largeContent(call, stored)
   // Quotes tell Swift's clients that an ETag is not the MD5 of the bytes.
   if (joined) return [joined, { etag: quoted(joined.etag) }]
@@ -78,7 +78,7 @@ async function viewOf(call: SwiftCall, stored: Stored): Promise<[Content, Record
 
 export const getObject: SwiftOperation = async (call) => {
   const range = call.headers.get('range')
-  const stored = await open(call, call.method === 'HEAD' ? undefined : wantedBy(call), range?.includes(','))
+  const stored = await open(call, call.method === 'HEAD' ? undefined : expectedRangeOf(call), range?.includes(','))
   const [content, own] = await viewOf(call, stored)
   const all = { ...metadataHeaders(call, stored.head), ...own, 'accept-ranges': 'bytes' }
   const headers = call.tempUrlCovers ? tempUrlHeaders(call, all) : all

@@ -7,7 +7,7 @@ import { spanOf } from '../s3/get-object.ts'
 import { HEAD_MAX_BYTES } from '../s3/object-data.ts'
 import { bodyOf, readText } from './bodies.ts'
 import { at, decodePath, enter, type SwiftCall } from './call.ts'
-import { type Content, open, type Stored } from './content.ts'
+import { type Content, open, type StoredContent } from './content.ts'
 import { refusalOf, SwiftError } from './errors.ts'
 import { LISTED_BYTES } from './listing.ts'
 
@@ -36,9 +36,9 @@ export const totalOf = (segments: readonly Segment[]): Omit<Content, 'read'> => 
   etag: hash('md5', segments.map((one) => (one.range ? `${one.hash}:${one.range};` : one.hash)).join('')),
 })
 
-export const isStatic = ({ head }: Stored): boolean => Boolean(head.metadata?.large?.etag)
+export const isStatic = ({ head }: StoredContent): boolean => Boolean(head.metadata?.large?.etag)
 
-export async function staticSegments({ memory }: SwiftCall, manifest: Stored): Promise<Segment[]> {
+export async function staticSegments({ memory }: SwiftCall, manifest: StoredContent): Promise<Segment[]> {
   // The list stays in memory until the request ends.
   await memory.reserve(2 * manifest.size)
   return JSON.parse(await readText(bodyOf(manifest.read(0, manifest.size)), manifest.size)) as Segment[]
@@ -80,7 +80,7 @@ async function* readSegment(call: SwiftCall, segment: Segment, from: number, to:
 }
 
 /** The segments in a row; undefined for a plain object, or when the client asks for the manifest itself. @throws SwiftError, S3Error. */
-export async function largeContent(call: SwiftCall, stored: Stored): Promise<Content | undefined> {
+export async function largeContent(call: SwiftCall, stored: StoredContent): Promise<Content | undefined> {
   const large = stored.head.metadata?.large
   if (!large || call.query.get('multipart-manifest') === 'get') return undefined
   const segments = await (large.prefix ? dynamicSegments(call, large.prefix) : staticSegments(call, stored))

@@ -6,7 +6,7 @@ import { logCall } from '../s3/log-record.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { anonymous, requesterOf } from '../users.ts'
 import { asS3, type Caller, checkNames, type SwiftCall } from './call.ts'
-import { refuseDemands } from './demands.ts'
+import { refuseUnsupported } from './demands.ts'
 import { hasCode, refusalOf, SwiftError, unauthorized } from './errors.ts'
 import { textResponse } from './formats.ts'
 import { info } from './info.ts'
@@ -19,13 +19,13 @@ type Services = Pick<SwiftCall, 'store' | 'keys' | 'logs' | 'region' | 'options'
 
 const TOKEN_HEADERS = ['x-auth-token', 'x-storage-token']
 
-const nobody: Caller = { user: anonymous, requester: requesterOf(anonymous) }
+const anonymousCaller: Caller = { user: anonymous, requester: requesterOf(anonymous) }
 const notAllowed = (allow: string): SwiftError => new SwiftError(405, `The methods here are ${allow}.`, { allow })
 
 async function callerOf(call: SwiftCall): Promise<Caller> {
   if (call.query.has('temp_url_sig')) return callerOfTempUrl(call)
   const token = call.headers.get('x-auth-token') ?? call.headers.get('x-storage-token')
-  return token === undefined ? nobody : callerOfToken(call.store, token)
+  return token === undefined ? anonymousCaller : callerOfToken(call.store, token)
 }
 
 /** Tells the access log of the call's container how the call has ended. */
@@ -46,7 +46,7 @@ async function perform(call: SwiftCall): Promise<S3Response> {
     throw notAllowed(allow)
   }
   const [operation, ...obeyed] = route
-  refuseDemands(call, obeyed)
+  refuseUnsupported(call, obeyed)
   const caller = await callerOf(call)
   const log = await loggerOf({ ...call, ...caller })
   try {
@@ -56,7 +56,7 @@ async function perform(call: SwiftCall): Promise<S3Response> {
   } catch (error) {
     log(error instanceof SwiftError ? { status: error.status } : s3ErrorOf(error))
     if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(call.container)
-    throw caller === nobody && hasCode(error, 'AccessDenied') ? unauthorized('This request needs an X-Auth-Token.') : error
+    throw caller === anonymousCaller && hasCode(error, 'AccessDenied') ? unauthorized('This request needs an X-Auth-Token.') : error
   }
 }
 
@@ -87,7 +87,7 @@ async function answer({ store, keys, logs, region, options }: Services, request:
   }
   const query = new Query(request.query)
   return perform({
-    ...nobody,
+    ...anonymousCaller,
     ...target,
     id,
     method,

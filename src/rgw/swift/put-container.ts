@@ -13,7 +13,7 @@ import { ownsAccount } from './tokens.ts'
 /** A container's metadata is guarded as a bucket's tags are. */
 const SET_METADATA = 's3:PutBucketTagging'
 
-const speaksOf = ({ headers }: SwiftCall, pattern: RegExp): boolean => [...headers.keys()].some((name) => pattern.test(name))
+const hasHeader = ({ headers }: SwiftCall, pattern: RegExp): boolean => [...headers.keys()].some((name) => pattern.test(name))
 
 /** @throws SwiftError, S3Error unless all that the request asks for is allowed. */
 async function settingsOf(call: SwiftCall, bucket: Bucket): Promise<Pick<Bucket, 'acl' | 'swiftMetadata'>> {
@@ -24,7 +24,7 @@ async function settingsOf(call: SwiftCall, bucket: Bucket): Promise<Pick<Bucket,
 }
 
 async function update(call: SwiftCall): Promise<void> {
-  if (!speaksOf(call, /^x-(remove-)?container-/)) return
+  if (!hasHeader(call, /^x-(remove-)?container-/)) return
   await call.store.buckets.update(call.container, async (bucket) => ({ ...bucket, ...(await settingsOf(call, bucket)) }))
 }
 
@@ -47,7 +47,7 @@ export const putContainer: SwiftOperation = async (call) => {
 
 export const postContainer: SwiftOperation = async (call) => {
   // A change of the ACL is decided in `changedAcl`, where the grants are known.
-  await (speaksOf(call, /^x-(remove-)?container-(read|write)$/) ? containerOf(call) : enter(call, SET_METADATA))
+  await (hasHeader(call, /^x-(remove-)?container-(read|write)$/) ? containerOf(call) : enter(call, SET_METADATA))
   await update(call)
   return { status: 204 }
 }

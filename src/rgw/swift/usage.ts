@@ -1,6 +1,6 @@
 // Counts the objects and bytes of containers, which Swift sends with every listing. The index keeps no totals, so the count of a large
 // container is remembered for a while.
-import { BriefCache } from '../bucket/cache.ts'
+import { TtlCache } from '../bucket/cache.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { bucketUsage, listObjects } from '../bucket/list.ts'
 import type { Store } from '../store.ts'
@@ -12,13 +12,13 @@ export interface Usage {
 
 const EXACT_MAX = 1000
 const REMEMBERED_MS = 60_000
-const caches = new WeakMap<Store, BriefCache<Usage>>()
+const caches = new WeakMap<Store, TtlCache<Usage>>()
 
 export async function usageOf(store: Store, bucket: Bucket): Promise<Usage> {
   const { context, index } = store
   const { entries, truncated } = await listObjects(context, index, bucket, { prefix: '', delimiter: '', after: '', max: EXACT_MAX })
   if (!truncated) return { objects: entries.length, bytes: entries.reduce((sum, { entry }) => sum + entry.size, 0) }
-  const cache = caches.get(store) ?? new BriefCache<Usage>(context.env.clock, REMEMBERED_MS)
+  const cache = caches.get(store) ?? new TtlCache<Usage>(context.env.clock, REMEMBERED_MS)
   caches.set(store, cache)
   return cache.get(bucket.id, () => bucketUsage(context, index, bucket))
 }

@@ -1,17 +1,17 @@
 // The data blocks of one execution: those that it takes, frees and shares. A write becomes a span (span.ts), which is then mapped; of a record
 // that is done again the spans are there already. Works on the execution's own copies of onodes; of the state only the allocator is changed,
 // and given back by `abort`.
-import { assert, type Chunks, type Later, SepiolaError, whenThere } from '../../base/mod.ts'
+import { assert, type Chunks, type MaybePromise, SepiolaError, whenReady } from '../../base/mod.ts'
 import { numbersOf, type Run } from './allocator.ts'
 import { blocksOf, splitBlocks } from './checksum.ts'
 import type { DeferredBlock } from './deferred.ts'
 import { blockBytes, shardBlocks } from './layout.ts'
 import { type Onode, reserveMap } from './onode.ts'
 import { loggedSpan, padded, placedSpan, type Span, zeroBlock as zeros } from './span.ts'
-import type { Staged } from './staged.ts'
+import type { StagedBlocks } from './staged.ts'
 import { DamagedBlock, type StoreState } from './state.ts'
 
-interface Placed {
+interface DirectWrite {
   readonly runs: readonly Run[]
   readonly whole: Chunks
 }
@@ -36,7 +36,7 @@ export class BlockChanges {
   loggedBlocks = 0
   readonly #deferred = new Map<number, DeferredBlock>()
   /** To be written when this is accepted. */
-  readonly #placed: Placed[] = []
+  readonly #placed: DirectWrite[] = []
   readonly #allocated: Run[] = []
   readonly #freed: number[] = []
   #taken = 0
@@ -170,12 +170,12 @@ export class BlockChanges {
     this.#touch(onode, block)
   }
 
-  #allocate(count: number): Later<readonly Run[]> {
+  #allocate(count: number): MaybePromise<readonly Run[]> {
     return this.#canTake(count) ? this.#take(count) : this.#allocateLater(count)
   }
   #canTake(count: number): boolean {
     const { allocator, file } = this.#state
-    return count <= allocator.freeBlocks && file.surelyHasRoom(count)
+    return count <= allocator.freeBlocks && file.hasGrantedSpace(count)
   }
   /** In this order: the file system's spare space, blocks that a checkpoint frees, the file system's headroom. */
   async #allocateLater(count: number): Promise<readonly Run[]> {
@@ -183,7 +183,7 @@ export class BlockChanges {
     for (const mayUseHeadroom of [false, true]) {
       if (mayUseHeadroom) await this.#reclaim?.()
       // A loop, because staged data may take blocks meanwhile.
-      while (count <= allocator.freeBlocks && (await file.makeRoom(count, mayUseHeadroom))) {
+      while (count <= allocator.freeBlocks && (await file.requestSpace(count, mayUseHeadroom))) {
         if (this.#canTake(count)) return this.#take(count)
       }
     }
@@ -199,7 +199,7 @@ export class BlockChanges {
     return new SepiolaError('ENOSPC', `the store is full: ${count} blocks wanted, ${this.#state.allocator.freeBlocks} free`)
   }
 
-  write(onode: Onode, offset: number, data: Chunks, length: number, staged?: Staged): Later<void> {
+  write(onode: Onode, offset: number, data: Chunks, length: number, staged?: StagedBlocks): MaybePromise<void> {
     if (length === 0) return staged?.release()
     const end = offset + length
     const whole = offset % blockBytes === 0 && (end % blockBytes === 0 || end >= onode.size)
@@ -208,7 +208,7 @@ export class BlockChanges {
   }
 
   /** Keeps parts of the first or the last block. */
-  async #writeParted(onode: Onode, offset: number, data: Chunks, length: number, staged?: Staged): Promise<void> {
+  async #writeParted(onode: Onode, offset: number, data: Chunks, length: number, staged?: StagedBlocks): Promise<void> {
     const end = offset + length
     const first = Math.floor(offset / blockBytes)
     const count = Math.ceil(end / blockBytes) - first
@@ -233,7 +233,15 @@ export class BlockChanges {
   }
 
   /** Whole blocks: through the log where they are few, else to free ones. */
-  #writeWhole(onode: Onode, first: number, count: number, whole: Chunks, end: number, damaged?: number[], staged?: Staged): Later<void> {
+  #writeWhole(
+    onode: Onode,
+    first: number,
+    count: number,
+    whole: Chunks,
+    end: number,
+    damaged?: number[],
+    staged?: StagedBlocks,
+  ): MaybePromise<void> {
     const { deferredMaxBytes, deferredMaxTransactionBytes } = this.#state.tunables
     const map = (span: Span, fresh: readonly Run[]): void => {
       span.damaged = damaged
@@ -248,9 +256,9 @@ export class BlockChanges {
     if (count * blockBytes <= deferredMaxBytes && (this.loggedBlocks + count) * blockBytes <= deferredMaxTransactionBytes) {
       this.loggedBlocks += count
       const fresh = this.#freshFor(onode, first, count)
-      return whenThere(fresh === 0 ? noRuns : this.#allocate(fresh), (runs) => map(loggedSpan(this.op, first, end, whole), runs))
+      return whenReady(fresh === 0 ? noRuns : this.#allocate(fresh), (runs) => map(loggedSpan(this.op, first, end, whole), runs))
     }
-    return whenThere(this.#allocate(count), (runs) => {
+    return whenReady(this.#allocate(count), (runs) => {
       this.#placed.push({ runs, whole })
       map(placedSpan(this.op, first, end, whole, runs), noRuns)
     })
@@ -366,15 +374,15 @@ export class BlockChanges {
     onode.size = size
   }
 
-  zero(onode: Onode, offset: number, length: number): Later<void> {
+  zero(onode: Onode, offset: number, length: number): MaybePromise<void> {
     if (length === 0) return
     const end = offset + length
-    return whenThere(this.#unmap(onode, offset, Math.min(end, onode.mapped * blockBytes)), () => {
+    return whenReady(this.#unmap(onode, offset, Math.min(end, onode.mapped * blockBytes)), () => {
       onode.size = Math.max(onode.size, end)
     })
   }
 
-  #unmap(onode: Onode, from: number, to: number): Later<void> {
+  #unmap(onode: Onode, from: number, to: number): MaybePromise<void> {
     return from < to ? this.#unmapSome(onode, from, to) : undefined
   }
   async #unmapSome(onode: Onode, from: number, to: number): Promise<void> {
@@ -386,9 +394,9 @@ export class BlockChanges {
     this.#punch(onode, firstWhole, lastWhole)
   }
 
-  truncate(onode: Onode, size: number): Later<void> {
+  truncate(onode: Onode, size: number): MaybePromise<void> {
     const cut = size < onode.size ? this.#unmap(onode, size, Math.max(onode.mapped * blockBytes, size)) : undefined
-    return whenThere(cut, () => {
+    return whenReady(cut, () => {
       onode.size = size
     })
   }

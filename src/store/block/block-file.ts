@@ -1,6 +1,6 @@
 // The block file, which holds data and log: one sync covers both. It grows by written zeros, ahead of need and never by holes, for a sync of
 // blocks that the file system has yet to find a place for commits its journal too, which takes as long again.
-import { type Chunks, PassingSet, SepiolaError } from '../../base/mod.ts'
+import { type Chunks, ChurnSet, SepiolaError } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../../env/mod.ts'
 import { isOutOfSpace, LOW_SPACE_BYTES } from '../space-reserve.ts'
 import { type Allocator, largeBlocks, type Run } from './allocator.ts'
@@ -15,7 +15,7 @@ export const headroomBytes = 16 << 20
 export const largeFloorBytes = 6 << 20
 export const smallFloorBytes = 1 << 20
 /** The file grows by at most this much before the file system's free space is read again. */
-const roomStepBytes = 64 << 20
+const growthStepBytes = 64 << 20
 /** Zeros are written and synced in pieces, so that no commit waits for many. */
 const pieceBlocks = 512
 
@@ -30,14 +30,14 @@ export class BlockFile {
   readonly #file: DiskFile
   readonly #allocator: Allocator
   readonly #freeBytes: () => Promise<number>
-  readonly #writes = new PassingSet<Write>()
+  readonly #writes = new ChurnSet<Write>()
   /** Written, or being written, up to here. */
   #end: number
   /** The same for what is not zeros. */
   #dataEnd: number
   #wanted = 0
   #filling: Promise<void> | undefined
-  #roomUpTo: number
+  #grantedUpTo: number
   #syncing: Promise<void> | undefined
   #nextSync: Promise<void> | undefined
   #failure: unknown
@@ -48,7 +48,7 @@ export class BlockFile {
     this.#file = file
     this.#allocator = allocator
     this.#freeBytes = async () => (await disk.space(directory)).freeBytes
-    this.#end = this.#dataEnd = this.#roomUpTo = allocator.written = Math.floor(bytes / blockBytes)
+    this.#end = this.#dataEnd = this.#grantedUpTo = allocator.written = Math.floor(bytes / blockBytes)
   }
 
   /** What is being written there is waited for. */
@@ -114,11 +114,11 @@ export class BlockFile {
   }
 
   /** Whether `count` blocks can be allocated now without asking the file system. */
-  surelyHasRoom(count: number): boolean {
-    return this.#allocator.endAfter(count) <= this.#roomUpTo
+  hasGrantedSpace(count: number): boolean {
+    return this.#allocator.endAfter(count) <= this.#grantedUpTo
   }
   /** Asks the file system for the space that an allocation of `count` blocks needs. @returns whether `surelyHasRoom` has become true. */
-  async makeRoom(count: number, mayUseHeadroom = false): Promise<boolean> {
+  async requestSpace(count: number, mayUseHeadroom = false): Promise<boolean> {
     const freeBytes = await this.#readFreeSpace()
     const floorBytes = count < largeBlocks ? smallFloorBytes : largeFloorBytes
     return this.#grant(this.#allocator.endAfter(count), freeBytes, mayUseHeadroom ? floorBytes : headroomBytes)
@@ -130,10 +130,10 @@ export class BlockFile {
   }
   /** Lets the file grow to the block `end` if that leaves `floorBytes` free, and further if there is plenty. */
   #grant(end: number, freeBytes: number, floorBytes: number): boolean {
-    if (end <= this.#roomUpTo) return true
+    if (end <= this.#grantedUpTo) return true
     const leftBytes = freeBytes - Math.max(0, end - this.#allocator.written) * blockBytes
     if (leftBytes < floorBytes) return false
-    this.#roomUpTo = end + stepBlocks(leftBytes)
+    this.#grantedUpTo = end + stepBlocks(leftBytes)
     return true
   }
   /** Takes a new reading of the file system's free space into account: other programs may have used what was there before. */
@@ -141,7 +141,7 @@ export class BlockFile {
     const allocator = this.#allocator
     allocator.prefersHoles = freeBytes < LOW_SPACE_BYTES
     if (!allocator.prefersHoles) return
-    this.#roomUpTo = Math.min(this.#roomUpTo, this.#end + stepBlocks(freeBytes))
+    this.#grantedUpTo = Math.min(this.#grantedUpTo, this.#end + stepBlocks(freeBytes))
     // A new store has not written all of its log yet.
     this.keepAhead(allocator.highWater, allocator.highWater)
   }
@@ -158,14 +158,14 @@ export class BlockFile {
     try {
       while (this.#end < this.#wanted) {
         const end = this.#end + pieceBlocks
-        if (end > this.#roomUpTo && !this.#grant(end, await this.#readFreeSpace(), headroomBytes)) break
+        if (end > this.#grantedUpTo && !this.#grant(end, await this.#readFreeSpace(), headroomBytes)) break
         const count = Math.min(pieceBlocks, this.#wanted - this.#end)
         if (count > 0) await this.#write(this.#end, count, zerosOf(count))
         await this.sync()
       }
     } catch (error) {
       // Without zeros ahead it is slower, and no less safe.
-      if (isOutOfSpace(error)) this.#roomUpTo = this.#end = Math.max(this.#allocator.written, this.#dataEnd)
+      if (isOutOfSpace(error)) this.#grantedUpTo = this.#end = Math.max(this.#allocator.written, this.#dataEnd)
       else this.#failure ??= error
     }
   }
@@ -181,4 +181,4 @@ export class BlockFile {
 
 /** Several stores may each take a step on the same reading of the free space. */
 const stepBlocks = (freeBytes: number): number =>
-  Math.floor(Math.max(0, Math.min(roomStepBytes, (freeBytes - headroomBytes) / 8)) / blockBytes)
+  Math.floor(Math.max(0, Math.min(growthStepBytes, (freeBytes - headroomBytes) / 8)) / blockBytes)

@@ -44,7 +44,7 @@ export class OnodeCache {
   readonly #maxBytes: number
   readonly #slots = new Map<BinaryKey, Slot>()
   /** All that the KV store has, or is to have. */
-  readonly #there = new KeyFilter()
+  readonly #existingKeys = new KeyFilter()
   /** Changed, and without records yet. Replaced, never cleared: src/base/passing.ts says why. */
   #changed = new Map<BinaryKey, Onode | null>()
   /** By onode id, the shards beside the first that have changed. */
@@ -66,17 +66,17 @@ export class OnodeCache {
   }
 
   /** Told of each onode in the KV store before the first is asked for, and of each new one. */
-  found(key: BinaryKey): void {
-    this.#there.add(key)
+  noteExists(key: BinaryKey): void {
+    this.#existingKeys.add(key)
   }
   /** Told when one that could be read is removed. */
-  gone(key: BinaryKey): void {
-    this.#there.remove(key)
+  noteRemoved(key: BinaryKey): void {
+    this.#existingKeys.remove(key)
   }
 
   /** The object's state, read if need be. One that cannot be read is tried again the next time. */
   slot(key: BinaryKey): Slot {
-    if (!this.#there.mayHave(key)) return absent
+    if (!this.#existingKeys.mayHave(key)) return absent
     const found = this.#slots.get(key)
     if (found) {
       found.used = true

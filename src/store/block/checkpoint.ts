@@ -6,7 +6,7 @@ import type { Env, Kv, KvOp, TimerHandle } from '../../env/mod.ts'
 import { numbersOf } from './allocator.ts'
 import type { BlocksByNumber, DeferredBlock } from './deferred.ts'
 import { type BinaryKey, checkpointKey, fromKeyBytes, keyBytes, statsKey } from './keys.ts'
-import type { KeyRange, Pending } from './kv-view.ts'
+import type { KeyRange, PendingChange } from './kv-view.ts'
 import type { Cut, Log } from './log.ts'
 import { seal } from './seal.ts'
 import { encodeTotals, type StoreState } from './state.ts'
@@ -71,7 +71,7 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   const ops = [checkpointOp({ seq: cut.seq, ranges: ranges.flatMap(({ gte, lt }) => [keyBytes(gte), keyBytes(lt)]) })]
   for (let i = 0; i < records.length; i++) {
     if (i % recordsInTurn === recordsInTurn - 1) await turn()
-    const { key, value } = records[i] as Pending
+    const { key, value } = records[i] as PendingChange
     ops.push(kvOp(key, value))
   }
   await view.kv.batch(ops, { sync: true })
@@ -122,7 +122,8 @@ export class Checkpoints {
   changed(): void {
     if (this.#next) return
     const { open, tunables } = this.#state
-    const isFull = open.bytes > tunables.applyBytes || open.freed.length > maxFreedBlocks || (this.#log.hasTurned && !this.#running)
+    const isFull =
+      open.bytes > tunables.applyBytes || open.freed.length > maxFreedBlocks || (this.#log.otherHalfNeedsCheckpoint && !this.#running)
     if (isFull || this.#env.rare('store.checkpoint now')) void this.make()
     else this.#timer ??= this.#env.timers.after(Math.min(tunables.applyDelayMs, tunables.checkpointIdleMs), () => void this.make())
   }

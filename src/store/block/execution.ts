@@ -1,7 +1,7 @@
 // Works transactions out against the state in memory: a new one (`run`), or any number that are in the log already (`redo`). Works on copies,
 // then either all of it is taken over at once (`accept`) or nothing (`abort`). Only the allocator is changed before, and given back.
 
-import { assert, chunksLength, type Later, SepiolaError } from '../../base/mod.ts'
+import { assert, chunksLength, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp } from '../types.ts'
 import { BlockChanges } from './block-changes.ts'
@@ -24,10 +24,10 @@ import {
 } from './parts.ts'
 import type { AnyOp, LogRecord } from './record.ts'
 import type { Span } from './span.ts'
-import { Staged } from './staged.ts'
+import { StagedBlocks } from './staged.ts'
 import type { StoreState } from './state.ts'
 
-interface Work {
+interface WorkingObject {
   /** Why the object cannot be read. */
   readonly damage: SepiolaError | undefined
   /** It was there before, and could be read. */
@@ -37,10 +37,10 @@ interface Work {
   /** It has been made or replaced here, and its attributes may be views of its callers' memory. */
   isNew: boolean
 }
-interface Found {
+interface RecentLookup {
   readonly cid: CollectionId
   readonly oid: ObjectKey
-  readonly work: Work
+  readonly work: WorkingObject
 }
 const noSpans: readonly Span[] = []
 const purgeSlice = 64
@@ -49,17 +49,17 @@ const changeBytes = 128
 /** A copy of its own for the cache: a caller's bytes are often a view of a whole receive buffer, which would be kept alive with them. */
 const owned = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes)
 
-function usable(work: Work, evenDamaged: boolean): Work {
+function usable(work: WorkingObject, evenDamaged: boolean): WorkingObject {
   if (work.damage && !work.changed && !evenDamaged) throw work.damage
   return work
 }
 
 export class Execution {
   readonly #state: StoreState
-  readonly #works = new Map<BinaryKey, Work>()
+  readonly #works = new Map<BinaryKey, WorkingObject>()
   /** Ops about one object follow one another, and those of a PG's own object come between. */
-  #last: Found | undefined
-  #beforeLast: Found | undefined
+  #last: RecentLookup | undefined
+  #beforeLast: RecentLookup | undefined
   /** Made when the first changes. */
   #collections: Map<CollectionId, Collection | null> | undefined
   /** Of all records but the onodes'. */
@@ -72,7 +72,7 @@ export class Execution {
   /** A purge has taken the last slice of its range. */
   purged = false
   /** Once accepted: it has left garbage, or omaps in layers. */
-  isUntidy = false
+  needsCleanup = false
 
   /** @param reclaim makes the space of earlier transactions' freed blocks usable; false when there was none. */
   constructor(state: StoreState, reclaim?: () => Promise<void>) {
@@ -82,7 +82,7 @@ export class Execution {
   }
 
   /** @throws SepiolaError when the transaction cannot be applied: then call `abort`. */
-  run(ops: readonly AnyOp[]): Later<void> {
+  run(ops: readonly AnyOp[]): MaybePromise<void> {
     for (let i = 0; i < ops.length; i++) {
       this.blocks.op = i
       const waits = this.#apply(ops[i] as AnyOp)
@@ -152,8 +152,8 @@ export class Execution {
     this.#omaps.accept()
     this.#works.forEach(({ wasThere, onode, changed, isNew }, key) => {
       if (!changed) return
-      if (onode && !wasThere) state.cache.found(key)
-      else if (!onode && wasThere) state.cache.gone(key)
+      if (onode && !wasThere) state.cache.noteExists(key)
+      else if (!onode && wasThere) state.cache.noteRemoved(key)
       if (onode && isNew) {
         // Most new objects are not touched again for long: kept as objects, each would cost the collector more than it costs to write.
         if (onode.map.length <= shardBlocks && onode.omapId === 0) {
@@ -165,7 +165,7 @@ export class Execution {
       open.bytes += state.cache.change(key, onode)
       if (!onode?.omapId || onode.omapLayers.length === 0) return
       state.layered.add(key)
-      this.isUntidy = true
+      this.needsCleanup = true
     })
     this.#changes.forEach((value, key) => {
       state.view.put(key, value)
@@ -173,7 +173,7 @@ export class Execution {
     })
     for (const range of this.#omaps.ranges) open.ranges.push(range)
     for (const range of this.#garbage) state.garbage.push(range)
-    this.isUntidy ||= this.#garbage.length > 0
+    this.needsCleanup ||= this.#garbage.length > 0
     return written
   }
 
@@ -199,7 +199,7 @@ export class Execution {
         this.#ensure(op.cid, op.oid)
         return
       case 'write': {
-        const staged = op.staged instanceof Staged ? op.staged : undefined
+        const staged = op.staged instanceof StagedBlocks ? op.staged : undefined
         return this.blocks.write(this.#ensure(op.cid, op.oid), op.offset, op.data, chunksLength(op.data), staged)
       }
       case 'zero':
@@ -319,7 +319,7 @@ export class Execution {
 
   // --- onodes ---
 
-  #workOf(key: BinaryKey, evenDamaged: boolean): Work {
+  #workOf(key: BinaryKey, evenDamaged: boolean): WorkingObject {
     let work = this.#works.get(key)
     if (!work) {
       const { onode, damage } = this.#state.cache.slot(key)
@@ -328,7 +328,7 @@ export class Execution {
     }
     return usable(work, evenDamaged)
   }
-  #work(cid: CollectionId, oid: ObjectKey, evenDamaged = false): Work {
+  #work(cid: CollectionId, oid: ObjectKey, evenDamaged = false): WorkingObject {
     let found = this.#last
     if (found?.oid !== oid || found.cid !== cid) {
       found = this.#beforeLast
@@ -351,7 +351,7 @@ export class Execution {
     }
     return this.#change(work)
   }
-  #change(work: Work): Onode {
+  #change(work: WorkingObject): Onode {
     assert(work.onode, 'an object is there to be changed')
     if (!work.changed) {
       work.onode = copyOnode(work.onode)
@@ -359,17 +359,17 @@ export class Execution {
     }
     return work.onode
   }
-  #replace(work: Work, onode: Onode | null): void {
+  #replace(work: WorkingObject, onode: Onode | null): void {
     work.onode = onode
     work.changed = work.isNew = true
   }
-  #source(cid: CollectionId, oid: ObjectKey): Work & { onode: Onode } {
+  #source(cid: CollectionId, oid: ObjectKey): WorkingObject & { onode: Onode } {
     const work = this.#work(cid, oid)
     if (!work.onode) throw new SepiolaError('ENOENT', `object ${describeObject(cid, oid)} does not exist`)
-    return work as Work & { onode: Onode }
+    return work as WorkingObject & { onode: Onode }
   }
 
-  #remove(work: Work): void {
+  #remove(work: WorkingObject): void {
     const { onode } = work
     if (onode) {
       this.blocks.dropAll(onode)

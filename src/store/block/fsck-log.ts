@@ -14,7 +14,7 @@ import { readLog, replay } from './replay.ts'
 import { encodeTotals } from './state.ts'
 import { applyOldLog, oldLogName, readOldLog } from './upgrade/old-log.ts'
 
-export interface LaidOver {
+export interface LogOverlay {
   readonly view: KvView
   readonly blocks: BlocksByNumber
   /** Of keys that count as gone. */
@@ -25,19 +25,25 @@ export interface LaidOver {
   readonly lost: readonly string[]
 }
 
-export const nothingOver = ({ kv }: StoreFiles): LaidOver => ({ view: new KvView(kv), blocks: new Map(), ranges: [], frames: 0, lost: [] })
+export const emptyOverlay = ({ kv }: StoreFiles): LogOverlay => ({
+  view: new KvView(kv),
+  blocks: new Map(),
+  ranges: [],
+  frames: 0,
+  lost: [],
+})
 const gapIn = (log: Sequence<unknown>): string[] => (log.missing === undefined ? [] : [damagedLog(log)])
 
 /** What follows a gap is given up: it would be done on a state that never was. @throws SepiolaError EIO. */
-export async function layLogOver(disk: Disk, files: StoreFiles, repair: boolean): Promise<LaidOver> {
-  if (files.superblock.logStart === 0) return layOldLogOver(disk, files, repair)
+export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean): Promise<LogOverlay> {
+  if (files.superblock.logStart === 0) return overlayOldLog(disk, files, repair)
   const checkpoint = await readCheckpoint(files.kv)
   const { state } = await loadState(disk, files, defaultTunables, silentLogger)
   const log = await readLog(state, checkpoint)
   const lost = [...gapIn(log), ...(await replay(state, log.frames)).map((why) => `a logged change cannot be done: ${why}`)]
   if (repair) {
     await checkpointReplayed(state, checkpoint, log)
-    return { ...nothingOver(files), lost }
+    return { ...emptyOverlay(files), lost }
   }
   state.cache.makeRecords()
   state.view.put(statsKey, encodeTotals(state.totals))
@@ -45,9 +51,9 @@ export async function layLogOver(disk: Disk, files: StoreFiles, repair: boolean)
   return { view: state.view, blocks: state.open.blocks, ranges, frames: log.frames.length, lost }
 }
 
-async function layOldLogOver(disk: Disk, files: StoreFiles, repair: boolean): Promise<LaidOver> {
+async function overlayOldLog(disk: Disk, files: StoreFiles, repair: boolean): Promise<LogOverlay> {
   const { seq, oldLogDone } = await readCheckpoint(files.kv)
-  const nothing = nothingOver(files)
+  const nothing = emptyOverlay(files)
   if (!(await disk.stat(`${files.path}/${oldLogName}`))) {
     if (oldLogDone) return nothing
     throw new SepiolaError('EIO', 'the log is gone')

@@ -8,13 +8,12 @@ import { describeObject, reverseBits } from '../order.ts'
 import type { ObjectKey } from '../types.ts'
 import { Allocator } from './allocator.ts'
 import { openFiles, readTotals, type StoreFiles } from './files.ts'
-import { type LaidOver, layLogOver, nothingOver } from './fsck-log.ts'
+import { emptyOverlay, type LogOverlay, overlayLog } from './fsck-log.ts'
 import {
   type BinaryKey,
   checkpointKey,
   collectionPrefix,
   garbagePrefix,
-  gonePrefix,
   keyBytes,
   metaPrefix,
   omapPrefix,
@@ -24,6 +23,7 @@ import {
   readU64,
   shardPrefix,
   statsKey,
+  tombstonePrefix,
   unbinary,
   uuidKey,
 } from './keys.ts'
@@ -101,7 +101,7 @@ class Fsck {
   readonly #files: StoreFiles
   readonly #repair: boolean
   readonly #log: Logger
-  #over: LaidOver
+  #overlay: LogOverlay
   readonly #allocator: Allocator
   readonly #errors: FsckError[] = []
   /** By part, who has which range of it; '' = nobody any more. */
@@ -124,7 +124,7 @@ class Fsck {
     this.#files = files
     this.#repair = repair
     this.#log = log
-    this.#over = nothingOver(files)
+    this.#overlay = emptyOverlay(files)
     this.#allocator = new Allocator(totalBlocks(files.superblock), logRun(files.superblock))
   }
 
@@ -152,7 +152,7 @@ class Fsck {
       blocks: this.#blocks,
       omapKeys: this.#omapKeys,
     }
-    return { errors: this.#errors, collections: this.#collections, objects, bytes, blocks, omapKeys, logFrames: this.#over.frames }
+    return { errors: this.#errors, collections: this.#collections, objects, bytes, blocks, omapKeys, logFrames: this.#overlay.frames }
   }
 
   async #superblocks(): Promise<void> {
@@ -166,18 +166,18 @@ class Fsck {
 
   async #readLog(disk: Disk): Promise<void> {
     try {
-      this.#over = await layLogOver(disk, this.#files, this.#repair)
+      this.#overlay = await overlayLog(disk, this.#files, this.#repair)
     } catch (error) {
       if (!(error instanceof SepiolaError)) throw error
       this.#error('record', error.message)
     }
-    for (const detail of this.#over.lost) this.#error('log', detail, undefined, this.#repair)
+    for (const detail of this.#overlay.lost) this.#error('log', detail, undefined, this.#repair)
   }
 
   /** Records under a prefix with their values; a damaged value is reported and left out. */
   async *#under(prefix: BinaryKey, name: (key: BinaryKey) => string | undefined): AsyncGenerator<[BinaryKey, Uint8Array | undefined]> {
-    for await (const { key, value: read } of this.#over.view.under(prefix)) {
-      if (this.#over.ranges.some(({ gte, lt }) => key >= gte && key < lt)) continue
+    for await (const { key, value: read } of this.#overlay.view.under(prefix)) {
+      if (this.#overlay.ranges.some(({ gte, lt }) => key >= gte && key < lt)) continue
       let value: Uint8Array | undefined
       try {
         value = read()
@@ -190,7 +190,7 @@ class Fsck {
 
   /** Everything that is not an object's. */
   async #records(): Promise<void> {
-    const known = new Set([onodePrefix, shardPrefix, omapPrefix, gonePrefix])
+    const known = new Set([onodePrefix, shardPrefix, omapPrefix, tombstonePrefix])
     const single = new Set<BinaryKey>([uuidKey, statsKey, checkpointKey])
     for await (const [key, value] of this.#outsideObjects(known)) {
       const type = key[0] as string
@@ -264,7 +264,7 @@ class Fsck {
   #wholeOnode(value: Uint8Array, name: string): Onode {
     return loadShards(
       value,
-      (key) => this.#over.view.get(key),
+      (key) => this.#overlay.view.get(key),
       () => name,
     )
   }
@@ -319,7 +319,7 @@ class Fsck {
       return
     }
     for (let i = 0; i < count; i++) {
-      const block = this.#over.blocks.get(start + i)?.bytes ?? bytes.subarray(i * blockBytes, (i + 1) * blockBytes)
+      const block = this.#overlay.blocks.get(start + i)?.bytes ?? bytes.subarray(i * blockBytes, (i + 1) * blockBytes)
       if (block.length === blockBytes && xxh32(block) === onode.checksums[first + i]) continue
       this.#error('data', `offset ${(first + i) * blockBytes}: checksum mismatch in block ${start + i}`, name)
     }
@@ -329,7 +329,7 @@ class Fsck {
     const last = Math.floor(onode.size / blockBytes)
     const block = last < onode.mapped ? (onode.map[last] as number) : 0
     if (block === 0 || !this.#allocator.isValid(block)) return
-    const bytes = this.#over.blocks.get(block)?.bytes ?? (await this.#files.blockFile.read(block * blockBytes, blockBytes))
+    const bytes = this.#overlay.blocks.get(block)?.bytes ?? (await this.#files.blockFile.read(block * blockBytes, blockBytes))
     if (xxh32(bytes) === onode.checksums[last] && bytes.subarray(onode.size % blockBytes).some((byte) => byte !== 0)) {
       this.#error('data', 'the last block is not zero behind the end of the object', name)
     }
@@ -338,7 +338,7 @@ class Fsck {
   /** Blocks that several onodes map: they must be of one share group, and agree on the checksum. */
   async #sharing(): Promise<void> {
     const users = new Map<number, { key: BinaryKey; group: number; checksum: number; name: string }>()
-    for await (const { key, value } of this.#over.view.under(onodePrefix)) {
+    for await (const { key, value } of this.#overlay.view.under(onodePrefix)) {
       const name = this.#name(key)
       let onode: Onode
       try {
@@ -375,7 +375,7 @@ class Fsck {
       if (owner) this.#error('onode', `writes to what is a layer of the omap of ${name}`, owner)
     }
     let orphan = -1
-    for (const prefix of [omapPrefix, gonePrefix]) {
+    for (const prefix of [omapPrefix, tombstonePrefix]) {
       const ownerOf = (id: number): string | undefined => this.#omaps.get(id) ?? this.#layers.get(id)
       for await (const [key] of this.#under(prefix, (k) => ownerOf(readU64(k, 1)))) {
         if (prefix === omapPrefix) this.#omapKeys++
@@ -400,7 +400,7 @@ class Fsck {
   async #totals(): Promise<void> {
     let recorded: StoreTotals | undefined
     try {
-      const stored = this.#over.view.get(statsKey)
+      const stored = this.#overlay.view.get(statsKey)
       recorded = stored ? pb.StoreStats.decode(stored) : await readTotals(this.#files.kv)
     } catch (error) {
       this.#error('record', (error as Error).message, undefined, this.#repair)

@@ -1,7 +1,7 @@
 // Keys of the KV store. Inside the process a key is a binary string (one character per byte): cheap to hash, and compared by JavaScript
 // in byte order. Grammar in proto/FORMATS.md.
 
-import { keptName, textOrBytes } from '../../base/mod.ts'
+import { decodeName, textOrBytes } from '../../base/mod.ts'
 import { reverseBits } from '../order.ts'
 import type { ObjectKey } from '../types.ts'
 
@@ -14,7 +14,7 @@ const escapedZero = /\0\xff/g
 
 /** The bytes of a name as a binary string. */
 export const binary = (text: string): BinaryKey => (ascii.test(text) ? text : fromKeyBytes(Buffer.from(textOrBytes(text))))
-export const unbinary = (key: BinaryKey): string => (ascii.test(key) ? key : keptName(keyBytes(key)))
+export const unbinary = (key: BinaryKey): string => (ascii.test(key) ? key : decodeName(keyBytes(key)))
 export const keyBytes = (key: BinaryKey): Uint8Array => Buffer.from(key, 'latin1')
 export function fromKeyBytes(bytes: Uint8Array): BinaryKey {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1')
@@ -66,9 +66,9 @@ export const omapPrefix: BinaryKey = 'P'
 export const omapOf = (omap: number): BinaryKey => numbered(omapPrefix, omap)
 export const omapKey = (omap: number, key: string): BinaryKey => omapOf(omap) + binary(key)
 /** Keys that a layer of an omap hides of those beneath it (omap-layers.ts). */
-export const gonePrefix: BinaryKey = 'Q'
-export const goneOf = (omap: number): BinaryKey => gonePrefix + u64(omap)
-export const goneKey = (omap: number, key: BinaryKey): BinaryKey => goneOf(omap) + key
+export const tombstonePrefix: BinaryKey = 'Q'
+export const tombstonesOf = (omap: number): BinaryKey => tombstonePrefix + u64(omap)
+export const tombstoneKey = (omap: number, key: BinaryKey): BinaryKey => tombstonesOf(omap) + key
 /** The omap's own part of either. */
 export const omapKeyOf = (key: BinaryKey): BinaryKey => key.slice(9)
 /** The end of a range of keys under a prefix; '' = all of them. */

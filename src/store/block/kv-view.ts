@@ -1,10 +1,10 @@
 // The KV store as queued transactions have made it: what has changed since the last checkpoint lies over it in memory. Values are sealed
 // (seal.ts) in the KV store alone.
-import { toStay } from '../../base/mod.ts'
+import { toLongLived } from '../../base/mod.ts'
 import type { Kv } from '../../env/mod.ts'
 import { SortedMap } from '../sorted-map.ts'
 import { afterPrefix, type BinaryKey, compareKeys, fromKeyBytes, keyBytes } from './keys.ts'
-import { type Sealed, unseal } from './seal.ts'
+import { type SealedValue, unseal } from './seal.ts'
 
 /** undefined: the key goes. */
 export type KvChanges = ReadonlyMap<BinaryKey, Uint8Array | undefined>
@@ -12,7 +12,7 @@ export interface KeyRange {
   readonly gte: BinaryKey
   readonly lt: BinaryKey
 }
-export interface Pending {
+export interface PendingChange {
   readonly key: BinaryKey
   readonly value: Uint8Array | undefined
   /** How many checkpoints had begun before. */
@@ -25,21 +25,21 @@ interface KeyQuery {
   readonly lt: BinaryKey
   readonly max: number
 }
-interface Found {
+interface MergedEntry {
   readonly key: BinaryKey
   /** As it lies over the KV store, or as it is there. */
   readonly plain?: Uint8Array
-  readonly sealed?: Sealed
+  readonly sealed?: SealedValue
 }
 /** @throws SepiolaError EIO for a damaged value. */
-const openedValue = ({ key, plain, sealed }: Found): Uint8Array => plain ?? unseal(key, sealed as Sealed)
+const openedValue = ({ key, plain, sealed }: MergedEntry): Uint8Array => plain ?? unseal(key, sealed as SealedValue)
 
 /** So many keys are read one by one. */
 const FEW = 16
 
 export class KvView {
   readonly kv: Kv
-  readonly #pending = new SortedMap<BinaryKey, Pending>(compareKeys)
+  readonly #pending = new SortedMap<BinaryKey, PendingChange>(compareKeys)
   #generation = 0
 
   constructor(kv: Kv) {
@@ -48,12 +48,12 @@ export class KvView {
 
   /** Makes a change visible. */
   put(key: BinaryKey, value: Uint8Array | undefined): void {
-    this.#pending.set(key, { key, value: value && toStay(value), generation: this.#generation })
+    this.#pending.set(key, { key, value: value && toLongLived(value), generation: this.#generation })
   }
 
   /** All that lies over the KV store now, in order, for a checkpoint. One at a time. */
-  take(): Pending[] {
-    const taken: Pending[] = []
+  take(): PendingChange[] {
+    const taken: PendingChange[] = []
     this.#pending.each((pending) => taken.push(pending))
     this.#generation++
     return taken
@@ -100,7 +100,7 @@ export class KvView {
     return { keys: found.map(({ key }) => key), more }
   }
 
-  async #merge(query: KeyQuery, own?: KvChanges): Promise<{ found: Found[]; more: boolean }> {
+  async #merge(query: KeyQuery, own?: KvChanges): Promise<{ found: MergedEntry[]; more: boolean }> {
     const { from, exclusive = false, lt, max } = query
     const want = max + 1
     const over = this.#over(query, want, own)
@@ -109,7 +109,7 @@ export class KvView {
     // The iterator takes its snapshot in the first call of next(): before anything else can be applied.
     const stored = this.kv.iterate({ ...bounds, limit: want + gone })[Symbol.asyncIterator]()
     let next = stored.next()
-    const found: Found[] = []
+    const found: MergedEntry[] = []
     let i = 0
     try {
       let result = await next
@@ -132,28 +132,28 @@ export class KvView {
   }
 
   /** What lies over the KV store in the range, far enough for `want` entries to come of it. No value: a removed key. */
-  #over(query: { from: BinaryKey; exclusive?: boolean; lt: BinaryKey }, want: number, own?: KvChanges): Found[] {
+  #over(query: { from: BinaryKey; exclusive?: boolean; lt: BinaryKey }, want: number, own?: KvChanges): MergedEntry[] {
     const { from, exclusive = false, lt } = query
-    const mine: Found[] = []
-    const found = (key: BinaryKey, value: Uint8Array | undefined): Found => (value ? { key, plain: value } : { key })
+    const mine: MergedEntry[] = []
+    const found = (key: BinaryKey, value: Uint8Array | undefined): MergedEntry => (value ? { key, plain: value } : { key })
     for (const [key, value] of own ?? []) {
       if (key < lt && (exclusive ? key > from : key >= from)) mine.push(found(key, value))
     }
     mine.sort((a, b) => compareKeys(a.key, b.key))
-    const over: Found[] = []
+    const over: MergedEntry[] = []
     let puts = 0
     let i = 0
-    const add = (one: Found): void => {
+    const add = (one: MergedEntry): void => {
       over.push(one)
       if (one.plain) puts++
     }
     for (const [key, pending] of this.#pending.from(from, exclusive)) {
       if (key >= lt || puts >= want) break
-      for (; i < mine.length && (mine[i] as Found).key < key; i++) add(mine[i] as Found)
+      for (; i < mine.length && (mine[i] as MergedEntry).key < key; i++) add(mine[i] as MergedEntry)
       if (mine[i]?.key === key) continue
       add(found(key, pending.value))
     }
-    for (; i < mine.length && puts < want; i++) add(mine[i] as Found)
+    for (; i < mine.length && puts < want; i++) add(mine[i] as MergedEntry)
     return over
   }
 
@@ -164,7 +164,7 @@ export class KvView {
       const { found, more } = await this.#merge({ from, exclusive, lt, max: 512 })
       for (const one of found) yield { key: one.key, value: () => openedValue(one) }
       if (!more) return
-      from = (found[found.length - 1] as Found).key
+      from = (found[found.length - 1] as MergedEntry).key
     }
   }
 }

@@ -26,7 +26,7 @@ import { printable, unseal } from './seal.ts'
 import { StoreState } from './state.ts'
 import { logRun, totalBlocks } from './superblock.ts'
 
-interface Found {
+interface ScanResult {
   /** Records of objects. */
   readonly damaged: number
   readonly objects: number
@@ -34,7 +34,7 @@ interface Found {
   /** Parts of collections that there are objects of. */
   readonly parts: Set<number>
 }
-export interface Loaded extends Omit<Found, 'parts'> {
+export interface LoadResult extends Omit<ScanResult, 'parts'> {
   readonly state: StoreState
   readonly damagedCollections: readonly string[]
   /** Parts with objects that no collection's record names. */
@@ -47,7 +47,7 @@ async function* records(kv: Kv, prefix: BinaryKey): AsyncGenerator<[BinaryKey, U
 }
 
 /** Marks what every block map uses, and tells which parts of collections there are objects of. A damaged record is told and passed over: its object cannot be read, others can. */
-async function rebuildSpace(state: StoreState): Promise<Found> {
+async function rebuildSpace(state: StoreState): Promise<ScanResult> {
   const {
     allocator,
     cache,
@@ -82,7 +82,7 @@ async function rebuildSpace(state: StoreState): Promise<Found> {
   for await (const [key, value] of records(kv, onodePrefix)) {
     objects++
     parts.add(readU64(key, onodePrefix.length))
-    cache.found(key)
+    cache.noteExists(key)
     tolerant(key, () => {
       const { onode } = decodeOnode(unseal(key, value), () => printable(key))
       mark(onode)
@@ -101,7 +101,7 @@ async function rebuildSpace(state: StoreState): Promise<Found> {
 }
 
 /** @throws SepiolaError EIO. */
-export async function loadState(disk: Disk, files: StoreFiles, tunables: StoreTunables, log: Logger): Promise<Loaded> {
+export async function loadState(disk: Disk, files: StoreFiles, tunables: StoreTunables, log: Logger): Promise<LoadResult> {
   const { path, superblock, blockFile, kv } = files
   const allocator = new Allocator(totalBlocks(superblock), logRun(superblock))
   const deferredMaxTransactionBytes = Math.min(tunables.deferredMaxTransactionBytes, superblock.logBytes / 4)

@@ -10,14 +10,14 @@ import type { Span } from './span.ts'
 import type { StoreState } from './state.ts'
 
 /** Told once: without an error when the record is durable. */
-export type Settled = (error?: Error) => void
+export type SettleCallback = (error?: Error) => void
 
 export interface Entry {
   readonly bytes: Uint8Array
   readonly spans: readonly Span[]
   /** Of its placed blocks; undefined when there is nothing to wait for. */
   readonly written: Promise<unknown> | undefined
-  readonly settled: Settled
+  readonly settled: SettleCallback
 }
 
 /** A frame that is not durable yet. */
@@ -28,7 +28,7 @@ class Group {
   readonly blocks: Uint8Array[] = []
   readonly written: Promise<unknown>[] = []
   readonly placed: Run[] = []
-  readonly settled: Settled[] = []
+  readonly settled: SettleCallback[] = []
   bodyBytes = 0
 
   constructor(seq: number, start: number) {
@@ -92,7 +92,7 @@ export class Log {
     return this.#seq > this.#checkpointed
   }
   /** Whether the other half waits for a checkpoint. */
-  get hasTurned(): boolean {
+  get otherHalfNeedsCheckpoint(): boolean {
     return this.#otherSeq > this.#checkpointed
   }
   checkpointed(seq: number): void {
@@ -100,11 +100,11 @@ export class Log {
   }
 
   /** Whether a record of so many bytes, with so many logged blocks, can be added now. If not, it can after a checkpoint. */
-  hasRoom(bytes: number, blocks: number): boolean {
+  hasSpace(bytes: number, blocks: number): boolean {
     const count = frameBlocks(lengthBytes + bytes, blocks)
     assert(count <= this.#halfBlocks, 'a record fits into half the log')
     if (this.#at + count <= this.#start + (this.#half + 1) * this.#halfBlocks) return true
-    if (this.hasTurned) return false
+    if (this.otherHalfNeedsCheckpoint) return false
     this.#otherSeq = this.#seq
     this.#half = 1 - this.#half
     this.#at = this.#start + this.#half * this.#halfBlocks

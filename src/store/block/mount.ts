@@ -8,13 +8,13 @@ import { readCheckpoint, type StoreFiles } from './files.ts'
 import { damagedLog, type Sequence } from './frame.ts'
 import { collectionKey } from './keys.ts'
 import type { StoreTunables } from './layout.ts'
-import { type Loaded, loadState } from './load.ts'
+import { type LoadResult, loadState } from './load.ts'
 import { encodeCollection, wholePart } from './parts.ts'
 import { type ReadFrame, readLog, replay } from './replay.ts'
 import type { StoreState } from './state.ts'
 import { upgrade } from './upgrade/upgrade.ts'
 
-export interface Mounted {
+export interface MountResult {
   /** ObjectStore.flaws. */
   readonly flaws: readonly string[]
   readonly state: StoreState
@@ -23,7 +23,7 @@ export interface Mounted {
 }
 
 /** Goes on with the records that there are. @returns what was wrong with them. */
-async function acceptLosses({ state, damaged, damagedCollections, lostParts, objects, blocks }: Loaded): Promise<string[]> {
+async function acceptLosses({ state, damaged, damagedCollections, lostParts, objects, blocks }: LoadResult): Promise<string[]> {
   const { totals, log, view } = state
   const flaws: string[] = []
   if (damaged > 0) flaws.push(`${damaged} metadata records are damaged`)
@@ -62,7 +62,7 @@ export async function checkpointReplayed(
 }
 
 /** @throws SepiolaError EIO, ENOSPC. */
-export async function mountState(disk: Disk, opened: StoreFiles, tunables: StoreTunables, log: Logger): Promise<Mounted> {
+export async function mountState(disk: Disk, opened: StoreFiles, tunables: StoreTunables, log: Logger): Promise<MountResult> {
   for (const { copy, error } of opened.damagedCopies) log.error({ copy, error: error.message }, 'a copy of the superblock is damaged')
   const files = { ...opened, superblock: await upgrade(disk, opened, log) }
   const checkpoint = await readCheckpoint(files.kv)

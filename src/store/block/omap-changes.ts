@@ -1,6 +1,6 @@
 // The changes of one transaction to omaps. Works on its own copies of onodes and writes into its changes; `accept` takes over which layers are in use.
 import { allocateBytes, SepiolaError } from '../../base/mod.ts'
-import { afterPrefix, type BinaryKey, binary, endOf, goneKey, goneOf, omapOf } from './keys.ts'
+import { afterPrefix, type BinaryKey, binary, endOf, omapOf, tombstoneKey, tombstonesOf } from './keys.ts'
 import type { KeyRange } from './kv-view.ts'
 import { firstBeneath, hasKey, isWhole, type Layer, layeredPage, layeredValue, rangesWithout, WHOLE } from './omap-layers.ts'
 import type { Onode } from './onode.ts'
@@ -14,7 +14,7 @@ const COPY_PAGE = 128
 const REMOVE_PAGE = 1024
 
 /** A value that is added to gets room for so many more additions of that size. */
-const APPEND_ROOM = 4
+const APPEND_SPARE_FACTOR = 4
 
 const EMPTY = new Uint8Array(0)
 
@@ -56,7 +56,7 @@ export class OmapChanges {
   }
   #delete(id: number, withNotes: boolean): void {
     this.#ranges(omapOf(id))
-    if (withNotes) this.#ranges(goneOf(id))
+    if (withNotes) this.#ranges(tombstonesOf(id))
   }
   #ranges(gte: BinaryKey): void {
     this.ranges.push({ gte, lt: afterPrefix(gte) })
@@ -82,7 +82,7 @@ export class OmapChanges {
     onode.omapLayers = onode.omapLayers.slice(1)
     this.#users ??= new Map()
     this.#users.set(top.id, 0)
-    if (onode.omapLayers.length === 0) this.#ranges(goneOf(top.id))
+    if (onode.omapLayers.length === 0) this.#ranges(tombstonesOf(top.id))
   }
 
   set({ omapId, omapLayers }: Onode, pairs: readonly (readonly [string, Uint8Array])[]): void {
@@ -90,7 +90,7 @@ export class OmapChanges {
     for (const pair of pairs) {
       const key = binary(pair[0])
       this.#put(prefix + key, pair[1])
-      if (omapLayers.length > 0) this.#changes.set(goneKey(omapId, key), undefined)
+      if (omapLayers.length > 0) this.#changes.set(tombstoneKey(omapId, key), undefined)
     }
   }
   append(onode: Onode, text: string, more: Uint8Array): void {
@@ -100,7 +100,7 @@ export class OmapChanges {
     const length = before.length + more.length
     let room = this.#grown
     if (room?.value !== before || length > room.bytes.length) {
-      room = { value: before, bytes: allocateBytes(length + APPEND_ROOM * more.length) }
+      room = { value: before, bytes: allocateBytes(length + APPEND_SPARE_FACTOR * more.length) }
       room.bytes.set(before)
     }
     room.bytes.set(more, before.length)
@@ -108,13 +108,13 @@ export class OmapChanges {
     this.#grown = room
     this.#changes.set(at, room.value)
     this.#writtenBytes += more.length
-    if (onode.omapLayers.length > 0) this.#changes.set(goneKey(onode.omapId, key), undefined)
+    if (onode.omapLayers.length > 0) this.#changes.set(tombstoneKey(onode.omapId, key), undefined)
   }
   remove({ omapId, omapLayers }: Onode, keys: readonly string[]): void {
     for (const text of keys) {
       const key = binary(text)
       this.#changes.set(omapOf(omapId) + key, undefined)
-      if (omapLayers.some((layer) => hasKey(layer, key))) this.#put(goneKey(omapId, key), EMPTY)
+      if (omapLayers.some((layer) => hasKey(layer, key))) this.#put(tombstoneKey(omapId, key), EMPTY)
     }
   }
 
@@ -149,7 +149,7 @@ export class OmapChanges {
       else this.#use(layer, -1)
     }
     onode.omapLayers = left
-    if (left.length === 0 && onode.omapId !== 0) this.#ranges(goneOf(onode.omapId))
+    if (left.length === 0 && onode.omapId !== 0) this.#ranges(tombstonesOf(onode.omapId))
   }
   /** The object's own keys are not changed from here on. */
   #share(onode: Onode): void {

@@ -2,7 +2,7 @@
 // writes since lies over them, with a note for each key of a layer that it has no more; and the layers' keys are carried up to its own, a slice at a
 // time, until it has no layers. Of keys that several layers have the uppermost counts. Keys here are those of the omap, as binary strings.
 
-import { type BinaryKey, compareKeys, endOf, goneKey, goneOf, omapKeyOf, omapOf } from './keys.ts'
+import { type BinaryKey, compareKeys, endOf, omapKeyOf, omapOf, tombstoneKey, tombstonesOf } from './keys.ts'
 import type { KvChanges, KvView } from './kv-view.ts'
 
 export interface Layer {
@@ -14,7 +14,7 @@ export const WHOLE: readonly BinaryKey[] = ['', '']
 export const isWhole = ({ ranges }: Layer): boolean => ranges.length === 2 && ranges[0] === '' && ranges[1] === ''
 
 /** What an object's keys are in. */
-export interface Layered {
+export interface LayeredOmap {
   /** Of its own; 0: none. */
   readonly omapId: number
   /** Beneath its own, the upper first. */
@@ -70,22 +70,27 @@ interface Query {
   readonly max: number
 }
 /** Ranges that one page looks at. */
-const LOOKS_MAX = 32
+const RANGES_PER_PAGE_MAX = 32
 
 /** Up to `max` entries in order, as of the call. There may be none, and more to follow. @throws SepiolaError EIO for a damaged value. */
-export async function layeredPage(view: KvView, { omapId, omapLayers }: Layered, query: Query, changes?: KvChanges): Promise<LayeredPage> {
+export async function layeredPage(
+  view: KvView,
+  { omapId, omapLayers }: LayeredOmap,
+  query: Query,
+  changes?: KvChanges,
+): Promise<LayeredPage> {
   const { from, exclusive = false, lt, max } = query
   const layers = omapId === 0 ? omapLayers : [{ id: omapId, ranges: WHOLE }, ...omapLayers]
   const looks = layers
     .flatMap(({ id, ranges }, depth) => rangesWithin(ranges, from, lt).map(([start, end]) => ({ id, depth, start, end })))
     .sort((a, b) => compareKeys(a.start, b.start))
   // What is known goes up to here.
-  let next = looks[LOOKS_MAX]?.start
+  let next = looks[RANGES_PER_PAGE_MAX]?.start
   const upTo = (key: BinaryKey): void => {
     if (next === undefined || key < next) next = key
   }
   // All in one turn: what is found is of one moment.
-  const pages = looks.slice(0, LOOKS_MAX).map(async ({ id, depth, start, end }) => {
+  const pages = looks.slice(0, RANGES_PER_PAGE_MAX).map(async ({ id, depth, start, end }) => {
     const part = (prefix: BinaryKey) => ({
       from: prefix + start,
       exclusive: exclusive && start === from,
@@ -94,7 +99,7 @@ export async function layeredPage(view: KvView, { omapId, omapLayers }: Layered,
     })
     const [there, gone] = await Promise.all([
       view.range(part(omapOf(id)), changes),
-      depth < layers.length - 1 ? view.rangeKeys(part(goneOf(id)), changes) : undefined,
+      depth < layers.length - 1 ? view.rangeKeys(part(tombstonesOf(id)), changes) : undefined,
     ])
     if (there.more) upTo(`${omapKeyOf((there.entries.at(-1) as [BinaryKey, Uint8Array])[0])}\0`)
     if (gone?.more) upTo(`${omapKeyOf(gone.keys.at(-1) as BinaryKey)}\0`)
@@ -129,12 +134,12 @@ function rangesWithin(ranges: readonly BinaryKey[], from: BinaryKey, lt: BinaryK
 /** The values of some keys; undefined for those that are not there. @throws SepiolaError EIO for a damaged value. */
 export async function layeredValues(
   view: KvView,
-  { omapId, omapLayers }: Layered,
+  { omapId, omapLayers }: LayeredOmap,
   keys: readonly BinaryKey[],
 ): Promise<(Uint8Array | undefined)[]> {
   const layers = omapId === 0 ? omapLayers : [{ id: omapId, ranges: WHOLE }, ...omapLayers]
   const asked: BinaryKey[] = []
-  for (const key of keys) for (const { id } of layers) asked.push(omapOf(id) + key, goneKey(id, key))
+  for (const key of keys) for (const { id } of layers) asked.push(omapOf(id) + key, tombstoneKey(id, key))
   const found = await view.getMany(asked)
   return keys.map((key, i) => {
     for (const [depth, layer] of layers.entries()) {
@@ -148,13 +153,13 @@ export async function layeredValues(
 }
 
 /** One value, at once. @param own the caller's changes on top. */
-export function layeredValue(view: KvView, { omapId, omapLayers }: Layered, key: BinaryKey, own: KvChanges): Uint8Array | undefined {
+export function layeredValue(view: KvView, { omapId, omapLayers }: LayeredOmap, key: BinaryKey, own: KvChanges): Uint8Array | undefined {
   const get = (at: BinaryKey): Uint8Array | undefined => (own.has(at) ? own.get(at) : view.get(at))
   if (omapLayers.length === 0) return get(omapOf(omapId) + key)
   for (const layer of [{ id: omapId, ranges: WHOLE }, ...omapLayers]) {
     if (!hasKey(layer, key)) continue
     const value = get(omapOf(layer.id) + key)
-    if (value || get(goneKey(layer.id, key))) return value
+    if (value || get(tombstoneKey(layer.id, key))) return value
   }
   return undefined
 }

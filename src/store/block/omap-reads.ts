@@ -1,5 +1,5 @@
 // Reads of an object's omap, in layers or not.
-import type { Later } from '../../base/mod.ts'
+import type { MaybePromise } from '../../base/mod.ts'
 import { omapBounds } from '../order.ts'
 import type { OmapRange } from '../types.ts'
 import { afterPrefix, type BinaryKey, binary, endOf, omapKey, omapKeyOf, omapOf, unbinary } from './keys.ts'
@@ -26,7 +26,7 @@ export async function omapValues(view: KvView, onode: Onode | undefined, keys: r
 /** @param find the object as it is at the time. */
 export async function omapPairs(
   view: KvView,
-  find: () => Later<Onode | undefined>,
+  find: () => MaybePromise<Onode | undefined>,
   range: OmapRange,
 ): Promise<{ pairs: Pairs; more: boolean }> {
   const onode = await find()
@@ -45,7 +45,7 @@ export async function omapPairs(
 
 async function layeredPairs(
   view: KvView,
-  find: () => Later<Onode | undefined>,
+  find: () => MaybePromise<Onode | undefined>,
   query: { from: BinaryKey; exclusive: boolean; lt: BinaryKey; max: number },
 ): Promise<{ pairs: Pairs; more: boolean }> {
   const { lt, max } = query

@@ -1,15 +1,15 @@
 // A transaction as the log has it: its ops, the first of them as they travelled, and the spans that stand for their data.
 import { pb } from '../../../proto/mod.ts'
 import { keyFromPb, stepFromPb, stepToPb } from '../changes.ts'
-import type { CollectionId, ObjectKey, StoreOp, Travelled } from '../types.ts'
+import type { CollectionId, ObjectKey, StoreOp, WireBytes } from '../types.ts'
 import type { Run } from './allocator.ts'
 import type { BinaryKey } from './keys.ts'
 import type { PartRange } from './parts.ts'
 import type { Span } from './span.ts'
 
 /** What the store itself queues beside the contract's ops. */
-export type InternalOp = { readonly op: 'setMeta'; readonly key: string; readonly value: string } | Tidying
-type Tidying =
+export type InternalOp = { readonly op: 'setMeta'; readonly key: string; readonly value: string } | CleanupOp
+type CleanupOp =
   /** Takes a slice of the objects of a range that no collection has any more away. */
   | { readonly op: 'purge'; readonly range: PartRange }
   /** Carries a slice of an omap's layers up, of the object with this key. */
@@ -34,9 +34,9 @@ const codes = {
 } as const
 
 /** Tidying changes nothing that can be read, and goes by numbers that a replay gives out anew: it is not logged, but begun again. */
-export const isTidying = (op: AnyOp): op is Tidying => op.op === 'purge' || op.op === 'carryUp'
+export const isCleanupOp = (op: AnyOp): op is CleanupOp => op.op === 'purge' || op.op === 'carryUp'
 
-function opToPb(op: Exclude<AnyOp, Tidying>): pb.StoreChange {
+function opToPb(op: Exclude<AnyOp, CleanupOp>): pb.StoreChange {
   switch (op.op) {
     case 'setMeta':
       return new pb.StoreChange({ op: codes.setMeta, gte: op.key, lt: op.value })
@@ -97,7 +97,7 @@ export function spanFromPb(stored: pb.StoreSpan.$Properties, take: (count: numbe
   return { op, first, end, sums, runs: isPlaced ? runs : undefined, blocks: isPlaced ? undefined : take(sums.length), damaged }
 }
 
-export function encodeRecord({ ops, spans }: LogRecord, travelled?: Travelled): Uint8Array {
+export function encodeRecord({ ops, spans }: LogRecord, travelled?: WireBytes): Uint8Array {
   const record = new pb.StoreRecord()
   if (travelled) {
     record.cid = travelled.cid
@@ -108,7 +108,7 @@ export function encodeRecord({ ops, spans }: LogRecord, travelled?: Travelled): 
   let oid: ObjectKey | undefined
   for (let i = travelled?.ops ?? 0; i < ops.length; i++) {
     const op = ops[i] as AnyOp
-    if (isTidying(op)) continue
+    if (isCleanupOp(op)) continue
     const change = opToPb(op)
     changes.push(change)
     if (op.op === 'setMeta') continue

@@ -3,10 +3,10 @@ import { allocateBytes, xxh32 } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type BinaryKey, keyBytes } from './keys.ts'
 
-export type Sealed = Uint8Array
+export type SealedValue = Uint8Array
 
 /** @param key as it is in the KV store. */
-export function seal(key: Uint8Array, value: Uint8Array): Sealed {
+export function seal(key: Uint8Array, value: Uint8Array): SealedValue {
   const sealed = allocateBytes(value.length + 4)
   sealed.set(value)
   const sum = xxh32(value, xxh32(key))

@@ -3,7 +3,7 @@
 import type { StagedData } from '../types.ts'
 import type { Allocator, Run } from './allocator.ts'
 
-export class Staged implements StagedData {
+export class StagedBlocks implements StagedData {
   readonly #allocator: Allocator
   #runs: readonly Run[] | undefined
 

@@ -1,7 +1,7 @@
 // The state of a mounted block store, which its parts share: space, collections, totals, and what has changed since the last checkpoint.
 
 import { pb } from '../../../proto/mod.ts'
-import { type Chunks, giveBack, hashPieces, type Later, type Logger, markSole, noteSums } from '../../base/mod.ts'
+import { type Chunks, hashPieces, type Logger, type MaybePromise, markExclusive, noteSums, releaseBuffer } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type Allocator, largeBlocks, type Run } from './allocator.ts'
 import type { BlockFile } from './block-file.ts'
@@ -125,10 +125,10 @@ export class StoreState {
   }
 
   /** @throws SepiolaError EIO naming the object and the offset when the bytes are not those that were written. */
-  readBlocks(onode: Onode, first: number, count: number, what: () => string): Later<Uint8Array> {
+  readBlocks(onode: Onode, first: number, count: number, what: () => string): MaybePromise<Uint8Array> {
     const runs: PlacedRun[] = []
     let out: Uint8Array | undefined
-    const whole = (): Uint8Array => (out ??= markSole(new Uint8Array(count * blockBytes)))
+    const whole = (): Uint8Array => (out ??= markExclusive(new Uint8Array(count * blockBytes)))
     for (let i = 0; i < count; i++) {
       const block = first + i < onode.mapped ? (onode.map[first + i] as number) : 0
       if (block === 0) {
@@ -157,7 +157,7 @@ export class StoreState {
         runs.slice(at, at + 16).map(async (one) => {
           const bytes = await this.#readRun(onode, first + one.at, one.run, what)
           buffer.set(bytes, one.at * blockBytes)
-          giveBack(bytes)
+          releaseBuffer(bytes)
         }),
       )
     }
@@ -171,7 +171,7 @@ export class StoreState {
       if ((i + 1) * blockBytes > bytes.length || sums[i] !== onode.checksums[first + i]) throw mismatch(what(), first + i, start + i)
     }
     if (count >= NOTED_BLOCKS_MIN) noteSums(bytes, sums)
-    return markSole(bytes)
+    return markExclusive(bytes)
   }
 }
 

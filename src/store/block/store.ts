@@ -6,11 +6,11 @@ import {
   checkOverrides,
   chunksLength,
   isPromise,
-  type Later,
   type Logger,
+  type MaybePromise,
   type Options,
   SepiolaError,
-  whenThere,
+  whenReady,
 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { checkTransaction, describeObject, reverseBits } from '../order.ts'
@@ -26,20 +26,20 @@ import type {
   StoreOp,
   StoreSpace,
   Transaction,
-  Travelled,
+  WireBytes,
 } from '../types.ts'
 import type { Execution } from './execution.ts'
 import { openFiles, type StoreFiles } from './files.ts'
 import { FreeSpace } from './free-space.ts'
 import { type BinaryKey, binary, metaKey, onodeKey, parseOnodeKey, unbinary } from './keys.ts'
 import { blockBytes, defaultTunables, type StoreTunables } from './layout.ts'
-import { type Mounted, mountState } from './mount.ts'
+import { type MountResult, mountState } from './mount.ts'
 import { omapPairs, omapValues } from './omap-reads.ts'
 import { mappedRanges, type Onode } from './onode.ts'
 import { keyIn, keysOf, within } from './parts.ts'
 import type { InternalOp } from './record.ts'
 import type { StoreState } from './state.ts'
-import { type Queued, Transactions } from './transactions.ts'
+import { type QueuedTransaction, Transactions } from './transactions.ts'
 
 export interface BlockStoreOptions {
   readonly log?: Logger
@@ -91,7 +91,7 @@ export class BlockStore implements ObjectStore {
   readonly flaws: readonly string[]
 
   /** @internal Use openBlockStore. */
-  constructor(env: Env, opened: StoreFiles, { state, seq, flaws }: Mounted, options: BlockStoreOptions) {
+  constructor(env: Env, opened: StoreFiles, { state, seq, flaws }: MountResult, options: BlockStoreOptions) {
     this.#opened = opened
     this.#freeSpace = new FreeSpace(state, env, opened.path)
     this.#state = state
@@ -100,14 +100,14 @@ export class BlockStore implements ObjectStore {
     this.#failStop = options.failStop ?? false
     this.#transactions = new Transactions(state, env, seq, {
       failStop: this.#failStop,
-      onUntidy: () => this.#tidy(),
+      onCleanupNeeded: () => this.#cleanUp(),
       beforeCheckpoint: () => this.#freeSpace.beforeCheckpoint(),
       onFailure: (error) => {
         this.#log.error({ error: error.message, path: opened.path }, 'the object store failed: it refuses transactions from here on')
         options.onFailure?.(error)
       },
     })
-    this.#tidy()
+    this.#cleanUp()
   }
 
   /** Why the store refuses transactions; undefined while it is well. */
@@ -138,7 +138,7 @@ export class BlockStore implements ObjectStore {
     }
   }
 
-  queueTransaction(ops: Transaction, letGo?: () => void, travelled?: Travelled): Promise<void> {
+  queueTransaction(ops: Transaction, letGo?: () => void, travelled?: WireBytes): Promise<void> {
     let bytes = 512
     let dataBytes = 0
     try {
@@ -158,12 +158,12 @@ export class BlockStore implements ObjectStore {
     return this.#queue([op], 512, 0, undefined, undefined, onWorkedOut)
   }
   #queue(
-    ops: Queued['ops'],
+    ops: QueuedTransaction['ops'],
     bytes: number,
     dataBytes: number,
-    travelled: Queued['travelled'],
-    letGo: Queued['letGo'],
-    onWorkedOut: Queued['onWorkedOut'],
+    travelled: QueuedTransaction['wireBytes'],
+    letGo: QueuedTransaction['releaseBuffers'],
+    onWorkedOut: QueuedTransaction['onApplied'],
   ): Promise<void> {
     if (this.#closed) return Promise.reject(new SepiolaError('ESHUTDOWN', 'the store is closed'))
     if (this.failure) return Promise.reject(this.failure)
@@ -175,7 +175,7 @@ export class BlockStore implements ObjectStore {
         if (error) reject(error)
         else resolve()
       }
-      this.#transactions.queue({ ops, bytes, dataBytes, travelled, letGo, settled, onWorkedOut })
+      this.#transactions.queue({ ops, bytes, dataBytes, wireBytes: travelled, releaseBuffers: letGo, settled, onApplied: onWorkedOut })
     })
   }
 
@@ -190,7 +190,7 @@ export class BlockStore implements ObjectStore {
     }
   }
 
-  #tidy(): void {
+  #cleanUp(): void {
     void this.#purge()
     void this.#carryUp()
   }
@@ -233,19 +233,19 @@ export class BlockStore implements ObjectStore {
 
   // --- reads ---
 
-  #ready(): Later<void> {
+  #ready(): MaybePromise<void> {
     if (this.#closed) throw new SepiolaError('ESHUTDOWN', 'the store is closed')
     return this.#transactions.taken()
   }
   #findNow(cid: CollectionId, oid: ObjectKey): Onode | undefined {
     const collection = this.#state.collections.get(cid)
     if (!collection) return undefined
-    this.#transactions.waiting.applyFor(cid, oid)
+    this.#transactions.deferredApply.applyFor(cid, oid)
     const { onode, damage } = this.#state.cache.slot(keyIn(collection, oid))
     if (damage) throw damage
     return onode ?? undefined
   }
-  #find(cid: CollectionId, oid: ObjectKey): Later<Onode | undefined> {
+  #find(cid: CollectionId, oid: ObjectKey): MaybePromise<Onode | undefined> {
     // Not by `whenThere`, whose function would be made for every read.
     const ready = this.#ready()
     return ready ? ready.then(() => this.#findNow(cid, oid)) : this.#findNow(cid, oid)
@@ -274,7 +274,7 @@ export class BlockStore implements ObjectStore {
     const objects: ObjectKey[] = []
     for (const [i, range] of ranges.entries()) {
       const { gte, lt } = keysOf(range)
-      this.#transactions.waiting.applyAll()
+      this.#transactions.deferredApply.applyAll()
       this.#state.cache.makeRecords()
       const from = after && i === 0 ? onodeKey(range.id, after) : gte
       const { keys, more } = await this.#state.view.rangeKeys({
@@ -313,7 +313,7 @@ export class BlockStore implements ObjectStore {
         if (!(error instanceof SepiolaError) || error.code !== 'EIO' || (await this.#find(cid, oid)) === onode) throw error
       }
       if (tries < readTries) continue
-      return this.#transactions.alone(async () => {
+      return this.#transactions.runExclusive(async () => {
         const current = this.#findNow(cid, oid)
         if (!current) throw absent(cid, oid)
         return this.#readData(current, cid, oid, offset, length)
@@ -321,14 +321,14 @@ export class BlockStore implements ObjectStore {
     }
   }
 
-  #readData(onode: Onode, cid: CollectionId, oid: ObjectKey, offset: number, length: number): Later<Uint8Array> {
+  #readData(onode: Onode, cid: CollectionId, oid: ObjectKey, offset: number, length: number): MaybePromise<Uint8Array> {
     const end = Math.min(onode.size, offset + length)
     if (end <= offset) return new Uint8Array(0)
     const first = Math.floor(offset / blockBytes)
     const count = Math.ceil(end / blockBytes) - first
     const skip = offset - first * blockBytes
     const blocks = this.#state.readBlocks(onode, first, count, () => describeObject(cid, oid))
-    return end - offset === count * blockBytes ? blocks : whenThere(blocks, (bytes) => bytes.subarray(skip, skip + end - offset))
+    return end - offset === count * blockBytes ? blocks : whenReady(blocks, (bytes) => bytes.subarray(skip, skip + end - offset))
   }
 
   async extents(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<{ offset: number; length: number }[]> {
@@ -344,7 +344,7 @@ export class BlockStore implements ObjectStore {
   async getAttr(cid: CollectionId, oid: ObjectKey, name: string): Promise<Uint8Array | undefined> {
     return this.getAttrSoon(cid, oid, name)
   }
-  getAttrSoon(cid: CollectionId, oid: ObjectKey, name: string): Later<Uint8Array | undefined> {
+  getAttrSoon(cid: CollectionId, oid: ObjectKey, name: string): MaybePromise<Uint8Array | undefined> {
     const found = this.#find(cid, oid)
     return isPromise(found) ? found.then((onode) => onode?.attrs.get(name)) : found?.attrs.get(name)
   }
@@ -366,7 +366,7 @@ export class BlockStore implements ObjectStore {
 
   async space(): Promise<StoreSpace> {
     await this.#ready()
-    this.#transactions.waiting.applyAll()
+    this.#transactions.deferredApply.applyAll()
     return this.#freeSpace.measure()
   }
   async getMeta(key: string): Promise<string | undefined> {

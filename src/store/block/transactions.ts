@@ -1,35 +1,35 @@
 // Takes transactions into the log, one after another. A plain one goes there at once and is worked out later (waiting.ts). Any other is worked
 // out first, for it may be refused, and what it makes of old data must be in its record.
-import { type Chunks, chunksLength, type Later, SepiolaError } from '../../base/mod.ts'
+import { type Chunks, chunksLength, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import type { StagedData, Travelled } from '../types.ts'
+import type { StagedData, WireBytes } from '../types.ts'
 import { Checkpoints } from './checkpoint.ts'
 import { Execution } from './execution.ts'
 import { blockBytes } from './layout.ts'
-import { Log, type Settled } from './log.ts'
-import { type AnyOp, encodeRecord, encodeSpilled, isTidying } from './record.ts'
+import { Log, type SettleCallback } from './log.ts'
+import { type AnyOp, encodeRecord, encodeSpilled, isCleanupOp } from './record.ts'
 import { padded, type Span } from './span.ts'
-import { Staged } from './staged.ts'
+import { StagedBlocks } from './staged.ts'
 import type { StoreState } from './state.ts'
-import { type Plain, Waiting } from './waiting.ts'
+import { DeferredApply, type PlainTransaction } from './waiting.ts'
 
-export interface Queued {
+export interface QueuedTransaction {
   readonly ops: readonly AnyOp[]
   /** Of memory, roughly; and how many of them are the data of writes. */
   readonly bytes: number
   readonly dataBytes: number
-  readonly travelled: Travelled | undefined
-  readonly letGo: (() => void) | undefined
-  readonly settled: Settled
+  readonly wireBytes: WireBytes | undefined
+  readonly releaseBuffers: (() => void) | undefined
+  readonly settled: SettleCallback
   /** Told when it has been worked out. */
-  readonly onWorkedOut: ((execution: Execution) => void) | undefined
+  readonly onApplied: ((execution: Execution) => void) | undefined
 }
 
 export interface TransactionsOptions {
   readonly failStop: boolean
   readonly onFailure: (error: SepiolaError) => void
   /** Told of each transaction that leaves something to be tidied. */
-  readonly onUntidy: () => void
+  readonly onCleanupNeeded: () => void
   /** @returns what the checkpoint has to wait for. */
   readonly beforeCheckpoint: () => Promise<unknown> | undefined
 }
@@ -37,12 +37,12 @@ export interface TransactionsOptions {
 /** Done in order, one at a time. */
 interface Job {
   /** @returns what is to be waited for. */
-  readonly run: () => Later<void>
+  readonly run: () => MaybePromise<void>
   waiters: (() => void)[] | undefined
 }
 
 export class Transactions {
-  readonly waiting: Waiting
+  readonly deferredApply: DeferredApply
   readonly #state: StoreState
   readonly #log: Log
   readonly #checkpoints: Checkpoints
@@ -59,8 +59,8 @@ export class Transactions {
     this.#state = state
     this.#options = options
     this.#log = new Log(state, env, seq, options.onFailure)
-    this.waiting = new Waiting(state, (error) => this.#log.fail(error))
-    this.#checkpoints = new Checkpoints(state, this.#log, env, seq, () => this.waiting.applyAll(), options.beforeCheckpoint)
+    this.deferredApply = new DeferredApply(state, (error) => this.#log.fail(error))
+    this.#checkpoints = new Checkpoints(state, this.#log, env, seq, () => this.deferredApply.applyAll(), options.beforeCheckpoint)
     this.#maxRecordBytes = state.superblock.logBytes / 4 - 2 * blockBytes
   }
 
@@ -80,7 +80,7 @@ export class Transactions {
     if (this.failure && !before) throw this.failure
   }
 
-  queue(queued: Queued): void {
+  queue(queued: QueuedTransaction): void {
     this.#push(() => this.#take(queued))
   }
   /** Resolves once what is queued now is in the log's order, so that reads see it. */
@@ -93,7 +93,7 @@ export class Transactions {
     })
   }
   /** Runs while no transaction is being taken. */
-  alone<T>(action: () => Promise<T>): Promise<T> {
+  runExclusive<T>(action: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#push(() => action().then(resolve, reject))
     })
@@ -122,38 +122,38 @@ export class Transactions {
     if (waiters) for (const wake of waiters) wake()
   }
 
-  #take(queued: Queued): Later<void> {
+  #take(queued: QueuedTransaction): MaybePromise<void> {
     const { tunables } = this.#state
     if (this.failure) return this.#refuse(queued, this.failure)
     // What is taken and not durable, or not checkpointed, is bounded; what waits here costs only what its caller holds anyway.
     if (this.#unsyncedBytes > tunables.maxPendingBytes || this.#checkpoints.isOverdue) return this.#takeLater(queued)
     // A text may take three times its length, and a message anything beside its changes.
-    const mostBytes = 3 * (queued.bytes - queued.dataBytes) + queued.dataBytes / 256 + (queued.travelled?.header.length ?? 0)
+    const mostBytes = 3 * (queued.bytes - queued.dataBytes) + queued.dataBytes / 256 + (queued.wireBytes?.header.length ?? 0)
     const isSmall = mostBytes < Math.min(this.#maxRecordBytes, tunables.maxTransactionBytes - tunables.deferredMaxBytes)
-    const plain = isSmall ? this.waiting.prepare(queued.ops) : undefined
-    return plain ? this.#logPlain(queued, plain, encodeRecord(plain, queued.travelled)) : this.#workOut(queued)
+    const plain = isSmall ? this.deferredApply.prepare(queued.ops) : undefined
+    return plain ? this.#logPlain(queued, plain, encodeRecord(plain, queued.wireBytes)) : this.#execute(queued)
   }
-  async #takeLater(queued: Queued): Promise<void> {
+  async #takeLater(queued: QueuedTransaction): Promise<void> {
     if (this.#checkpoints.isOverdue) await this.#checkpoints.make()
     else await new Promise<void>((resolve) => (this.#onProgress = resolve))
     await this.#take(queued)
   }
 
-  #logPlain(queued: Queued, plain: Plain, bytes: Uint8Array): Later<void> {
+  #logPlain(queued: QueuedTransaction, plain: PlainTransaction, bytes: Uint8Array): MaybePromise<void> {
     if (this.failure) return this.#refuse(queued, this.failure)
-    if (!this.#log.hasRoom(bytes.length, plain.logged)) return this.#checkpoints.make().then(() => this.#logPlain(queued, plain, bytes))
-    this.waiting.add(plain)
+    if (!this.#log.hasSpace(bytes.length, plain.logged)) return this.#checkpoints.make().then(() => this.#logPlain(queued, plain, bytes))
+    this.deferredApply.add(plain)
     this.#add(queued, bytes, plain.spans, plain.logged, plain.written)
   }
 
-  #workOut(queued: Queued): Later<void> {
+  #execute(queued: QueuedTransaction): MaybePromise<void> {
     const execution = new Execution(this.#state, () => this.#reclaim())
     const refuse = (error: unknown): void => {
       execution.abort()
       this.#refuse(queued, error)
     }
     try {
-      this.waiting.applyAll()
+      this.deferredApply.applyAll()
       const ran = execution.run(queued.ops)
       const logged = ran ? ran.then(() => this.#record(queued, execution)) : this.#record(queued, execution)
       return logged?.catch(refuse)
@@ -161,45 +161,45 @@ export class Transactions {
       refuse(error)
     }
   }
-  #record(queued: Queued, execution: Execution): Later<void> {
+  #record(queued: QueuedTransaction, execution: Execution): MaybePromise<void> {
     const { spans } = execution.blocks
-    const bytes = encodeRecord({ ops: queued.ops, spans }, queued.travelled)
-    if (bytes.length <= this.#maxRecordBytes) return this.#logWorkedOut(queued, execution, bytes, spans)
+    const bytes = encodeRecord({ ops: queued.ops, spans }, queued.wireBytes)
+    if (bytes.length <= this.#maxRecordBytes) return this.#logExecuted(queued, execution, bytes, spans)
     return execution.blocks.spill(bytes).then((span) => {
       const stub = encodeSpilled(span)
       if (stub.length > this.#maxRecordBytes) throw new SepiolaError('E2BIG', `a transaction of ${bytes.length} bytes needs a larger log`)
-      return this.#logWorkedOut(queued, execution, stub, spans)
+      return this.#logExecuted(queued, execution, stub, spans)
     })
   }
-  #logWorkedOut(queued: Queued, execution: Execution, bytes: Uint8Array, spans: readonly Span[]): Later<void> {
+  #logExecuted(queued: QueuedTransaction, execution: Execution, bytes: Uint8Array, spans: readonly Span[]): MaybePromise<void> {
     if (this.failure) throw this.failure
     const logged = execution.blocks.loggedBlocks
-    if (!this.#log.hasRoom(bytes.length, logged)) {
-      return this.#checkpoints.make().then(() => this.#logWorkedOut(queued, execution, bytes, spans))
+    if (!this.#log.hasSpace(bytes.length, logged)) {
+      return this.#checkpoints.make().then(() => this.#logExecuted(queued, execution, bytes, spans))
     }
     this.#add(queued, bytes, spans, logged, execution.accept())
-    queued.onWorkedOut?.(execution)
-    if (execution.isUntidy) this.#options.onUntidy()
+    queued.onApplied?.(execution)
+    if (execution.needsCleanup) this.#options.onCleanupNeeded()
   }
 
-  #add(queued: Queued, bytes: Uint8Array, spans: readonly Span[], logged: number, written: Promise<unknown> | undefined): void {
+  #add(queued: QueuedTransaction, bytes: Uint8Array, spans: readonly Span[], logged: number, written: Promise<unknown> | undefined): void {
     this.#unsyncedBytes += queued.bytes
-    const settled: Settled = (error) => {
+    const settled: SettleCallback = (error) => {
       this.#unsyncedBytes -= queued.bytes
       this.#onProgress?.()
       this.#onProgress = undefined
       // Blocks that go through the log are read from the caller's memory until they are worked out.
-      if (!error && logged === 0) queued.letGo?.()
+      if (!error && logged === 0) queued.releaseBuffers?.()
       queued.settled(error)
     }
     this.#log.add({ bytes, spans, written, settled })
-    this.waiting.applyIfMany()
+    this.deferredApply.applyIfMany()
     this.#checkpoints.changed()
   }
 
-  #refuse({ ops, settled }: Queued, error: unknown): void {
+  #refuse({ ops, settled }: QueuedTransaction, error: unknown): void {
     for (const op of ops) if (op.op === 'write') op.staged?.release()
-    if (this.#options.failStop && !ops.some(isTidying)) this.#log.fail(error)
+    if (this.#options.failStop && !ops.some(isCleanupOp)) this.#log.fail(error)
     settled(error as Error)
   }
 
@@ -216,11 +216,11 @@ export class Transactions {
     if (this.failure) throw this.failure
     const bytes = chunksLength(data)
     const count = Math.ceil(bytes / blockBytes)
-    if (!state.file.surelyHasRoom(count)) await state.file.makeRoom(count)
-    const runs = this.waiting.allocate(count)
+    if (!state.file.hasGrantedSpace(count)) await state.file.requestSpace(count)
+    const runs = this.deferredApply.allocate(count)
     // With no room to be had at once, its transaction finds some or says that there is none.
     if (!runs) return undefined
-    const staged = new Staged(state.allocator, runs)
+    const staged = new StagedBlocks(state.allocator, runs)
     await state.writeRuns(runs, padded(data, bytes)).catch((error) => {
       throw error instanceof SepiolaError ? this.#log.fail(error) : error
     })

@@ -13,7 +13,7 @@ import type { StoreState } from './state.ts'
 type Write = StoreOp & { op: 'write' }
 
 /** A plain transaction with the room that it needs. */
-export interface Plain extends LogRecord {
+export interface PlainTransaction extends LogRecord {
   readonly cid: CollectionId
   /** Blocks that go through the log: as many free ones are kept for it. */
   readonly logged: number
@@ -22,7 +22,7 @@ export interface Plain extends LogRecord {
 }
 
 interface Queue {
-  readonly records: Plain[]
+  readonly records: PlainTransaction[]
   /** Of the objects that they change. */
   readonly hashes: Set<number>
 }
@@ -30,7 +30,7 @@ interface Queue {
 /** Records that wait keep their data in memory: of placed data no more than this. */
 const maxPlacedBlocks = 1024
 
-export class Waiting {
+export class DeferredApply {
   readonly #state: StoreState
   readonly #fail: (error: unknown) => SepiolaError
   /** Replaced, never cleared: src/base/passing.ts says why. */
@@ -48,7 +48,7 @@ export class Waiting {
   }
 
   /** Takes the room for a transaction and begins to write its large data. undefined, and nothing is done: it is not plain, or room is short. */
-  prepare(ops: readonly AnyOp[]): Plain | undefined {
+  prepare(ops: readonly AnyOp[]): PlainTransaction | undefined {
     const state = this.#state
     const cid = this.#collectionIfPlain(ops)
     if (cid === undefined) return undefined
@@ -130,14 +130,14 @@ export class Waiting {
     const state = this.#state
     if (state.allocator.readyBlocks - this.#reserved < count) this.#applyAll()
     if (this.#reserved > 0 && state.allocator.readyBlocks - this.#reserved < count) return undefined
-    if (!state.file.surelyHasRoom(count)) return undefined
+    if (!state.file.hasGrantedSpace(count)) return undefined
     const runs = state.allocator.allocate(count)
     state.keepZerosAhead(count)
     return runs
   }
 
   /** It is in the log now. */
-  add(record: Plain): void {
+  add(record: PlainTransaction): void {
     let queue = this.#queues.get(record.cid)
     if (!queue) {
       queue = { records: [], hashes: new Set() }

@@ -81,7 +81,7 @@ function measureEpochs(cluster: ScaleCluster, context: MonContext): Omit<Monitor
     })
     store.commit(writes)
     const follow = cpuMs(() => osdmap.refresh(store))
-    for (const session of waiting) subscriptions.waits(session)
+    for (const session of waiting) subscriptions.markWaiting(session)
     const tellWaiting = cpuMs(() => subscriptions.pushToWaiting(context))
     return [make, follow, tellWaiting, cpuMs(() => subscriptions.push(context))]
   }

@@ -149,7 +149,7 @@ export class ScaleOsd implements Dispatcher, PeerHost {
         if (!this.map.isUp(target)) return
         const targetAddr = instanceOf(this.map, target)
         const body = { target, targetAddr, epoch: this.map.epoch, failed, failedForMs: Math.round(silentMs), immediate }
-        this.#failures.tell(mon, body)
+        this.#failures.report(mon, body)
       },
     })
     this.#heartbeats.start()

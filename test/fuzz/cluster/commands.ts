@@ -1,6 +1,14 @@
 // An administrator's commands to the monitors and to single daemons, generated from the tables that describe them.
 import assert from 'node:assert/strict'
-import { fromUtf8, mdsShapes, monShapes, osdShapes, pgShapes, type Shapes, utf8 } from '../../../src/base/mod.ts'
+import {
+  type CommandDescriptions,
+  fromUtf8,
+  mdsCommandDescriptions,
+  monCommandDescriptions,
+  osdCommandDescriptions,
+  pgCommandDescriptions,
+  utf8,
+} from '../../../src/base/mod.ts'
 import { tellMds } from '../../../src/cephfs/client/tell.ts'
 import { accepts, checkText } from '../engine/defects.ts'
 import type { Draw } from '../engine/draw.ts'
@@ -133,7 +141,12 @@ const DISRUPTIVE = /^(bench|.* evict|inject(data|mdata)err|exit|respawn)$/
 export const daemons: Target<{ to: 'mon' | 'osd' | 'pg' | 'mds'; command: string }> = async (harness) => {
   const simulated = await startSimulated(harness, { hasFiles: true })
   const { admin, run } = simulated
-  const shapes: Record<string, Shapes> = { mon: monShapes, osd: osdShapes, pg: pgShapes, mds: mdsShapes }
+  const shapes: Record<string, CommandDescriptions> = {
+    mon: monCommandDescriptions,
+    osd: osdCommandDescriptions,
+    pg: pgCommandDescriptions,
+    mds: mdsCommandDescriptions,
+  }
   return {
     ...simulated.checks,
     generate(draw) {

@@ -6,11 +6,11 @@ import {
   allowArenas,
   arenaOf,
   forbidArenas,
-  giveBack,
   hashPieces,
-  markSole,
+  markExclusive,
   noteSums,
   pieceSums,
+  releaseBuffer,
   xxh64,
 } from '../../../src/base/mod.ts'
 
@@ -36,11 +36,11 @@ test('data in an arena has the sums that it has elsewhere, at any place and of a
 })
 
 test('one that is given back is handed out again, without its old views and sums', () => {
-  const first = markSole(allocateForDisk(MIB).fill(1))
+  const first = markExclusive(allocateForDisk(MIB).fill(1))
   const arena = arenaOf(first)
   noteSums(first, hashPieces(first))
-  giveBack(first)
-  giveBack(first)
+  releaseBuffer(first)
+  releaseBuffer(first)
   const second = allocateForDisk(MIB).fill(2)
   expect([first.length, arenaOf(first)]).toEqual([0, undefined])
   expect(arenaOf(second)).toBe(arena)
@@ -50,9 +50,9 @@ test('one that is given back is handed out again, without its old views and sums
 
 test('no more are made than are allowed, and none for data that is small or huge', () => {
   expect([ARENA_BYTES_MIN - 1, 16 * MIB + 1].map(isArena)).toEqual([false, false])
-  const kept = markSole(allocateForDisk(MIB))
+  const kept = markExclusive(allocateForDisk(MIB))
   forbidArenas()
-  giveBack(kept)
+  releaseBuffer(kept)
   expect(isArena(MIB)).toBe(false)
   allowArenas(2 * MIB)
   expect([MIB, MIB, MIB].map(isArena)).toEqual([true, true, false])

@@ -2,20 +2,20 @@
 import { isUtf8 } from 'node:buffer'
 import { expect, test } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
-import { compareUtf8, isName, isNameLonger, keptName, nameBytes, nameStartsWith } from '../../../src/base/mod.ts'
+import { compareUtf8, decodeName, isName, isNameLonger, nameBytes, nameStartsWith } from '../../../src/base/mod.ts'
 import { Reader, Writer } from '../../../src/ceph/encoding/mod.ts'
 import { strHashRjenkins } from '../../../src/crush/mod.ts'
 import { objectHash } from '../../../src/maps/placement.ts'
 import { awkwardKeys } from '../../support/awkward-bytes.ts'
 
-const samples = awkwardKeys(1, 2000).map((bytes) => [bytes, keptName(bytes)] as const)
+const samples = awkwardKeys(1, 2000).map((bytes) => [bytes, decodeName(bytes)] as const)
 const always = (holds: (bytes: Buffer, name: string, at: number) => boolean): void =>
   expect(samples.find(([bytes, name], at) => !holds(bytes, name, at))).toBeUndefined()
 
 test('any bytes come back, and UTF-8 is its text', () => {
   always((bytes, name) => bytes.equals(nameBytes(name)) && isName(name))
   always((bytes, name) => (isUtf8(bytes) ? name === bytes.toString() : !name.isWellFormed()))
-  expect(keptName(Buffer.from('efbbbf80c3a900e282f0908280', 'hex'))).toBe('\ufeff\udc80é\0\udce2\udc82\u{10080}')
+  expect(decodeName(Buffer.from('efbbbf80c3a900e282f0908280', 'hex'))).toBe('\ufeff\udc80é\0\udce2\udc82\u{10080}')
 })
 
 test('a string that has the bytes of another is no name', () => {

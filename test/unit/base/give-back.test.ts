@@ -2,39 +2,39 @@
 import { expect, test } from 'vitest'
 import {
   allocateBytes,
-  GIVE_BACK_MIN,
-  giveBack,
-  giveBackReceived,
   hashPieces,
+  markExclusive,
   markReceived,
-  markSole,
   noteSums,
+  POOLED_BYTES_MIN,
   pieceSums,
+  releaseBuffer,
+  releaseReceived,
 } from '../../../src/base/mod.ts'
 
 test('received data is freed by the one who took it, and by no reader', () => {
-  const data = new Uint8Array(GIVE_BACK_MIN)
+  const data = new Uint8Array(POOLED_BYTES_MIN)
   markReceived(data)
-  giveBack(data)
-  expect(data.length).toBe(GIVE_BACK_MIN)
-  giveBackReceived(data)
+  releaseBuffer(data)
+  expect(data.length).toBe(POOLED_BYTES_MIN)
+  releaseReceived(data)
   expect(data.length).toBe(0)
 })
 test('data that may share its buffer stays', () => {
-  const data = new Uint8Array(GIVE_BACK_MIN)
-  giveBackReceived(data)
-  expect(data.length).toBe(GIVE_BACK_MIN)
+  const data = new Uint8Array(POOLED_BYTES_MIN)
+  releaseReceived(data)
+  expect(data.length).toBe(POOLED_BYTES_MIN)
 })
 test('memory that is used again has nothing to do with its last holder', () => {
-  const old = markSole(allocateBytes(3 * GIVE_BACK_MIN).fill(1))
+  const old = markExclusive(allocateBytes(3 * POOLED_BYTES_MIN).fill(1))
   noteSums(old, hashPieces(old))
-  giveBack(old)
-  const next = allocateBytes(3 * GIVE_BACK_MIN)
+  releaseBuffer(old)
+  const next = allocateBytes(3 * POOLED_BYTES_MIN)
   expect(next[100]).toBe(1)
   next.fill(2)
-  giveBack(old)
-  giveBack(next)
-  expect([old.length, next.length]).toEqual([0, 3 * GIVE_BACK_MIN])
+  releaseBuffer(old)
+  releaseBuffer(next)
+  expect([old.length, next.length]).toEqual([0, 3 * POOLED_BYTES_MIN])
   expect(pieceSums([next])).toEqual(hashPieces(next))
-  expect(allocateBytes(3 * GIVE_BACK_MIN).buffer).not.toBe(next.buffer)
+  expect(allocateBytes(3 * POOLED_BYTES_MIN).buffer).not.toBe(next.buffer)
 })

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { PassingMap, PassingSet } from '../../../src/base/mod.ts'
+import { ChurnMap, ChurnSet } from '../../../src/base/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 
 test.each([3, 40, 1000])('with up to %i entries they hold what a Map holds, in its order', (keys) => {
   const random = new SimRandom(keys)
-  const [map, set, model] = [new PassingMap<number, number>(), new PassingSet<number>(), new Map<number, number>()]
+  const [map, set, model] = [new ChurnMap<number, number>(), new ChurnSet<number>(), new Map<number, number>()]
   for (let step = 0; step < 5000; step++) {
     const key = random.below(keys)
     if (random.below(2) === 0) {
@@ -17,7 +17,7 @@ test.each([3, 40, 1000])('with up to %i entries they hold what a Map holds, in i
 })
 
 test('entries may be removed while they are gone through', () => {
-  const set = new PassingSet<number>()
+  const set = new ChurnSet<number>()
   for (let i = 0; i < 400; i++) set.add(i)
   const seen: number[] = []
   for (const item of set) {

@@ -5,8 +5,8 @@ import { describe, expect, test } from 'vitest'
 import type { SepiolaError } from '../../../src/base/mod.ts'
 import { tellTools } from '../../../src/cli/ceph/tell/usage.ts'
 import { cephTool } from '../../../src/cli/ceph/tool.ts'
-import { findCommand, insteadOf } from '../../../src/cli/common/tool.ts'
-import { instead } from '../../../src/mon/core/commands/instead.ts'
+import { findCommand, unsupportedCommand } from '../../../src/cli/common/tool.ts'
+import { unsupportedCommandHints } from '../../../src/mon/core/commands/instead.ts'
 import { run } from './typed.ts'
 
 const corpus = join(import.meta.dirname, '../../corpus/mon')
@@ -26,13 +26,13 @@ test('every command that ceph 16 lists is one here, or leads to one', () => {
   const lost = lines('ceph-commands.txt').filter((name) => {
     // `tell` and Ceph's `rbd` commands of the manager: programs of their own here.
     if (/^(tell|rbd)\b/.test(name)) return false
-    return !insteadOf(cephTool, name.split(' ')) && !isWhole(name)
+    return !unsupportedCommand(cephTool, name.split(' ')) && !isWhole(name)
   })
   expect(lost).toEqual([])
 })
 
 test('no sentence stands in the way of a command, and none is without a word to go on with', () => {
-  for (const [name, sentence] of Object.entries(instead)) {
+  for (const [name, sentence] of Object.entries(unsupportedCommandHints)) {
     expect(Object.keys(cephTool.usages), name).not.toContain(name)
     expect(sentence, name).toMatch(/^(CRUSH|[a-z'])/)
     expect(sentence.length, name).toBeLessThan(140)
@@ -96,5 +96,5 @@ test('what an OSD of Ceph answers, one here answers or says why not', () => {
     'version',
   ]
   for (const name of typed) expect(Object.keys(tellTools.osd.usages)).toContain(name)
-  expect((insteadOf(tellTools.osd, ['heap', 'stats']) as SepiolaError).code).toBe('EOPNOTSUPP')
+  expect((unsupportedCommand(tellTools.osd, ['heap', 'stats']) as SepiolaError).code).toBe('EOPNOTSUPP')
 })

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { cephTool } from '../../../src/cli/ceph/tool.ts'
-import { findCommand, insteadOf } from '../../../src/cli/common/tool.ts'
+import { findCommand, unsupportedCommand } from '../../../src/cli/common/tool.ts'
 import { instead } from '../../../src/cli/rgw/instead.ts'
 import { rgwTool, rgwWords } from '../../../src/cli/rgw/words.ts'
 import { run } from './typed.ts'
@@ -15,7 +15,7 @@ const commands = readFileSync(join(import.meta.dirname, '../../corpus/rgw/radosg
 test('every command that radosgw-admin has is one here, or leads to one', () => {
   const lost = commands.filter((name) => {
     const words = name.split(' ')
-    return !insteadOf(rgwTool, words) && findCommand(rgwTool, words)?.args.length !== 0
+    return !unsupportedCommand(rgwTool, words) && findCommand(rgwTool, words)?.args.length !== 0
   })
   expect(lost).toEqual([])
 })

@@ -9,7 +9,7 @@ import type { Globals } from '../../../src/cli/common/globals.ts'
 import { type CliIo, UsageError } from '../../../src/cli/common/io.ts'
 import { type Rados, RadosError } from '../../../src/librados/mod.ts'
 import type { FSMap } from '../../../src/maps/mod.ts'
-import { type OwnState, ownAnswer } from '../../../src/mds/own-commands.ts'
+import { type DaemonState, daemonCommandReply } from '../../../src/mds/own-commands.ts'
 
 describe('tell', () => {
   test('options may be among the words', () => {
@@ -95,7 +95,10 @@ describe('tell', () => {
   test('a metadata server that stands by answers for itself, and says why it answers nothing else', () => {
     const me = { name: 'b', gid: 7, state: 'up:standby', rank: -1, fsName: '', mapEpoch: 3, serves: false }
     const ask = (prefix: string, of: object = me, caps = 'allow *') => {
-      const answer = ownAnswer(of as OwnState, { peer: 'client.x', caps }, { tid: 1, cmd: JSON.stringify({ prefix }) } as pb.MdsCommand)
+      const answer = daemonCommandReply(of as DaemonState, { peer: 'client.x', caps }, {
+        tid: 1,
+        cmd: JSON.stringify({ prefix }),
+      } as pb.MdsCommand)
       return answer && [answer.body.rc, answer.body.outs, answer.data.byteLength > 0 ? JSON.parse(fromUtf8(answer.data)) : undefined]
     }
     expect(ask('status')?.[2]).toMatchObject({ whoami: -1, state: 'up:standby' })

@@ -4,7 +4,7 @@ import { SepiolaError } from '../../../src/base/errors.ts'
 import { nearestNames } from '../../../src/base/nearest.ts'
 import { tellTools } from '../../../src/cli/ceph/tell/usage.ts'
 import { cephTool } from '../../../src/cli/ceph/tool.ts'
-import { unknownWords } from '../../../src/cli/ceph/unknown-words.ts'
+import { unknownTopLevelCommand } from '../../../src/cli/ceph/unknown-words.ts'
 import { clusterTool } from '../../../src/cli/cluster-usage.ts'
 import { UsageError } from '../../../src/cli/common/io.ts'
 import { findCommand, type Tool, toolHelp, unknownCommand } from '../../../src/cli/common/tool.ts'
@@ -52,8 +52,8 @@ describe('one line, and no list, for what is no command', () => {
     expect(error.message).not.toContain('\n')
   })
   test('the programs themselves are near, too', () => {
-    expect(unknownWords(['radso', '-p', 'x', 'ls']).message).toContain("'rados'")
-    expect(unknownWords(['clutser', 'ls']).message).toContain("'cluster'")
+    expect(unknownTopLevelCommand(['radso', '-p', 'x', 'ls']).message).toContain("'rados'")
+    expect(unknownTopLevelCommand(['clutser', 'ls']).message).toContain("'cluster'")
   })
   test('what only Ceph has leads to what does the same', () => {
     const tool: Tool = { name: 'rbd', usages: { serve: 'sepiola rbd serve IMAGE' }, instead: { map: "'rbd serve' does that" } }

@@ -6,7 +6,7 @@ import { resolve } from '../../../dashboard/page/browse/files/paths.ts'
 import { decode, encodingOf, hexLines } from '../../../dashboard/page/browse/preview/decode.ts'
 import { attachment, rangeOf } from '../../../dashboard/server/browse/download.ts'
 import { shownValue } from '../../../dashboard/server/browse/values.ts'
-import { within } from '../../../dashboard/server/patience.ts'
+import { withTimeout } from '../../../dashboard/server/patience.ts'
 
 const WESTERN = 'name;city\nJosé Müller;Köln\nZoë;São Paulo\n'
 
@@ -56,6 +56,6 @@ test('a typed path is resolved from its folder', () => {
 test('work that gets no answer is given up with its cause', async () => {
   let given: AbortSignal | undefined
   const work = (signal: AbortSignal) => new Promise(() => (given = signal))
-  await expect(within(1, 'nobody answers', undefined, work)).rejects.toMatchObject({ status: 504, message: 'nobody answers' })
+  await expect(withTimeout(1, 'nobody answers', undefined, work)).rejects.toMatchObject({ status: 504, message: 'nobody answers' })
   expect(given?.aborted).toBe(true)
 })

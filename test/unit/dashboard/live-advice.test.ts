@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { HealthCheck, Picture } from '../../../dashboard/contract/live.ts'
-import { advices, type Trouble, troubleOf } from '../../../dashboard/page/overview/advice.ts'
+import { advices, type HealthProblem, problemOf } from '../../../dashboard/page/overview/advice.ts'
 import { remediesOf } from '../../../dashboard/page/overview/remedies.ts'
 import { isAllowed } from '../../../dashboard/server/commands/allowed.ts'
 import { BLANK } from '../../../dashboard/server/live/map-picture.ts'
@@ -21,7 +21,7 @@ test('every code that can be raised has its advice, and no other', () => {
     ...found('mds/**/*.ts', /(?<=['`])MDS_[A-Z_]+(?=: )/g),
   ]
   expect(new Set(Object.values(advices).flatMap(({ codes }) => codes))).toEqual(new Set(raised))
-  expect(['OSD_DOWN', 'OSD_RACK_DOWN', 'NEW_CODE'].map(troubleOf)).toEqual(['osdDown', 'bucketDown', undefined])
+  expect(['OSD_DOWN', 'OSD_RACK_DOWN', 'NEW_CODE'].map(problemOf)).toEqual(['osdDown', 'bucketDown', undefined])
 })
 
 const check: HealthCheck = { code: '', severity: 'HEALTH_WARN', summary: '', detail: ['osd.1 is down', 'pg 1.a is late'], isMuted: false }
@@ -41,6 +41,6 @@ test('the remedies for an OSD take back what was done to it, in an order that wo
 })
 
 test('the server runs every remedy that has a button', () => {
-  const all = (Object.keys(advices) as Trouble[]).flatMap((trouble) => remediesOf(trouble, broken, check))
+  const all = (Object.keys(advices) as HealthProblem[]).flatMap((trouble) => remediesOf(trouble, broken, check))
   expect(all.filter(({ verb, words }) => verb && !isAllowed(words))).toEqual([])
 })

@@ -1,7 +1,7 @@
 // The logic under the CRUSH map, the cells of PGs and the healing of faults.
 import { expect, test } from 'vitest'
 import type { CrushNode, Daemon, Flow, Osd } from '../../../dashboard/contract/live.ts'
-import { curesOf } from '../../../dashboard/page/faults/cures.ts'
+import { repairStepsOf } from '../../../dashboard/page/faults/cures.ts'
 import { conditionsIn } from '../../../dashboard/page/map/condition.ts'
 import { ELSEWHERE, linksIn, pathTo, treeOf } from '../../../dashboard/page/map/tree.ts'
 import { cellAfter, cellAt } from '../../../dashboard/page/pgs/grid.ts'
@@ -67,7 +67,7 @@ test("a daemon's machine is believed before the monitors' last word", () => {
 
 test('a disk is mended before its daemon starts, and monitors run before they are asked', () => {
   const daemons = [daemon('mon.a', 'stopped'), daemon('osd.0', 'dead', 'disk-error')]
-  expect(curesOf({ ...BLANK, daemons, osds: [osd(0, { isIn: false })] }).map(({ words }) => words.join(' '))).toEqual([
+  expect(repairStepsOf({ ...BLANK, daemons, osds: [osd(0, { isIn: false })] }).map(({ words }) => words.join(' '))).toEqual([
     'cluster inject osd.0 clear disk-error',
     'cluster start mon.a',
     'cluster start osd.0',

@@ -4,21 +4,21 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { allocateForDisk, allowArenas, giveBack, markSole } from '../../../src/base/mod.ts'
-import { CacheChoice, LARGE_BYTES } from '../../../src/env/node/disk/cache-choice.ts'
+import { allocateForDisk, allowArenas, markExclusive, releaseBuffer } from '../../../src/base/mod.ts'
+import { CachePolicy, LARGE_BYTES } from '../../../src/env/node/disk/cache-choice.ts'
 import { CachedFile } from '../../../src/env/node/disk/cached-file.ts'
 import { type DirectFile, openDirect, withAlignedBuffer } from '../../../src/env/node/disk/direct-file.ts'
 import { StreamingFile } from '../../../src/env/node/disk/streaming-file.ts'
-import { Turns } from '../../../src/env/node/disk/turns.ts'
+import { GroupLock } from '../../../src/env/node/disk/turns.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 
 const MIB = 1 << 20
 const BLOCK = 4096
 
 /** One for which time stands still, and a stream has begun. */
-function streaming(): CacheChoice {
-  const choice = new CacheChoice(() => 0)
-  choice.writesPast(0, 16 * MIB)
+function streaming(): CachePolicy {
+  const choice = new CachePolicy(() => 0)
+  choice.bypassesWrite(0, 16 * MIB)
   return choice
 }
 function emptyFile(): string {
@@ -33,11 +33,11 @@ const fileWith = (path: string, direct: DirectFile): StreamingFile =>
 describe('the choice of the way', () => {
   test('leaves in the cache what comes at 60 MiB a second, and the first 16 MiB of what comes faster', () => {
     let now = 0
-    const choice = new CacheChoice(() => now)
+    const choice = new CachePolicy(() => now)
     const ways = (count: number, everyMs: number): boolean[] =>
       Array.from({ length: count }, () => {
         now += everyMs
-        return choice.writesPast(0, 4 * MIB)
+        return choice.bypassesWrite(0, 4 * MIB)
       })
     expect(ways(100, 67)).not.toContain(true)
     now += 1000
@@ -48,22 +48,24 @@ describe('the choice of the way', () => {
 
   test('sends nothing past it that is small, or not of whole blocks', () => {
     const choice = streaming()
-    expect(choice.writesPast(0, LARGE_BYTES)).toBe(true)
-    expect([choice.writesPast(0, LARGE_BYTES - BLOCK), choice.writesPast(512, MIB), choice.writesPast(0, MIB + 1)]).not.toContain(true)
-    expect([choice.readsPast(0, BLOCK), choice.readsPast(1, MIB)]).not.toContain(true)
+    expect(choice.bypassesWrite(0, LARGE_BYTES)).toBe(true)
+    expect([choice.bypassesWrite(0, LARGE_BYTES - BLOCK), choice.bypassesWrite(512, MIB), choice.bypassesWrite(0, MIB + 1)]).not.toContain(
+      true,
+    )
+    expect([choice.bypassesRead(0, BLOCK), choice.bypassesRead(1, MIB)]).not.toContain(true)
   })
 
   test('reads twice past it what was written past it, each of two neighbours for itself', () => {
     const choice = streaming()
     const [first, second] = [2 ** 33 + BLOCK, 2 ** 33 + BLOCK + LARGE_BYTES]
-    for (const offset of [first, second]) choice.writesPast(offset, LARGE_BYTES)
-    for (const offset of [first, second]) expect([1, 2, 3].map(() => choice.readsPast(offset, LARGE_BYTES))).toEqual([true, true, false])
-    expect(choice.readsPast(0, MIB)).toBe(false)
+    for (const offset of [first, second]) choice.bypassesWrite(offset, LARGE_BYTES)
+    for (const offset of [first, second]) expect([1, 2, 3].map(() => choice.bypassesRead(offset, LARGE_BYTES))).toEqual([true, true, false])
+    expect(choice.bypassesRead(0, MIB)).toBe(false)
   })
 
   test('has a region fetched at its second small read, once, and none that is in the cache', () => {
     const choice = streaming()
-    choice.writesPast(MIB, MIB)
+    choice.bypassesWrite(MIB, MIB)
     expect([1, 2, 3].map((n) => choice.regionToFetch(MIB + n * BLOCK))).toEqual([undefined, MIB, undefined])
     expect([0, 0, 4 * MIB].map((offset) => choice.regionToFetch(offset))).toEqual(Array(3).fill(undefined))
   })
@@ -74,15 +76,15 @@ describe('the choice of the way', () => {
     [3, undefined],
   ])('after %i large reads a small one has a region fetched, unless those have brought it into the cache', (large, fetched) => {
     const choice = streaming()
-    choice.writesPast(MIB, MIB)
-    for (let i = 0; i < large; i++) choice.readsPast(MIB, MIB)
+    choice.bypassesWrite(MIB, MIB)
+    for (let i = 0; i < large; i++) choice.bypassesRead(MIB, MIB)
     expect([1, 2].map(() => choice.regionToFetch(MIB))).toEqual([fetched, undefined])
-    expect(choice.readsPast(MIB, LARGE_BYTES)).toBe(false)
+    expect(choice.bypassesRead(MIB, LARGE_BYTES)).toBe(false)
   })
 })
 
 test('turns keep kinds apart, let none starve, and go on after a failure', async () => {
-  const turns = new Turns<string>()
+  const turns = new GroupLock<string>()
   const events: string[] = []
   const work = (name: string): Promise<void> =>
     turns.take(name[0] as string, async () => {
@@ -118,7 +120,7 @@ describe('a file with both ways', () => {
           const cut = random.below(2) === 0 ? length : random.below(length)
           await file.write(offset, [data.subarray(0, cut), data.subarray(cut)], random.below(4) > 0)
           model.set(data, offset)
-          giveBack(markSole(data))
+          releaseBuffer(markExclusive(data))
         } else expect(model.subarray(offset, offset + length).equals(await file.read(offset, length))).toBe(true)
       }
     }

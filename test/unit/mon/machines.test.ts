@@ -1,16 +1,17 @@
 // Machines that join, on the production monitors in simulation. SEPIOLA_SEEDS says through how many seeds the joins under crashes go.
+
 import { expect, test } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
-import { entity, errorCodeOf, fromUtf8, Options, utf8 } from '../../../src/base/mod.ts'
+import { entity, errorCodeOf, fromUtf8, machineEntity, Options, utf8 } from '../../../src/base/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { parseToken, tokenEntity } from '../../../src/mon/mod.ts'
-import { type Admission, type Announcement, type Application, machineEntity } from '../../../src/mon/types.ts'
+import type { Announcement, JoinReply, JoinRequest } from '../../../src/mon/types.ts'
 import { formatKey, MonClient, parseKey, parseKeyring } from '../../../src/msg/mod.ts'
 
 type Ask = <T = unknown>(args: Record<string, unknown>, data?: object) => Promise<T>
 
 const uuidOf = (machine: number, n: number): string => `0000000${machine}-0000-4000-8000-00000000000${n}`
-const applicationOf = (machine: number, more: Partial<Application> = {}): Application => ({
+const applicationOf = (machine: number, more: Partial<JoinRequest> = {}): JoinRequest => ({
   ...{ uuid: uuidOf(machine, 0), key: formatKey(new Uint8Array(32).fill(machine)), name: 'box', host: `10.9.0.${machine}` },
   ...{ mons: 0, osds: [uuidOf(machine, 1), uuidOf(machine, 2)], mds: 0, rgw: 0, ...more },
 })
@@ -46,7 +47,7 @@ async function boot(seed: number, mons: number) {
   return { cluster, run, as, admin, invite, entities, sleep: (ms: number) => run(world.sleep(ms)) }
 }
 const JOIN = { prefix: 'machine join' }
-const keysIn = ({ keyring }: Admission): string[] => [...parseKeyring(keyring).keys()]
+const keysIn = ({ keyring }: JoinReply): string[] => [...parseKeyring(keyring).keys()]
 
 const seeds = Array.from({ length: Number(process.env['SEPIOLA_SEEDS'] ?? 4) }, (_, i) => i + 1)
 test.each(seeds)('machines of one name that join at once, while monitors crash, are admitted once each (seed %i)', async (seed) => {
@@ -65,10 +66,10 @@ test.each(seeds)('machines of one name that join at once, while monitors crash, 
       await world.sleep(random.below(1500))
     }
   }
-  const joins = async (machine: number): Promise<Admission> => {
+  const joins = async (machine: number): Promise<JoinReply> => {
     await world.sleep(random.below(60))
     const application = applicationOf(machine, { rgw: 1 })
-    const first = await token<Admission>(JOIN, application)
+    const first = await token<JoinReply>(JOIN, application)
     await world.sleep(random.below(3000))
     // As after a join that was killed.
     expect(await token(JOIN, application)).toEqual(first)
@@ -96,7 +97,7 @@ test('a token lets its holder join with the daemons that it names, and do nothin
   await expect(run(token(JOIN, applicationOf(1, { insists: true })))).rejects.toThrow(/EEXIST.*--machine/)
   expect(await run(admin({ prefix: 'osd ls' }))).toEqual([])
 
-  const admission = await run(token<Admission>(JOIN, applicationOf(1)))
+  const admission = await run(token<JoinReply>(JOIN, applicationOf(1)))
   expect([keysIn(admission), admission.charter.s3]).toEqual([['osd.0', 'osd.1'], undefined])
   // A folder that has been copied, or made up, is not that machine.
   await expect(run(token(JOIN, applicationOf(2, { uuid: uuidOf(1, 0) })))).rejects.toThrow(/has another key/)
@@ -110,7 +111,7 @@ test('a token lets its holder join with the daemons that it names, and do nothin
 
 test('a key that may change the cluster, as that of a gateway, makes no token', async () => {
   const { run, as, invite } = await boot(1, 1)
-  const { keyring } = await run((await invite())<Admission>(JOIN, applicationOf(1, { osds: [], rgw: 1 })))
+  const { keyring } = await run((await invite())<JoinReply>(JOIN, applicationOf(1, { osds: [], rgw: 1 })))
   const [[name, { key }]] = [...parseKeyring(keyring)] as unknown as [[string, { key: Uint8Array }]]
   await expect(run(as(name, key)({ prefix: 'machine token create' }))).rejects.toThrow(/access denied/)
 })

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
 import { type EntityName, errno, fromUtf8, Options, silentLogger, utf8 } from '../../../src/base/mod.ts'
-import { AnswerService, answerLimits, type CommandId } from '../../../src/mon/core/cluster/answers.ts'
+import { type CommandId, CommandResultService, resultLimits } from '../../../src/mon/core/cluster/answers.ts'
 import type { CommandResult, StoreReader } from '../../../src/mon/core/common/service.ts'
 import { createMessenger } from '../../../src/msg/mod.ts'
 import { isLong } from '../../support/length.ts'
@@ -121,7 +121,7 @@ test.each([
 describe('the kept results', () => {
   class Stored implements StoreReader {
     readonly values = new Map<string, Uint8Array>()
-    service = new AnswerService()
+    service = new CommandResultService()
     runs = 0
     get = (_prefix: string, key: string) => this.values.get(key)
     keys = () => [...this.values.keys()].sort()
@@ -135,7 +135,7 @@ describe('the kept results', () => {
       this.service.refresh(this)
     }
     restart(): void {
-      this.service = new AnswerService()
+      this.service = new CommandResultService()
       this.service.refresh(this)
     }
   }
@@ -143,7 +143,7 @@ describe('the kept results', () => {
   test("of a waiting client outlast any number of another client's commands", () => {
     const stored = new Stored()
     stored.run('waiting', 1, 1)
-    for (let tid = 1; tid <= answerLimits.count + 1; tid++) {
+    for (let tid = 1; tid <= resultLimits.count + 1; tid++) {
       stored.run('busy', tid, tid)
       stored.commit()
     }
@@ -163,8 +163,8 @@ describe('the kept results', () => {
   })
 
   test.each([
-    ['number', answerLimits.count + 100, 0],
-    ['size', 40, answerLimits.bytesPerAnswer - 100],
+    ['number', resultLimits.count + 100, 0],
+    ['size', 40, resultLimits.bytesPerAnswer - 100],
   ])('are bounded in %s, and the oldest go first', (_what, clients, bytes) => {
     const stored = new Stored()
     for (let n = 0; n < clients; n++) {
@@ -173,15 +173,15 @@ describe('the kept results', () => {
     }
     stored.commit()
     stored.values.delete('last')
-    expect(stored.values.size).toBeLessThanOrEqual(answerLimits.count)
-    expect([...stored.values.values()].reduce((sum, { length }) => sum + length, 0)).toBeLessThanOrEqual(answerLimits.bytes)
+    expect(stored.values.size).toBeLessThanOrEqual(resultLimits.count)
+    expect([...stored.values.values()].reduce((sum, { length }) => sum + length, 0)).toBeLessThanOrEqual(resultLimits.bytes)
     expect(stored.run(`client ${clients - 1}`, 1, 1).outs).toBe(`run ${clients}`)
     expect(stored.run('client 0', 1, 1).outs).toBe(`run ${clients + 1}`)
   })
 
   test('keep the outcome of a command whose output is too large', () => {
     const stored = new Stored()
-    stored.run('a', 1, 1, { out: new Uint8Array(answerLimits.bytesPerAnswer + 1) })
+    stored.run('a', 1, 1, { out: new Uint8Array(resultLimits.bytesPerAnswer + 1) })
     stored.commit()
     expect(stored.run('a', 1, 1)).toMatchObject({ rc: 0, outs: expect.stringContaining('has already run') })
   })

@@ -20,9 +20,9 @@ test('those who asked again or told of a failure are sent news before the others
   subscriptions.push(context)
   expect(sent.splice(0)).toEqual(['a', 'b', 'c', 'gone'])
 
-  subscriptions.waits(c)
+  subscriptions.markWaiting(c)
   subscriptions.subscribe(b, 'osdmap', 2, false)
-  subscriptions.waits(gone)
+  subscriptions.markWaiting(gone)
   subscriptions.drop(gone)
   subscriptions.pushToWaiting(context)
   expect(sent).toEqual([]) // they go on waiting

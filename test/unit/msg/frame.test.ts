@@ -5,7 +5,7 @@ import { entity, Options, silentLogger, utf8, xxh32, xxh64 } from '../../../src/
 import type { Connection } from '../../../src/env/mod.ts'
 import { BANNER, BadFrame, encodeFrames, FrameParser, type InFrame, type OutFrame, outFrame } from '../../../src/msg/frame.ts'
 import { proofOf } from '../../../src/msg/handshake.ts'
-import { approach } from '../../../src/msg/initiator.ts'
+import { initiateHandshake } from '../../../src/msg/initiator.ts'
 import type { Link } from '../../../src/msg/link.ts'
 import { createMessenger } from '../../../src/msg/mod.ts'
 import { seededRandom, until, wiredEnv } from './wires.ts'
@@ -282,7 +282,7 @@ describe('a listening messenger', () => {
     ]
     for (const [what, frames] of bad) {
       let link: Link | undefined
-      await approach(
+      await initiateHandshake(
         s.env,
         {
           self: entity('client.admin'),

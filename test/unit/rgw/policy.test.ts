@@ -4,14 +4,14 @@ import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { type BucketAccess, decide } from '../../../src/rgw/access/decide.ts'
 import { parsePolicy } from '../../../src/rgw/access/parse-policy.ts'
 import { Pattern } from '../../../src/rgw/access/pattern.ts'
-import { mismatch, type Policy, type Question } from '../../../src/rgw/access/policy.ts'
+import { type AccessQuery, mismatch, type Policy } from '../../../src/rgw/access/policy.ts'
 import type { Requester } from '../../../src/rgw/access/principals.ts'
 import { isPublicPolicy } from '../../../src/rgw/access/public.ts'
 
 const named = (uid: string | undefined, more: Partial<Requester> = {}): Requester => ({ uid, admin: false, policies: [], ...more })
 /** A variable of a policy. */
 const v = (name: string): string => `\${${name}}`
-const ask = (keys: Record<string, string | string[]> = {}, more: Partial<Question> = {}): Question => ({
+const ask = (keys: Record<string, string | string[]> = {}, more: Partial<AccessQuery> = {}): AccessQuery => ({
   who: named('alice'),
   action: 's3:GetObject',
   resource: 'arn:aws:s3:::photos/a',
@@ -22,7 +22,7 @@ const read = (...rules: object[]): Policy => {
   const Statement = rules.map((rule) => ({ Effect: 'Allow', Principal: '*', Action: '*', Resource: '*', ...rule }))
   return parsePolicy(JSON.stringify({ Version: '2012-10-17', Statement }), { kind: 'bucket' }, 'the policy')
 }
-const applies = (rule: object, question: Question): boolean => {
+const applies = (rule: object, question: AccessQuery): boolean => {
   const [statement] = read(rule).statements
   return statement !== undefined && mismatch(statement, question) === undefined
 }

@@ -4,7 +4,7 @@ import { nodeAt } from '../watch/scene.ts'
 import type { Step } from '../watch/watcher.ts'
 import { cutShort } from '../wire/values.ts'
 
-export function insist(holds: unknown, en: string, zh: string): asserts holds {
+export function checkOrRefuse(holds: unknown, en: string, zh: string): asserts holds {
   if (!holds) throw new LabRefusal(cutShort(en), cutShort(zh))
 }
 
@@ -18,29 +18,29 @@ const counted = [
 export function checkShape(shape: LabShape): void {
   for (const [field, en, zh] of counted) {
     const [count, most] = [shape[field], labLimits[field]]
-    insist(
+    checkOrRefuse(
       Number.isInteger(count) && count >= 1 && count <= most,
       `The laboratory takes 1 to ${most} ${en}.`,
       `${zh}数量须在 1 到 ${most} 之间。`,
     )
   }
-  insist(shape.size <= shape.osds, `${shape.size} copies need as many OSDs.`, `${shape.size} 个副本需要同样多的 OSD。`)
+  checkOrRefuse(shape.size <= shape.osds, `${shape.size} copies need as many OSDs.`, `${shape.size} 个副本需要同样多的 OSD。`)
 }
 
 /** `shape`: as the cluster began. `earlier`: the actions before this one. */
 export function checkAction(action: LabAction, at: Step, shape: LabShape, earlier: readonly TakenAction[]): void {
   const { actions, text } = labLimits
-  insist(earlier.length < actions, `A run takes ${actions} actions at most.`, `一次运行最多 ${actions} 个操作。`)
+  checkOrRefuse(earlier.length < actions, `A run takes ${actions} actions at most.`, `一次运行最多 ${actions} 个操作。`)
   const times = 1 + earlier.filter((taken) => taken.action.kind === action.kind).length
   if (action.kind === 'add-osd') checkShape({ ...shape, osds: shape.osds + times })
   if (action.kind === 'split') checkShape({ ...shape, pgs: shape.pgs * 2 ** times })
   if (action.kind === 'partition') checkGroups(action.groups, at)
   if ('daemon' in action) checkDaemon(action.kind, action.daemon, at)
-  if ('value' in action) insist(action.value.length <= text, `A value has ${text} characters at most.`, `值最多 ${text} 个字符。`)
+  if ('value' in action) checkOrRefuse(action.value.length <= text, `A value has ${text} characters at most.`, `值最多 ${text} 个字符。`)
   if ('client' in action) {
     const isKnown = labClients.some((name) => name === action.client)
-    insist(isKnown, `Only ${labClients.join(' and ')} read and write.`, `只有 ${labClients.join(' 和 ')} 可以读写。`)
-    insist(
+    checkOrRefuse(isKnown, `Only ${labClients.join(' and ')} read and write.`, `只有 ${labClients.join(' 和 ')} 可以读写。`)
+    checkOrRefuse(
       action.object && action.object.length <= text,
       `An object's name has 1 to ${text} characters.`,
       `对象名须为 1 到 ${text} 个字符。`,
@@ -50,17 +50,17 @@ export function checkAction(action: LabAction, at: Step, shape: LabShape, earlie
 
 function checkGroups(groups: readonly (readonly string[])[], at: Step): void {
   const names = groups.flat()
-  for (const name of names) insist(nodeAt(at, name), `There is no ${name}.`, `${name} 不存在。`)
-  insist(new Set(names).size === names.length, 'Nobody can be in two groups.', '同一节点不能属于两个组。')
-  insist(groups.filter((group) => group.length > 0).length > 1, 'A partition needs two groups.', '分区至少需要两个组。')
+  for (const name of names) checkOrRefuse(nodeAt(at, name), `There is no ${name}.`, `${name} 不存在。`)
+  checkOrRefuse(new Set(names).size === names.length, 'Nobody can be in two groups.', '同一节点不能属于两个组。')
+  checkOrRefuse(groups.filter((group) => group.length > 0).length > 1, 'A partition needs two groups.', '分区至少需要两个组。')
 }
 
 function checkDaemon(kind: LabAction['kind'], name: string, at: Step): void {
   const node = nodeAt(at, name)
-  insist(node && node.kind !== 'client', `There is no daemon ${name}.`, `没有名为 ${name} 的守护进程。`)
-  if (kind === 'out' || kind === 'in') insist(node.kind === 'osd', `${name} is not an OSD.`, `${name} 不是 OSD。`)
-  if (kind === 'kill') insist(node.process !== 'dead', `${name} is dead already.`, `${name} 已经终止。`)
-  if (kind === 'start') insist(node.process === 'dead', `${name} has started already.`, `${name} 已经启动。`)
-  if (kind === 'pause') insist(node.process === 'running', `${name} is not running.`, `${name} 未在运行。`)
-  if (kind === 'resume') insist(node.process === 'paused', `${name} is not paused.`, `${name} 并未暂停。`)
+  checkOrRefuse(node && node.kind !== 'client', `There is no daemon ${name}.`, `没有名为 ${name} 的守护进程。`)
+  if (kind === 'out' || kind === 'in') checkOrRefuse(node.kind === 'osd', `${name} is not an OSD.`, `${name} 不是 OSD。`)
+  if (kind === 'kill') checkOrRefuse(node.process !== 'dead', `${name} is dead already.`, `${name} 已经终止。`)
+  if (kind === 'start') checkOrRefuse(node.process === 'dead', `${name} has started already.`, `${name} 已经启动。`)
+  if (kind === 'pause') checkOrRefuse(node.process === 'running', `${name} is not running.`, `${name} 未在运行。`)
+  if (kind === 'resume') checkOrRefuse(node.process === 'paused', `${name} is not paused.`, `${name} 并未暂停。`)
 }

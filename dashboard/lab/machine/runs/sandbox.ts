@@ -4,7 +4,7 @@ import { SimCluster, split } from '../../../../cluster/simulation/sim-cluster.ts
 import { fromUtf8, SepiolaError, utf8 } from '../../../../src/base/mod.ts'
 import { type LabAction, type LabShape, labClients } from '../../../../src/lab-contract/types.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
-import type { Begun } from '../watch/operations.ts'
+import type { OperationStart } from '../watch/operations.ts'
 import { TICK_MS, type Watcher } from '../watch/watcher.ts'
 import { pgText } from '../wire/values.ts'
 import { actionText, outcomeText } from './texts.ts'
@@ -50,7 +50,7 @@ export class Sandbox implements Simulation {
     await world.run(this.#connect(), BOOT_MS_MAX)
     await this.#settle()
     this.isReady = true
-    this.#watcher.tell({ kind: 'process', text: { en: 'The cluster is ready', zh: '集群已就绪' } })
+    this.#watcher.addEvent({ kind: 'process', text: { en: 'The cluster is ready', zh: '集群已就绪' } })
     for (;;) await world.run(TICK_MS)
   }
   async #settle(): Promise<void> {
@@ -71,7 +71,7 @@ export class Sandbox implements Simulation {
 
   act(action: LabAction): void {
     const cluster = this.#cluster
-    this.#watcher.tell({ kind: 'action', text: actionText(action) })
+    this.#watcher.addEvent({ kind: 'action', text: actionText(action) })
     switch (action.kind) {
       case 'write':
       case 'read':
@@ -126,13 +126,13 @@ export class Sandbox implements Simulation {
   #administer(words: string, work: Promise<void>): void {
     void this.#follow({ client: ADMIN, kind: 'command', object: words, pg: undefined, value: undefined }, work)
   }
-  async #follow(begun: Begun, work: Promise<unknown>): Promise<void> {
+  async #follow(begun: OperationStart, work: Promise<unknown>): Promise<void> {
     const { operations } = this.#watcher
     const operation = operations.begin(begun)
     const result = await work.then(
       (value) => (typeof value === 'string' ? { value } : {}),
       (error: Error) => ({ error: error instanceof SepiolaError ? error.code : error.message }),
     )
-    this.#watcher.tell({ kind: 'operation', node: begun.client, pg: begun.pg, text: outcomeText(operations.end(operation, result)) })
+    this.#watcher.addEvent({ kind: 'operation', node: begun.client, pg: begun.pg, text: outcomeText(operations.end(operation, result)) })
   }
 }

@@ -1,7 +1,7 @@
 // Actions and their outcomes in words.
-import type { LabAction, LabOperation, Words } from '../../../../src/lab-contract/types.ts'
+import type { LabAction, LabOperation, LocalizedText } from '../../../../src/lab-contract/types.ts'
 
-export function actionText(action: LabAction): Words {
+export function actionText(action: LabAction): LocalizedText {
   switch (action.kind) {
     case 'write':
       return {
@@ -34,7 +34,7 @@ export function actionText(action: LabAction): Words {
   }
 }
 
-export function outcomeText({ client, kind, object, value, error }: LabOperation): Words {
+export function outcomeText({ client, kind, object, value, error }: LabOperation): LocalizedText {
   if (error) return { en: `${client} gets ${error} for ${object}`, zh: `${client} 的操作失败（${object}）：${error}` }
   if (kind === 'command') return { en: `Done: ${object}`, zh: `已完成：${object}` }
   if (kind === 'read') return { en: `${client} has read "${value}" from ${object}`, zh: `${client} 从 ${object} 读到“${value}”` }

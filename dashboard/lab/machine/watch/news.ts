@@ -1,16 +1,16 @@
 // Events in words: the differences between two views of a process, of the map or of the network.
-import type { LabCopy, LabEvent, LabNode, Words } from '../../../../src/lab-contract/types.ts'
+import type { LabCopy, LabEvent, LabNode, LocalizedText } from '../../../../src/lab-contract/types.ts'
 import { areAlike, type MapView, type ProcessView } from './views.ts'
 
-export type News = Omit<LabEvent, 'step' | 'timeMs'>
+export type EventDraft = Omit<LabEvent, 'step' | 'timeMs'>
 
 /** For what is all in Ceph's words. */
-export const untranslated = (text: string): Words => ({ en: text, zh: text })
+export const untranslated = (text: string): LocalizedText => ({ en: text, zh: text })
 
-export function* newsOfProcess(before: ProcessView | undefined, { node, copies }: ProcessView): Iterable<News> {
+export function* processEvents(before: ProcessView | undefined, { node, copies }: ProcessView): Iterable<EventDraft> {
   const { name, process, state, mon } = node
   const was = before?.node.process ?? 'dead'
-  if (process !== was) yield { kind: 'process', node: name, text: lifeText(node, was) }
+  if (process !== was) yield { kind: 'process', node: name, text: processText(node, was) }
   if (process === 'dead') return
   if (mon && state !== before?.node.state) yield { kind: 'election', node: name, text: roleText(name, state, mon.quorum) }
   if (node.kind === 'mds' && state && state !== before?.node.state)
@@ -20,23 +20,23 @@ export function* newsOfProcess(before: ProcessView | undefined, { node, copies }
     const id = nameOf(copy)
     const old = left.get(id)
     left.delete(id)
-    if (old && standingOf(old) === standingOf(copy)) continue
-    const change = `${old ? `${standingOf(old)} → ` : ''}${standingOf(copy)}`
+    if (old && displayStateOf(old) === displayStateOf(copy)) continue
+    const change = `${old ? `${displayStateOf(old)} → ` : ''}${displayStateOf(copy)}`
     yield { kind: 'phase', node: name, pg: copy.pg, text: { en: `${id} on ${name}: ${change}`, zh: `${name} 上的 ${id}：${change}` } }
   }
   for (const [id, { pg }] of left)
     yield { kind: 'phase', node: name, pg, text: { en: `${name} no longer has ${id}`, zh: `${name} 不再持有 ${id}` } }
 }
 const nameOf = ({ pg, shard }: LabCopy): string => (shard === undefined ? pg : `${pg}s${shard}`)
-const standingOf = ({ phase, state }: LabCopy): string => (phase === 'active' ? state : phase)
+const displayStateOf = ({ phase, state }: LabCopy): string => (phase === 'active' ? state : phase)
 
-function lifeText({ name, process }: LabNode, was: LabNode['process']): Words {
+function processText({ name, process }: LabNode, was: LabNode['process']): LocalizedText {
   if (process === 'dead') return { en: `${name} is gone`, zh: `${name} 已终止` }
   if (process === 'paused') return { en: `${name} stands still`, zh: `${name} 已暂停` }
   return was === 'paused' ? { en: `${name} goes on`, zh: `${name} 继续运行` } : { en: `${name} starts`, zh: `${name} 启动` }
 }
 
-function roleText(name: string, role: string, quorum: readonly string[]): Words {
+function roleText(name: string, role: string, quorum: readonly string[]): LocalizedText {
   switch (role) {
     case 'leader':
       return { en: `${name} leads the quorum of ${quorum.join(', ')}`, zh: `${name} 成为领导者，法定人数成员为 ${quorum.join('、')}` }
@@ -51,8 +51,8 @@ function roleText(name: string, role: string, quorum: readonly string[]): Words 
   }
 }
 
-export function newsOfMap(before: MapView, map: MapView): News {
-  const changes: Words[] = []
+export function mapEvent(before: MapView, map: MapView): EventDraft {
+  const changes: LocalizedText[] = []
   for (const [name, osd] of map.osds) {
     const old = before.osds.get(name)
     const words = [osd.up !== old?.up && (osd.up ? 'up' : 'down'), osd.in !== old?.in && (osd.in ? 'in' : 'out')].filter(Boolean)
@@ -69,7 +69,7 @@ export function newsOfMap(before: MapView, map: MapView): News {
   return { kind: 'map', text: { en, zh: `集群图 ${map.epoch}：${changes.map((change) => change.zh).join('，')}` } }
 }
 
-export function newsOfCuts({ size }: ReadonlySet<string>): News {
+export function networkEvent({ size }: ReadonlySet<string>): EventDraft {
   if (size === 0) return { kind: 'network', text: { en: 'The network is whole again', zh: '网络已恢复' } }
   return {
     kind: 'network',

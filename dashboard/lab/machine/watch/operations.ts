@@ -7,7 +7,7 @@ const LISTED = 50
 /** A client may give up in silence: the oldest request is forgotten. */
 const UNANSWERED_MAX = 1000
 
-export type Begun = Pick<LabOperation, 'client' | 'kind' | 'object' | 'pg' | 'value'>
+export type OperationStart = Pick<LabOperation, 'client' | 'kind' | 'object' | 'pg' | 'value'>
 
 export class Operations {
   /** Another array after every change. */
@@ -20,7 +20,7 @@ export class Operations {
     this.#nowMs = nowMs
   }
 
-  begin(begun: Begun): LabOperation {
+  begin(begun: OperationStart): LabOperation {
     const operation = {
       ...begun,
       id: ++this.#count,
@@ -39,7 +39,7 @@ export class Operations {
   }
 
   /** A message has left or ended. A request that is sent again is the same operation. */
-  overhear({ from, to, message: { request, answer }, end }: Flight): void {
+  observe({ from, to, message: { request, answer }, end }: Flight): void {
     if (answer && end?.fate === 'delivered') this.#settle(`${to} ${answer.tid}`, answer.result < 0 ? errorCodeOf(answer.result) : undefined)
     if (!request || end || this.#unanswered.has(`${from} ${request.tid}`)) return
     const { tid, isWrite, object, pg, steps } = request

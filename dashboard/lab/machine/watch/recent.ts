@@ -1,6 +1,6 @@
 // The last items of a growing list, as a value. Versions share their memory, so that every step can keep its own.
 
-export class Recent<T> {
+export class RecentList<T> {
   readonly #kept: number
   readonly #shared: T[]
   readonly #length: number
@@ -14,9 +14,9 @@ export class Recent<T> {
     return this.#shared.slice(Math.max(0, this.#length - this.#kept), this.#length)
   }
   /** Only the newest version may be added to. */
-  with(item: T): Recent<T> {
+  with(item: T): RecentList<T> {
     const shared = this.#length < 2 * this.#kept ? this.#shared : this.items
     shared.push(item)
-    return new Recent(this.#kept, shared)
+    return new RecentList(this.#kept, shared)
   }
 }

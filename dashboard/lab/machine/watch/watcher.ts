@@ -5,11 +5,11 @@ import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import type { LabEvent, LabOperation } from '../../../../src/lab-contract/types.ts'
 import type { OSDMap } from '../../../../src/maps/mod.ts'
 import { MessageTap, type Settle } from '../wire/tap.ts'
-import type { Decoded } from '../wire/types.ts'
+import type { DecodedMessage } from '../wire/types.ts'
 import { cutShort } from '../wire/values.ts'
-import { type News, newsOfCuts, newsOfMap, newsOfProcess, untranslated } from './news.ts'
+import { type EventDraft, mapEvent, networkEvent, processEvents, untranslated } from './news.ts'
 import { Operations } from './operations.ts'
-import { Recent } from './recent.ts'
+import { RecentList } from './recent.ts'
 import { type Flight, type Moment, Traffic, type TrafficView } from './traffic.ts'
 import { areAlike, kindOf, type MapView, mapOf, NO_MAP, type ProcessView, processOf, viewOfMap, viewOfProcess } from './views.ts'
 
@@ -25,7 +25,7 @@ export interface Step extends Moment {
   readonly all: TrafficView
   /** Without routine messages. */
   readonly notable: TrafficView
-  readonly events: Recent<LabEvent>
+  readonly events: RecentList<LabEvent>
   readonly hasEvent: boolean
   readonly operations: readonly LabOperation[]
 }
@@ -43,7 +43,7 @@ export class Watcher {
   #processes: readonly ProcessView[] | undefined
   #map = NO_MAP
   #cuts: ReadonlySet<string> = new Set()
-  #events = new Recent<LabEvent>(EVENTS_LISTED)
+  #events = new RecentList<LabEvent>(EVENTS_LISTED)
   #last: Step | undefined
   #messages = 0
   #violations = 0
@@ -53,7 +53,7 @@ export class Watcher {
     const { world } = cluster
     this.operations = new Operations(() => world.nowMs)
     world.network.tap = (from, to) => new MessageTap((message) => this.#sent(from, to, message))
-    cluster.onFault = (kind) => this.tell({ kind: 'fault', text: { en: `Fault: ${kind}`, zh: `注入故障：${kind}` } })
+    cluster.onFault = (kind) => this.addEvent({ kind: 'fault', text: { en: `Fault: ${kind}`, zh: `注入故障：${kind}` } })
     // At once, for the next life may begin in the same event.
     world.onDeath((name) => {
       this.operations.died(name)
@@ -65,7 +65,7 @@ export class Watcher {
   get now(): Moment {
     return { step: (this.#last?.step ?? -1) + 1, timeMs: this.#cluster.world.nowMs }
   }
-  tell(news: News): void {
+  addEvent(news: EventDraft): void {
     this.#events = this.#events.with({ ...news, ...this.now })
   }
 
@@ -115,12 +115,12 @@ export class Watcher {
     const map = this.clients.get(name)?.osdMap ?? mapOf(this.#cluster, name)
     if (map && map.epoch > this.#map.epoch) {
       const newer = viewOfMap(map)
-      this.tell(newsOfMap(this.#map, newer))
+      this.addEvent(mapEvent(this.#map, newer))
       this.#map = newer
     }
     const view = viewOfProcess(this.#cluster, name, map?.epoch)
     if (areAlike(before, view)) return
-    for (const news of newsOfProcess(before, view)) this.tell(news)
+    for (const news of processEvents(before, view)) this.addEvent(news)
     const copies = view.copies.map((copy, i) => {
       const old = before?.copies[i]
       return old && areAlike(old, copy) ? old : copy
@@ -133,16 +133,16 @@ export class Watcher {
   #lookAtWorld(): void {
     const { world, violations } = this.#cluster
     const { cuts } = world.network
-    if (cuts !== this.#cuts && cuts.size + this.#cuts.size > 0) this.tell(newsOfCuts(cuts))
+    if (cuts !== this.#cuts && cuts.size + this.#cuts.size > 0) this.addEvent(networkEvent(cuts))
     this.#cuts = cuts
     for (const { what } of violations.slice(this.#violations)) {
       this.failedStep ??= this.now.step
-      this.tell({ kind: 'violation', text: untranslated(cutShort(what.split('\n')[0] ?? '')) })
+      this.addEvent({ kind: 'violation', text: untranslated(cutShort(what.split('\n')[0] ?? '')) })
     }
     this.#violations = violations.length
   }
 
-  #sent(from: string, to: string, message: Decoded): Settle {
+  #sent(from: string, to: string, message: DecodedMessage): Settle {
     const flight: Flight = { id: ++this.#messages, from, to, message, sent: this.now, end: undefined }
     this.#moved(flight)
     return (fate) => {
@@ -153,6 +153,6 @@ export class Watcher {
   #moved(flight: Flight): void {
     this.#all.note(flight)
     if (!flight.message.meaning.isRoutine) this.#notable.note(flight)
-    if (!this.clients.has(flight.from)) this.operations.overhear(flight)
+    if (!this.clients.has(flight.from)) this.operations.observe(flight)
   }
 }

@@ -5,7 +5,7 @@ import { type Frame, Tag } from '../../../../src/ceph/messenger/frames.ts'
 import * as ceph from '../../../../src/ceph/mod.ts'
 import { ByteQueue } from '../../../../src/msg/mod.ts'
 import { meanings, ofBackoff, ofConnection } from './meanings.ts'
-import type { Decoded, Meaning, StreamReader } from './types.ts'
+import type { DecodedMessage, Meaning, StreamReader } from './types.ts'
 import { bytesText, nameIn, pgText, resultText } from './values.ts'
 
 const BANNER_BYTES = 26
@@ -51,7 +51,7 @@ export class CephReader implements StreamReader {
     this.#takenBytes += bytes?.length ?? 0
     return bytes
   }
-  next(): Decoded | undefined {
+  next(): DecodedMessage | undefined {
     this.#hasBanner ||= this.take(BANNER_BYTES) !== undefined
     const frame = this.#hasBanner && this.#framing.read(this, FRAME_BYTES_MAX)
     if (!frame) return undefined
@@ -62,7 +62,7 @@ export class CephReader implements StreamReader {
   }
 }
 
-function described(frame: Frame): Omit<Decoded, 'bytes'> {
+function described(frame: Frame): Omit<DecodedMessage, 'bytes'> {
   const head = new Reader(frame.head)
   const header = { seq: head.u64(), tid: head.u64(), type: head.u16(), priority: head.u16(), version: head.u16() }
   const { tid, type } = header

@@ -6,7 +6,7 @@ import type { Message } from '../../../../src/msg/mod.ts'
 import { decodePaxos } from '../../../../src/paxos/mod.ts'
 import { meanings, ofConnection, paxosMeanings } from './meanings.ts'
 import { stepsOf, summaryOf } from './summaries.ts'
-import type { Decoded, StreamReader } from './types.ts'
+import type { DecodedMessage, StreamReader } from './types.ts'
 import { bytesText, nameIn, pgText } from './values.ts'
 
 const connectionCodecs: Readonly<Record<number, { decode(bytes: Uint8Array): object }>> = {
@@ -25,7 +25,7 @@ export class SepiolaReader implements StreamReader {
   push(bytes: Uint8Array): void {
     this.#parser.push(bytes)
   }
-  next(): Decoded | undefined {
+  next(): DecodedMessage | undefined {
     const frame = this.#parser.next()
     if (!frame) return undefined
     const header = new Uint8Array(frame.header)
@@ -38,7 +38,7 @@ export class SepiolaReader implements StreamReader {
   }
 }
 
-function described(message: Message, bytes: number): Decoded {
+function described(message: Message, bytes: number): DecodedMessage {
   const { type, body, data } = message
   const plain = { type, meaning: meanings[type], summary: summaryOf(type, body), body: { ...body, data: bytesText(data) }, bytes }
   switch (type) {

@@ -4,22 +4,22 @@ import { BANNER } from '../../../../src/msg/frame.ts'
 import { CephReader } from './ceph.ts'
 import { ofUnreadable } from './meanings.ts'
 import { SepiolaReader } from './sepiola.ts'
-import type { Decoded, StreamReader } from './types.ts'
+import type { DecodedMessage, StreamReader } from './types.ts'
 import { bytesText } from './values.ts'
 
 /** Told once how a message's way has ended. */
 export type Settle = (fate: 'delivered' | 'lost') => void
 
 export class MessageTap implements StreamTap {
-  readonly #onSent: (message: Decoded) => Settle
-  readonly #underWay: { readonly endsAt: number; readonly settle: Settle }[] = []
+  readonly #onSent: (message: DecodedMessage) => Settle
+  readonly #inFlight: { readonly endsAt: number; readonly settle: Settle }[] = []
   #reader: StreamReader | undefined
   #sentBytes = 0
   #readBytes = 0
   #arrivedBytes = 0
   #hasEnded = false
 
-  constructor(onSent: (message: Decoded) => Settle) {
+  constructor(onSent: (message: DecodedMessage) => Settle) {
     this.#onSent = onSent
   }
 
@@ -34,14 +34,14 @@ export class MessageTap implements StreamTap {
   }
   arrived(byteCount: number): void {
     this.#arrivedBytes += byteCount
-    while (this.#underWay[0] && this.#underWay[0].endsAt <= this.#arrivedBytes) this.#underWay.shift()?.settle('delivered')
+    while (this.#inFlight[0] && this.#inFlight[0].endsAt <= this.#arrivedBytes) this.#inFlight.shift()?.settle('delivered')
   }
   ended(): void {
     this.#hasEnded = true
-    for (const { settle } of this.#underWay.splice(0)) settle('lost')
+    for (const { settle } of this.#inFlight.splice(0)) settle('lost')
   }
 
-  #next(): Decoded | undefined {
+  #next(): DecodedMessage | undefined {
     try {
       return this.#reader?.next()
     } catch {
@@ -49,10 +49,10 @@ export class MessageTap implements StreamTap {
       return undefined
     }
   }
-  #leave(message: Decoded): void {
+  #leave(message: DecodedMessage): void {
     this.#readBytes += message.bytes
     const settle = this.#onSent(message)
     if (this.#hasEnded) settle('lost')
-    else this.#underWay.push({ endsAt: this.#readBytes, settle })
+    else this.#inFlight.push({ endsAt: this.#readBytes, settle })
   }
 }

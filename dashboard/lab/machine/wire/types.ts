@@ -1,11 +1,11 @@
 // A message as it is read from a tapped stream, whatever its protocol.
-import type { LabTopic, Words } from '../../../../src/lab-contract/types.ts'
+import type { LabTopic, LocalizedText } from '../../../../src/lab-contract/types.ts'
 
 /** All that messages of one type have in common. */
 export interface Meaning {
   readonly topic: LabTopic
   readonly isRoutine: boolean
-  readonly about: Words
+  readonly about: LocalizedText
 }
 
 /** A client's operation on an object. */
@@ -17,7 +17,7 @@ export interface Request {
   readonly steps: string
 }
 
-export interface Decoded {
+export interface DecodedMessage {
   readonly type: string
   readonly meaning: Meaning
   readonly summary: string
@@ -33,5 +33,5 @@ export interface Decoded {
 export interface StreamReader {
   push(bytes: Uint8Array): void
   /** Undefined: more bytes are needed. @throws where the stream cannot be read, now or later. */
-  next(): Decoded | undefined
+  next(): DecodedMessage | undefined
 }

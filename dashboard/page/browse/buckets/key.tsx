@@ -1,7 +1,7 @@
 // The panel of an S3 object: preview, metadata, tags and versions.
 import type { KeyDetails, KeyVersion, Pair, Versioning } from '../../../contract/browse.ts'
 import { ApiError, apiUrl, Badge, Facts, formatBytes, formatDate, go, href, Loaded, Notice } from '../../kit/mod.ts'
-import { type Item, useAnswer } from '../door.ts'
+import { type Item, useBrowseQuery } from '../door.ts'
 import { ItemLinks, ItemPanel, Section } from '../parts/layout.tsx'
 import { Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'
@@ -75,7 +75,7 @@ function Version({ shown, of, isKeeping }: { shown: Key; of: KeyVersion; isKeepi
 }
 
 function Details({ target, of }: { target: Key; of: KeyDetails }) {
-  const item: Item = { door: 'buckets', query: target }
+  const item: Item = { browser: 'buckets', query: target }
   return (
     <>
       <ItemLinks item={item} follow={{ name: s3Url(target) + (target.version ? `?versionId=${target.version}` : '') }}>
@@ -98,8 +98,8 @@ function Details({ target, of }: { target: Key; of: KeyDetails }) {
 
 export function KeyPanel({ target, prefix }: { target: Key; prefix: string }) {
   const { bucket, key, version } = target
-  const details = useAnswer<KeyDetails>('buckets/details', target)
-  const { value: versioning = 'Off' } = useAnswer<Versioning>('buckets/versioning', { bucket })
+  const details = useBrowseQuery<KeyDetails>('buckets/details', target)
+  const { value: versioning = 'Off' } = useBrowseQuery<Versioning>('buckets/versioning', { bucket })
   const isKeeping = versioning === 'Enabled'
   const isGone = details.error instanceof ApiError && details.error.status === 404
   const removal = () => ({ ...remove(target), after: () => isKeeping || go('buckets', { bucket, prefix }) })

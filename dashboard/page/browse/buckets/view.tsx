@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals'
 import type { BucketEntry, Entry, Versioning } from '../../../contract/browse.ts'
 import { Action, Badge, Card, type Column, formatDate, get, go, href, Loaded, route, useFetched } from '../../kit/mod.ts'
-import { changed, changes, useAnswer } from '../door.ts'
+import { changed, changes, useBrowseQuery } from '../door.ts'
 import { Browser, type Crumb, Section } from '../parts/layout.tsx'
 import { entryColumns, Listing } from '../parts/listing.tsx'
 import { EntryLink, Name } from '../parts/name.tsx'
@@ -41,7 +41,7 @@ function AllBuckets() {
 }
 
 function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
-  const versioning = useAnswer<Versioning>('buckets/versioning', { bucket })
+  const versioning = useBrowseQuery<Versioning>('buckets/versioning', { bucket })
   const isOn = versioning.value === 'Enabled'
   const after = (): void => go('buckets', prefix === '' ? {} : { bucket, prefix: folderOf(prefix.slice(0, -1)) })
   return (
@@ -102,7 +102,7 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
   ]
   const destination: Destination = (name) => {
     const query = { bucket, key: prefix + name }
-    return { door: 'buckets', query, command: aws('s3', 'cp', `./${name}`, s3Url(query)) }
+    return { browser: 'buckets', query, command: aws('s3', 'cp', `./${name}`, s3Url(query)) }
   }
   const create = (name: string) => makeFolder({ bucket, key: `${prefix}${name.replace(/^\/+|(?<!\/)\/+$/g, '')}/` })
   return (

@@ -1,7 +1,7 @@
 // The panels of a file, a symbolic link and a directory.
 import type { Entry, FileDetails } from '../../../contract/browse.ts'
 import { Card, Facts, formatBytes, formatDate, go, href, Loaded, Notice, run } from '../../kit/mod.ts'
-import { exists, type Item, operands, useAnswer } from '../door.ts'
+import { exists, type Item, operands, useBrowseQuery } from '../door.ts'
 import { ItemLinks, ItemPanel, Section, Values } from '../parts/layout.tsx'
 import { Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'
@@ -12,7 +12,7 @@ import { text } from '../texts.ts'
 import { isInSnapshot, nameOf, parentOf, resolve } from './paths.ts'
 import { fsText } from './texts.ts'
 
-const itemAt = (path: string): Item => ({ door: 'files', query: { path } })
+const itemAt = (path: string): Item => ({ browser: 'files', query: { path } })
 const permissions = (mode: number): string =>
   `${'rwxrwxrwx'.replace(/./g, (letter, at) => (mode & (0o400 >> at) ? letter : '-'))} (${mode.toString(8).padStart(4, '0')})`
 
@@ -87,7 +87,7 @@ export function FolderPanel({ path, details }: { path: string; details: FileDeta
 }
 
 export function FilePanel({ path }: { path: string }) {
-  const details = useAnswer<FileDetails>('files/details', { path })
+  const details = useBrowseQuery<FileDetails>('files/details', { path })
   return (
     <ItemPanel action={details.value && <Changes path={path} />} name={nameOf(path)} back={href('files', { path: parentOf(path) })}>
       <Loaded from={details}>

@@ -2,7 +2,7 @@
 import { useEffect } from 'preact/hooks'
 import type { Entry, FileDetails } from '../../../contract/browse.ts'
 import { Action, go, href, Loaded, Notice, route } from '../../kit/mod.ts'
-import { changed, operands, useAnswer } from '../door.ts'
+import { changed, operands, useBrowseQuery } from '../door.ts'
 import { Browser, type Crumb } from '../parts/layout.tsx'
 import { entryColumns, Listing } from '../parts/listing.tsx'
 import { Prompt } from '../parts/prompt.tsx'
@@ -31,7 +31,7 @@ const Tools = ({ path }: { path: string }) => (
 )
 
 function Folder({ path, chosen }: { path: string; chosen?: string }) {
-  const details = useAnswer<FileDetails>('files/details', { path })
+  const details = useBrowseQuery<FileDetails>('files/details', { path })
   const folder = details.value?.kind === 'folder' ? details.value : undefined
   useEffect(() => {
     if (details.value && !folder) go('files', { path: parentOf(path), name: nameOf(path) }, { replace: true })
@@ -40,7 +40,7 @@ function Folder({ path, chosen }: { path: string; chosen?: string }) {
   const hasNoFileSystem = path === '/' && (details.error as { status?: number } | undefined)?.status === 404
   const destination: Destination = (name) => {
     const query = { path: resolve(path, name) }
-    return { door: 'files', query, command: { words: ['fs', 'put', `./${name}`, query.path] } }
+    return { browser: 'files', query, command: { words: ['fs', 'put', `./${name}`, query.path] } }
   }
   const columns = entryColumns(({ kind, name }) => href('files', kind === 'folder' ? { path: resolve(path, name) } : { path, name }))
   return (

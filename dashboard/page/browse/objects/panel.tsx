@@ -1,18 +1,18 @@
 // The panel of a RADOS object, now or at a snapshot.
 import { nameFromUrl, type ObjectDetails, type Value } from '../../../contract/browse.ts'
 import { Facts, formatBytes, formatDate, go, href, Loaded, Notice } from '../../kit/mod.ts'
-import { type Item, useAnswer } from '../door.ts'
+import { type Item, useBrowseQuery } from '../door.ts'
 import { ItemLinks, ItemPanel, Section, Values } from '../parts/layout.tsx'
 import { Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'
 import { Prompt } from '../parts/prompt.tsx'
 import { Preview } from '../preview/preview.tsx'
 import { text } from '../texts.ts'
-import { type Place, rados } from './place.ts'
+import { type ObjectLocation, rados } from './place.ts'
 import { radosText } from './texts.ts'
 
 interface Props {
-  readonly place: Place
+  readonly place: ObjectLocation
   readonly name: string
   /** Says whose data a change would damage. */
   readonly warning: string | undefined
@@ -22,7 +22,7 @@ const lines = (all: readonly string[]) => <span class="name">{all.join('\n') || 
 const valuesOrNone = (values: readonly Value[]) => (values.length > 0 ? <Values values={values} /> : <p class="muted">{radosText.none}</p>)
 
 function Details({ place, name, of }: Props & { of: ObjectDetails }) {
-  const item: Item = { door: 'objects', query: place }
+  const item: Item = { browser: 'objects', query: place }
   const rollback = (snapshot: string) => () => ({
     words: rados(place, 'rollback', name, snapshot),
     after: () => go('objects', { ...place, snap: undefined }),
@@ -86,7 +86,7 @@ function Details({ place, name, of }: Props & { of: ObjectDetails }) {
 export function ObjectPanel(props: Props) {
   const { place, name, warning = '' } = props
   const listing = { pool: place.pool, only: place.only }
-  const details = useAnswer<ObjectDetails>('objects/details', place)
+  const details = useBrowseQuery<ObjectDetails>('objects/details', place)
   const removal = () => ({ words: rados(place, 'rm', name), after: () => go('objects', listing) })
   const action = !place.snap && (
     <Prompt label={text.delete} class="danger small" warning={`${text.askDelete(name)} ${warning}`} change={removal} />

@@ -2,7 +2,7 @@
 import { nameFromUrl } from '../../../contract/browse.ts'
 import { operands, option } from '../door.ts'
 
-export type Place = {
+export type ObjectLocation = {
   readonly pool: string
   /** The one namespace that is listed; absent: all. */
   readonly only?: string
@@ -12,7 +12,7 @@ export type Place = {
   readonly snap?: string
 }
 
-export const rados = ({ pool, namespace = '', locator = '' }: Place, verb: string, ...words: string[]): string[] => [
+export const rados = ({ pool, namespace = '', locator = '' }: ObjectLocation, verb: string, ...words: string[]): string[] => [
   'rados',
   verb,
   ...option('pool', pool),

@@ -1,7 +1,7 @@
 // The browser of RADOS objects: all pools, or the objects of one.
 import { nameFromUrl, nameInUrl, OBJECT_UPLOAD_BYTES_MAX, type ObjectEntry, type PoolEntry } from '../../../contract/browse.ts'
 import { Card, type Column, go, href, Loaded, Notice, route, Table } from '../../kit/mod.ts'
-import { useAnswer } from '../door.ts'
+import { useBrowseQuery } from '../door.ts'
 import { Browser, type Crumb, Section } from '../parts/layout.tsx'
 import { entryColumns, Listing } from '../parts/listing.tsx'
 import { EntryLink, Name } from '../parts/name.tsx'
@@ -9,17 +9,17 @@ import { Snapshots } from '../parts/snapshots.tsx'
 import { text } from '../texts.ts'
 import type { Destination } from '../uploads/queue.ts'
 import { ObjectPanel } from './panel.tsx'
-import { type Place, rados } from './place.ts'
+import { type ObjectLocation, rados } from './place.ts'
 import { radosText } from './texts.ts'
 
 /** The door that keeps its data in a pool, in words. */
-const doorOf = (pool: PoolEntry | undefined): string | undefined =>
+const applicationLabel = (pool: PoolEntry | undefined): string | undefined =>
   Object.entries(radosText.doors).find(([name]) => pool?.applications.includes(name))?.[1]
 
 function Pools({ pools }: { pools: readonly PoolEntry[] }) {
   const columns: Column<PoolEntry>[] = [
     { title: text.name, cell: ({ name }) => <EntryLink kind="folder" name={name} to={href('objects', { pool: name })} /> },
-    { title: radosText.holds, cell: (pool) => doorOf(pool) ?? pool.applications.join(', ') },
+    { title: radosText.holds, cell: (pool) => applicationLabel(pool) ?? pool.applications.join(', ') },
   ]
   return (
     <Browser
@@ -54,9 +54,9 @@ function PoolPanel({ of, warning }: { of: PoolEntry; warning: string | undefined
   )
 }
 
-function Pool({ place, entry }: { place: Place; entry: PoolEntry | undefined }) {
+function Pool({ place, entry }: { place: ObjectLocation; entry: PoolEntry | undefined }) {
   const { pool, only, object } = place
-  const door = doorOf(entry)
+  const door = applicationLabel(entry)
   const warning = door && radosText.belongsTo(door)
   const crumbs: Crumb[] = [
     [radosText.all, href('objects')],
@@ -65,7 +65,7 @@ function Pool({ place, entry }: { place: Place; entry: PoolEntry | undefined }) 
   if (only !== undefined) crumbs.push([nameFromUrl(only) || radosText.defaultNamespace, href('objects', { pool, only })])
   const destination: Destination = (name) => {
     const query = { pool, namespace: only, object: nameInUrl(name) }
-    return { door: 'objects', query, command: { words: rados(query, 'put', name, `./${name}`) }, bytesMax: OBJECT_UPLOAD_BYTES_MAX }
+    return { browser: 'objects', query, command: { words: rados(query, 'put', name, `./${name}`) }, bytesMax: OBJECT_UPLOAD_BYTES_MAX }
   }
   const linkOf = ({ name, namespace, locator }: ObjectEntry): string =>
     href('objects', {
@@ -114,7 +114,7 @@ function Pool({ place, entry }: { place: Place; entry: PoolEntry | undefined }) 
 export function ObjectsView() {
   const { pool, only, object, namespace, locator, snap } = Object.fromEntries(route.value.params)
   return (
-    <Loaded from={useAnswer<PoolEntry[]>('objects/pools')}>
+    <Loaded from={useBrowseQuery<PoolEntry[]>('objects/pools')}>
       {(pools) =>
         pool ? (
           <Pool key={pool} place={{ pool, only, object, namespace, locator, snap }} entry={pools.find(({ name }) => name === pool)} />

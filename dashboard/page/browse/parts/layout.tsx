@@ -100,7 +100,7 @@ export const Section = ({ title, children }: { title?: string; children: Compone
 /** @param follow the parameters of the view that follows a byte. */
 export const ItemLinks = ({ item, follow, children }: { item: Item; follow?: Query; children?: ComponentChildren }) => (
   <div class="row">
-    <a class="button primary" href={apiUrl(`browse/${item.door}/content`, item.query)} download>
+    <a class="button primary" href={apiUrl(`browse/${item.browser}/content`, item.query)} download>
       {text.download}
     </a>
     {children}

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { Action, Dialog, Field } from '../../kit/mod.ts'
 import { type Command, changed } from '../door.ts'
 
-export interface Asked {
+export interface PromptField {
   readonly label: string
   readonly initial?: string
   readonly hint?: string
@@ -13,7 +13,7 @@ export interface Asked {
 interface Props {
   readonly label: string
   readonly class?: string
-  readonly fields?: readonly Asked[]
+  readonly fields?: readonly PromptField[]
   /** Says what will be lost. */
   readonly warning?: string
   /** Without `perform` the server runs the command. */

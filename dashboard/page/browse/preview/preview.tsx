@@ -23,7 +23,10 @@ function Bytes({ item, size }: Props) {
   const [chosen, setChosen] = useState<string>()
   const isCut = size > TEXT_BYTES
   const head = useFetched(async (signal) => {
-    const response = await request(`browse/${item.door}/content`, item.query, { signal, headers: { range: `bytes=0-${TEXT_BYTES - 1}` } })
+    const response = await request(`browse/${item.browser}/content`, item.query, {
+      signal,
+      headers: { range: `bytes=0-${TEXT_BYTES - 1}` },
+    })
     const bytes = new Uint8Array(await response.arrayBuffer())
     return { bytes, guessed: encodingOf(bytes, isCut) }
   }, [])
@@ -63,7 +66,7 @@ function Content(props: Props) {
   if (!as || hasFailed || (isImage && size > IMAGE_BYTES_MAX)) return <Bytes {...props} />
   const media = {
     class: 'browse-preview',
-    src: apiUrl(`browse/${item.door}/content`, { ...item.query, as, stamp }),
+    src: apiUrl(`browse/${item.browser}/content`, { ...item.query, as, stamp }),
     onError: () => setFailed(true),
   }
   if (isImage) return <img {...media} alt={text.preview} draggable={false} />

@@ -1,11 +1,11 @@
 // The files of a drop, with those in its folders, each under its path.
 
-export interface Picked {
+export interface PickedFile {
   readonly name: string
   readonly file: File
 }
 
-async function* below(entry: FileSystemEntry): AsyncGenerator<Picked> {
+async function* below(entry: FileSystemEntry): AsyncGenerator<PickedFile> {
   if (entry.isFile) {
     const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject))
     yield { name: entry.fullPath.slice(1), file }
@@ -17,10 +17,10 @@ async function* below(entry: FileSystemEntry): AsyncGenerator<Picked> {
 }
 
 /** Stops when it has more than `max`. */
-export async function droppedFiles({ items }: DataTransfer, max: number): Promise<Picked[]> {
+export async function droppedFiles({ items }: DataTransfer, max: number): Promise<PickedFile[]> {
   // A drop is readable only during its event.
   const roots = [...items].map((item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }))
-  const picked: Picked[] = []
+  const picked: PickedFile[] = []
   for (const { entry, file } of roots) {
     if (entry?.isDirectory) {
       for await (const one of below(entry)) if (picked.push(one) > max) return picked

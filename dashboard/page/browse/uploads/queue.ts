@@ -7,11 +7,11 @@ import { signal } from '@preact/signals'
 import { ApiError, apiUrl, formatBytes, notify } from '../../kit/mod.ts'
 import { type Command, changed, exists, type Item } from '../door.ts'
 import { text } from '../texts.ts'
-import type { Picked } from './dropped.ts'
+import type { PickedFile } from './dropped.ts'
 
 export const UPLOADS_MAX = 10_000
 /** A browser has six connections to the server, for everything. */
-const AT_ONCE = 2
+const CONCURRENT_UPLOADS = 2
 const RELOAD_MS = 3000
 
 interface Target extends Item {
@@ -21,7 +21,7 @@ interface Target extends Item {
 /** Says where a file of this name goes. */
 export type Destination = (name: string) => Target
 
-export interface Upload extends Picked {
+export interface Upload extends PickedFile {
   readonly id: number
   readonly target: Target
   state: 'waiting' | 'sending' | 'asking' | 'done' | 'failed' | 'cancelled'
@@ -45,7 +45,7 @@ addEventListener('beforeunload', (event) => {
 /** `fetch` tells nothing of an upload's progress. */
 function put(upload: Upload, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted()
-  const { door, query } = upload.target
+  const { browser: door, query } = upload.target
   const request = new XMLHttpRequest()
   request.open('PUT', apiUrl(`browse/${door}/content`, { ...query, replace: upload.mayReplace }))
   request.responseType = 'json'
@@ -82,7 +82,7 @@ async function send(upload: Upload): Promise<Upload['state']> {
 
 function advance(): void {
   for (const upload of uploads.peek()) {
-    if (sending >= AT_ONCE) break
+    if (sending >= CONCURRENT_UPLOADS) break
     if (upload.state !== 'waiting') continue
     Object.assign(upload, { state: 'sending', sent: 0 })
     sending++
@@ -98,7 +98,7 @@ function advance(): void {
   show()
 }
 
-export function enqueue(picked: readonly Picked[], destination: Destination): void {
+export function enqueue(picked: readonly PickedFile[], destination: Destination): void {
   const kept = uploads.peek().filter((upload) => isOpen(upload) || upload.state === 'failed')
   if (kept.length + picked.length > UPLOADS_MAX) return void notify(text.tooMany(UPLOADS_MAX), 'error')
   uploads.value = [

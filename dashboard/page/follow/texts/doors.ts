@@ -1,8 +1,8 @@
 // The words of the way from a name to its objects.
-import type { DoorStep } from '../../../contract/follow.ts'
+import type { LookupStep } from '../../../contract/follow.ts'
 import { formatBytes, texts } from '../../kit/mod.ts'
 
-type Details = DoorStep['details']
+type Details = LookupStep['details']
 const bytes = (value: unknown): string => formatBytes(Number(value))
 const inode = (value: unknown): string => `0x${Number(value).toString(16)}`
 const exact = (n: number): string => n.toLocaleString('en')

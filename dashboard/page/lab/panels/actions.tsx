@@ -3,11 +3,11 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { labClients, labLimits } from '../../../../src/lab-contract/types.ts'
 import { Card, Field, Segmented } from '../../kit/mod.ts'
 import { shortName } from '../look.ts'
-import type { Shown } from '../player.ts'
+import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 import { OperationLine } from './history.tsx'
 
-export function Actions({ player, frame, takesFocus }: Shown & { takesFocus: boolean }) {
+export function Actions({ player, frame, takesFocus }: RunProps & { takesFocus: boolean }) {
   const [client, setClient] = useState<string>(labClients[0])
   const [object, setObject] = useState('greeting')
   const [value, setValue] = useState('hello')

@@ -2,13 +2,13 @@
 import type { LabOperation } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, Empty, formatDuration } from '../../kit/mod.ts'
 import { clock, shortName } from '../look.ts'
-import type { Shown } from '../player.ts'
+import type { RunProps } from '../player.ts'
 import { say, text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'
 
 const outcomeTones = { waiting: 'warn', done: 'ok', failed: 'error' } as const
 
-export const Events = ({ player, frame }: Shown) => (
+export const Events = ({ player, frame }: RunProps) => (
   <Card title={text.events} class="lab-events">
     <Scroll>
       {frame.events.toReversed().map((event, i) => (
@@ -43,7 +43,7 @@ export function OperationLine({ operation }: { operation: LabOperation }) {
   )
 }
 
-export const Operations = ({ frame: { operations } }: Shown) => (
+export const Operations = ({ frame: { operations } }: RunProps) => (
   <Card title={text.operations}>
     <Scroll>
       {operations.length === 0 && <Empty />}

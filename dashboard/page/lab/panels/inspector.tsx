@@ -3,7 +3,7 @@ import { useEffect, useRef } from 'preact/hooks'
 import type { LabValue } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, Empty, formatBytes, formatDuration } from '../../kit/mod.ts'
 import { messageTone } from '../look.ts'
-import type { Shown } from '../player.ts'
+import type { RunProps } from '../player.ts'
 import { say, text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'
 
@@ -21,7 +21,7 @@ function Value({ value }: { value: LabValue }) {
   )
 }
 
-export function Inspector({ player, frame: { inspected: message } }: Shown) {
+export function Inspector({ player, frame: { inspected: message } }: RunProps) {
   const about = useRef<HTMLParagraphElement>(null)
   useEffect(() => void about.current?.scrollIntoView({ block: 'nearest' }), [player.inspections.value])
   if (!message) {

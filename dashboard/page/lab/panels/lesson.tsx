@@ -3,7 +3,7 @@ import type { LabLesson } from '../../../../src/lab-contract/types.ts'
 import { lessonCatalogue } from '../../../lab/lessons/catalogue.ts'
 import { Card, go, Notice } from '../../kit/mod.ts'
 import { runHref } from '../address.ts'
-import { nextChapter, type Shown } from '../player.ts'
+import { nextChapter, type RunProps } from '../player.ts'
 import { say, text } from '../texts.ts'
 
 export function Lesson({
@@ -12,7 +12,7 @@ export function Lesson({
   lesson,
   hasControls,
   onTakeOver,
-}: Shown & { lesson: LabLesson; hasControls: boolean; onTakeOver(): void }) {
+}: RunProps & { lesson: LabLesson; hasControls: boolean; onTakeOver(): void }) {
   const chapter = lesson.chapters[lesson.chapter]
   if (lesson.isTakenOver || !chapter) {
     return (

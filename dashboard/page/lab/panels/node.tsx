@@ -1,9 +1,9 @@
 // NodePanel: what the chosen node believes, and what one can do to it.
 import type { LabNode } from '../../../../src/lab-contract/types.ts'
-import type { Shown } from '../player.ts'
+import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 
-function DaemonButtons({ player, frame, node: { name, process, osd } }: Shown & { node: LabNode }) {
+function DaemonButtons({ player, frame, node: { name, process, osd } }: RunProps & { node: LabNode }) {
   const button = (kind: keyof typeof text.actions) => (
     <button
       type="button"
@@ -23,7 +23,7 @@ function DaemonButtons({ player, frame, node: { name, process, osd } }: Shown & 
   )
 }
 
-export function NodePanel({ player, frame }: Shown) {
+export function NodePanel({ player, frame }: RunProps) {
   const node = frame.nodes.find(({ name }) => name === player.chosen.value)
   if (!node) return null
   const { name, mon, epoch } = node

@@ -2,7 +2,7 @@
 import type { LabCopy, LabPg } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, type Column, Facts, formatDuration, Table } from '../../kit/mod.ts'
 import { roleOf, roles } from '../look.ts'
-import type { Shown } from '../player.ts'
+import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 
 function Copy({ copy, nowMs }: { copy: LabCopy; nowMs: number }) {
@@ -34,7 +34,7 @@ const Head = ({ id, acting, state }: LabPg) => (
   </div>
 )
 
-export function Phases({ frame }: Shown) {
+export function Phases({ frame }: RunProps) {
   const columnOf = (osd: string): Column<LabPg> => ({
     title: osd,
     cell: ({ copies }) => copies.map((copy) => copy.osd === osd && <Copy key={copy.shard} copy={copy} nowMs={frame.timeMs} />),

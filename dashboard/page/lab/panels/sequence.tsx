@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import type { LabMessage } from '../../../../src/lab-contract/types.ts'
 import { Card, Empty, Segmented } from '../../kit/mod.ts'
 import { clock, fateSigns, messageName, messageTone, shortName } from '../look.ts'
-import type { Shown } from '../player.ts'
+import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'
 
@@ -30,7 +30,7 @@ function Arrow({ message, lanes }: { message: LabMessage; lanes: readonly string
   )
 }
 
-export function Sequence({ player, frame }: Shown) {
+export function Sequence({ player, frame }: RunProps) {
   const [form, setForm] = useState(() => (innerWidth < 640 || frame.run.origin.kind === 'sim' ? 'list' : 'diagram'))
   const [filter, setFilter] = useState('')
   const words = filter.toLowerCase().split(' ')

@@ -1,12 +1,12 @@
 // Verdict: how a run of `npm run sim` has ended, and whether it is the run that its link was made of.
 import { Badge, Card, CopyButton, Facts, Field, Notice } from '../../kit/mod.ts'
 import { clock } from '../look.ts'
-import type { Shown } from '../player.ts'
+import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'
 
 /** Reports and logs name moments in milliseconds, and a check at the end finds what went wrong long before. */
-function GoToTime({ player, frame }: Shown) {
+function GoToTime({ player, frame }: RunProps) {
   function go(event: Event & { currentTarget: HTMLFormElement }): void {
     event.preventDefault()
     const ms = Number(new FormData(event.currentTarget).get('ms')) - frame.timeMs
@@ -22,7 +22,7 @@ function GoToTime({ player, frame }: Shown) {
   )
 }
 
-export function Verdict({ player, frame, trace }: Shown & { trace: string | undefined }) {
+export function Verdict({ player, frame, trace }: RunProps & { trace: string | undefined }) {
   const { verdict } = frame
   if (!verdict) {
     const progress = player.simulator.progress.value

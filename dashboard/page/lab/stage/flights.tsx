@@ -1,14 +1,14 @@
 // Flights: the messages on the stage, those on their way and those that the last move has ended. The sequence diagram lists them all.
 import type { LabMessage } from '../../../../src/lab-contract/types.ts'
 import { fateSigns, messageName, messageTone } from '../look.ts'
-import type { Shown } from '../player.ts'
+import type { RunProps } from '../player.ts'
 import { curveOf } from './geometry.ts'
 import type { Places } from './places.ts'
 
 /** More would hide each other. */
 const [CURVES_MAX, LABELS_MAX] = [30, 8]
 
-export function Flights({ player, frame, places }: Shown & { places: Places }) {
+export function Flights({ player, frame, places }: RunProps & { places: Places }) {
   const since = player.isPlaying.value ? Math.min(player.simulator.stepBefore + 1, frame.step) : frame.step
   const current = frame.messages.filter(({ endStep = frame.step }) => endStep >= since)
   const flights = [...Map.groupBy(current, ({ from, to }) => `${from} ${to}`).values()].slice(-CURVES_MAX).flatMap((messages) => {

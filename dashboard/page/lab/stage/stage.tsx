@@ -6,7 +6,7 @@ import { useRef, useState } from 'preact/hooks'
 import type { LabFrame } from '../../../../src/lab-contract/types.ts'
 import { Badge, notify } from '../../kit/mod.ts'
 import { fateSigns, type Role, roles, shortName } from '../look.ts'
-import type { Shown } from '../player.ts'
+import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 import { Flights } from './flights.tsx'
 import { borderOf, cutOff, type Point, pathOf, wallBetween } from './geometry.ts'
@@ -65,7 +65,7 @@ const Legend = () => (
   </div>
 )
 
-export function Stage({ player, frame }: Shown) {
+export function Stage({ player, frame }: RunProps) {
   const floor = useRef<HTMLDivElement>(null)
   const names = frame.nodes.map(({ name }) => name)
   const places = usePlaces(floor, names)

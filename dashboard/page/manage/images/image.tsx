@@ -2,8 +2,8 @@
 import { ask, Card, CommandLine, Facts, formatBytes, href, Loaded, useFetched } from '../../kit/mod.ts'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
-import { imageSpec, type Place, rbdWords } from '../words.ts'
-import { type Listed, nameInput, parentOf, sizeInput } from './listed.ts'
+import { type ImageLocation, imageSpec, rbdWords } from '../words.ts'
+import { type ImageEntry, nameInput, parentOf, sizeInput } from './listed.ts'
 
 /** Of `rbd info`. */
 interface Info {
@@ -13,7 +13,7 @@ interface Info {
 }
 
 /** @param show lists the images anew, and shows that one. */
-export function Image({ place, listed, show }: { place: Place; listed: Listed; show(image?: string): void }) {
+export function Image({ place, listed, show }: { place: ImageLocation; listed: ImageEntry; show(image?: string): void }) {
   const { image } = listed
   const rbd = (verb: string, ...flags: string[]): string[] => rbdWords(verb, place, [image], flags)
   const info = useFetched((signal) => ask<Info>(rbd('info'), signal), [], listed)

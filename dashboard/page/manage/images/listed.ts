@@ -3,7 +3,7 @@ import type { Input } from '../form.tsx'
 import { text } from '../texts.ts'
 import { imageSpec } from '../words.ts'
 
-export interface Listed {
+export interface ImageEntry {
   readonly image: string
   readonly size: number
   readonly snapshot?: string
@@ -11,7 +11,7 @@ export interface Listed {
   readonly parent?: { readonly pool: string; readonly pool_namespace: string; readonly image: string; readonly snapshot: string }
 }
 
-export const parentOf = ({ parent }: Listed): string | undefined =>
+export const parentOf = ({ parent }: ImageEntry): string | undefined =>
   parent && imageSpec({ pool: parent.pool, namespace: parent.pool_namespace }, `${parent.image}@${parent.snapshot}`)
 
 export const nameInput = (first = ''): Input => ({ label: text.name, first, hint: text.nameHint, pattern: '[^\\/@]+' })

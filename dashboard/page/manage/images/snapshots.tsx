@@ -2,8 +2,8 @@
 import { Badge, Card, Table } from '../../kit/mod.ts'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
-import { type Place, rbdWords } from '../words.ts'
-import { type Listed, nameInput } from './listed.ts'
+import { type ImageLocation, rbdWords } from '../words.ts'
+import { type ImageEntry, nameInput } from './listed.ts'
 
 export function Snapshots({
   place,
@@ -11,14 +11,14 @@ export function Snapshots({
   snapshots,
   show,
 }: {
-  place: Place
+  place: ImageLocation
   image: string
-  snapshots: readonly Listed[]
+  snapshots: readonly ImageEntry[]
   show(image: string): void
 }) {
   const snap = (verb: string, name: string): string[] => rbdWords(`snap ${verb}`, place, [`${image}@${name}`])
   const stay = (): void => show(image)
-  const actions = ({ snapshot = '', ...row }: Listed) => {
+  const actions = ({ snapshot = '', ...row }: ImageEntry) => {
     const turn = row.protected === 'true' ? 'unprotect' : 'protect'
     return (
       <div class="row">

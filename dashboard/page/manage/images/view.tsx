@@ -2,12 +2,12 @@
 import type { Pool } from '../../../contract/live.ts'
 import { Action, ask, Card, Field, formatBytes, go, href, Loaded, route, Table, useFetched } from '../../kit/mod.ts'
 import { latest } from '../../live/store.ts'
-import { Chosen } from '../chosen.tsx'
+import { SelectionCards } from '../chosen.tsx'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
-import { type Place, placeFlags, rbdWords } from '../words.ts'
+import { type ImageLocation, placeFlags, rbdWords } from '../words.ts'
 import { Image } from './image.tsx'
-import { type Listed, nameInput, parentOf, sizeInput } from './listed.ts'
+import { type ImageEntry, nameInput, parentOf, sizeInput } from './listed.ts'
 import { Snapshots } from './snapshots.tsx'
 
 const isForImages = ({ name, applications }: Pool): boolean => name === 'rbd' || applications.includes('rbd')
@@ -38,7 +38,7 @@ function Choice({
   )
 }
 
-function PlaceChoice({ place: { pool, namespace }, pools }: { place: Place; pools: readonly Pool[] }) {
+function PlaceChoice({ place: { pool, namespace }, pools }: { place: ImageLocation; pools: readonly Pool[] }) {
   const { value: spaces = [] } = useFetched(
     (signal) => ask<{ name: string }[]>(['rbd', 'namespace', 'ls', ...placeFlags(pool)], signal),
     [pool],
@@ -58,9 +58,9 @@ function PlaceChoice({ place: { pool, namespace }, pools }: { place: Place; pool
   )
 }
 
-function ImagesOf({ place }: { place: Place }) {
+function ImagesOf({ place }: { place: ImageLocation }) {
   const listed = useFetched(
-    (signal) => ask<Listed[]>(['rbd', 'ls', '-l', ...placeFlags(place.pool, place.namespace)], signal),
+    (signal) => ask<ImageEntry[]>(['rbd', 'ls', '-l', ...placeFlags(place.pool, place.namespace)], signal),
     [place.pool, place.namespace],
   )
   const byImage = Map.groupBy(listed.value ?? [], ({ image }) => image)
@@ -108,10 +108,10 @@ function ImagesOf({ place }: { place: Place }) {
         </Loaded>
       </Card>
       {chosen && (
-        <Chosen key={chosen.image}>
+        <SelectionCards key={chosen.image}>
           <Image place={place} listed={chosen} show={show} />
           <Snapshots place={place} image={chosen.image} snapshots={snapshots} show={show} />
-        </Chosen>
+        </SelectionCards>
       )}
     </>
   )

@@ -15,7 +15,7 @@ import {
   Table,
   useFetched,
 } from '../../kit/mod.ts'
-import { Chosen } from '../chosen.tsx'
+import { SelectionCards } from '../chosen.tsx'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
 import { withNames } from '../words.ts'
@@ -149,10 +149,10 @@ export function PoolCards({ pool, epoch }: { pool: Pool; epoch: number }) {
     <Loaded from={fetched}>
       {(detail) =>
         detail && (
-          <Chosen>
+          <SelectionCards>
             <Settings pool={pool} detail={detail} reload={fetched.reload} />
             <Snapshots pool={pool} detail={detail} reload={fetched.reload} />
-          </Chosen>
+          </SelectionCards>
         )
       }
     </Loaded>

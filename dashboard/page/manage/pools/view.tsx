@@ -1,7 +1,7 @@
 // The view of pools: their list, and the form that makes one.
 
 import type { Picture, Pool } from '../../../contract/live.ts'
-import { Copies } from '../../follow/mod.ts'
+import { RedundancyEditor } from '../../follow/mod.ts'
 import { Card, formatBytes, formatNumber, go, href, route, Table } from '../../kit/mod.ts'
 import { latest } from '../../live/store.ts'
 import { FormButton } from '../form.tsx'
@@ -82,7 +82,7 @@ export function Pools() {
       {chosen && <PoolCards key={chosen.id} pool={chosen} epoch={picture.epoch} />}
       {chosen && (
         <Card title={text.protection}>
-          <Copies pool={chosen.name} />
+          <RedundancyEditor pool={chosen.name} />
         </Card>
       )}
     </>

@@ -1,6 +1,6 @@
 // The users of the S3 gateway, and their keys.
 import { ask, Card, CopyButton, Facts, go, href, Loaded, Notice, route, Table, useFetched } from '../../kit/mod.ts'
-import { Chosen } from '../chosen.tsx'
+import { SelectionCards } from '../chosen.tsx'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
 import { Secret } from './secret.tsx'
@@ -95,10 +95,10 @@ function User({ uid, onRemoved }: { uid: string; onRemoved(): void }) {
   return (
     <Loaded from={fetched}>
       {(info) => (
-        <Chosen>
+        <SelectionCards>
           <Account uid={uid} info={info} reload={fetched.reload} onRemoved={onRemoved} />
           <Keys uid={uid} info={info} reload={fetched.reload} />
-        </Chosen>
+        </SelectionCards>
       )}
     </Loaded>
   )

@@ -8,7 +8,7 @@ import { paths, type S3Access, s3Access } from '../../../../cluster/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml.ts'
 import type { ClusterHost } from '../../host.ts'
 import { HttpError } from '../../http/route.ts'
-import { READ_MS, WRITE_MS, within } from '../../patience.ts'
+import { READ_MS, WRITE_MS, withTimeout } from '../../patience.ts'
 import { type S3Head, signed } from './signature.ts'
 
 type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop'>
@@ -16,13 +16,13 @@ export interface S3Request extends S3Head {
   readonly body?: Uint8Array | string
   readonly waitMs?: number
 }
-interface S3Answer {
+interface S3Response {
   readonly status: number
   readonly headers: IncomingHttpHeaders
   readonly body: Buffer
 }
 /** @throws HttpError with the gateway's status and words; 503 when none answers. */
-export type AskS3 = (request: S3Request) => Promise<S3Answer>
+export type SendS3 = (request: S3Request) => Promise<S3Response>
 
 export const field = (element: XmlElement, name: string): string => element.one(name)?.text ?? ''
 
@@ -38,7 +38,7 @@ function pinnedAgent(dir: string): https.Agent {
   })
 }
 
-function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Answer): HttpError | undefined {
+function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Response): HttpError | undefined {
   const hasError = body.subarray(0, 64).includes('<Error>')
   // Copies and completions may fail behind a status of 200.
   if (status < 300 && (method === 'GET' || !hasError)) return undefined
@@ -76,7 +76,7 @@ export class Gateways {
     return { ...access, endpoint: url.origin }
   }
 
-  until(signal: AbortSignal): AskS3 {
+  until(signal: AbortSignal): SendS3 {
     return async (request) => {
       const answer = await this.#askAny(request, signal)
       const refusal = refusalOf(request, answer)
@@ -85,14 +85,14 @@ export class Gateways {
     }
   }
 
-  async #askAny(request: S3Request, signal: AbortSignal): Promise<S3Answer> {
+  async #askAny(request: S3Request, signal: AbortSignal): Promise<S3Response> {
     const isRead = request.method === 'GET' || request.method === 'HEAD'
     const waitMs = request.waitMs ?? (isRead ? READ_MS : WRITE_MS)
     const silence = `silent for ${waitMs / 1000} s: it is paused, or waits for PGs that are not active`
     const failures: string[] = []
     for (const { id, access } of this.#all()) {
       try {
-        const answer = await within(waitMs, silence, signal, (wait) => this.#askOne(access, request, wait))
+        const answer = await withTimeout(waitMs, silence, signal, (wait) => this.#askOne(access, request, wait))
         this.#preferred = id
         return answer
       } catch (error) {
@@ -107,7 +107,7 @@ export class Gateways {
     throw new HttpError(503, `no S3 gateway answers (${failures.join('; ')})`)
   }
 
-  async #askOne(access: S3Access, request: S3Request, signal: AbortSignal): Promise<S3Answer> {
+  async #askOne(access: S3Access, request: S3Request, signal: AbortSignal): Promise<S3Response> {
     const { method, body } = request
     const isTls = access.endpoint.startsWith('https:')
     const agent = (this.#agent ??= isTls ? pinnedAgent(this.#host.dir) : new http.Agent({ keepAlive: true }))

@@ -5,7 +5,7 @@ import { HttpError } from '../../http/route.ts'
 import { WRITE_MS } from '../../patience.ts'
 import type { Content } from '../download.ts'
 import type { Upload } from '../upload.ts'
-import { type AskS3, field } from './gateways.ts'
+import { field, type SendS3 } from './gateways.ts'
 import { keysBelow } from './listings.ts'
 import type { S3Target } from './signature.ts'
 
@@ -20,7 +20,7 @@ function headerText(value: string): string {
   return (word ? Buffer.from(word, 'base64') : Buffer.from(value, 'latin1')).toString()
 }
 
-export async function keyDetails(ask: AskS3, target: S3Target): Promise<KeyDetails> {
+export async function keyDetails(ask: SendS3, target: S3Target): Promise<KeyDetails> {
   const { headers } = await ask({ method: 'HEAD', ...target }).catch(async (error: HttpError) => {
     // The answer to a HEAD has no words for its cause.
     if (error.status < 500) await ask({ method: 'GET', ...target, headers: { range: 'bytes=0-0' } })
@@ -39,7 +39,7 @@ export async function keyDetails(ask: AskS3, target: S3Target): Promise<KeyDetai
 }
 
 /** Each piece is a request of its own, so a download outlives its gateway and a browser that pauses. */
-export async function keyContent(ask: AskS3, target: S3Target & { key: string }): Promise<Content> {
+export async function keyContent(ask: SendS3, target: S3Target & { key: string }): Promise<Content> {
   const { headers } = await ask({ method: 'HEAD', ...target })
   const etag = headers.etag ?? ''
   return {
@@ -59,7 +59,7 @@ export async function keyContent(ask: AskS3, target: S3Target & { key: string })
 }
 
 /** @param askAfterwards works when the upload's own request has ended. */
-export async function putKey(ask: AskS3, askAfterwards: AskS3, target: S3Target, type: string, upload: Upload): Promise<void> {
+export async function putKey(ask: SendS3, askAfterwards: SendS3, target: S3Target, type: string, upload: Upload): Promise<void> {
   const condition = upload.mayReplace ? undefined : { 'if-none-match': '*' }
   const typed = { 'content-type': type }
   const partBytes = Math.max(PART_BYTES_MIN, Math.ceil(upload.size / PARTS_MAX))
@@ -85,7 +85,7 @@ export async function putKey(ask: AskS3, askAfterwards: AskS3, target: S3Target,
   }
 }
 
-export async function removeFolder(ask: AskS3, bucket: string, prefix: string): Promise<void> {
+export async function removeFolder(ask: SendS3, bucket: string, prefix: string): Promise<void> {
   if (!prefix.endsWith('/')) throw new HttpError(400, `a folder ends with a slash: '${prefix}' would mean all keys that begin so`)
   for (let cursor: string | undefined = ''; cursor !== undefined; ) {
     const { keys, next } = await keysBelow(ask, bucket, prefix, cursor)

@@ -3,7 +3,7 @@ import type { Rados } from '../../../../src/librados/mod.ts'
 import { openStore } from '../../../../src/rgw/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml.ts'
 import { type BucketEntry, type Entry, type KeyVersion, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
-import { type AskS3, field } from './gateways.ts'
+import { field, type SendS3 } from './gateways.ts'
 
 const PAGED = { 'encoding-type': 'url', 'max-keys': String(PAGE_ENTRIES) }
 const keyIn = (element: XmlElement, name: string): string => decodeURIComponent(field(element, name).replaceAll('+', ' '))
@@ -25,14 +25,14 @@ export async function listBuckets(rados: Rados, search: string, after: string): 
   }
 }
 
-export async function keysBelow(ask: AskS3, bucket: string, prefix: string, cursor: string, delimiter?: '/') {
+export async function keysBelow(ask: SendS3, bucket: string, prefix: string, cursor: string, delimiter?: '/') {
   const query = { ...PAGED, 'list-type': '2', prefix, delimiter, 'continuation-token': cursor || undefined }
   const result = parseTrustedXml((await ask({ method: 'GET', bucket, query })).body, 'ListBucketResult')
   return { result, keys: result.all('Contents').map((one) => keyIn(one, 'Key')), next: field(result, 'NextContinuationToken') || undefined }
 }
 
 /** Its cursor is "VERSION/KEY". */
-async function versionsBelow(ask: AskS3, bucket: string, prefix: string, cursor: string) {
+async function versionsBelow(ask: SendS3, bucket: string, prefix: string, cursor: string) {
   const [, version, key] = /^([^/]*)\/(.*)$/s.exec(cursor) ?? []
   const query = { ...PAGED, versions: '', prefix, delimiter: '/', 'key-marker': key, 'version-id-marker': version || undefined }
   const { body } = await ask({ method: 'GET', bucket, query })
@@ -49,7 +49,7 @@ interface FolderQuery {
   readonly withDeleted: boolean
 }
 
-export async function listFolder(ask: AskS3, { bucket, prefix, search, cursor, withDeleted }: FolderQuery): Promise<Page<Entry>> {
+export async function listFolder(ask: SendS3, { bucket, prefix, search, cursor, withDeleted }: FolderQuery): Promise<Page<Entry>> {
   const { result, next } = await (withDeleted
     ? versionsBelow(ask, bucket, prefix + search, cursor)
     : keysBelow(ask, bucket, prefix + search, cursor, '/'))
@@ -67,7 +67,7 @@ export async function listFolder(ask: AskS3, { bucket, prefix, search, cursor, w
 }
 
 /** Newest first. */
-export async function listVersions(ask: AskS3, bucket: string, key: string, cursor: string): Promise<Page<KeyVersion>> {
+export async function listVersions(ask: SendS3, bucket: string, key: string, cursor: string): Promise<Page<KeyVersion>> {
   const { body, result, next } = await versionsBelow(ask, bucket, key, cursor)
   const entries = ['Version', 'DeleteMarker'].flatMap((kind) =>
     result

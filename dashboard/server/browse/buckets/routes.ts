@@ -3,8 +3,8 @@ import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml.ts'
 import { LINK_SECONDS_MAX, type Pair, type PresignedLink } from '../../../contract/browse.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../../http/route.ts'
-import { count, filled, optional } from '../../parameters.ts'
-import { READ_MS, within } from '../../patience.ts'
+import { count, nonEmpty, optional } from '../../parameters.ts'
+import { READ_MS, withTimeout } from '../../patience.ts'
 import { download } from '../download.ts'
 import { uploadOf } from '../upload.ts'
 import { field, Gateways, type S3Request } from './gateways.ts'
@@ -18,12 +18,12 @@ const LISTINGS_MAX = 16
 const RECORDS_SILENT = "the buckets' records cannot be read: PGs of the gateway's pools are not active"
 
 function bucketOf(call: Call): string {
-  const bucket = filled(call, 'bucket')
+  const bucket = nonEmpty(call, 'bucket')
   // The gateway would take the rest for a key.
   if (bucket.includes('/')) throw new HttpError(400, "a bucket's name has no slash")
   return bucket
 }
-const targetOf = (call: Call) => ({ bucket: bucketOf(call), key: filled(call, 'key'), version: optional(call, 'version') || undefined })
+const targetOf = (call: Call) => ({ bucket: bucketOf(call), key: nonEmpty(call, 'key'), version: optional(call, 'version') || undefined })
 const isPair = (pair: unknown): pair is Pair => Array.isArray(pair) && pair.length === 2 && pair.every((part) => typeof part === 'string')
 
 export function bucketRoutes(host: ClusterHost): Routes {
@@ -40,7 +40,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
       if (host.layout().rgws.length === 0) return { entries: [] }
       const rados = await host.rados()
       if (listings >= LISTINGS_MAX) throw new HttpError(503, RECORDS_SILENT)
-      return within(READ_MS, RECORDS_SILENT, call.signal, () => {
+      return withTimeout(READ_MS, RECORDS_SILENT, call.signal, () => {
         listings++
         return listBuckets(rados, optional(call, 'search'), optional(call, 'cursor')).finally(() => listings--)
       })
@@ -52,7 +52,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
       return field(parseTrustedXml(body, 'VersioningConfiguration'), 'Status') || 'Off'
     },
     'PUT buckets/versioning': (call) => {
-      const body = xmlDocument('VersioningConfiguration', { Status: filled(call, 'status') })
+      const body = xmlDocument('VersioningConfiguration', { Status: nonEmpty(call, 'status') })
       return change(call, { method: 'PUT', bucket: bucketOf(call), query: { versioning: '' }, body })
     },
 
@@ -64,7 +64,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
         cursor: optional(call, 'cursor'),
         withDeleted: optional(call, 'deleted') === 'true',
       }),
-    'DELETE buckets/folder': (call) => removeFolder(s3(call), bucketOf(call), filled(call, 'prefix')),
+    'DELETE buckets/folder': (call) => removeFolder(s3(call), bucketOf(call), nonEmpty(call, 'prefix')),
 
     'GET buckets/exists': async (call) => {
       const { bucket, key } = targetOf(call)
@@ -84,14 +84,14 @@ export function bucketRoutes(host: ClusterHost): Routes {
       await change(call, { method: 'PUT', ...targetOf(call), query: { tagging: '' }, body })
     },
 
-    'GET buckets/versions': (call) => listVersions(s3(call), bucketOf(call), filled(call, 'key'), optional(call, 'cursor')),
+    'GET buckets/versions': (call) => listVersions(s3(call), bucketOf(call), nonEmpty(call, 'key'), optional(call, 'cursor')),
     'POST buckets/restore': (call) => {
       const { bucket, key } = targetOf(call)
-      const source = `${pathOf({ bucket, key })}?versionId=${encodeURIComponent(filled(call, 'version'))}`
+      const source = `${pathOf({ bucket, key })}?versionId=${encodeURIComponent(nonEmpty(call, 'version'))}`
       return change(call, { method: 'PUT', bucket, key, headers: { 'x-amz-copy-source': source }, waitMs: COPY_MS })
     },
     'POST buckets/link': async (call): Promise<PresignedLink> => {
-      const [method, seconds] = [filled(call, 'method'), count(call, 'seconds')]
+      const [method, seconds] = [nonEmpty(call, 'method'), count(call, 'seconds')]
       if (method !== 'GET' && method !== 'PUT') throw new HttpError(400, 'a link is for GET or for PUT')
       if (seconds < 1 || seconds > LINK_SECONDS_MAX) throw new HttpError(400, 'a link lasts from one second to seven days')
       // Finds a gateway that is alive.

@@ -8,24 +8,24 @@ import { currentFsMap, FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import type { ClusterHost } from '../../host.ts'
 import { HttpError } from '../../http/route.ts'
-import { READ_MS, within } from '../../patience.ts'
+import { READ_MS, withTimeout } from '../../patience.ts'
 
 const IDLE_MS = 5000
 const INODES_MAX = 4096
-export const SILENCE = 'the file system does not answer: no metadata server is active, or some of its PGs are not'
+export const TIMEOUT_MESSAGE = 'the file system does not answer: no metadata server is active, or some of its PGs are not'
 
 type Host = Pick<ClusterHost, 'connect' | 'signal' | 'onStop'>
-interface Mounted {
+interface MountedFileSystem {
   readonly rados: Rados
   readonly fs: FileSystem
 }
 interface Mount {
-  readonly ready: Promise<Mounted>
+  readonly ready: Promise<MountedFileSystem>
   users: number
   idle?: NodeJS.Timeout
 }
 
-async function mountOn(host: Host, signal: AbortSignal): Promise<Mounted> {
+async function mountOn(host: Host, signal: AbortSignal): Promise<MountedFileSystem> {
   const rados = await host.connect()
   try {
     if ((await currentFsMap(rados)).filesystems.length === 0) throw new HttpError(404, 'this cluster has no file system')
@@ -48,7 +48,7 @@ export class Mounts {
 
   async use<T>(work: (fs: FileSystem) => Promise<T>): Promise<T> {
     const host = this.#host
-    const mount = (this.#current ??= { ready: within(READ_MS, SILENCE, host.signal, (wait) => mountOn(host, wait)), users: 0 })
+    const mount = (this.#current ??= { ready: withTimeout(READ_MS, TIMEOUT_MESSAGE, host.signal, (wait) => mountOn(host, wait)), users: 0 })
     this.#all.add(mount)
     clearTimeout(mount.idle)
     mount.users++
@@ -61,7 +61,7 @@ export class Mounts {
       if (!fs || status === 504 || code === 'ESHUTDOWN' || code === 'EIO') this.#retire(mount)
       throw fs && code === 'ESHUTDOWN' ? new HttpError(503, "the metadata server has evicted the dashboard's session: try again") : error
     } finally {
-      if (--mount.users === 0) mount.idle = setTimeout(() => this.#endWhenHeard(mount), mount === this.#current ? IDLE_MS : 0).unref()
+      if (--mount.users === 0) mount.idle = setTimeout(() => this.#endWhenMdsResponds(mount), mount === this.#current ? IDLE_MS : 0).unref()
     }
   }
 
@@ -69,7 +69,7 @@ export class Mounts {
     if (mount === this.#current) this.#current = undefined
   }
 
-  async #endWhenHeard(mount: Mount): Promise<void> {
+  async #endWhenMdsResponds(mount: Mount): Promise<void> {
     this.#retire(mount)
     // No cache answers this call. It fails where there is no session to end.
     await mount.ready.then(({ fs }) => fs.statfs('/')).catch(() => {})

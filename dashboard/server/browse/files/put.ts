@@ -3,10 +3,10 @@ import { randomUUID } from 'node:crypto'
 import { posix } from 'node:path'
 import type { FileSystem, Stats } from '../../../../src/cephfs/mod.ts'
 import { HttpError } from '../../http/route.ts'
-import { READ_MS, WRITE_MS, within } from '../../patience.ts'
-import { isThereAlready, type Upload } from '../upload.ts'
+import { READ_MS, WRITE_MS, withTimeout } from '../../patience.ts'
+import { alreadyExists, type Upload } from '../upload.ts'
 import { unlessMissing } from './listing.ts'
-import { SILENCE } from './mounts.ts'
+import { TIMEOUT_MESSAGE } from './mounts.ts'
 
 const PIECE_BYTES = 4 << 20
 
@@ -14,7 +14,7 @@ const PIECE_BYTES = 4 << 20
 async function replaced(fs: FileSystem, path: string, mayReplace: boolean): Promise<Stats | undefined> {
   const stats = await fs.lstat(path).catch(unlessMissing)
   if (stats?.isDirectory()) throw new HttpError(409, `${path} is a directory`)
-  if (stats && !mayReplace) throw isThereAlready(path)
+  if (stats && !mayReplace) throw alreadyExists(path)
   return stats?.isFile() ? stats : undefined
 }
 
@@ -22,7 +22,7 @@ export async function putFile(fs: FileSystem, given: string, upload: Upload): Pr
   // A step that has begun is waited for, so that the cleaning comes after it.
   const step = <T>(work: () => Promise<T>): Promise<T> => {
     upload.signal.throwIfAborted()
-    return within(WRITE_MS, SILENCE, undefined, work)
+    return withTimeout(WRITE_MS, TIMEOUT_MESSAGE, undefined, work)
   }
   const path = (await step(() => fs.realpath(given).catch(unlessMissing))) ?? given
   const folder = posix.dirname(path)
@@ -49,7 +49,7 @@ export async function putFile(fs: FileSystem, given: string, upload: Upload): Pr
     })
   } catch (error) {
     // The first failure is the one to tell.
-    await within(READ_MS, SILENCE, undefined, () => Promise.allSettled([file.close(), fs.unlink(hidden)])).catch(() => {})
+    await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => Promise.allSettled([file.close(), fs.unlink(hidden)])).catch(() => {})
     throw error
   }
 }

@@ -2,30 +2,30 @@
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, type Routes } from '../../http/route.ts'
-import { count, filled, optional } from '../../parameters.ts'
-import { READ_MS, WRITE_MS, within } from '../../patience.ts'
+import { count, nonEmpty, optional } from '../../parameters.ts'
+import { READ_MS, WRITE_MS, withTimeout } from '../../patience.ts'
 import { download } from '../download.ts'
 import { uploadOf } from '../upload.ts'
 import { fileDetails, listDirectory, unlessMissing } from './listing.ts'
-import { Mounts, SILENCE } from './mounts.ts'
+import { Mounts, TIMEOUT_MESSAGE } from './mounts.ts'
 import { putFile } from './put.ts'
 
 function pathOf(call: Call): string {
-  const path = filled(call, 'path')
+  const path = nonEmpty(call, 'path')
   if (!path.startsWith('/') || path.includes('\0')) throw new HttpError(400, 'a path begins with / and has no NUL')
   return path
 }
 
 async function sendFile(call: Call, fs: FileSystem, path: string): Promise<void> {
-  const file = await within(READ_MS, SILENCE, undefined, () => fs.open(path, 'r'))
+  const file = await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => fs.open(path, 'r'))
   const read = async (position: number, length: number): Promise<Uint8Array> => {
-    const { buffer, bytesRead } = await within(WRITE_MS, SILENCE, undefined, () =>
+    const { buffer, bytesRead } = await withTimeout(WRITE_MS, TIMEOUT_MESSAGE, undefined, () =>
       file.read(Buffer.allocUnsafe(length), 0, length, position),
     )
     return buffer.subarray(0, bytesRead)
   }
   try {
-    const stats = await within(READ_MS, SILENCE, undefined, () => file.stat())
+    const stats = await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => file.stat())
     if (!stats.isFile()) throw new HttpError(400, `${path} is no file`)
     await download(call, { name: path, size: stats.size, etag: `"${stats.ino}-${stats.size}-${stats.mtimeMs}"`, read })
   } finally {
@@ -38,7 +38,7 @@ export function fileRoutes(host: ClusterHost): Routes {
   const mounts = new Mounts(host)
   // Not given up with the caller: the mount must learn of a call that gets no answer.
   const look = <T>(work: (fs: FileSystem) => Promise<T>): Promise<T> =>
-    mounts.use((fs) => within(READ_MS, SILENCE, undefined, () => work(fs)))
+    mounts.use((fs) => withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => work(fs)))
   return {
     'GET files/list': (call) => look((fs) => listDirectory(fs, pathOf(call), optional(call, 'search'), count(call, 'cursor'))),
     'GET files/exists': (call) => look(async (fs) => (await fs.lstat(pathOf(call)).catch(unlessMissing)) !== undefined),

@@ -5,30 +5,30 @@ import { RBD } from '../../../../src/rbd/mod.ts'
 import { nameFromUrl, OBJECT_UPLOAD_BYTES_MAX, type PoolEntry } from '../../../contract/browse.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, type Routes } from '../../http/route.ts'
-import { count, filled, optional } from '../../parameters.ts'
-import { READ_MS, WRITE_MS, within } from '../../patience.ts'
+import { count, nonEmpty, optional } from '../../parameters.ts'
+import { READ_MS, WRITE_MS, withTimeout } from '../../patience.ts'
 import { download } from '../download.ts'
-import { isThereAlready, uploadOf } from '../upload.ts'
+import { alreadyExists, uploadOf } from '../upload.ts'
 import { objectDetails, omapPage } from './details.ts'
 import { listObjects } from './listing.ts'
 
-const GLANCE_MS = 1000
-const SILENCE = 'the pool does not answer: a PG of it is not active, an OSD is paused or full, or the monitors have no quorum'
+const SHORT_TIMEOUT_MS = 1000
+const TIMEOUT_MESSAGE = 'the pool does not answer: a PG of it is not active, an OSD is paused or full, or the monitors have no quorum'
 
 const nameOf = (call: Call, parameter: string): string => nameFromUrl(optional(call, parameter))
-const oidOf = (call: Call): string => nameFromUrl(filled(call, 'object'))
+const oidOf = (call: Call): string => nameFromUrl(nonEmpty(call, 'object'))
 
 /** Images may lie in a pool that nobody has marked as theirs, and one snapshot of the pool would end their own for good. */
 async function poolEntry(io: RadosIoCtx): Promise<PoolEntry> {
   const marked = io.applicationList()
-  const images = marked.length > 0 ? [] : await RBD.list(io, AbortSignal.timeout(GLANCE_MS)).catch(() => [])
+  const images = marked.length > 0 ? [] : await RBD.list(io, AbortSignal.timeout(SHORT_TIMEOUT_MS)).catch(() => [])
   return { name: io.poolName, applications: images.length > 0 ? ['rbd'] : marked, snapshots: io.snapList().map(({ name }) => name) }
 }
 
 export function objectRoutes(host: ClusterHost): Routes {
   const inPool = <T>(call: Call, work: (io: RadosIoCtx, signal: AbortSignal) => Promise<T>, ms = READ_MS): Promise<T> =>
-    within(ms, SILENCE, call.signal, async (signal) => {
-      const io = await (await host.rados()).openPool(filled(call, 'pool'), { namespace: nameOf(call, 'namespace') })
+    withTimeout(ms, TIMEOUT_MESSAGE, call.signal, async (signal) => {
+      const io = await (await host.rados()).openPool(nonEmpty(call, 'pool'), { namespace: nameOf(call, 'namespace') })
       return work(io.withLocatorKey(nameOf(call, 'locator')).withSnap(count(call, 'snap')), signal)
     })
   const statOf = (call: Call) => inPool(call, (io, signal) => io.stat(oidOf(call), { signal }))
@@ -38,9 +38,9 @@ export function objectRoutes(host: ClusterHost): Routes {
     'GET objects/pools': async (call): Promise<PoolEntry[]> => {
       const rados = await host.rados()
       // Without a quorum the map at hand serves.
-      await within(
-        GLANCE_MS,
-        SILENCE,
+      await withTimeout(
+        SHORT_TIMEOUT_MS,
+        TIMEOUT_MESSAGE,
         call.signal,
         () => (newestMap ??= rados.waitForLatestOsdMap().finally(() => (newestMap = undefined))),
       ).catch(() => {})
@@ -84,7 +84,7 @@ export function objectRoutes(host: ClusterHost): Routes {
             WRITE_MS,
           )
       } catch (error) {
-        throw isCode(error, 'EEXIST') ? isThereAlready(oid) : error
+        throw isCode(error, 'EEXIST') ? alreadyExists(oid) : error
       }
     },
   }

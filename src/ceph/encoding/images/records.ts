@@ -1,5 +1,5 @@
 // Records of images that both the object class `rbd` and Sepiola's own library read and write.
-import { compareBytes, EMPTY_BYTES, keptName } from '../../../base/mod.ts'
+import { compareBytes, decodeName, EMPTY_BYTES } from '../../../base/mod.ts'
 import { type Codec, encode, optional, rest, s64, section, since, str, struct, u8, u32, u64, type Value, withDefault } from '../codecs.ts'
 import { SNAP_HEAD, time } from '../identifiers.ts'
 
@@ -53,7 +53,7 @@ export const childrenParent = struct({ poolId, imageId: str, snapId: s64 })
 /** Its key in `rbd_children`; then, where that differs, the key of earlier releases of Sepiola, which took each byte for a character. */
 export function childrenKeys(parent: Value<typeof childrenParent>): [string] | [string, string] {
   const bytes = encode(childrenParent, parent)
-  const [key, earlier] = [keptName(bytes), Buffer.from(bytes).toString('latin1')]
+  const [key, earlier] = [decodeName(bytes), Buffer.from(bytes).toString('latin1')]
   return key === earlier ? [key] : [key, earlier]
 }
 

@@ -1,7 +1,7 @@
 // Messages that an OSD sends to a client unasked: events of watches and notifies, and backoffs.
 import { bytes, list, s32, struct, u8, u32, u64, withDefault } from '../../encoding/mod.ts'
 import type { MessageKind } from '../../types.ts'
-import { place, shardedPg } from './places.ts'
+import { objectPosition, shardedPg } from './places.ts'
 
 export const WATCH_EVENT: MessageKind = { type: 44, version: 3, compat: 1 }
 export const WatchEventKind = { notify: 1, complete: 2, disconnect: 3 } as const
@@ -17,7 +17,7 @@ export const watchEvent = struct({
   notifier: u64,
 })
 /** The data segment of the event that completes a notify. */
-export const notifyAnswers = struct({
+export const notifyReplies = struct({
   acks: list(struct({ globalId: u64, cookie: u64, payload: bytes })),
   timeouts: list(struct({ globalId: u64, cookie: u64 })),
 })
@@ -25,4 +25,4 @@ export const notifyAnswers = struct({
 export const OSD_BACKOFF: MessageKind = { type: 61, version: 1, compat: 1 }
 export const BackoffKind = { block: 1, blocked: 2, unblock: 3 } as const
 /** MOSDBackoff. */
-export const osdBackoff = struct({ target: shardedPg, epoch: u32, kind: u8, id: u64, begin: place, end: place })
+export const osdBackoff = struct({ target: shardedPg, epoch: u32, kind: u8, id: u64, begin: objectPosition, end: objectPosition })

@@ -19,10 +19,10 @@ import {
   u32,
   u64,
 } from '../../encoding/mod.ts'
-import { locator, place } from './places.ts'
+import { locator, objectPosition } from './places.ts'
 
-export const scrubQuestion = section(1, 1, { interval: u32, ofSnapsets: u32, name: str, namespace: str, snap: s64, max: u64 })
-export const scrubAnswer = section(1, 1, { interval: u32, items: list(bytes) })
+export const scrubListRequest = section(1, 1, { interval: u32, ofSnapsets: u32, name: str, namespace: str, snap: s64, max: u64 })
+export const scrubListReply = section(1, 1, { interval: u32, items: list(bytes) })
 
 /** The bits of errors, by the words for them. */
 export const ShardErrorBit = {
@@ -50,7 +50,7 @@ const objectId = section(1, 1, { name: str, namespace: str, key: str, snap: s64 
 const digest = struct({ isKnown: bool, value: u32 })
 export const scrubbedCopy = struct({ attrs: map(str, bytes), size: u64, omapDigest: digest, dataDigest: digest, isSelected: bool })
 /** Nothing stands for a copy that is missing. */
-const copyIfThere: Codec<Input<typeof scrubbedCopy> | undefined> = {
+const optionalCopy: Codec<Input<typeof scrubbedCopy> | undefined> = {
   absent: undefined,
   read: (r) => (r.left > 0 ? scrubbedCopy.read(r) : undefined),
   write: (w, copy) => copy && scrubbedCopy.write(w, copy),
@@ -60,7 +60,7 @@ export const inconsistentObject = section(2, 2, {
   errors: u64,
   object: objectId,
   version: u64,
-  shards: map(section(1, 1, { osd: s32, shard: u8 }), section(3, 3, { errors: u64, isPrimary: bool, copy: copyIfThere })),
+  shards: map(section(1, 1, { osd: s32, shard: u8 }), section(3, 3, { errors: u64, isPrimary: bool, copy: optionalCopy })),
   shardErrors: u64,
 })
 export const inconsistentSnapset = section(1, 1, { errors: u64, object: objectId, extra: list(u64), missing: list(u64) })
@@ -71,7 +71,7 @@ export const ObjectInfoFlag = { whiteout: 1 << 1, dataDigest: 1 << 4 } as const
 /** object_info_t, the attribute "_". A head has an unused request id where a clone has an unused list of snapshots. */
 export const objectInfo = (isHead: boolean) =>
   section(15, 8, {
-    place,
+    place: objectPosition,
     locator,
     category: str,
     version: eversion,

@@ -7,7 +7,7 @@ import { type OsdOp, STEP_ARGS_BYTES, TRACE_BYTES } from './op.ts'
 
 export const OSD_OP_REPLY: MessageKind = { type: 43, version: 8, compat: 2 }
 
-export interface StepAnswer {
+export interface StepReply {
   readonly result: { readonly rval?: number | null | undefined }
   readonly data: Chunks
 }
@@ -19,7 +19,7 @@ export interface OsdOpReply {
   readonly version: Eversion
   readonly userVersion: number
   /** Steps that were not run have none. */
-  readonly answers: readonly StepAnswer[]
+  readonly answers: readonly StepReply[]
 }
 
 const FIXED_BYTES = 102

@@ -1,6 +1,6 @@
 // Outputs of steps that are more than plain bytes.
 import { addr, entity, list, map, s64, section, str, struct, u32, u64 } from '../../encoding/mod.ts'
-import { place } from './places.ts'
+import { objectPosition } from './places.ts'
 
 /** obj_list_snap_response_t: clones and their snapshots oldest first, then the head. */
 export const snapList = section(2, 1, {
@@ -12,4 +12,4 @@ export const snapList = section(2, 1, {
 export const watcherList = section(1, 1, { watchers: list(section(2, 1, { entity, cookie: u64, timeoutSeconds: u32, addr })) })
 
 /** pg_nls_response_t. */
-export const objectList = section(1, 1, { next: place, objects: list(struct({ namespace: str, name: str, key: str })) })
+export const objectList = section(1, 1, { next: objectPosition, objects: list(struct({ namespace: str, name: str, key: str })) })

@@ -24,7 +24,7 @@ export const locator: Codec<Locator> = {
 }
 
 /** hobject_t. */
-export const place = section(4, 3, { key: str, name: str, snap: s64, hash: u32, isEnd: bool, namespace: str, pool: s64 })
-export type Place = Value<typeof place>
-export const FIRST_PLACE: Place = { ...place.absent, pool: -(2 ** 63) }
-export const END_PLACE: Place = { ...FIRST_PLACE, isEnd: true }
+export const objectPosition = section(4, 3, { key: str, name: str, snap: s64, hash: u32, isEnd: bool, namespace: str, pool: s64 })
+export type ObjectPosition = Value<typeof objectPosition>
+export const FIRST_POSITION: ObjectPosition = { ...objectPosition.absent, pool: -(2 ** 63) }
+export const END_POSITION: ObjectPosition = { ...FIRST_POSITION, isEnd: true }

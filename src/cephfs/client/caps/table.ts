@@ -127,8 +127,8 @@ export class CapTable {
       const waiter: CapWaiter = {
         need,
         maxSize,
-        asked: '',
-        short: 0,
+        requested: '',
+        shortGrants: 0,
         grant: () => {
           settle()
           this.#count(inode, need)
@@ -169,8 +169,8 @@ export class CapTable {
     for (const waiter of [...inode.waiters]) if (this.#ready(inode, waiter.need, waiter.maxSize)) waiter.grant()
     if (inode.revoke || inode.capId === 0) return
     const stage = ({ need }: CapWaiter): 'caps' | 'room' => ((inode.issued & need) === need ? 'room' : 'caps')
-    if (inode.waiters.every((waiter) => waiter.asked === stage(waiter))) return
-    if (this.#updates.update(inode)) for (const waiter of inode.waiters) waiter.asked = stage(waiter)
+    if (inode.waiters.every((waiter) => waiter.requested === stage(waiter))) return
+    if (this.#updates.update(inode)) for (const waiter of inode.waiters) waiter.requested = stage(waiter)
   }
 
   /** Gives inodes up until no more than `max` are kept. */
@@ -205,17 +205,17 @@ export class CapTable {
     }
     switch (body.op) {
       case CapOp.grant: {
-        const asked = inode.waiters.filter((waiter) => waiter.asked === 'room')
+        const asked = inode.waiters.filter((waiter) => waiter.requested === 'room')
         this.#takeValues(inode, body)
         this.#setCaps(inode, body.capId, body.caps, body.seq)
-        this.#noRoom(inode, asked)
+        this.#handleQuotaShortfall(inode, asked)
         return
       }
       case CapOp.revoke: {
         const before = inode.revoke?.before ?? inode.issued
         this.#takeValues(inode, body)
         inode.revoke = { caps: body.caps, seq: body.seq, before }
-        for (const waiter of inode.waiters) waiter.asked = ''
+        for (const waiter of inode.waiters) waiter.requested = ''
         this.#setCaps(inode, body.capId, body.caps, body.seq)
         this.#tryAcknowledge(inode)
         return
@@ -241,14 +241,14 @@ export class CapTable {
     }
   }
   /** Quotas leave less room than these asked for. The first such grant may have crossed with the asking: they ask once more. */
-  #noRoom(inode: Inode, asked: readonly CapWaiter[]): void {
+  #handleQuotaShortfall(inode: Inode, asked: readonly CapWaiter[]): void {
     if (inode.quotaIno === 0) return
     let again = false
     for (const waiter of asked) {
       if (!inode.waiters.includes(waiter) || (inode.issued & waiter.need) !== waiter.need || waiter.maxSize <= inode.maxSize) continue
-      if (++waiter.short > 1) waiter.fail(new Errno('EDQUOT'))
+      if (++waiter.shortGrants > 1) waiter.fail(new Errno('EDQUOT'))
       else {
-        waiter.asked = ''
+        waiter.requested = ''
         again = true
       }
     }
@@ -276,7 +276,7 @@ export class CapTable {
     inode.revoke = undefined
     this.#updates.update(inode)
     // The answer to a revoke asks for nothing: who waits asks after it.
-    for (const waiter of inode.waiters) waiter.asked = ''
+    for (const waiter of inode.waiters) waiter.requested = ''
     this.#wake(inode)
   }
 
@@ -297,7 +297,7 @@ export class CapTable {
       }
       // The next MDS counts anew.
       inode.capSeq = 0
-      inode.gaveUp = false
+      inode.releasedWriteCaps = false
       if (inode.capId === 0) continue
       const { ino, capId, wanted, issued, size, mtime, atime, name, parentIno, dirty, truncateSeq, timeWarpSeq, openReads, openWrites } =
         inode
@@ -323,7 +323,7 @@ export class CapTable {
   onReconnected(): void {
     this.#updates.flushAll()
     for (const inode of [...this.#waiting]) {
-      for (const waiter of inode.waiters) waiter.asked = ''
+      for (const waiter of inode.waiters) waiter.requested = ''
       this.#wake(inode)
     }
   }
@@ -331,7 +331,7 @@ export class CapTable {
     for (const inode of [...this.#waiting]) this.#wake(inode)
   }
   /** Tells sizes and times before the process ends. @returns whether nothing is under way that changes data. */
-  takeLeave(): boolean {
+  flushBeforeExit(): boolean {
     this.#updates.flushAll()
     for (const { writers } of this.#inodes.all) if (writers > 0) return false
     return true

@@ -11,7 +11,7 @@ const FLUSH_MS = 5000
 /** Closed files are told of together, about once for each append to the MDS's journal. Whoever needs one sooner has its caps revoked. */
 const CLOSE_MS = 50
 /** A writer so near the end of its room, and in its second half, asks for more: the MDS journals that behind all the data that is under way. */
-const ROOM_AHEAD_BYTES = 128 << 20
+const MAX_SIZE_MARGIN_BYTES = 128 << 20
 /** Who may change data loses only together with these. */
 const FILE_CAPS = READER_CAPS | WRITER_CAPS
 export const WRITE_CAPS = Cap.fileWr | Cap.fileExcl | Cap.fileBuffer
@@ -21,7 +21,7 @@ export class CapUpdates {
   readonly #session: () => MdsSession
   readonly #dirty = new Set<Inode>()
   /** Opened or closed since the MDS was told what is wanted. */
-  readonly #untold = new Set<Inode>()
+  readonly #unreported = new Set<Inode>()
   readonly #closed = new Set<Inode>()
   #closing: { cancel(): void } | undefined
   #lastFlushTid = 0
@@ -44,10 +44,10 @@ export class CapUpdates {
     inode.dirty |= Cap.fileWr
     this.#dirty.add(inode)
     const { maxSize } = inode
-    const isNear = maxSize - end < Math.min(maxSize / 2, ROOM_AHEAD_BYTES)
+    const isNear = maxSize - end < Math.min(maxSize / 2, MAX_SIZE_MARGIN_BYTES)
     // Under a quota room is given by need.
-    if (isNear && inode.askedBeyond !== maxSize && inode.quotaIno === 0 && !inode.revoke) {
-      inode.askedBeyond = maxSize
+    if (isNear && inode.requestedBeyond !== maxSize && inode.quotaIno === 0 && !inode.revoke) {
+      inode.requestedBeyond = maxSize
       this.update(inode, false, maxSize + 1)
     }
   }
@@ -71,8 +71,8 @@ export class CapUpdates {
   }
   #tick(): void {
     this.flushAll()
-    for (const inode of [...this.#untold]) this.tellWanted(inode)
-    this.#untold.clear()
+    for (const inode of [...this.#unreported]) this.reportWanted(inode)
+    this.#unreported.clear()
   }
   flushAll(): void {
     for (const inode of [...this.#dirty]) this.sendFlush(inode)
@@ -83,7 +83,7 @@ export class CapUpdates {
   /** The MDS has it in its journal, or has given the inode up. */
   flushed(inode: Inode): void {
     inode.flushing = undefined
-    inode.gaveUp = false
+    inode.releasedWriteCaps = false
     if (inode.dirty === 0) this.#dirty.delete(inode)
     const waiters = inode.flushWaiters
     inode.flushWaiters = []
@@ -153,16 +153,16 @@ export class CapUpdates {
     const { issued, openWrites, writers, waiters, revoke } = inode
     if ((issued & WRITE_CAPS) !== 0 && openWrites + writers + waiters.length === 0 && !revoke && this.#session().isOpen) {
       inode.issued &= ~WRITE_CAPS
-      inode.gaveUp = true
+      inode.releasedWriteCaps = true
       this.update(inode)
       return
     }
     const mayBeNameless = inode.nlink === 0 || (inode.issued & Cap.linkShared) === 0
     if (inode.dirty !== 0 || mayBeNameless || (inode.mdsWanted & ~inode.wanted & WRITE_CAPS) !== 0) this.update(inode)
-    else this.#untold.add(inode)
+    else this.#unreported.add(inode)
   }
   /** Before a name of it is taken away. */
-  tellWanted(inode: Inode): void {
+  reportWanted(inode: Inode): void {
     if (this.#closed.delete(inode)) this.wantedChanged(inode)
     if (((inode.wanted ^ inode.mdsWanted) & FILE_CAPS) !== 0) this.update(inode)
   }

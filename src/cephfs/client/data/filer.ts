@@ -1,6 +1,6 @@
 // The Filer (Ceph's name): reads and writes a file's bytes in its objects, several at a time. It knows nothing of caps, sizes or names.
 import { VOUCHER_XATTR } from '../../../../proto/mod.ts'
-import { forEachLimit, giveBack } from '../../../base/mod.ts'
+import { forEachLimit, releaseBuffer } from '../../../base/mod.ts'
 import type { CallOptions, IoCtx, SnapContext } from '../../../librados/types.ts'
 import { Errno, isErrno, operatingCode } from '../errors.ts'
 import type { Inode, Layout } from '../inode.ts'
@@ -33,7 +33,7 @@ export function place(pieces: readonly Piece[], into: Uint8Array): void {
     into.set(data, at)
     if (data.byteLength < length) into.fill(0, at + data.byteLength, at + length)
   }
-  for (const { data } of pieces) giveBack(data)
+  for (const { data } of pieces) releaseBuffer(data)
 }
 
 export class Filer {
@@ -142,12 +142,12 @@ export class Filer {
     })
     if (failure === undefined) return { written: data.byteLength, error: undefined }
     const written = Math.min(...failed.map(({ pieces }) => pieces[0]?.at ?? 0))
-    await this.#takeBack(io, [...done, ...failed], offset + written, size, offset)
+    await this.#zeroPastEnd(io, [...done, ...failed], offset + written, size, offset)
     return { written, error: failure }
   }
 
   /** What a failed write left past the end of the file would show up as data when the file grows over it. */
-  async #takeBack(io: IoCtx, extents: readonly ObjectExtent[], end: number, size: number, offset: number): Promise<void> {
+  async #zeroPastEnd(io: IoCtx, extents: readonly ObjectExtent[], end: number, size: number, offset: number): Promise<void> {
     const keep = Math.max(end, size) - offset
     for (const extent of extents) {
       let at = extent.offset

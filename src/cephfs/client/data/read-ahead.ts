@@ -14,9 +14,9 @@ const READERS_MAX = 8
 /** Where a handle reads next if it reads on. */
 export interface ReadCursor {
   next: number
-  ahead: readonly Ahead[]
+  ahead: readonly Prefetch[]
 }
-interface Ahead {
+interface Prefetch {
   readonly from: number
   readonly length: number
   /** Of the data when it was begun: it counts only while that has not changed. */
@@ -33,14 +33,14 @@ export class ReadAhead {
   constructor(filer: Filer) {
     this.#filer = filer
   }
-  takes(bytes: number): boolean {
+  accepts(bytes: number): boolean {
     return bytes >= READ_BYTES_MIN && bytes <= READ_BYTES_MAX
   }
   /** Reads on where the cursor was. The caller holds fileCache. */
   async read(inode: Inode, position: number, into: Uint8Array, cursor: ReadCursor, signal?: AbortSignal): Promise<void> {
     const length = into.byteLength
     let [read, ...ahead] = cursor.ahead
-    if (!read || read.from !== position || read.length !== length || !isGood(inode, read)) {
+    if (!read || read.from !== position || read.length !== length || !isPrefetchValid(inode, read)) {
       read = this.#begin(inode, position, length)
       ahead = []
     }
@@ -49,14 +49,14 @@ export class ReadAhead {
     }
     this.#keep(cursor, ahead)
     const pieces = await read.pieces
-    if (pieces && isGood(inode, read)) place(pieces, into)
+    if (pieces && isPrefetchValid(inode, read)) place(pieces, into)
     else await this.#filer.read(inode, position, into, signal)
   }
-  #begin(inode: Inode, from: number, length: number): Ahead {
+  #begin(inode: Inode, from: number, length: number): Prefetch {
     const pieces = this.#filer.readPieces(inode, from, length).catch(() => undefined)
     return { from, length, version: inode.dataVersion, pieces }
   }
-  #keep(cursor: ReadCursor, ahead: readonly Ahead[]): void {
+  #keep(cursor: ReadCursor, ahead: readonly Prefetch[]): void {
     cursor.ahead = ahead
     this.#readers.delete(cursor)
     if (ahead.length === 0) return
@@ -68,4 +68,5 @@ export class ReadAhead {
     this.#keep(cursor, [])
   }
 }
-const isGood = ({ dataVersion, issued }: Inode, read: Ahead): boolean => read.version === dataVersion && (issued & Cap.fileCache) !== 0
+const isPrefetchValid = ({ dataVersion, issued }: Inode, read: Prefetch): boolean =>
+  read.version === dataVersion && (issued & Cap.fileCache) !== 0

@@ -16,23 +16,24 @@ interface Write {
   readonly ended: Promise<void>
 }
 
-const mayBeBehind = (bytes: number): boolean => bytes >= WRITE_BYTES_MIN && bytes <= WRITE_BYTES_MAX
+const isBufferable = (bytes: number): boolean => bytes >= WRITE_BYTES_MIN && bytes <= WRITE_BYTES_MAX
 
 export class WriteBehind {
   readonly #writes = new Map<Inode, Set<Write>>()
   readonly #errors = new Map<Inode, unknown>()
   #bytes = 0
-  #room: (() => void)[] = []
+  #capacityWaiters: (() => void)[] = []
   /** Copies that are done with while others are under way. New memory costs more than what is copied into it. */
   #spare: Uint8Array[] = []
 
   /** Whether a write of so many bytes need not be waited for. */
-  takes(bytes: number): boolean {
-    return mayBeBehind(bytes) && this.#bytes + bytes <= BEHIND_BYTES_MAX
+  accepts(bytes: number): boolean {
+    return isBufferable(bytes) && this.#bytes + bytes <= BEHIND_BYTES_MAX
   }
   /** Resolves when a write of so many bytes is taken, or is one to wait for. */
   async room(bytes: number): Promise<void> {
-    while (mayBeBehind(bytes) && this.#bytes + bytes > BEHIND_BYTES_MAX) await new Promise<void>((resolve) => this.#room.push(resolve))
+    while (isBufferable(bytes) && this.#bytes + bytes > BEHIND_BYTES_MAX)
+      await new Promise<void>((resolve) => this.#capacityWaiters.push(resolve))
   }
   /** `write` gets a copy of the data, and fails with the error that the next sync, write or close of the file is to give. */
   add(inode: Inode, from: number, data: Uint8Array, write: (copy: Uint8Array) => Promise<void>): void {
@@ -52,7 +53,7 @@ export class WriteBehind {
         const writes = this.#writes.get(inode)
         writes?.delete(entry)
         if (writes?.size === 0) this.#writes.delete(inode)
-        for (const resolve of this.#room.splice(0)) resolve()
+        for (const resolve of this.#capacityWaiters.splice(0)) resolve()
       })
     const entry = { from, to, ended }
     const writes = this.#writes.get(inode)
@@ -61,7 +62,7 @@ export class WriteBehind {
   }
 
   /** Resolves when nothing of these bytes is under way any more. */
-  async past(inode: Inode, from: number, to: number): Promise<void> {
+  async waitForOverlapping(inode: Inode, from: number, to: number): Promise<void> {
     const writes = this.#writes.get(inode)
     if (!writes) return
     await Promise.all([...writes].flatMap((write) => (write.from < to && from < write.to ? [write.ended] : [])))
@@ -70,9 +71,9 @@ export class WriteBehind {
   async settled(inode: Inode): Promise<void> {
     const writes = this.#writes.get(inode)
     if (writes) await Promise.all([...writes].map(({ ended }) => ended))
-    this.mustBeWell(inode)
+    this.throwPendingError(inode)
   }
-  mustBeWell(inode: Inode): void {
+  throwPendingError(inode: Inode): void {
     if (this.#errors.size === 0 || !this.#errors.has(inode)) return
     const error = this.#errors.get(inode)
     this.#errors.delete(inode)

@@ -10,10 +10,10 @@ import type { Message, Messenger, Session } from '../../../msg/mod.ts'
 import type { ClusterPort } from '../cluster-port.ts'
 import { codeOf, Errno, throwIfAborted } from '../errors.ts'
 import { sendReconnect } from './reconnect.ts'
-import { Trust } from './trust.ts'
+import { CapLease } from './trust.ts'
 import type { Reply, Request, SessionHandlers } from './types.ts'
 import { UnsafeChanges, type Voucher } from './unsafe.ts'
-import { anActiveMds, Waits, whereItRuns } from './waits.ts'
+import { describeMdsWait, processMetadata, WaitReporter } from './waits.ts'
 
 /** Requests sent and unanswered; more wait their turn. */
 const REQUESTS_IN_FLIGHT_MAX = 256
@@ -22,7 +22,7 @@ const RETRY_MS = 100
 const RENEW_MS_MAX = 3000
 const DEFAULT_TIMEOUT_MS = 60_000
 
-interface Pending {
+interface PendingRequest {
   readonly tid: number
   readonly request: Request
   retry: number
@@ -43,7 +43,7 @@ export class MdsSession {
   readonly #handlers: SessionHandlers
   readonly #messenger: Messenger
   readonly #forgetExit: (() => void) | undefined
-  #waits: Waits | undefined
+  #waits: WaitReporter | undefined
   #unsubscribe: (() => void) | undefined
   #map: FSMap | undefined
   #fscid = 0
@@ -58,16 +58,16 @@ export class MdsSession {
   #clientId = 0
   #timeoutMs = DEFAULT_TIMEOUT_MS
   #maxCaps = 0
-  readonly #trust: Trust
+  readonly #lease: CapLease
   /** Of the opening, as it counts for trust. */
   #openSeq = 0
   #renewTimer: TimerHandle | undefined
   #retryTimer: TimerHandle | undefined
   #lastTid = 0
-  readonly #pending = new Map<number, Pending>()
+  readonly #pending = new Map<number, PendingRequest>()
   /** Of the pending ones, those that do not wait for somebody else's lock. */
   #inFlight = 0
-  readonly #queue: Pending[] = []
+  readonly #queue: PendingRequest[] = []
   /** Tids that are not settled: unanswered, or not safe. Their order is that of their numbers. */
   readonly #unsettled = new Set<number>()
   readonly #unsafe = new UnsafeChanges((tid) => this.#unsettled.delete(tid))
@@ -78,7 +78,7 @@ export class MdsSession {
     this.#port = port
     this.#fsName = fsName
     this.#handlers = handlers
-    this.#trust = new Trust(port.env.clock)
+    this.#lease = new CapLease(port.env.clock)
     this.#messenger = port.createMessenger({
       onMessage: (session, message) => {
         if (session === this.#session) this.#receive(message)
@@ -86,18 +86,18 @@ export class MdsSession {
       onReset: (session) => this.#lost(session),
     })
     // Before the messenger takes its leave, which was there first.
-    this.#forgetExit = port.env.processes?.onExit(() => this.#takeLeave())
+    this.#forgetExit = port.env.processes?.onExit(() => this.#closeOnExit())
   }
 
   start(): void {
-    this.#waits = new Waits(this.#port, () => this.#blockedBy())
+    this.#waits = new WaitReporter(this.#port, () => this.#blockedBy())
     this.#unsubscribe = this.#port.subscribeFsMap((map) => this.#takeMap(map))
     if (this.#dead) this.#unsubscribe()
   }
 
   /** The caps held may be used. */
   get trusted(): boolean {
-    return this.#dead === undefined && this.#trust.holds
+    return this.#dead === undefined && this.#lease.holds
   }
   get dead(): Errno | undefined {
     return this.#dead
@@ -169,7 +169,7 @@ export class MdsSession {
       if (this.#dead) throw this.#dead
       throwIfAborted(signal)
       const settled = (): void => signal?.removeEventListener('abort', onAbort)
-      const pending: Pending = {
+      const pending: PendingRequest = {
         tid: ++this.#lastTid,
         request,
         retry: 0,
@@ -201,13 +201,13 @@ export class MdsSession {
       this.#pump()
     })
   }
-  #forget(pending: Pending): void {
+  #forget(pending: PendingRequest): void {
     const at = this.#queue.indexOf(pending)
     if (at < 0) return
     this.#queue.splice(at, 1)
     this.#unsettled.delete(pending.tid)
   }
-  #put(pending: Pending): void {
+  #put(pending: PendingRequest): void {
     const { tid, request } = pending
     if (!pending.sent && !request.lock?.wait) this.#inFlight++
     this.#pending.set(tid, pending)
@@ -239,7 +239,7 @@ export class MdsSession {
   }
   #pump(): void {
     while (this.#state === 'open' && this.#queue.length > 0 && this.#inFlight < REQUESTS_IN_FLIGHT_MAX) {
-      this.#put(this.#queue.shift() as Pending)
+      this.#put(this.#queue.shift() as PendingRequest)
     }
   }
 
@@ -253,8 +253,8 @@ export class MdsSession {
     if (this.#dead) throw this.#dead
   }
   /** See `UnsafeChanges.isAlone`. */
-  isAlone(name: Pick<Request, 'ino' | 'path'>): boolean {
-    return this.#unsafe.isAlone(name)
+  isIndependent(name: Pick<Request, 'ino' | 'path'>): boolean {
+    return this.#unsafe.isIndependent(name)
   }
   voucherOf(tid: number): Voucher | undefined {
     return this.#unsafe.voucherOf(tid)
@@ -298,7 +298,7 @@ export class MdsSession {
       state === 'up:active' || state === 'up:clientreplay' || (this.#mayHaveSession && (state === 'up:reconnect' || state === 'up:rejoin'))
     if (!listens) return
     this.#session = this.#messenger.connect({ addr, peerType: 'mds', policy: 'lossless' })
-    this.#openSeq = this.#trust.sent()
+    this.#openSeq = this.#lease.sent()
     if (this.#mayHaveSession) {
       this.#state = 'reconnecting'
       const client = { radosAddr: this.#port.radosAddr, clientId: this.#clientId }
@@ -311,20 +311,20 @@ export class MdsSession {
         op: SessionOp.requestOpen,
         radosAddr,
         fs: this.#map?.fs(this.#fscid)?.name ?? '',
-        metadata: { entity_id: name, client: 'sepiola', ...whereItRuns(this.#port.env) },
+        metadata: { entity_id: name, client: 'sepiola', ...processMetadata(this.#port.env) },
       })
     }
   }
   #leave(): void {
     this.#session?.close()
     this.#session = undefined
-    this.#trust.unanswered()
+    this.#lease.unanswered()
     if (this.#state !== 'closing') this.#state = 'waiting'
   }
   #lost(session: Session): void {
     if (session !== this.#session) return
     this.#session = undefined
-    this.#trust.unanswered()
+    this.#lease.unanswered()
     if (this.#state === 'closing') {
       this.#onClosed?.()
       return
@@ -364,12 +364,12 @@ export class MdsSession {
         return
       case SessionOp.renewed: {
         const wasTrusted = this.trusted
-        this.#trust.answered(body.seq, this.#timeoutMs)
+        this.#lease.answered(body.seq, this.#timeoutMs)
         if (!wasTrusted && this.trusted) this.#handlers.onTrusted()
         return
       }
       case SessionOp.stale:
-        this.#trust.end()
+        this.#lease.end()
         this.#renew()
         return
       case SessionOp.safe:
@@ -406,14 +406,14 @@ export class MdsSession {
     const pending = this.#pending.get(seq)
     if (pending) pending.waitsFor = waitsFor
     this.#handlers.onWait(ino, waitsFor)
-    this.#waits?.say(waitsFor)
+    this.#waits?.report(waitsFor)
     // The MDS may be on another machine than both of us, and not know.
     if (this.#port.env.processes?.isGone(process)) this.send('ClientSession', { op: SessionOp.gone, process })
   }
   /** What all calls wait for while no MDS answers. */
   #blockedBy(): string | undefined {
     if (this.#state === 'open' || this.#openWaiters.size + this.#pending.size + this.#queue.length === 0) return undefined
-    return anActiveMds(this.#map?.fs(this.#fscid)?.name, this.#holder)
+    return describeMdsWait(this.#map?.fs(this.#fscid)?.name, this.#holder)
   }
   /** The map may tell us of an MDS's new state before it tells the MDS: a reconnect that it refuses meanwhile is tried again. */
   get #mayBeEarly(): boolean {
@@ -428,7 +428,7 @@ export class MdsSession {
     this.#clientId = body.clientId || this.#clientId
     this.#timeoutMs = body.timeoutMs || this.#timeoutMs
     this.#maxCaps = body.maxCaps
-    this.#trust.answered(this.#openSeq, this.#timeoutMs)
+    this.#lease.answered(this.#openSeq, this.#timeoutMs)
     this.#renewTimer?.cancel()
     this.#renewTimer = this.#port.env.timers.every(Math.min(this.#timeoutMs / 3, RENEW_MS_MAX), () => this.#renew())
     if (again) this.#handlers.onReconnected()
@@ -438,11 +438,11 @@ export class MdsSession {
   }
   #renew(): void {
     if (this.#state !== 'open') return
-    this.#session?.send('ClientSession', { op: SessionOp.renewCaps, seq: this.#trust.sent() })
+    this.#session?.send('ClientSession', { op: SessionOp.renewCaps, seq: this.#lease.sent() })
   }
 
   /** Without a word the MDS would shut this client out of the OSDs first, and look for the ends of what it wrote. */
-  #takeLeave(): void {
+  #closeOnExit(): void {
     if (this.#handlers.onExit() && this.#state === 'open') this.#session?.send('ClientSession', { op: SessionOp.requestClose })
   }
   #die(error: Errno): void {
@@ -485,7 +485,7 @@ export class MdsSession {
           timer.cancel()
           resolve()
         }
-        this.#session?.send('ClientSession', { op: SessionOp.requestClose, seq: this.#trust.last })
+        this.#session?.send('ClientSession', { op: SessionOp.requestClose, seq: this.#lease.last })
       })
     }
     this.#die(new Errno('ESHUTDOWN', 'the file system has been unmounted'))

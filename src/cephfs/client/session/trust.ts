@@ -2,7 +2,7 @@
 import type { Clock } from '../../../env/mod.ts'
 
 /** No longer than a new MDS waits for its predecessor's clients. */
-const LASTS_MS_MAX = 10_000
+const LEASE_MS_MAX = 10_000
 
 /** By both clocks: the monotonic one may stand still while the computer sleeps, and the other may be set. */
 interface Moment {
@@ -11,7 +11,7 @@ interface Moment {
 }
 const NEVER: Moment = { monotonic: 0, date: 0 }
 
-export class Trust {
+export class CapLease {
   readonly #clock: Clock
   #until = NEVER
   readonly #sentAt = new Map<number, Moment>()
@@ -33,7 +33,7 @@ export class Trust {
     const sentAt = this.#sentAt.get(seq)
     for (const earlier of this.#sentAt.keys()) if (earlier <= seq) this.#sentAt.delete(earlier)
     if (!sentAt) return
-    const lastsMs = Math.min(timeoutMs, LASTS_MS_MAX)
+    const lastsMs = Math.min(timeoutMs, LEASE_MS_MAX)
     this.#until = { monotonic: sentAt.monotonic + lastsMs, date: sentAt.date + lastsMs }
   }
   end(): void {

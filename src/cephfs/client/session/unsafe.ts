@@ -43,14 +43,14 @@ export class UnsafeChanges {
     this.#newest = tid
     const made = created ? (target?.ino ?? 0) : 0
     // Copied: it is a view of a receive buffer.
-    const voucher = data.byteLength > 0 && this.isAlone(request) ? { tid, data: new Uint8Array(data) } : undefined
+    const voucher = data.byteLength > 0 && this.isIndependent(request) ? { tid, data: new Uint8Array(data) } : undefined
     this.#changes.set(tid, { request, event, made, stamp: dir?.mtime ?? undefined, replayed: false, voucher })
   }
   voucherOf(tid: number): Voucher | undefined {
     return this.#changes.get(tid)?.voucher
   }
   /** Whether a name could be made though all these changes were lost: none of them has freed it, or made its directory. */
-  isAlone({ ino, path }: Pick<Request, 'ino' | 'path'>): boolean {
+  isIndependent({ ino, path }: Pick<Request, 'ino' | 'path'>): boolean {
     for (const { request: other, made } of this.#changes.values()) {
       if (made === ino || (other.ino === ino && other.path === path) || (other.ino2 === ino && other.path2 === path)) return false
     }

@@ -14,13 +14,13 @@ async function tell(io: CliIo, connect: Connect, send: (rados: Rados) => Promise
   return 0
 }
 
-export interface Told {
+export interface TellTarget {
   /** "osd.3" */
   readonly name: string
   send(): Promise<TellResult>
 }
 /** To each: what it says behind its name. One that cannot answer stops no other. */
-export async function tellAll(daemons: readonly Told[], io: CliIo): Promise<number> {
+export async function tellAll(daemons: readonly TellTarget[], io: CliIo): Promise<number> {
   let failed = 0
   for (const { name, send } of daemons) {
     try {
@@ -65,7 +65,7 @@ export async function monitorNames(rados: Rados, io: CliIo): Promise<string[]> {
   return (JSON.parse(fromUtf8(out)) as { mons: { name: string }[] }).mons.map(({ name }) => name)
 }
 
-type Diff = Readonly<Record<string, Readonly<Record<string, unknown>>>>
+type ConfigDiff = Readonly<Record<string, Readonly<Record<string, unknown>>>>
 /** `sepiola config show osd.0 [OPTION]`: what a daemon runs with and who said so, without defaults unless they are asked for. */
 export async function runConfigShow([verb = '', who = '', option]: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   const found = /^(osd)\.(\d{1,7})$|^(mon)\.([\w-]+)$/.exec(who)
@@ -87,7 +87,7 @@ export async function runConfigShow([verb = '', who = '', option]: readonly stri
     io.out(`${String(values[name])}\n`)
     return 0
   }
-  const { diff } = (await send('config diff')) as { diff: Diff }
+  const { diff } = (await send('config diff')) as { diff: ConfigDiff }
   const rows = Object.entries(values)
     .filter(([name]) => verb === 'show-with-defaults' || Object.hasOwn(diff, name))
     .map(([name, value]) => ({

@@ -1,10 +1,17 @@
 // Usage of the commands that daemons answer themselves (`ceph tell`, `ceph daemon`) and of those that PGs answer (`ceph pg PGID`), and advice for those
 // that only Ceph's daemons have.
-import { forceShapes, mdsShapes, monShapes, osdShapes, pgShapes, type Shapes } from '../../../base/mod.ts'
+import {
+  type CommandDescriptions,
+  forceCommandDescriptions,
+  mdsCommandDescriptions,
+  monCommandDescriptions,
+  osdCommandDescriptions,
+  pgCommandDescriptions,
+} from '../../../base/mod.ts'
 import type { Tool } from '../../common/tool.ts'
 import { unknownCommand, wrongArguments } from '../../common/tool.ts'
 
-export const isForce = (word: string): boolean => Object.hasOwn(forceShapes, word)
+export const isForce = (word: string): boolean => Object.hasOwn(forceCommandDescriptions, word)
 
 const words: Readonly<Record<string, string>> = {
   VAR: 'an option',
@@ -30,7 +37,7 @@ const shown = (arg: string): string => {
   const name = arg.replace(/[?*]$/, '').toUpperCase()
   return arg.endsWith('?') ? `[${name}]` : arg.endsWith('*') ? `${name}...` : name
 }
-const toolOf = (name: string, shapes: Shapes, instead: Readonly<Record<string, string>> = {}): Tool => ({
+const toolOf = (name: string, shapes: CommandDescriptions, instead: Readonly<Record<string, string>> = {}): Tool => ({
   name,
   usages: Object.fromEntries(
     Object.entries(shapes).map(([command, [args]]) => [
@@ -47,7 +54,7 @@ const noHeap = "its memory is V8's: 'ps' shows how much it has"
 const forAllMds = "'sepiola config set mds OPTION VALUE' reaches all of them"
 const mdsOps = "'sepiola tell mds.ID session ls' counts the requests of each client that are under way"
 export const tellTools = {
-  osd: toolOf('tell osd.N', osdShapes, {
+  osd: toolOf('tell osd.N', osdCommandDescriptions, {
     heap: noHeap,
     dump_mempools: noHeap,
     cpu_profiler: 'start the daemon with NODE_OPTIONS=--cpu-prof',
@@ -65,8 +72,8 @@ export const tellTools = {
     list_devices: "'sepiola osd metadata N' shows where it stores",
     smart: 'ask smartctl on its host',
   }),
-  mon: toolOf('tell mon.X', monShapes, { heap: noHeap, compact: 'the store compacts by itself' }),
-  mds: toolOf('tell mds.ID', mdsShapes, {
+  mon: toolOf('tell mon.X', monCommandDescriptions, { heap: noHeap, compact: 'the store compacts by itself' }),
+  mds: toolOf('tell mds.ID', mdsCommandDescriptions, {
     heap: noHeap,
     config: forAllMds,
     injectargs: forAllMds,
@@ -78,7 +85,7 @@ export const tellTools = {
     dump_historic_ops: mdsOps,
     dirfrag: 'directories are split and merged by themselves: options mds_bal_split_size and mds_bal_merge_size',
   }),
-  pg: toolOf('pg PGID', pgShapes),
+  pg: toolOf('pg PGID', pgCommandDescriptions),
 } as const
 
 /**
@@ -90,7 +97,7 @@ export function daemonCommandOf(
   given: readonly string[],
 ): { prefix: string } & Record<string, string | string[]> {
   const tool = tellTools[of]
-  const shapes = { osd: osdShapes, mon: monShapes, mds: mdsShapes, pg: pgShapes }[of]
+  const shapes = { osd: osdCommandDescriptions, mon: monCommandDescriptions, mds: mdsCommandDescriptions, pg: pgCommandDescriptions }[of]
   const prefix = Object.keys(shapes).find((shape) => shape === given.slice(0, shape.split(' ').length).join(' '))
   if (prefix === undefined) throw unknownCommand(tool, given)
   const args = (shapes[prefix] as readonly [string, string])[0].split(' ').filter(Boolean)

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers'
 import type { Worker } from 'node:worker_threads'
 import { md5Wasm, SepiolaError } from '../../../base/mod.ts'
 import type { Digested, RunningDigests } from '../../types.ts'
-import { type Answer, type Batch, hashInThread, type Step } from './thread.ts'
+import { type Batch, type BatchReply, hashInThread, type Step } from './thread.ts'
 
 const BATCH_BYTES_MAX = 8 << 20
 /** Unless a digest is waited for, a batch leaves when it has so much for each message that is open. */
@@ -32,7 +32,7 @@ export class Hasher {
   #isAwaited = false
   #isDue = false
   /** For those who wait for room in the next batch. */
-  #room: PromiseWithResolvers<void> | undefined
+  #spaceAvailable: PromiseWithResolvers<void> | undefined
 
   /** @param onIdle called whenever no message is open any more. @throws where threads are not to be had. */
   constructor(onIdle: () => void) {
@@ -47,9 +47,9 @@ export class Hasher {
         resolve(false)
       }
       worker.on('error', fail).on('exit', fail)
-      worker.on('message', (answer: Answer) => {
+      worker.on('message', (answer: BatchReply) => {
         resolve(true)
-        this.#onAnswer(answer)
+        this.#onReply(answer)
       })
     })
     // The answer to this empty batch says that the thread is ready.
@@ -66,7 +66,7 @@ export class Hasher {
         for (let at = 0; isOpen && at < bytes.length; ) {
           if (this.failure) throw this.failure
           at += this.#add(id, bytes.subarray(at))
-          if (at < bytes.length) await this.#nextRoom()
+          if (at < bytes.length) await this.#waitForSpace()
         }
       },
       end: () => {
@@ -76,14 +76,14 @@ export class Hasher {
         this.#digests.set(id, digest)
         this.#steps.push(['end', id])
         this.#isAwaited = true
-        this.#consider()
+        this.#sendIfDue()
         return digest.promise
       },
       drop: () => {
         if (!isOpen) return
         isOpen = false
         this.#steps.push(['drop', id])
-        this.#consider()
+        this.#sendIfDue()
         this.#closed()
       },
     }
@@ -100,16 +100,16 @@ export class Hasher {
     this.#memory.set(part, this.#filled)
     this.#steps.push(['bytes', id, this.#filled, this.#filled + part.length])
     this.#filled += part.length
-    this.#consider()
+    this.#sendIfDue()
     return part.length
   }
-  #nextRoom(): Promise<void> {
-    this.#room ??= Promise.withResolvers()
-    return this.#room.promise
+  #waitForSpace(): Promise<void> {
+    this.#spaceAvailable ??= Promise.withResolvers()
+    return this.#spaceAvailable.promise
   }
 
   /** Sends the batch if its time has come, with what else this turn brings. */
-  #consider(): void {
+  #sendIfDue(): void {
     const spare = this.#spare
     if (!spare || this.#isDue) return
     const enough = Math.min(BATCH_BYTES_MAX, this.open * BATCH_BYTES_EACH)
@@ -127,8 +127,8 @@ export class Hasher {
     this.#filled = 0
     this.#spare = undefined
     this.#isAwaited = false
-    this.#room?.resolve()
-    this.#room = undefined
+    this.#spaceAvailable?.resolve()
+    this.#spaceAvailable = undefined
   }
 
   #post(batch: Batch): void {
@@ -137,7 +137,7 @@ export class Hasher {
     this.#worker.postMessage(batch, [batch.memory])
   }
 
-  #onAnswer({ ended, memory }: Answer): void {
+  #onReply({ ended, memory }: BatchReply): void {
     this.#spare = memory
     this.#worker.unref()
     for (const [id, md5, sha256] of ended) {
@@ -145,7 +145,7 @@ export class Hasher {
       this.#digests.delete(id)
       this.#closed()
     }
-    if (this.#steps.length > 0) this.#consider()
+    if (this.#steps.length > 0) this.#sendIfDue()
   }
   #closed(): void {
     if (--this.open === 0) this.#onIdle()
@@ -155,6 +155,6 @@ export class Hasher {
     this.failure ??= new SepiolaError('EIO', 'the thread that hashes has ended', { cause })
     for (const { reject } of this.#digests.values()) reject(this.failure)
     this.#digests.clear()
-    this.#room?.resolve()
+    this.#spaceAvailable?.resolve()
   }
 }

@@ -5,8 +5,8 @@ export interface Batch {
   readonly steps: readonly Step[]
   readonly memory: ArrayBuffer
 }
-export interface Answer {
-  readonly ended: readonly Ended[]
+export interface BatchReply {
+  readonly ended: readonly DigestResult[]
   readonly memory: ArrayBuffer
 }
 /** What happens to one message, in order. `bytes`: the next are at [from, to) of the batch's memory. */
@@ -15,7 +15,7 @@ export type Step =
   | readonly [what: 'bytes', id: number, from: number, to: number]
   | readonly [what: 'end' | 'drop', id: number]
 /** In hexadecimal. */
-export type Ended = readonly [id: number, md5: string, sha256: string | undefined]
+export type DigestResult = readonly [id: number, md5: string, sha256: string | undefined]
 
 /**
  * Runs from its own text, so that no bundle has to carry a file for it: it uses nothing of this module. Its `workerData` is `assembly/md5.ts` in base64.
@@ -106,7 +106,7 @@ export function hashInThread(): void {
     for (const message of touched) message.queue = message.queue.map((bytes) => bytes.slice())
   }
 
-  function ended(id: number): Ended {
+  function ended(id: number): DigestResult {
     const { state, sha256 } = messages.get(id) as Message
     messages.delete(id)
     const hex = Array.from(new Uint8Array(state.buffer), (byte) => byte.toString(16).padStart(2, '0'))
@@ -132,7 +132,7 @@ export function hashInThread(): void {
       }
     }
     hashAll([...touched])
-    const answer: Answer = { ended: steps.filter(([what]) => what === 'end').map(([, id]) => ended(id)), memory: brought }
+    const answer: BatchReply = { ended: steps.filter(([what]) => what === 'end').map(([, id]) => ended(id)), memory: brought }
     parentPort.postMessage(answer, [brought])
   })
 }

@@ -15,7 +15,7 @@ const isLarge = (offset: number, length: number): boolean =>
 /** The first region that begins at this offset or behind it: large ranges that do not overlap never share one. */
 const regionFrom = (offset: number): number => Math.ceil(offset / LARGE_BYTES)
 
-export class CacheChoice {
+export class CachePolicy {
   readonly #nowMs: () => number
   readonly #isAlways: boolean
   #aheadBytes = 0
@@ -30,7 +30,7 @@ export class CacheChoice {
   }
 
   /** Asked once for each write of bulk data. */
-  writesPast(offset: number, length: number): boolean {
+  bypassesWrite(offset: number, length: number): boolean {
     if (!isLarge(offset, length)) return false
     const now = this.#nowMs()
     const before = Math.max(0, this.#aheadBytes - (now - this.#lastMs) * BYTES_PER_MS)
@@ -48,7 +48,7 @@ export class CacheChoice {
   }
 
   /** Asked once for each read. */
-  readsPast(offset: number, length: number): boolean {
+  bypassesRead(offset: number, length: number): boolean {
     const left = isLarge(offset, length) ? this.#readsLeft[regionFrom(offset)] : 0
     if (!left) return false
     this.#readsLeft.fill(left - 1, regionFrom(offset), regionFrom(offset + length))

@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { allocateForDisk, chunksLength } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
 import { guard, systemError } from '../errors.ts'
-import { Quick } from './quick.ts'
+import { LatencyEstimator } from './quick.ts'
 
 const fs = { close: promisify(close), fdatasync: promisify(fdatasync), fstat: promisify(fstat), ftruncate: promisify(ftruncate) }
 
@@ -21,8 +21,8 @@ const QUICK_SYNC_MS = 1
 export class CachedFile implements DiskFile {
   readonly #fd: number
   readonly #path: string
-  readonly #reads = new Quick(QUICK_READ_MS)
-  readonly #syncs = new Quick(QUICK_SYNC_MS)
+  readonly #reads = new LatencyEstimator(QUICK_READ_MS)
+  readonly #syncs = new LatencyEstimator(QUICK_SYNC_MS)
   #unsyncedBytes = 0
   constructor(fd: number, path: string) {
     this.#fd = fd
@@ -32,11 +32,11 @@ export class CachedFile implements DiskFile {
   read(offset: number, length: number): Promise<Uint8Array> {
     // Not zeroed first: only what was read into it is handed out.
     const buffer = allocateForDisk(length)
-    if (length <= COPY_BYTES && this.#reads.here()) {
+    if (length <= COPY_BYTES && this.#reads.shouldRunInline()) {
       const begun = performance.now()
       try {
         const bytes = readSync(this.#fd, buffer, 0, length, offset)
-        this.#reads.note(performance.now() - begun)
+        this.#reads.record(performance.now() - begun)
         if (bytes === length) return Promise.resolve(buffer)
       } catch (cause) {
         return Promise.reject(systemError(`reading ${this.#path}`, cause))
@@ -85,14 +85,14 @@ export class CachedFile implements DiskFile {
   async sync(): Promise<void> {
     const bytes = this.#unsyncedBytes
     this.#unsyncedBytes = 0
-    if (bytes > COPY_BYTES || !this.#syncs.here()) return guard(`syncing ${this.#path}`, fs.fdatasync(this.#fd))
+    if (bytes > COPY_BYTES || !this.#syncs.shouldRunInline()) return guard(`syncing ${this.#path}`, fs.fdatasync(this.#fd))
     const begun = performance.now()
     try {
       fdatasyncSync(this.#fd)
     } catch (cause) {
       throw systemError(`syncing ${this.#path}`, cause)
     }
-    this.#syncs.note(performance.now() - begun)
+    this.#syncs.record(performance.now() - begun)
   }
   truncate(size: number): Promise<void> {
     return guard(`truncating ${this.#path}`, fs.ftruncate(this.#fd, size))

@@ -11,7 +11,7 @@ const PROBE_EVERY = 32
  * Whether calls of one kind are quick: the median of those made on this thread. Not their mean: on a busy machine some wait long for a
  * processor, and would drive all that follow to the pool, which needs more of it.
  */
-export class Quick {
+export class LatencyEstimator {
   readonly #limitMs: number
   #medianMs = 0
   #elsewhere = 0
@@ -20,11 +20,11 @@ export class Quick {
     this.#limitMs = limitMs
   }
   /** Whether to make the next call on this thread. */
-  here(): boolean {
+  shouldRunInline(): boolean {
     return this.#medianMs <= this.#limitMs || ++this.#elsewhere % PROBE_EVERY === 0
   }
   /** One has been made on this thread. */
-  note(ms: number): void {
+  record(ms: number): void {
     const step = ms > this.#medianMs ? STEP : -STEP
     this.#medianMs = Math.min(Math.max(0, this.#medianMs + step * this.#limitMs), (1 + BEYOND) * this.#limitMs)
   }

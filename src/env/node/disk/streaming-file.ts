@@ -11,50 +11,50 @@ import {
   chunksLength,
   EMPTY_BYTES,
   forEachLimit,
-  giveBack,
-  markSole,
+  markExclusive,
+  releaseBuffer,
   sliceChunks,
 } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
 import { arenaAllowance } from './arena-allowance.ts'
-import { CacheChoice, LARGE_BYTES } from './cache-choice.ts'
+import { CachePolicy, LARGE_BYTES } from './cache-choice.ts'
 import type { CachedFile } from './cached-file.ts'
 import { ALIGNED_BUFFERS, ALIGNED_BYTES, DIRECT_UNIT, type DirectFile, withAlignedBuffer } from './direct-file.ts'
-import { Turns } from './turns.ts'
+import { GroupLock } from './turns.ts'
 
 export class StreamingFile implements DiskFile {
   readonly #cached: CachedFile
   readonly #direct: DirectFile
-  readonly #choice: CacheChoice
-  readonly #turns = new Turns<'cached' | 'direct' | 'closing'>()
+  readonly #policy: CachePolicy
+  readonly #lock = new GroupLock<'cached' | 'direct' | 'closing'>()
   /** Large reads and writes under way. They may wait for a buffer, and their descriptor must not be another file's by then. */
   readonly #streaming = new Set<Promise<unknown>>()
 
   constructor(
     cached: CachedFile,
     direct: DirectFile,
-    choice = new CacheChoice(() => performance.now(), process.env['SEPIOLA_DIRECT_IO'] === 'always'),
+    choice = new CachePolicy(() => performance.now(), process.env['SEPIOLA_DIRECT_IO'] === 'always'),
   ) {
     this.#cached = cached
     this.#direct = direct
-    this.#choice = choice
+    this.#policy = choice
   }
 
   read(offset: number, length: number): Promise<Uint8Array> {
     if (length >= ARENA_BYTES_MIN) arenaAllowance.noteLargeData()
-    else if (this.#streaming.size < ALIGNED_BUFFERS) this.#fetch(this.#choice.regionToFetch(offset))
-    return this.#choice.readsPast(offset, length) ? this.#stream(this.#readPast(offset, length)) : this.#cached.read(offset, length)
+    else if (this.#streaming.size < ALIGNED_BUFFERS) this.#fetch(this.#policy.regionToFetch(offset))
+    return this.#policy.bypassesRead(offset, length) ? this.#stream(this.#readDirect(offset, length)) : this.#cached.read(offset, length)
   }
   /** Into the cache. Whoever needs the bytes hears of an error. */
   #fetch(region: number | undefined): void {
     if (region === undefined) return
     const fetched = this.#stream(this.#cached.read(region, LARGE_BYTES))
-    fetched.then((bytes) => giveBack(markSole(bytes))).catch(() => {})
+    fetched.then((bytes) => releaseBuffer(markExclusive(bytes))).catch(() => {})
   }
-  async #readPast(offset: number, length: number): Promise<Uint8Array> {
+  async #readDirect(offset: number, length: number): Promise<Uint8Array> {
     const bytes = allocateForDisk(length)
     const isWhole = await inPieces([bytes], async ({ at, own }, buffer) => {
-      const moved = await this.#turns.take('direct', () => this.#direct.read(offset + at, own ?? buffer))
+      const moved = await this.#lock.take('direct', () => this.#direct.read(offset + at, own ?? buffer))
       if (!own) bytes.set(buffer, at)
       return moved
     })
@@ -65,19 +65,19 @@ export class StreamingFile implements DiskFile {
     if (!isBulk) return this.#writeCached(offset, chunks)
     const length = chunksLength(chunks)
     if (length >= ARENA_BYTES_MIN) arenaAllowance.noteLargeData()
-    return this.#choice.writesPast(offset, length) ? this.#stream(this.#writePast(offset, chunks)) : this.#writeCached(offset, chunks)
+    return this.#policy.bypassesWrite(offset, length) ? this.#stream(this.#writeDirect(offset, chunks)) : this.#writeCached(offset, chunks)
   }
   #writeCached(offset: number, chunks: Chunks): Promise<void> {
-    return this.#turns.take('cached', () => this.#cached.write(offset, chunks))
+    return this.#lock.take('cached', () => this.#cached.write(offset, chunks))
   }
-  async #writePast(offset: number, chunks: Chunks): Promise<void> {
+  async #writeDirect(offset: number, chunks: Chunks): Promise<void> {
     const isWhole = await inPieces(chunks, ({ at, length, own }, buffer) => {
       let filled = 0
       for (const chunk of own ? [] : sliceChunks(chunks, at, length)) {
         buffer.set(chunk, filled)
         filled += chunk.length
       }
-      return this.#turns.take('direct', () => this.#direct.write(offset + at, own ?? buffer))
+      return this.#lock.take('direct', () => this.#direct.write(offset + at, own ?? buffer))
     })
     this.#cached.noteWritten(chunksLength(chunks))
     // The other way does it, or says what stands against it.
@@ -93,14 +93,14 @@ export class StreamingFile implements DiskFile {
     return this.#cached.sync()
   }
   truncate(size: number): Promise<void> {
-    return this.#turns.take('cached', () => this.#cached.truncate(size))
+    return this.#lock.take('cached', () => this.#cached.truncate(size))
   }
   size(): Promise<number> {
     return this.#cached.size()
   }
   async close(): Promise<void> {
     await Promise.allSettled(this.#streaming)
-    await this.#turns.take('closing', () => this.#direct.close().finally(() => this.#cached.close()))
+    await this.#lock.take('closing', () => this.#direct.close().finally(() => this.#cached.close()))
   }
 }
 

@@ -1,6 +1,6 @@
 // Kinds of work that must not overlap. Any number of one kind run together; once another kind waits, it is next.
 
-export class Turns<Kind> {
+export class GroupLock<Kind> {
   #kind: Kind | undefined
   #running = 0
   readonly #waiting: { readonly kind: Kind; readonly begin: () => void }[] = []

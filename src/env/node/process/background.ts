@@ -5,7 +5,7 @@ import { constants } from 'node:os'
 import { runtimeWords } from '../runtime.ts'
 import { thisSystem } from '../system.ts'
 
-export interface Background {
+export interface BackgroundOptions {
   /** The script and its arguments. */
   readonly args: readonly string[]
   /** Left out where the runtime is not Node. */
@@ -23,7 +23,7 @@ const SHELL = '/bin/sh'
 const NOTE_SIGNAL = 'umask 077; note=$1; shift; "$@"; status=$?; [ $status -le 128 ] || echo $status > "$note"; exit $status'
 
 /** It can send messages until it is disconnected. `giveUp` ends it, in order where that can be. */
-export function startInBackground({ args, nodeOptions, env, log, name, note }: Background): { child: ChildProcess; giveUp(): void } {
+export function startInBackground({ args, nodeOptions, env, log, name, note }: BackgroundOptions): { child: ChildProcess; giveUp(): void } {
   const command = [process.execPath, ...runtimeWords(nodeOptions), ...args]
   const hasShell = thisSystem !== 'windows' && existsSync(SHELL)
   const [program, ...words] = hasShell ? [SHELL, '-c', NOTE_SIGNAL, name, note, ...command] : command

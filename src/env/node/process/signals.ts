@@ -21,12 +21,12 @@ export interface Receiver extends ProcessName {
 
 /** In this order: what changes a process comes before what ends it. */
 const HANDLED = ['SIGUSR2', 'SIGHUP', 'SIGINT', 'SIGTERM'] as const
-type Handled = (typeof HANDLED)[number]
-const isHandled = (signal: string): signal is Handled => (HANDLED as readonly string[]).includes(signal)
+type HandledSignal = (typeof HANDLED)[number]
+const isHandled = (signal: string): signal is HandledSignal => (HANDLED as readonly string[]).includes(signal)
 
 /** For a visit that got lost. */
-const LOOK_EVERY_MS = 500
-const STOPPED_LOOK_MS = 20
+const POLL_MS = 500
+const STOPPED_POLL_MS = 20
 const TAKEN_MS_MAX = 2000
 
 /** A file of an earlier process says nothing to this one. */
@@ -69,8 +69,8 @@ export async function signalTaken(to: Receiver, signal: NodeJS.Signals, system =
 }
 
 /** This process as a receiver. A signal without a handler ends it. */
-export function receiveSignals(inbox: string, system: System = thisSystem): { on(signal: Handled, handler: () => void): void } {
-  const handlers = new Map<Handled, () => void>()
+export function receiveSignals(inbox: string, system: System = thisSystem): { on(signal: HandledSignal, handler: () => void): void } {
+  const handlers = new Map<HandledSignal, () => void>()
   if (system === 'windows') {
     const self = { ...thisProcess(), inbox }
     const look = (): void => {
@@ -82,7 +82,7 @@ export function receiveSignals(inbox: string, system: System = thisSystem): { on
       }
     }
     onVisit(look)
-    setInterval(look, LOOK_EVERY_MS).unref()
+    setInterval(look, POLL_MS).unref()
   }
   return {
     on(signal, handler) {
@@ -99,5 +99,5 @@ function standStill(self: Receiver): void {
   } catch {
     return // SIGCONT was quicker
   }
-  while (existsSync(`${self.inbox}.stopped`)) block(STOPPED_LOOK_MS)
+  while (existsSync(`${self.inbox}.stopped`)) block(STOPPED_POLL_MS)
 }

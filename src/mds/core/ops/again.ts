@@ -2,9 +2,9 @@
 import { MdsOp, type pb } from '../../../../proto/mod.ts'
 import { MdsError } from '../errors.ts'
 import type { Request } from '../request.ts'
-import type { Completed } from '../session.ts'
+import type { CompletedRequest } from '../session.ts'
 
-export function answerAgain(request: Request, done: Completed): void {
+export function replyToCompleted(request: Request, done: CompletedRequest): void {
   const { core, msg } = request
   if (done.result < 0 || request.isReplay) {
     request.reply({ result: done.result })

@@ -2,11 +2,11 @@
 import { Cap, SetattrMask } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
 import { READ, WRITE } from '../caps.ts'
-import { MdsError, Wait } from '../errors.ts'
+import { MdsError, WaitNeeded } from '../errors.ts'
 import type { Inode } from '../inode.ts'
 import { S_IFMT, S_ISGID, S_ISUID, timeFrom } from '../records.ts'
 import { type Request, W_OK } from '../request.ts'
-import { cutOff } from '../truncate.ts'
+import { truncateFile } from '../truncate.ts'
 import { checkQuota } from './create.ts'
 
 const MODE_BITS = 0o7777
@@ -33,13 +33,13 @@ export function setattr(request: Request): void {
   if (request.stage === 0) check(request, inode)
   if (mask & SIZE) {
     if (data.nlink > 0 && msg.size > data.size) checkQuota(request, inode.parent as Inode, 0, msg.size - data.size)
-    if (!cutOff(request, inode, msg.size)) return
+    if (!truncateFile(request, inode, msg.size)) return
   }
   const demands: [Inode, number][] = []
   if (mask & (MODE | UID | GID)) demands.push([inode, Cap.authShared])
   if (mask & (MTIME | ATIME | MTIME_NOW | ATIME_NOW | BTIME)) demands.push([inode, inode.isFile ? WRITE | Cap.fileShared : Cap.fileShared])
   request.demand(demands)
-  if (inode.truncating) throw new Wait([inode])
+  if (inode.truncating) throw new WaitNeeded([inode])
   const txn = core.begin('setattr')
   txn.touch(inode)
   if (mask & MODE) {

@@ -8,7 +8,7 @@ import { ROOT_FRAG } from '../frag.ts'
 import { type Dentry, Inode } from '../inode.ts'
 import { type InodeData, type Layout, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG, S_ISGID, S_ISUID, ZERO_RSTAT } from '../records.ts'
 import { R_OK, type Request, W_OK } from '../request.ts'
-import { cutOff } from '../truncate.ts'
+import { truncateFile } from '../truncate.ts'
 import type { Txn } from '../txn.ts'
 
 /** Linux' numbers. */
@@ -162,7 +162,7 @@ function openInode(request: Request, inode: Inode): void {
     request.may(inode, MdsMay.write)
     request.access(inode, W_OK)
   }
-  if (msg.flags & O_TRUNC && inode.isFile && !cutOff(request, inode, 0)) return
+  if (msg.flags & O_TRUNC && inode.isFile && !truncateFile(request, inode, 0)) return
   const target = request.stat(inode, inode.isFile ? wantedBy(msg) : 0)
   request.reply({ target })
   request.askRest(inode)

@@ -113,7 +113,7 @@ export function rmdir(request: Request): void {
 function mustBeEmpty(request: Request, dir: Inode): void {
   if (dir.data.files + dir.data.subdirs > 0 || dir.data.snaps.length > 0) throw new MdsError('ENOTEMPTY')
   // Its fragments are about to be given up: none of them may be on the move.
-  request.core.fragments.mustBeStill(dir)
+  request.core.fragments.waitUnlessStable(dir)
 }
 function remove(request: Request, parent: Inode, step: Step): void {
   const { core } = request
@@ -212,8 +212,8 @@ export function rename(request: Request): void {
     // The answer tells of the one that was moved: whoever has the other open asks anew.
     ...(to.inode && !exchange ? ([[to.inode, Cap.linkShared, isOpen(to.inode)]] as const) : []),
   ])
-  const lift = lifted(request, from.last)
-  const other = exchange ? lifted(request, to.last) : undefined
+  const lift = prepareMove(request, from.last)
+  const other = exchange ? prepareMove(request, to.last) : undefined
   const drop = to.inode && !exchange ? dropName(request, to.last) : undefined
   const txn = core.begin('rename', request.by)
   drop?.(txn)
@@ -244,7 +244,7 @@ function shareQuota(a: Inode, b: Inode): boolean {
 }
 
 /** Makes ready to take an inode off its name; what is given back does it and tells how to put it under another. @throws Need, Wait. */
-function lifted(request: Request, step: Step): (txn: Txn) => (to: Dentry) => void {
+function prepareMove(request: Request, step: Step): (txn: Txn) => (to: Dentry) => void {
   const { core } = request
   const { dentry, name } = step
   const inode = step.inode as Inode
@@ -253,7 +253,7 @@ function lifted(request: Request, step: Step): (txn: Txn) => (to: Dentry) => voi
   const links = inode.data.nlink > 1 && !inode.isDir ? core.cache.links(inode) : undefined
   // The first object of a directory tells where it is, and how many names are in it.
   if (inode.isDir && inode.data.frags.length === 0) core.cache.open(inode, inode.frag(ROOT_FRAG))
-  if (inode.isDir) core.fragments.mustBeStill(inode)
+  if (inode.isDir) core.fragments.waitUnlessStable(inode)
   return (txn) => {
     core.snaps.leavesRealm(txn, inode)
     txn.unlink(dentry)

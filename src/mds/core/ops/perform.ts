@@ -2,7 +2,7 @@
 import { MdsOp } from '../../../../proto/mod.ts'
 import { MdsError } from '../errors.ts'
 import type { Request } from '../request.ts'
-import { answerAgain } from './again.ts'
+import { replyToCompleted } from './again.ts'
 import { setattr } from './attributes.ts'
 import { create, mkdir, mknod, open, symlink } from './create.ts'
 import { getFileLock, setFileLock } from './locks.ts'
@@ -46,7 +46,7 @@ export function perform(request: Request): void {
   // Answered once before, and asked again: the answer was lost on its way.
   const done = session.completed.get(msg.tid)
   if (done && request.stage === 0) {
-    answerAgain(request, done)
+    replyToCompleted(request, done)
     return
   }
   if (snapRequest(request)) return

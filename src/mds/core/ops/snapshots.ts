@@ -14,7 +14,7 @@ const SNAPS_PER_DIRECTORY_MAX = 100
 
 // --- reading ---
 
-interface At {
+interface SnapshotWalk {
   readonly data: InodeData
   readonly trace: readonly { readonly name: string; readonly data: InodeData }[]
   readonly rest: readonly string[]
@@ -51,7 +51,7 @@ export function snapRequest(request: Request): boolean {
   return true
 }
 
-function walkAt(request: Request, data: InodeData, names: readonly string[], snapid: number): At {
+function walkAt(request: Request, data: InodeData, names: readonly string[], snapid: number): SnapshotWalk {
   const trace: { name: string; data: InodeData }[] = []
   let at = data
   for (const [i, name] of names.entries()) {

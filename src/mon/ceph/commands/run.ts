@@ -10,30 +10,30 @@ import {
   type Signature,
 } from '../../../ceph/mod.ts'
 import { MonMap, OSDMap } from '../../../maps/mod.ts'
-import { instead } from '../../core/commands/instead.ts'
+import { unsupportedCommandHints } from '../../core/commands/instead.ts'
 import { verbatimCommands } from '../../core/common/answer.ts'
 import type { Services } from '../../core/services.ts'
 import type { Reply } from '../../local-requests.ts'
-import { ownCommands } from '../../tell-commands.ts'
-import type { Link, Question } from '../link.ts'
+import { tellCommands } from '../../tell-commands.ts'
+import type { Link, LinkCommand } from '../link.ts'
 import { ALIASES, ownArguments } from './arguments.ts'
 import { signatureOf } from './signatures.ts'
 
 /** Ceph's manager asks the daemons for these; here the `sepiola` program does. */
-const OF_THE_PROGRAM = [
+const CLI_ONLY_COMMANDS = [
   'config show',
   'config show-with-defaults',
   ...['force', 'cancel-force'].flatMap((verb) => [`pg ${verb}-recovery`, `pg ${verb}-backfill`]),
 ]
 /** The longest first. */
 const ADVICE = [
-  ...Object.entries(instead),
+  ...Object.entries(unsupportedCommandHints),
   // By its first three words Kubernetes' driver knows that it has to do the work itself.
   [
     'rbd',
     'No handler found: there is no manager daemon to keep tasks, schedules and rates of images: run rbd itself, or let cron do it',
   ] as const,
-  ...OF_THE_PROGRAM.map((words) => [words, `there is no manager daemon: 'sepiola ${words}' asks the daemons themselves`] as const),
+  ...CLI_ONLY_COMMANDS.map((words) => [words, `there is no manager daemon: 'sepiola ${words}' asks the daemons themselves`] as const),
 ].sort(([a], [b]) => b.length - a.length)
 
 const NEWLINE = utf8('\n')
@@ -46,7 +46,7 @@ export class CephCommands {
     this.#services = services
   }
 
-  run(link: Link, parts: readonly string[], question: Omit<Question, 'args'>, then: (reply: Reply) => void): void {
+  run(link: Link, parts: readonly string[], question: Omit<LinkCommand, 'args'>, then: (reply: Reply) => void): void {
     const { tell = false } = question
     let args: CommandArguments
     try {
@@ -73,7 +73,7 @@ export class CephCommands {
   }
 
   #describe(tell: boolean): Uint8Array {
-    if (tell) return utf8(describeCommands(ownCommands(this.#services.all, () => [])))
+    if (tell) return utf8(describeCommands(tellCommands(this.#services.all, () => [])))
     this.#descriptions ??= utf8(describeCommands(allSignatures(this.#services.commands)))
     return this.#descriptions
   }

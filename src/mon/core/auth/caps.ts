@@ -33,7 +33,7 @@ export interface CommandKind {
   readonly permission: 'r' | 'rw'
 }
 /** What a request says beside its command. */
-export interface Asked {
+export interface AccessContext {
   readonly args?: Readonly<Record<string, unknown>>
   /** Where it comes from; undefined: from a monitor. */
   readonly host?: string | undefined
@@ -158,11 +158,11 @@ const serviceOf = (prefix: string): string => {
   const first = prefix.split(' ', 1)[0] as string
   return serviceNames[first] ?? (SERVICES.has(first) ? first : 'mon')
 }
-const openTo = ({ network }: MonGrant, { host }: Asked): boolean => network === undefined || isInNetwork(host, network)
+const matchesNetwork = ({ network }: MonGrant, { host }: AccessContext): boolean => network === undefined || isInNetwork(host, network)
 /** The grants that hold for who asks, profiles spelled out. */
-const holding = ({ grants }: MonCaps, asked: Asked): MonGrant[] =>
+const effectiveGrants = ({ grants }: MonCaps, asked: AccessContext): MonGrant[] =>
   grants
-    .filter((grant) => openTo(grant, asked))
+    .filter((grant) => matchesNetwork(grant, asked))
     .flatMap((grant) => {
       if (grant.profile === undefined) return isGateway(asked.who) && grant.rights?.w ? [grant, ...GATEWAY_KEYS] : [grant]
       const own = asked.who !== undefined && DAEMON_PROFILES.has(grant.profile) ? privateOf(asked.who) : []
@@ -172,20 +172,20 @@ const holding = ({ grants }: MonCaps, asked: Asked): MonGrant[] =>
 /** Whose `r` lets one ask for a topic's versions and follow it. */
 export const topicService = (topic: string): string => (topic === 'osdmap' ? 'osd' : topic === 'fsmap' ? 'mds' : 'mon')
 
-export const mayAll = (caps: MonCaps, asked: Asked = {}): boolean =>
-  holding(caps, asked).some(({ rights: r, service: name }) => r?.all === true && name === undefined)
-export const mayRead = (caps: MonCaps, asked: Asked = {}, of = 'mon'): boolean =>
-  holding(caps, asked).some((grant) => grant.rights?.r === true && (grant.service === undefined || grant.service === of))
+export const mayAll = (caps: MonCaps, asked: AccessContext = {}): boolean =>
+  effectiveGrants(caps, asked).some(({ rights: r, service: name }) => r?.all === true && name === undefined)
+export const mayRead = (caps: MonCaps, asked: AccessContext = {}, of = 'mon'): boolean =>
+  effectiveGrants(caps, asked).some((grant) => grant.rights?.r === true && (grant.service === undefined || grant.service === of))
 
 /** Whether it may report as a daemon of this type. */
-export const mayReport = (caps: MonCaps, type: string, asked: Asked = {}): boolean =>
-  mayAll(caps, asked) || caps.grants.some((grant) => grant.profile === type && DAEMON_PROFILES.has(type) && openTo(grant, asked))
+export const mayReport = (caps: MonCaps, type: string, asked: AccessContext = {}): boolean =>
+  mayAll(caps, asked) || caps.grants.some((grant) => grant.profile === type && DAEMON_PROFILES.has(type) && matchesNetwork(grant, asked))
 
-export function mayRun(caps: MonCaps, { prefix, permission }: CommandKind, asked: Asked = {}): boolean {
+export function mayRun(caps: MonCaps, { prefix, permission }: CommandKind, asked: AccessContext = {}): boolean {
   const name = serviceOf(prefix)
-  const open = holding(caps, asked)
+  const open = effectiveGrants(caps, asked)
   for (const [spelled, args] of spellings(prefix, asked.args ?? {})) {
-    if (open.some(({ command: own }) => own?.prefix === spelled && follows(own.rules, args))) return true
+    if (open.some(({ command: own }) => own?.prefix === spelled && matchesRules(own.rules, args))) return true
   }
   const has = (letter: 'r' | 'w' | 'x'): boolean =>
     open.some(
@@ -194,7 +194,7 @@ export function mayRun(caps: MonCaps, { prefix, permission }: CommandKind, asked
   return has('r') && (permission === 'r' || has('w')) && (name !== 'auth' || has('x'))
 }
 
-type Arguments = NonNullable<Asked['args']>
+type Arguments = NonNullable<AccessContext['args']>
 /** A command, and what grants that were written for Ceph call it. */
 function spellings(prefix: string, args: Arguments): [prefix: string, args: Arguments][] {
   const all: [string, Arguments][] = [[prefix, args]]
@@ -205,7 +205,7 @@ function spellings(prefix: string, args: Arguments): [prefix: string, args: Argu
 }
 
 /** Capabilities among a command's arguments are looked at one by one: caps_mon, caps_osd, ... */
-function follows(rules: ReadonlyMap<string, ArgumentRule>, args: Readonly<Record<string, unknown>>): boolean {
+function matchesRules(rules: ReadonlyMap<string, ArgumentRule>, args: Readonly<Record<string, unknown>>): boolean {
   // Commands ignore arguments named caps_mon and the like, so such an argument must not satisfy a rule.
   const flat = Object.fromEntries(Object.entries(args).filter(([key]) => !key.startsWith('caps_')))
   const words = Array.isArray(args['caps']) ? args['caps'].map(String) : []

@@ -69,7 +69,7 @@ export interface AuthService extends MonService {
   secrets(service: string): readonly ServiceSecretRecord[]
 }
 
-type Pending = { readonly kind: 'put'; readonly entity: Entity } | { readonly kind: 'rm' }
+type PendingChange = { readonly kind: 'put'; readonly entity: Entity } | { readonly kind: 'rm' }
 
 export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: KeyringCodec): AuthService {
   const initial = new Map([...seed].filter(([name]) => parseEntity(name)))
@@ -77,7 +77,7 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
   let secrets: ServiceSecretRecord[] = []
   let nextSecretId = 1
   let version = 0
-  const pending = new Map<string, Pending>()
+  const pending = new Map<string, PendingChange>()
   let pendingSecrets: ServiceSecretRecord[] | undefined
   /** Whether MDS keys are stored that name the rights to quotas, layouts and snapshots: see `withAllRights`. */
   let namesRights = false

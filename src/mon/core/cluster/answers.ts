@@ -10,7 +10,7 @@ import { EMPTY_BYTES, errno, fromUtf8, utf8 } from '../../../base/mod.ts'
 import { failure } from '../common/answer.ts'
 import type { CommandResult, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 
-export const answerLimits = { count: 10_000, bytes: 16 << 20, countPerCephClient: 1000, bytesPerAnswer: 1 << 20 } as const
+export const resultLimits = { count: 10_000, bytes: 16 << 20, countPerCephClient: 1000, bytesPerAnswer: 1 << 20 } as const
 
 const LAST = 'last'
 const keyOf = (number: number): string => String(number).padStart(16, '0')
@@ -25,7 +25,7 @@ export interface CommandId {
   readonly oldestTid: number
 }
 
-interface Kept extends CommandId {
+interface StoredResult extends CommandId {
   readonly number: number
   readonly bytes: number
   readonly result: CommandResult
@@ -33,13 +33,13 @@ interface Kept extends CommandId {
 interface Client {
   oldestTid: number
   /** Oldest first. */
-  readonly kept: Set<Kept>
+  readonly kept: Set<StoredResult>
 }
 
-export class AnswerService implements MonService {
+export class CommandResultService implements MonService {
   readonly name = 'answers'
   /** By request, oldest first. */
-  readonly #kept = new Map<string, Kept>()
+  readonly #kept = new Map<string, StoredResult>()
   readonly #clients = new Map<string, Client>()
   #bytes = 0
   /** Numbers of records that are dropped but still stored. The next proposal with an answer erases them. */
@@ -66,7 +66,7 @@ export class AnswerService implements MonService {
     const last = Number(fromUtf8(store.get(this.name, LAST) ?? EMPTY_BYTES))
     if (last === this.#last) return
     const isStored = (number: number): boolean => store.get(this.name, keyOf(number)) !== undefined
-    const isNear = last > this.#last && last - this.#last <= answerLimits.count
+    const isNear = last > this.#last && last - this.#last <= resultLimits.count
     let numbers = isNear ? Array.from({ length: last - this.#last }, (_, n) => this.#last + 1 + n) : []
     // A missing record may have dropped others that are still in memory.
     if (!isNear || !numbers.every(isStored)) {
@@ -85,7 +85,7 @@ export class AnswerService implements MonService {
     const { request, client: name, tid, oldestTid, rc, outs, out } = pb.StoredAnswer.decode(record)
     const earlier = this.#kept.get(request)
     if (earlier) this.#drop(earlier)
-    const kept: Kept = { request, client: name, tid, oldestTid, number, bytes: record.length, result: { rc, outs, out } }
+    const kept: StoredResult = { request, client: name, tid, oldestTid, number, bytes: record.length, result: { rc, outs, out } }
     const client = this.#clients.get(name) ?? { oldestTid: 0, kept: new Set() }
     this.#clients.set(name, client)
     this.#kept.set(request, kept)
@@ -95,11 +95,13 @@ export class AnswerService implements MonService {
       client.oldestTid = oldestTid
       for (const other of client.kept) if (other.tid < oldestTid) this.#drop(other)
     }
-    if (client.oldestTid === 0 && client.kept.size > answerLimits.countPerCephClient) this.#drop(client.kept.values().next().value as Kept)
-    while (this.#kept.size > answerLimits.count || this.#bytes > answerLimits.bytes) this.#drop(this.#kept.values().next().value as Kept)
+    if (client.oldestTid === 0 && client.kept.size > resultLimits.countPerCephClient)
+      this.#drop(client.kept.values().next().value as StoredResult)
+    while (this.#kept.size > resultLimits.count || this.#bytes > resultLimits.bytes)
+      this.#drop(this.#kept.values().next().value as StoredResult)
   }
 
-  #drop(kept: Kept): void {
+  #drop(kept: StoredResult): void {
     const client = this.#clients.get(kept.client) as Client
     client.kept.delete(kept)
     if (client.kept.size === 0) this.#clients.delete(kept.client)
@@ -127,6 +129,6 @@ export class AnswerService implements MonService {
 
 function storedForm({ rc, outs, out }: CommandResult): { rc: number; outs: string; out: Uint8Array } {
   const bytes = typeof out === 'string' ? utf8(out) : out
-  if (outs.length + bytes.length <= answerLimits.bytesPerAnswer) return { rc, outs, out: bytes }
+  if (outs.length + bytes.length <= resultLimits.bytesPerAnswer) return { rc, outs, out: bytes }
   return { rc, outs: 'the command has already run, and its output was too large to keep', out: EMPTY_BYTES }
 }

@@ -41,7 +41,7 @@ export interface ConfigService extends MonService {
 }
 
 /** Options of Ceph's librados and librbd. They are kept as they are given: the clients check them. */
-const isOfCephClients = (name: string): boolean =>
+const isCephClientOption = (name: string): boolean =>
   /^(?:(?:rbd|objecter|mon_client|debug)_\w{1,100}|rados_(?:osd|mon)_op_timeout|client_(?:mount|notify)_timeout)$/.test(name) &&
   !Object.hasOwn(optionSpecs, name)
 
@@ -76,7 +76,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
     return merged
   }
   const valuesOfKind = (who: string, ofCeph: boolean): Record<string, string> =>
-    Object.fromEntries(Object.entries(valuesFor(who)).filter(([name]) => isOfCephClients(name) === ofCeph))
+    Object.fromEntries(Object.entries(valuesFor(who)).filter(([name]) => isCephClientOption(name) === ofCeph))
 
   const set = (request: CommandRequest): CommandResult => {
     const who = textArg(request, 'who') ?? ''
@@ -87,7 +87,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
     if (value.length > VALUE_BYTES_MAX) return failure('EINVAL', `a value has at most ${VALUE_BYTES_MAX} characters`)
     try {
       // From Sepiola's own programs, the others of these names are likelier slips, which deserve their hint.
-      const isForCeph = isOfCephClients(name) && /^(global|client)/.test(who) && (request.speaksCeph || name.startsWith('rbd_'))
+      const isForCeph = isCephClientOption(name) && /^(global|client)/.test(who) && (request.speaksCeph || name.startsWith('rbd_'))
       if (!isForCeph) parseOption(name, value)
     } catch (error) {
       if (!(error instanceof OptionError)) throw error

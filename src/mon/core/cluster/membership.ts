@@ -37,7 +37,8 @@ export function withMembers(map: MonMapRecord, mons: readonly Entry[], modifiedM
 
 const invalid = (why: string): SepiolaError => new SepiolaError('EINVAL', why)
 const busy = (why: string): SepiolaError => new SepiolaError('EBUSY', why)
-const absent = ({ mons, quorum }: MonContext): string => mons.flatMap(({ name }) => (quorum.includes(name) ? [] : `mon.${name}`)).join(', ')
+const outOfQuorumText = ({ mons, quorum }: MonContext): string =>
+  mons.flatMap(({ name }) => (quorum.includes(name) ? [] : `mon.${name}`)).join(', ')
 
 /** @throws SepiolaError EBUSY, ENOSPC. */
 function assertMayAdd(context: MonContext, asksItself: boolean): void {
@@ -48,7 +49,7 @@ function assertMayAdd(context: MonContext, asksItself: boolean): void {
   throw busy(
     mons.length === 1
       ? "the only monitor would have no quorum until the second one runs: 'sepiola cluster add-mon' or 'sepiola join --mons 1' starts one that adds itself"
-      : `${mons.length + 1} monitors need ${needed} for a quorum, and only ${quorum.join(',')} are in it: start or remove ${absent(context)} first`,
+      : `${mons.length + 1} monitors need ${needed} for a quorum, and only ${quorum.join(',')} are in it: start or remove ${outOfQuorumText(context)} first`,
   )
 }
 
@@ -60,7 +61,7 @@ function assertMayRemove(name: string, context: MonContext): void {
   const needed = majorityOf(mons.length - 1)
   if (left.length >= needed) return
   throw busy(
-    `without mon.${name} a quorum needs ${needed} monitors, and only ${left.join(',')} would be in it: start or remove ${absent(context)} first`,
+    `without mon.${name} a quorum needs ${needed} monitors, and only ${left.join(',')} would be in it: start or remove ${outOfQuorumText(context)} first`,
   )
 }
 
@@ -159,7 +160,7 @@ export function membershipCommands(changes: MonMapChanges): Command[] {
 }
 
 /** A monitor asks for its seat, over and over until its own map has it there. */
-export function answerJoin(changes: MonMapChanges, name: string, { seat, addr, grpcAddr }: pb.MonJoin, context: MonContext): DaemonReply[] {
+export function handleJoin(changes: MonMapChanges, name: string, { seat, addr, grpcAddr }: pb.MonJoin, context: MonContext): DaemonReply[] {
   const { map } = changes
   // A request that was long on its way must not undo a removal.
   if (changes.isRemoved({ name, seat })) return []

@@ -4,7 +4,7 @@ import { fromUtf8, utf8, versionMetadata } from '../../../base/mod.ts'
 import type { Command, MonContext, MonService } from '../common/service.ts'
 
 export type Metadata = Readonly<Record<string, string>>
-interface Known {
+interface MetadataEntry {
   /** Wall clock when that life of it began: a later one counts. */
   readonly sinceMs: number
   readonly metadata: Metadata
@@ -15,7 +15,7 @@ export class MonMetaService implements MonService {
   readonly name = 'monmeta'
   /** Filled by the command module. */
   commands: readonly Command[] = []
-  readonly #known = new Map<string, Known>()
+  readonly #known = new Map<string, MetadataEntry>()
 
   refresh(_store: unknown, context: MonContext): void {
     const { name, nowMs, machine } = context
@@ -32,7 +32,7 @@ export class MonMetaService implements MonService {
     return utf8(JSON.stringify(Object.fromEntries(this.#known)))
   }
   importMemory(bytes: Uint8Array, { name: own, mons }: MonContext): void {
-    const told = JSON.parse(fromUtf8(bytes)) as Record<string, Known>
+    const told = JSON.parse(fromUtf8(bytes)) as Record<string, MetadataEntry>
     for (const { name } of mons) {
       const news = Object.hasOwn(told, name) ? told[name] : undefined
       if (name === own || !news || news.sinceMs <= (this.#known.get(name)?.sinceMs ?? -1)) continue

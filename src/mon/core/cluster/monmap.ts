@@ -3,8 +3,8 @@ import { pb } from '../../../../proto/mod.ts'
 import { stamp, version } from '../../../base/mod.ts'
 import { answer } from '../common/answer.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
-import { answerJoin, type MonMapChanges, membershipCommands } from './membership.ts'
-import { entryOf, type MonMapRecord, placed, type Seat, type SeatedPlace } from './places.ts'
+import { handleJoin, type MonMapChanges, membershipCommands } from './membership.ts'
+import { entryOf, type MonMapRecord, type Seat, type SeatedPlace, withPlaces } from './places.ts'
 
 export interface MonMapService extends MonService {
   /** The committed map; before there is one, that of mkfs. */
@@ -29,7 +29,7 @@ export function monMapWrites(map: MonMapRecord): StoreWrite[] {
 
 /** @param places where the monitors have moved to since the map was made: the first leader makes that the map. */
 export function createMonMapService(seed: MonMapRecord, places: readonly SeatedPlace[] = []): MonMapService {
-  let map = placed(seed, places)
+  let map = withPlaces(seed, places)
   let stored = seed
   let history: MonMapRecord[] = []
   let pending: MonMapRecord | undefined
@@ -116,7 +116,7 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
     if (!bytes || bytes === raw) return
     raw = bytes
     stored = pb.MonMap.decode(bytes)
-    map = placed(stored, places)
+    map = withPlaces(stored, places)
     history = store.keys('monmap').map((key) => pb.MonMap.decode(store.get('monmap', key) as Uint8Array))
   }
   const isRemoved = (seat: Seat): boolean => !entryOf(map, seat) && history.some((one) => entryOf(one, seat))
@@ -186,12 +186,12 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
     isRemoved,
     messages: ['MonJoin'],
     handle: (message, context) =>
-      message.type === 'MonJoin' ? answerJoin(changes, message.from.slice('mon.'.length), message.body, context) : [],
+      message.type === 'MonJoin' ? handleJoin(changes, message.from.slice('mon.'.length), message.body, context) : [],
     countAt: (epoch) => history.find((one) => one.epoch === epoch)?.mons.length,
     load,
     refresh: load,
     createInitial() {
-      pending = placed(seed, places)
+      pending = withPlaces(seed, places)
     },
     onElected({ nowMs }: MonContext) {
       if (raw && map !== stored) pending = { ...map, epoch: (map.epoch ?? 0) + 1, modifiedMs: nowMs }

@@ -23,7 +23,7 @@ export const entryOf = ({ mons }: MonMapRecord, { name, seat }: Seat): pb.MonInf
  * A place may be that of a monitor which has been removed, and whose name another has now or will have. So another's place counts only for the
  * seat that it has at this monitor's start, and only if that is on this monitor's host.
  */
-export function placesThatCount(map: MonMapRecord, places: readonly MonPlace[], self: Seat): SeatedPlace[] {
+export function applicablePlaces(map: MonMapRecord, places: readonly MonPlace[], self: Seat): SeatedPlace[] {
   const home = entryOf(map, self)?.addr?.host ?? places.find(({ name }) => name === self.name)?.host
   return places.flatMap((place) => {
     if (place.name === self.name) return { ...place, ...self }
@@ -33,7 +33,7 @@ export function placesThatCount(map: MonMapRecord, places: readonly MonPlace[], 
 }
 
 /** The map with the monitors at their places; itself when they are there already. */
-export function placed(map: MonMapRecord, places: readonly SeatedPlace[]): MonMapRecord {
+export function withPlaces(map: MonMapRecord, places: readonly SeatedPlace[]): MonMapRecord {
   const mons = map.mons.map((mon) => {
     const place = places.find((one) => entryOf(map, one) === mon)
     if (!place) return mon

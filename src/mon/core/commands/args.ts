@@ -30,7 +30,7 @@ export function pendingPoolNamed(osdmap: OsdMapService, name: string): NonNullab
 
 /** A request that knew its pool by number names that too. @throws SepiolaError ENOENT where the pool has been renamed meanwhile. */
 export function checkPoolId(request: CommandRequest, { pending }: OsdMapService): void {
-  const [id, name] = [optionalWhole(request, 'pool_id'), text(request, 'pool')]
+  const [id, name] = [optionalIntegerArg(request, 'pool_id'), text(request, 'pool')]
   if (id === undefined || pending.poolByName(name)?.name === pending.pools.find((pool) => pool.id === id)?.name) return
   throw missing(`pool ${id} is no longer named '${name}'`)
 }
@@ -46,15 +46,15 @@ export function isSet(request: CommandRequest, name: string): boolean {
   return value === true || value === 'true' || value === `--${name.replaceAll('_', '-')}`
 }
 /** A safety catch: as an argument by name, or among a list's words. */
-export const isSure = (request: CommandRequest): boolean =>
+export const isConfirmed = (request: CommandRequest): boolean =>
   isSet(request, 'yes_i_really_mean_it') ||
   isSet(request, 'yes_i_really_really_mean_it') ||
   textArg(request, 'sure')?.startsWith('--yes-i-really') === true
 
-export function whole(request: CommandRequest, name: string, bounds: { min?: number; max?: number } = {}): number {
-  return asWhole(name, text(request, name), bounds)
+export function integerArg(request: CommandRequest, name: string, bounds: { min?: number; max?: number } = {}): number {
+  return parseIntegerArg(name, text(request, name), bounds)
 }
-export function asWhole(
+export function parseIntegerArg(
   name: string,
   value: string,
   { min = 0, max = Number.MAX_SAFE_INTEGER }: { min?: number; max?: number } = {},
@@ -64,10 +64,10 @@ export function asWhole(
   if (n < min || n > max) throw invalid(`${name} must be between ${min} and ${max}, not ${n}`)
   return n
 }
-export function optionalWhole(request: CommandRequest, name: string, bounds: { min?: number; max?: number } = {}): number | undefined {
-  return textArg(request, name) === undefined ? undefined : whole(request, name, bounds)
+export function optionalIntegerArg(request: CommandRequest, name: string, bounds: { min?: number; max?: number } = {}): number | undefined {
+  return textArg(request, name) === undefined ? undefined : integerArg(request, name, bounds)
 }
-export function real(request: CommandRequest, name: string, { min, max }: { min: number; max: number }): number {
+export function floatArg(request: CommandRequest, name: string, { min, max }: { min: number; max: number }): number {
   const value = text(request, name)
   const n = /^[+-]?(\d+(?:\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(value) ? Number(value) : Number.NaN
   if (!(n >= min && n <= max)) throw invalid(`${name} must be a number between ${min} and ${max}, not '${value}'`)

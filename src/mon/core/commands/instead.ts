@@ -11,7 +11,7 @@ const released = 'all daemons run one version: that of the program'
 const recovery = (verb: string): string =>
   `'sepiola pg ${verb} PGID...' does it for placement groups; 'sepiola pg ls-by-pool POOL' lists them`
 
-export const instead: Readonly<Record<string, string>> = {
+export const unsupportedCommandHints: Readonly<Record<string, string>> = {
   // What ceph-mgr and its modules do.
   mgr: manager('the monitors do its work'),
   orch: manager("'sepiola cluster' lists, starts, stops and adds daemons"),

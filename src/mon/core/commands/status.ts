@@ -11,7 +11,7 @@ import { type Health, type HealthService, healthJson } from '../health/service.t
 import type { OsdMapService } from '../osdmap/service.ts'
 import { progressJson, progressLines } from '../pgmap/progress.ts'
 import type { Io, PgMapService, PgView, Sums } from '../pgmap/service.ts'
-import { countedTwice, roomFor } from '../pgmap/shared-disks.ts'
+import { doubleCountedBytes, writableBytes } from '../pgmap/shared-disks.ts'
 
 export interface StatusSources {
   readonly osdmap: OsdMapService
@@ -34,7 +34,7 @@ export function spaceOf(map: OSDMap | undefined, pgmap: PgMapService, which: (os
     space.usedBytes += stat.usedBytes
     space.availBytes += stat.availBytes
   }
-  const twice = countedTwice(stats)
+  const twice = doubleCountedBytes(stats)
   space.totalBytes -= twice
   space.availBytes -= twice
   return space
@@ -237,7 +237,7 @@ export function maxAvail(map: OSDMap, pgmap: PgMapService, poolId: number): numb
   const devices = new Set(map.crush.takesOf(rule).flatMap((take) => map.crush.devicesUnder(take)))
   const weighted = [...devices].filter((id) => map.isIn(id)).map((id) => ({ id, weight: map.crush.itemWeight(id) * map.weight(id) }))
   const sum = weighted.reduce((total, { weight }) => total + weight, 0)
-  const least = roomFor(map, pgmap, new Map(weighted.map(({ id, weight }) => [id, weight / sum])))
+  const least = writableBytes(map, pgmap, new Map(weighted.map(({ id, weight }) => [id, weight / sum])))
   return Number.isFinite(least) ? Math.floor(least / rawPerByte(pool)) : 0
 }
 

@@ -2,7 +2,7 @@
 import type { Command } from './service.ts'
 
 export type CommandShape = Pick<Command, 'prefix' | 'args'>
-type Parsed = { readonly args: Record<string, unknown> & { prefix: string } } | { readonly error: string }
+type ParseResult = { readonly args: Record<string, unknown> & { prefix: string } } | { readonly error: string }
 
 const bare = (argument: string): string => argument.replace(/[?*]$/, '')
 
@@ -16,9 +16,9 @@ export function findCommand<C extends CommandShape>(words: readonly string[], co
   return best
 }
 
-const NEAREST_MAX = 10
+const SUGGESTIONS_MAX = 10
 /** Those of the same first word, the likest first. */
-function nearest(words: readonly string[], commands: readonly CommandShape[]): readonly CommandShape[] {
+function closestCommands(words: readonly string[], commands: readonly CommandShape[]): readonly CommandShape[] {
   const line = words.join(' ')
   const shared = ({ prefix }: CommandShape): number => {
     let n = 0
@@ -26,7 +26,7 @@ function nearest(words: readonly string[], commands: readonly CommandShape[]): r
     return n
   }
   const near = commands.filter(({ prefix }) => prefix.split(' ')[0] === words[0])
-  return near.sort((a, b) => shared(b) - shared(a)).slice(0, NEAREST_MAX)
+  return near.sort((a, b) => shared(b) - shared(a)).slice(0, SUGGESTIONS_MAX)
 }
 
 const usage = (command: CommandShape): string =>
@@ -39,10 +39,10 @@ const usage = (command: CommandShape): string =>
  * Positional words in the order of `args`, or by name (`--size 3`, `--size=3`); a flag that is no argument's name is set to true
  * (`--yes-i-really-mean-it`); all after `--` is positional.
  */
-export function parseCommandLine(words: readonly string[], commands: readonly CommandShape[]): Parsed {
+export function parseCommandLine(words: readonly string[], commands: readonly CommandShape[]): ParseResult {
   const command = findCommand(words, commands)
   if (!command) {
-    const near = nearest(words, commands).map((c) => `  ${usage(c)}`)
+    const near = closestCommands(words, commands).map((c) => `  ${usage(c)}`)
     const what = `no valid command found for '${words.join(' ')}'`
     return { error: near.length > 0 ? `${what}; the closest there are:\n${near.join('\n')}` : what }
   }

@@ -27,7 +27,7 @@ const NEXT: Readonly<Partial<Record<MdsState, readonly MdsState[]>>> = {
   'up:clientreplay': ['up:active'],
 }
 
-interface Heard {
+interface LastBeacon {
   readonly atMs: number // monotonic
   readonly seq: number
 }
@@ -35,7 +35,7 @@ interface Heard {
 export class MdsBeacons {
   readonly #service: FsMapService
   readonly #osdmap: OsdMapService
-  readonly #heard = new Map<number, Heard>()
+  readonly #lastBeacons = new Map<number, LastBeacon>()
   #lastTickMs = 0
 
   constructor(service: FsMapService, osdmap: OsdMapService) {
@@ -46,19 +46,19 @@ export class MdsBeacons {
   begin(context: MonContext): void {
     this.end()
     this.#lastTickMs = context.monotonicMs
-    for (const { gid } of this.#service.map?.daemons ?? []) this.#heard.set(gid, { atMs: context.monotonicMs, seq: 0 })
+    for (const { gid } of this.#service.map?.daemons ?? []) this.#lastBeacons.set(gid, { atMs: context.monotonicMs, seq: 0 })
   }
   end(): void {
-    this.#heard.clear()
+    this.#lastBeacons.clear()
   }
 
   #silentMs(mds: MdsInfo, context: MonContext): number {
-    const heard = this.#heard.get(mds.gid)
+    const heard = this.#lastBeacons.get(mds.gid)
     if (heard) return context.monotonicMs - heard.atMs
-    this.#heard.set(mds.gid, { atMs: context.monotonicMs, seq: 0 })
+    this.#lastBeacons.set(mds.gid, { atMs: context.monotonicMs, seq: 0 })
     return 0
   }
-  isHeard(mds: MdsInfo, context: MonContext): boolean {
+  isResponsive(mds: MdsInfo, context: MonContext): boolean {
     return this.#silentMs(mds, context) < context.options.get('mds_beacon_grace_ms')
   }
   suspects(context: MonContext): MdsInfo[] {
@@ -71,9 +71,9 @@ export class MdsBeacons {
     if (late) this.begin(context)
     this.#lastTickMs = context.monotonicMs
     const { pending } = this.#service
-    for (const gid of this.#heard.keys()) if (!pending.daemon(gid)) this.#heard.delete(gid)
-    const silent = pending.daemons.filter((mds) => !this.isHeard(mds, context))
-    const hasSpare = pending.daemons.some((mds) => mds.state === 'up:standby' && this.isHeard(mds, context))
+    for (const gid of this.#lastBeacons.keys()) if (!pending.daemon(gid)) this.#lastBeacons.delete(gid)
+    const silent = pending.daemons.filter((mds) => !this.isResponsive(mds, context))
+    const hasSpare = pending.daemons.some((mds) => mds.state === 'up:standby' && this.isResponsive(mds, context))
     for (const mds of silent) {
       if (mds.rank < 0 || hasSpare) {
         const forText = (this.#silentMs(mds, context) / 1000).toFixed(3)
@@ -124,9 +124,9 @@ export class MdsBeacons {
       if (body.state !== 'up:boot' || body.stopping || !this.#boot(body, context)) return [replyTo(body, 0, 'down:dne')]
       this.#service.fillRanks(context)
     } else if (known.name === body.name) {
-      const heard = this.#heard.get(known.gid)
+      const heard = this.#lastBeacons.get(known.gid)
       if (heard && body.seq < heard.seq) return []
-      this.#heard.set(known.gid, { atMs: context.monotonicMs, seq: body.seq })
+      this.#lastBeacons.set(known.gid, { atMs: context.monotonicMs, seq: body.seq })
       this.#follow(known, body, context)
     } else return []
     const { base, isEmpty, epoch } = pending
@@ -170,7 +170,7 @@ export class MdsBeacons {
       .slice(0, METADATA_MAX)
       .map(([key, value]) => [key.slice(0, 128), String(value).slice(0, TEXT_CHARS_MAX)])
     pending.metadata.set(name, Object.fromEntries(metadata) as Record<string, string>)
-    this.#heard.set(gid, { atMs: context.monotonicMs, seq: body.seq })
+    this.#lastBeacons.set(gid, { atMs: context.monotonicMs, seq: body.seq })
     context.clog('info', `daemon mds.${name} [${addrString(addr)}] boot`)
     return true
   }

@@ -3,25 +3,23 @@
 // - All is checked before anything is changed, and an application that is made again changes nothing more.
 // - A machine is given no key but those of its own daemons. The monitors' key goes to one that brings a monitor, and by `join` alone.
 // - One that is admitted and never says that it has kept what it was given (`update`) is forgotten again.
-import { equalBytes, fromUtf8, SepiolaError, utf8 } from '../../../base/mod.ts'
+import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, SepiolaError, utf8 } from '../../../base/mod.ts'
 import type { Entity } from '../auth/service.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
 import { committed } from '../common/answer.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
-import { monHostsOf, type Parts, run } from './parts.ts'
+import { type MachineDependencies, monHostsOf, run } from './parts.ts'
 import type { MachineRecord } from './records.ts'
-import { spreadCopies } from './spread.ts'
+import { spreadReplicas } from './spread.ts'
 import { kindsOf } from './tokens.ts'
 import {
-  type Admission,
   type Announcement,
-  type Application,
-  type Charter,
-  DAEMON_CAPS,
   DAEMON_KINDS,
   type DaemonKind,
   isMachineName,
-  machineEntity,
+  type JoinReply,
+  type JoinRequest,
+  type SharedSettings,
 } from './types.ts'
 
 const MACHINES_MAX = 1000
@@ -50,8 +48,8 @@ function dataOf<T>({ args, data }: CommandRequest, checks: { readonly [Field in 
   }
   return value as T
 }
-const applicationOf = (request: CommandRequest): Application =>
-  dataOf<Application>(request, {
+const joinRequestOf = (request: CommandRequest): JoinRequest =>
+  dataOf<JoinRequest>(request, {
     uuid: isUuid,
     key: (key) => isText(key) && /^[A-Za-z0-9+/]{43}=$/.test(key),
     name: (name) => isText(name) && isMachineName(name),
@@ -64,7 +62,7 @@ const applicationOf = (request: CommandRequest): Application =>
     publicKey: (key) => key === undefined || isText(key),
   })
 
-export function announce({ records }: Parts, request: CommandRequest, { fsid }: MonContext): CommandResult {
+export function announce({ records }: MachineDependencies, request: CommandRequest, { fsid }: MonContext): CommandResult {
   const isIds = (ids: unknown): boolean => isListOf(isText, ids)
   const { name, host, mons, osds, mdss, rgws, charter, authorityKey } = dataOf<Announcement>(request, {
     name: isText,
@@ -73,7 +71,7 @@ export function announce({ records }: Parts, request: CommandRequest, { fsid }: 
     mdss: isIds,
     rgws: isIds,
     osds: (osds) => isListOf((osd) => Number.isInteger((osd as { id?: unknown } | null)?.id), osds),
-    charter: (charter) => typeof (charter as Charter | null)?.options === 'object',
+    charter: (charter) => typeof (charter as SharedSettings | null)?.options === 'object',
   })
   const others = records.machines.filter(({ uuid }) => uuid !== fsid)
   if (records.get('spread') && others.length === records.machines.length)
@@ -86,7 +84,7 @@ export function announce({ records }: Parts, request: CommandRequest, { fsid }: 
 }
 
 /** Machines that call themselves the same are hosts of their own all the same. */
-function freeName({ records, osdmap, auth }: Parts, { name, insists }: Application): string {
+function freeName({ records, osdmap, auth }: MachineDependencies, { name, insists }: JoinRequest): string {
   const { crush } = osdmap.pending
   const isFree = (one: string): boolean => {
     const bucket = crush.itemId(one)
@@ -100,10 +98,10 @@ function freeName({ records, osdmap, auth }: Parts, { name, insists }: Applicati
   for (let n = 2; ; n++) if (isFree(`${name.slice(0, 42)}-${n}`)) return `${name.slice(0, 42)}-${n}`
 }
 
-export function join(parts: Parts, request: CommandRequest, context: MonContext): CommandResult {
+export function join(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
   const { records, auth } = parts
   const kinds = kindsOf(parts, request.who, context)
-  const application = applicationOf(request)
+  const application = joinRequestOf(request)
   mapOf(parts.osdmap)
   const { uuid, host } = application
   const known = records.machines.find((machine) => machine.uuid === uuid)
@@ -112,34 +110,34 @@ export function join(parts: Parts, request: CommandRequest, context: MonContext)
     throw new SepiolaError('EACCES', `the machine ${known.name} has another key`)
   if (!known && records.machines.length >= MACHINES_MAX) throw new SepiolaError('ENOSPC', `the cluster has ${MACHINES_MAX} machines`)
   const before = known ?? { uuid, name: freeName(parts, application), host, mons: [], osds: [], mdss: [], rgws: [], kinds: [] }
-  if (application.mons > 0 && !kinds.includes('mon')) throw notFor('mon')
+  if (application.mons > 0 && !kinds.includes('mon')) throw kindNotAllowed('mon')
   const reservedUntilMs = known && !known.reservedUntilMs ? undefined : context.nowMs + RESERVED_MS
   const all = DAEMON_KINDS.filter((kind) => kinds.includes(kind) || known?.kinds.includes(kind))
   return admit(parts, { ...before, kinds: all, reservedUntilMs }, application, context, true)
 }
 
-export function update(parts: Parts, request: CommandRequest, context: MonContext): CommandResult {
+export function update(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
   const name = text(request, 'name')
-  const application = applicationOf(request)
+  const application = joinRequestOf(request)
   const known = parts.records.get(`machine/${name}`)
   if (known?.uuid !== application.uuid || known.uuid === context.fsid) throw missing(`no machine has joined as ${name}`)
   if (known.reservedUntilMs) context.clog('info', `machine ${name} has joined at ${application.host}`)
   const result = admit(parts, { ...known, reservedUntilMs: undefined }, { ...application, mons: 0 }, context, false)
-  spreadCopies(parts, context)
+  spreadReplicas(parts, context)
   return result
 }
 
-const notFor = (kind: DaemonKind): SepiolaError =>
+const kindNotAllowed = (kind: DaemonKind): SepiolaError =>
   new SepiolaError('EACCES', `the token was not made for ${PLURALS[kind]}: 'sepiola machine token create' makes one that is`)
 
 /** @param before the machine with the daemons that it has had. */
-function admit(parts: Parts, before: MachineRecord, asked: Application, context: MonContext, isJoin: boolean): CommandResult {
+function admit(parts: MachineDependencies, before: MachineRecord, asked: JoinRequest, context: MonContext, isJoin: boolean): CommandResult {
   const { records, auth, codec, osdmap } = parts
   const { name } = before
   const kept = records.get('charter')
   if (!kept) throw new SepiolaError('EAGAIN', 'the first machine of the cluster is still starting: try again in a moment')
   const wanted = { osd: asked.osds.length, mds: asked.mds, rgw: asked.rgw }
-  for (const kind of ['osd', 'mds', 'rgw'] as const) if (wanted[kind] > 0 && !before.kinds.includes(kind)) throw notFor(kind)
+  for (const kind of ['osd', 'mds', 'rgw'] as const) if (wanted[kind] > 0 && !before.kinds.includes(kind)) throw kindNotAllowed(kind)
   const newOsds = asked.osds.filter((uuid) => !before.osds.some((osd) => osd.uuid === uuid))
   if (osdmap.pending.osds.some(({ uuid }) => newOsds.includes(uuid)))
     throw new SepiolaError('EEXIST', 'an OSD of another machine has that uuid')
@@ -176,7 +174,7 @@ function admit(parts: Parts, before: MachineRecord, asked: Application, context:
   if (!isJoin && asked.mds > 0) makeFirstFileSystem(parts, context)
   records.set(`machine/${name}`, machine)
   if (!isJoin && !records.get('spread')) records.set('spread', { size: charter.size })
-  const admission: Admission = {
+  const admission: JoinReply = {
     fsid: context.fsid,
     name,
     mons,
@@ -197,7 +195,7 @@ export const serverEntities = ({ mdss, rgws }: MachineRecord): string[] => [
 ]
 
 /** It may look at the cluster, and change or end its own part in it. OSDs and metadata servers let it in, to tell it that it may do nothing. */
-function addMachineKey(parts: Parts, name: string, key: string, context: MonContext): void {
+function addMachineKey(parts: MachineDependencies, name: string, key: string, context: MonContext): void {
   const own = ['update', 'drain', 'rm'].map((verb) => `allow command "machine ${verb}" with name="${name}"`)
   const entity = machineEntity(name)
   const entry = { key: Buffer.from(key, 'base64'), caps: { mon: ['allow r', ...own].join(', '), osd: '', mds: '' } }
@@ -205,7 +203,7 @@ function addMachineKey(parts: Parts, name: string, key: string, context: MonCont
 }
 
 /** Where there has ever been a file system, none is made. */
-function makeFirstFileSystem(parts: Parts, context: MonContext): void {
+function makeFirstFileSystem(parts: MachineDependencies, context: MonContext): void {
   const { next_fscid } = JSON.parse(run(parts, context, { prefix: 'fs dump', format: 'json' })) as { next_fscid: number }
   if (next_fscid === 1) run(parts, context, { prefix: 'fs volume create', name: 'cephfs' })
 }

@@ -1,20 +1,19 @@
 // `machine drain` and `machine rm`: data leaves a machine, and the machine leaves the cluster with its OSDs, monitors and keys.
-import { SepiolaError } from '../../../base/mod.ts'
+import { machineEntity, SepiolaError } from '../../../base/mod.ts'
 import { removeItem } from '../../../maps/mod.ts'
-import { isSure, mapOf, missing, text } from '../commands/args.ts'
+import { isConfirmed, mapOf, missing, text } from '../commands/args.ts'
 import { committed } from '../common/answer.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import { serverEntities } from './admission.ts'
 import { monitorsOf, osdsOf } from './overview.ts'
-import { type Parts, run } from './parts.ts'
+import { type MachineDependencies, run } from './parts.ts'
 import type { MachineRecord } from './records.ts'
-import { spreadCopies } from './spread.ts'
-import { machineEntity } from './types.ts'
+import { spreadReplicas } from './spread.ts'
 
 const REMOVED_KEPT = 16
 
 /** @throws SepiolaError ENOENT, EBUSY (the cluster would be none without it). */
-function leaving(parts: Parts, request: CommandRequest): MachineRecord {
+function removableMachine(parts: MachineDependencies, request: CommandRequest): MachineRecord {
   const name = text(request, 'name')
   mapOf(parts.osdmap)
   const machine = parts.records.get(`machine/${name}`)
@@ -24,8 +23,8 @@ function leaving(parts: Parts, request: CommandRequest): MachineRecord {
   return machine
 }
 
-export function drain(parts: Parts, request: CommandRequest, context: MonContext): CommandResult {
-  const machine = leaving(parts, request)
+export function drain(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
+  const machine = removableMachine(parts, request)
   const { pending } = parts.osdmap
   const isPlaced = (id: number): boolean => pending.crush.itemWeight(id) > 0
   const own = osdsOf(parts, machine).filter(isPlaced)
@@ -36,22 +35,22 @@ export function drain(parts: Parts, request: CommandRequest, context: MonContext
     throw new SepiolaError('EBUSY', `pool '${pool.name}' needs ${pool.size} OSDs, and without ${machine.name} there are ${left}: ${way}`)
   }
   for (const id of own) run(parts, context, { prefix: 'osd crush reweight', name: `osd.${id}`, weight: '0' })
-  spreadCopies(parts, context)
+  spreadReplicas(parts, context)
   return committed(`data leaves ${machine.name}; 'machine rm ${machine.name}' refuses until it has`)
 }
 
-export function remove(parts: Parts, request: CommandRequest, context: MonContext): CommandResult {
+export function remove(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
   const { records } = parts
   const name = text(request, 'name')
   const removed = records.get('removed')?.names ?? []
   if (removed.includes(name) && !records.get(`machine/${name}`)) return committed(`removed machine ${name}`)
-  const machine = leaving(parts, request)
+  const machine = removableMachine(parts, request)
   const { pending } = parts.osdmap
   const osds = osdsOf(parts, machine)
   const running = osds.find((id) => pending.osd(id)?.up)
   if (running !== undefined) throw new SepiolaError('EBUSY', `osd.${running} of ${name} is up: run 'sepiola leave' there, or stop it first`)
   const used = osds.filter((id) => pending.osd(id)?.upFrom !== 0)
-  if (used.length > 0 && !isSure(request)) {
+  if (used.length > 0 && !isConfirmed(request)) {
     try {
       run(parts, context, { prefix: 'osd safe-to-destroy', ids: used })
     } catch (cause) {
@@ -65,11 +64,11 @@ export function remove(parts: Parts, request: CommandRequest, context: MonContex
   if (more.length > 0) return committed(`removed mon.${monitor}; ${name} has ${more.length} more: run this again`, 'again')
   forgetMachine(parts, machine, context)
   records.set('removed', { names: [...removed, name].slice(-REMOVED_KEPT) })
-  spreadCopies(parts, context)
+  spreadReplicas(parts, context)
   return committed(`removed machine ${name}`)
 }
 
-function forgetMachine(parts: Parts, machine: MachineRecord, context: MonContext): void {
+function forgetMachine(parts: MachineDependencies, machine: MachineRecord, context: MonContext): void {
   const { pending } = parts.osdmap
   for (const id of osdsOf(parts, machine)) run(parts, context, { prefix: 'osd purge', id, yes_i_really_mean_it: true })
   for (const entity of [...serverEntities(machine), machineEntity(machine.name)]) run(parts, context, { prefix: 'auth rm', entity })
@@ -83,7 +82,7 @@ function forgetMachine(parts: Parts, machine: MachineRecord, context: MonContext
 }
 
 /** Those whose join did not end. One that has been heard of in any other way stays. */
-export function forgetUnconfirmed(parts: Parts, context: MonContext): void {
+export function forgetUnconfirmed(parts: MachineDependencies, context: MonContext): void {
   for (const machine of parts.records.machines) {
     if (machine.reservedUntilMs === undefined || machine.reservedUntilMs > context.nowMs) continue
     const hasRun = monitorsOf(parts, machine).length > 0 || osdsOf(parts, machine).some((id) => parts.osdmap.pending.osd(id)?.upFrom !== 0)

@@ -2,12 +2,12 @@
 import { mapOf } from '../commands/args.ts'
 import { answer, table } from '../common/answer.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
-import type { Parts } from './parts.ts'
+import type { MachineDependencies } from './parts.ts'
 import type { MachineRecord } from './records.ts'
 import type { MachineRow } from './types.ts'
 
 /** Those that the map has. An OSD that the first machine has made since it started is known by its host. */
-export function osdsOf({ osdmap: { pending }, records }: Parts, { name, osds }: MachineRecord): number[] {
+export function osdsOf({ osdmap: { pending }, records }: MachineDependencies, { name, osds }: MachineRecord): number[] {
   const isOf = (listed: MachineRecord['osds'], id: number): boolean =>
     listed.some((osd) => osd.id === id && osd.uuid === pending.osd(id)?.uuid)
   const host = pending.crush.itemId(name)
@@ -17,13 +17,13 @@ export function osdsOf({ osdmap: { pending }, records }: Parts, { name, osds }: 
 }
 
 /** Those that the map has. One that the first machine has made since it started is on no record. */
-export function monitorsOf({ monmap, records }: Parts, { uuid, mons }: MachineRecord): string[] {
+export function monitorsOf({ monmap, records }: MachineDependencies, { uuid, mons }: MachineRecord): string[] {
   const joined = records.machines.flatMap((machine) => (machine.uuid === monmap.map.fsid ? [] : machine.mons))
   const names = monmap.map.mons.map(({ name }) => name ?? '')
   return names.filter((name) => (uuid === monmap.map.fsid ? !joined.includes(name) : mons.includes(name)))
 }
 
-export function listMachines(parts: Parts, request: CommandRequest, { quorum, mons: all }: MonContext): CommandResult {
+export function listMachines(parts: MachineDependencies, request: CommandRequest, { quorum, mons: all }: MonContext): CommandResult {
   const map = mapOf(parts.osdmap)
   const pgs = [...map.pools.values()].flatMap((pool) => [...map.pgsOfPool(pool.id)].map((pg) => ({ pool, ...map.pgToUpActing(pg) })))
   const rows = parts.records.machines.map((machine): MachineRow => {

@@ -7,7 +7,7 @@ import type { OsdMapService } from '../osdmap/service.ts'
 import type { Records } from './records.ts'
 import type { Certify } from './types.ts'
 
-export interface Parts {
+export interface MachineDependencies {
   readonly records: Records
   readonly auth: AuthService
   readonly monmap: MonMapService
@@ -20,7 +20,7 @@ export interface Parts {
 }
 
 /** Runs a command of another service. @returns its output. @throws SepiolaError. */
-export function run(parts: Parts, context: MonContext, args: CommandRequest['args'], data: Uint8Array = EMPTY_BYTES): string {
+export function run(parts: MachineDependencies, context: MonContext, args: CommandRequest['args'], data: Uint8Array = EMPTY_BYTES): string {
   const command = parts.commands().find(({ prefix }) => prefix === args.prefix)
   if (!command) throw new SepiolaError('EINVAL', `command not known: '${args.prefix}'`)
   const { rc, outs, out } = command.run({ args, data, who: 'mon.' }, context)
@@ -28,5 +28,5 @@ export function run(parts: Parts, context: MonContext, args: CommandRequest['arg
   return typeof out === 'string' ? out : fromUtf8(out)
 }
 
-export const monHostsOf = ({ monmap }: Parts): string[] =>
+export const monHostsOf = ({ monmap }: MachineDependencies): string[] =>
   monmap.map.mons.map(({ addr }) => hostPort({ host: addr?.host ?? '', port: addr?.port ?? 0 }))

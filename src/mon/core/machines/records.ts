@@ -2,7 +2,7 @@
 //   machine/NAME  MachineRecord      token/ID  TokenRecord      charter  CharterRecord      spread  SpreadRecord      removed  RemovedRecord
 import { fromUtf8, utf8 } from '../../../base/mod.ts'
 import type { StoreReader, StoreWrite } from '../common/service.ts'
-import type { Charter, DaemonKind, Daemons } from './types.ts'
+import type { DaemonKind, Daemons, SharedSettings } from './types.ts'
 
 export interface MachineRecord extends Daemons {
   /** Of the first machine, that of the cluster. */
@@ -20,7 +20,7 @@ export interface TokenRecord {
   readonly kinds: readonly DaemonKind[]
 }
 interface CharterRecord {
-  readonly charter: Charter
+  readonly charter: SharedSettings
   readonly authorityKey?: string | undefined
 }
 /** There from the second machine on. */

@@ -3,9 +3,9 @@ import type { Command, CommandRequest, CommandResult, MonContext, MonService } f
 import { announce, join, update } from './admission.ts'
 import { drain, forgetUnconfirmed, remove } from './departure.ts'
 import { listMachines } from './overview.ts'
-import type { Parts } from './parts.ts'
+import type { MachineDependencies } from './parts.ts'
 import { PREFIX, Records } from './records.ts'
-import { spreadCopies } from './spread.ts'
+import { spreadReplicas } from './spread.ts'
 import { createToken, expireTokens, listTokens, revokeToken } from './tokens.ts'
 
 export interface MachineService extends MonService {
@@ -13,15 +13,15 @@ export interface MachineService extends MonService {
   readonly joined: number
 }
 
-export function createMachineService(others: Omit<Parts, 'records'>): MachineService {
+export function createMachineService(others: Omit<MachineDependencies, 'records'>): MachineService {
   const records = new Records()
-  const parts: Parts = { ...others, records }
+  const parts: MachineDependencies = { ...others, records }
   const command = (
     words: string,
     permission: 'r' | 'rw',
     args: readonly string[],
     description: string,
-    run: (parts: Parts, request: CommandRequest, context: MonContext) => CommandResult,
+    run: (parts: MachineDependencies, request: CommandRequest, context: MonContext) => CommandResult,
   ): Command => ({ prefix: `machine ${words}`, permission, args, description, run: (request, context) => run(parts, request, context) })
   return {
     name: PREFIX,
@@ -53,7 +53,7 @@ export function createMachineService(others: Omit<Parts, 'records'>): MachineSer
       if (!context.isLeader || !parts.osdmap.map) return
       expireTokens(parts, context)
       forgetUnconfirmed(parts, context)
-      spreadCopies(parts, context)
+      spreadReplicas(parts, context)
     },
   }
 }

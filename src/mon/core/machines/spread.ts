@@ -8,7 +8,7 @@
 // them. Rules of other names, and the first one once somebody has given it other steps, are left alone.
 import { addSimpleRule, type CrushMap, PoolType, type Rule, RuleOp, removeRule } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
-import { type Parts, run } from './parts.ts'
+import { type MachineDependencies, run } from './parts.ts'
 
 type Steps = Rule['steps']
 interface Host {
@@ -72,7 +72,7 @@ function hostsUnder(crush: CrushMap, root: number, hostType: number): Host[] | u
 }
 
 /** On the leader; changes what is pending where it is not as it should be. */
-export function spreadCopies(parts: Parts, context: MonContext): void {
+export function spreadReplicas(parts: MachineDependencies, context: MonContext): void {
   const { records, osdmap } = parts
   const [spread, charter] = [records.get('spread'), records.get('charter')?.charter]
   if (!spread || !charter || Number(charter.options['osd_crush_chooseleaf_type'] ?? 0) > 0) return

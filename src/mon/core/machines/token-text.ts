@@ -14,7 +14,7 @@ export interface Token {
   readonly monHosts: readonly string[]
 }
 
-const BEGINNING = 'sepiola1-'
+const TOKEN_PREFIX = 'sepiola1-'
 const SUM_BYTES = 4
 export const tokenEntity = (id: string): string => `client.join.${id}`
 
@@ -25,20 +25,20 @@ export function formatToken({ id, key, expiresMs, cluster, pin = '', monHosts }:
   seconds.writeUIntBE(Math.floor(expiresMs / 1000), 0, 5)
   const fields = [Buffer.from(id, 'hex'), key, seconds, Buffer.from(cluster, 'hex'), Buffer.from(pin, 'hex')]
   const body = Buffer.concat([...fields.flatMap((field) => [Uint8Array.of(field.length), field]), Buffer.from(monHosts.join(','))])
-  return BEGINNING + Buffer.concat([body, sumOf(body)]).toString('base64url')
+  return TOKEN_PREFIX + Buffer.concat([body, sumOf(body)]).toString('base64url')
 }
 
 /** Line breaks and spaces, which a terminal or a mail has put in, do not count. @throws SepiolaError EINVAL. */
 export function parseToken(given: string): Token {
   const text = given.replace(/\s/g, '')
-  if (!text.startsWith(BEGINNING)) {
-    const why = /^sepiola\d+-/.test(text) ? 'is of a newer version of Sepiola' : `does not begin with '${BEGINNING}'`
+  if (!text.startsWith(TOKEN_PREFIX)) {
+    const why = /^sepiola\d+-/.test(text) ? 'is of a newer version of Sepiola' : `does not begin with '${TOKEN_PREFIX}'`
     throw new SepiolaError('EINVAL', `the token ${why}: 'sepiola machine token create' on a machine of the cluster makes one`)
   }
-  const bytes = Buffer.from(text.slice(BEGINNING.length), 'base64url')
+  const bytes = Buffer.from(text.slice(TOKEN_PREFIX.length), 'base64url')
   const body = bytes.subarray(0, -SUM_BYTES)
   const mistyped = new SepiolaError('EINVAL', 'the token is mistyped or cut short: copy it again, whole')
-  if (BEGINNING + bytes.toString('base64url') !== text || !sumOf(body).equals(bytes.subarray(-SUM_BYTES))) throw mistyped
+  if (TOKEN_PREFIX + bytes.toString('base64url') !== text || !sumOf(body).equals(bytes.subarray(-SUM_BYTES))) throw mistyped
   let at = 0
   const field = (): Buffer => {
     const from = at + 1

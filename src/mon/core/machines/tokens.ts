@@ -3,12 +3,12 @@ import { SepiolaError, stamp, utf8 } from '../../../base/mod.ts'
 import { invalid, missing, text } from '../commands/args.ts'
 import { answer, committed, durationMs, table, textArg } from '../common/answer.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
-import { monHostsOf, type Parts, run } from './parts.ts'
+import { type MachineDependencies, monHostsOf, run } from './parts.ts'
 import { formatToken, parseToken, tokenEntity } from './token-text.ts'
 import { DAEMON_KINDS, type DaemonKind } from './types.ts'
 
 const TOKENS_MAX = 1000
-const LIFE_MS_MAX = 366 * 86_400_000
+const LIFETIME_MS_MAX = 366 * 86_400_000
 const KEY_BYTES = 20
 const CAPS = { mon: 'allow command "machine join"' }
 
@@ -19,11 +19,11 @@ function kindsArg(request: CommandRequest): readonly DaemonKind[] {
   return DAEMON_KINDS.filter((kind) => words.includes(kind))
 }
 
-export function createToken(parts: Parts, request: CommandRequest, context: MonContext): CommandResult {
+export function createToken(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
   const { records, codec } = parts
   const ttl = textArg(request, 'ttl') ?? '24h'
   const lifeMs = durationMs(ttl)
-  if (!lifeMs || lifeMs > LIFE_MS_MAX) throw invalid(`a token lives for a time such as 10m or 2h, 366d at most, not '${ttl}'`)
+  if (!lifeMs || lifeMs > LIFETIME_MS_MAX) throw invalid(`a token lives for a time such as 10m or 2h, 366d at most, not '${ttl}'`)
   const kinds = kindsArg(request)
   if (records.tokens.length >= TOKENS_MAX)
     throw new SepiolaError('ENOSPC', `there are ${TOKENS_MAX} tokens: 'machine token rm' revokes one`)
@@ -39,7 +39,7 @@ export function createToken(parts: Parts, request: CommandRequest, context: MonC
   return committed(`token ${id} is good until ${stamp(expiresMs)}: sepiola join --token TOKEN`, out)
 }
 
-export function listTokens({ records }: Parts, request: CommandRequest): CommandResult {
+export function listTokens({ records }: MachineDependencies, request: CommandRequest): CommandResult {
   const rows = records.tokens.map(({ id, expiresMs, kinds }) => ({ id, expires: stamp(expiresMs), kinds }))
   return answer(request, rows, () =>
     table(
@@ -49,12 +49,12 @@ export function listTokens({ records }: Parts, request: CommandRequest): Command
   )
 }
 
-function forgetToken(parts: Parts, id: string, context: MonContext): void {
+function forgetToken(parts: MachineDependencies, id: string, context: MonContext): void {
   run(parts, context, { prefix: 'auth rm', entity: tokenEntity(id) })
   parts.records.set(`token/${id}`, undefined)
 }
 
-export function revokeToken(parts: Parts, request: CommandRequest, context: MonContext): CommandResult {
+export function revokeToken(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
   const word = text(request, 'id')
   const id = word.startsWith('sepiola') ? parseToken(word).id : word
   if (!parts.records.get(`token/${id}`)) throw missing(`there is no token ${id}: 'machine token ls' lists those that are good`)
@@ -62,12 +62,12 @@ export function revokeToken(parts: Parts, request: CommandRequest, context: MonC
   return committed(`revoked token ${id}; machines that have joined with it stay`)
 }
 
-export function expireTokens(parts: Parts, context: MonContext): void {
+export function expireTokens(parts: MachineDependencies, context: MonContext): void {
   for (const { id, expiresMs } of parts.records.tokens) if (expiresMs <= context.nowMs) forgetToken(parts, id, context)
 }
 
 /** The daemons that whoever asks may bring. @throws SepiolaError EACCES for a token that is no longer good. */
-export function kindsOf({ records }: Parts, who: string, { nowMs }: MonContext): readonly DaemonKind[] {
+export function kindsOf({ records }: MachineDependencies, who: string, { nowMs }: MonContext): readonly DaemonKind[] {
   if (!who.startsWith(tokenEntity(''))) return DAEMON_KINDS
   const token = records.get(`token/${who.slice(tokenEntity('').length)}`)
   if (!token || token.expiresMs <= nowMs) throw new SepiolaError('EACCES', 'the token has expired or been revoked')

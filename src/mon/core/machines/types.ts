@@ -3,21 +3,11 @@
 export const DAEMON_KINDS = ['mon', 'osd', 'mds', 'rgw'] as const
 export type DaemonKind = (typeof DAEMON_KINDS)[number]
 
-/** Ceph's defaults for each. */
-export const DAEMON_CAPS: Readonly<Record<DaemonKind, Readonly<Record<string, string>>>> = {
-  mon: { mon: 'allow *' },
-  osd: { mon: 'allow profile osd', osd: 'allow *' },
-  mds: { mon: 'allow profile mds', osd: 'allow *', mds: 'allow *' },
-  rgw: { mon: 'allow rw', osd: 'allow rwx' },
-}
-
 /** A host of the CRUSH map, and the beginning of its daemons' names. */
 export const isMachineName = (name: string): boolean => /^[A-Za-z0-9][A-Za-z0-9_-]{0,47}$/.test(name)
-/** Whose key a machine that has joined asks the monitors with. */
-export const machineEntity = (name: string): string => `client.machine.${name}`
 
 /** What all machines of a cluster have in common. The first one says it at each start. */
-export interface Charter {
+export interface SharedSettings {
   readonly store: 'block' | 'memory'
   readonly size: number
   /** Nobody has asked for so few copies: there are more as hosts come. */
@@ -26,9 +16,9 @@ export interface Charter {
   /** What gateways start with, keys among it: for machines that have one. */
   readonly s3?: object | undefined
   /** Absent: it speaks plain TCP. */
-  readonly tls?: CharterTls | undefined
+  readonly tls?: SharedTlsSettings | undefined
 }
-export interface CharterTls {
+export interface SharedTlsSettings {
   /** PEM. */
   readonly ca: string
   /** The SHA-256 of the certificate in `ca` that the monitors' certificates lead to, in hex. */
@@ -49,13 +39,13 @@ export interface Daemons {
 export interface Announcement extends Daemons {
   readonly name: string
   readonly host: string
-  readonly charter: Charter
+  readonly charter: SharedSettings
   /** PEM; absent: the monitors cannot sign. */
   readonly authorityKey?: string | undefined
 }
 
 /** `machine join` and `machine update`: all that the machine is to have. Asked for again, it is the same. */
-export interface Application {
+export interface JoinRequest {
   /** Chosen by the machine, as its key is (base64): both are on its disk before the monitors hear of them. */
   readonly uuid: string
   readonly key: string
@@ -71,13 +61,13 @@ export interface Application {
   /** To be certified, PEM. */
   readonly publicKey?: string | undefined
 }
-export interface Admission extends Daemons {
+export interface JoinReply extends Daemons {
   readonly fsid: string
   readonly name: string
   /** With the keys of its daemons; that of the monitors only where `machine join` asks for one. */
   readonly keyring: string
   readonly monHosts: readonly string[]
-  readonly charter: Charter
+  readonly charter: SharedSettings
   /** PEM. */
   readonly certificate?: string | undefined
 }

@@ -4,7 +4,7 @@ import type { OSDMap, Pool } from '../../../maps/mod.ts'
 import { PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
-import { countedTwice } from '../pgmap/shared-disks.ts'
+import { doubleCountedBytes } from '../pgmap/shared-disks.ts'
 import type { OsdMapService } from './service.ts'
 
 export const autoscaleModes = ['off', 'warn', 'on'] as const
@@ -34,7 +34,7 @@ function rootOf(map: OSDMap, pgmap: PgMapService, pool: Pool): Root {
   const takes = rule ? map.crush.takesOf(rule) : []
   const osds = [...new Set(takes.flatMap((take) => map.crush.devicesUnder(take)))].filter((id) => map.isIn(id))
   const stats = osds.flatMap((id) => pgmap.osdStat(id) ?? [])
-  const capacity = stats.reduce((sum, { totalBytes }) => sum + totalBytes, 0) - countedTwice(stats)
+  const capacity = stats.reduce((sum, { totalBytes }) => sum + totalBytes, 0) - doubleCountedBytes(stats)
   return { id: takes[0] ?? 0, osds: osds.length, capacity }
 }
 

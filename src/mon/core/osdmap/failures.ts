@@ -40,7 +40,7 @@ export class FailureReports {
   }
 
   /** Whether reporters of enough different subtrees have been without an answer for the grace. */
-  isConvincing(target: number, terms: { nowMs: number; graceMs: number; needed: number; subtreeOf(osd: number): string }): boolean {
+  hasEnoughReporters(target: number, terms: { nowMs: number; graceMs: number; needed: number; subtreeOf(osd: number): string }): boolean {
     const late = this.of(target).filter(({ sinceMs }) => terms.nowMs - sinceMs >= terms.graceMs)
     return new Set(late.map(({ reporter }) => terms.subtreeOf(reporter))).size >= terms.needed
   }

@@ -308,5 +308,5 @@ export const encodeMetadata = (metadata: OsdMetadata): Uint8Array => utf8(JSON.s
 export type OsdFlag = 'noup' | 'nodown' | 'noin' | 'noout'
 
 /** Whether the map holds for all OSDs, or for this one, what the flag says. */
-export const isHeld = (pending: PendingMap, osd: number, flag: OsdFlag): boolean =>
+export const hasOsdFlag = (pending: PendingMap, osd: number, flag: OsdFlag): boolean =>
   (pending.flags & MapFlag[flag]) !== 0 || ((pending.osd(osd)?.state ?? 0) & OsdState[flag]) !== 0

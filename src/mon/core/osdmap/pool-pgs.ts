@@ -10,7 +10,7 @@ import type { PendingMap } from './pending.ts'
 import type { OsdMapService } from './service.ts'
 
 type Fields = NonNullable<ReturnType<PendingMap['pool']>>
-type Ready = Extract<DaemonMessage, { type: 'OsdPgReadyToMerge' }>
+type ReadyToMergeMessage = Extract<DaemonMessage, { type: 'OsdPgReadyToMerge' }>
 
 /** A PG becomes at most so many at a time: what an OSD writes for it is one transaction. */
 const SPLIT_MAX = 16
@@ -20,7 +20,7 @@ const READY_TIMEOUT_MS = 10_000
 /** So long after a round that was taken back until the next. */
 const PAUSE_MS = 5000
 
-interface Word {
+interface MergeReadiness {
   readonly interval: number
   readonly acting: readonly number[]
   readonly version: Eversion
@@ -34,7 +34,7 @@ export class PoolPgs {
   readonly #service: OsdMapService
   readonly #pgmap: PgMapService
   /** Of PGs that have stopped for a merge, by pgKey: what their primaries say. */
-  readonly #ready = new Map<number, Word>()
+  readonly #ready = new Map<number, MergeReadiness>()
   /** Since when a pool's round is under way, or when the last was taken back; monotonic. */
   readonly #rounds = new Map<number, { readonly epoch: number; readonly sinceMs: number }>()
   readonly #pauses = new Map<number, number>()
@@ -120,15 +120,15 @@ export class PoolPgs {
 
   #round(pool: Fields, context: MonContext): void {
     if (pool.pgNumTarget >= pool.pgNum) {
-      this.#takeBack(pool, context, 'pg_num is to grow')
+      this.#cancelRound(pool, context, 'pg_num is to grow')
       return
     }
     if (this.#merge(pool, context)) return
     const round = this.#rounds.get(pool.id)
     if (round?.epoch !== pool.pgNumEpoch) this.#rounds.set(pool.id, { epoch: pool.pgNumEpoch, sinceMs: context.monotonicMs })
-    else if (context.monotonicMs - round.sinceMs > READY_TIMEOUT_MS) this.#takeBack(pool, context, 'not all of them are ready')
+    else if (context.monotonicMs - round.sinceMs > READY_TIMEOUT_MS) this.#cancelRound(pool, context, 'not all of them are ready')
   }
-  #takeBack(pool: Fields, context: MonContext, why: string): void {
+  #cancelRound(pool: Fields, context: MonContext, why: string): void {
     const { pending } = this.#service
     context.clog('info', `pool '${pool.name}' merge of PGs from ${pool.pgNumPending} on is put off: ${why}`)
     this.#pauses.set(pool.id, context.monotonicMs + PAUSE_MS)
@@ -136,7 +136,7 @@ export class PoolPgs {
   }
 
   /** A primary says that its PG stands still, clean, or that it will not soon. */
-  said({ body }: Ready, context: MonContext): void {
+  said({ body }: ReadyToMergeMessage, context: MonContext): void {
     const { pending, map } = this.#service
     const pg = { pool: body.pg?.pool ?? 0, seed: body.pg?.seed ?? 0 }
     const pool = pending.pool(pg.pool)
@@ -145,7 +145,7 @@ export class PoolPgs {
     const key = pgKey(pg.pool, pg.seed)
     if (!body.ready) {
       this.#ready.delete(key)
-      this.#takeBack(pool, context, `${pgIdString(pg)} is not clean`)
+      this.#cancelRound(pool, context, `${pgIdString(pg)} is not clean`)
       return
     }
     const version = { epoch: body.version?.epoch ?? 0, version: body.version?.version ?? 0 }
@@ -157,7 +157,7 @@ export class PoolPgs {
   #merge(pool: Fields, context: MonContext): boolean {
     const { pending } = this.#service
     const { base } = pending
-    const word = (seed: number): Word | undefined => {
+    const word = (seed: number): MergeReadiness | undefined => {
       const said = this.#ready.get(pgKey(pool.id, seed))
       return said && said.interval >= pool.pgNumEpoch ? said : undefined
     }

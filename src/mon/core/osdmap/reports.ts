@@ -18,7 +18,7 @@ import {
 import type { DaemonReply, DaemonMessage as Message, MonContext } from '../common/service.ts'
 import { addrString, isAddr, isAddressed, type LooseAddr, sameAddr } from './address.ts'
 import { FailureReports, Laggards } from './failures.ts'
-import { isHeld } from './pending.ts'
+import { hasOsdFlag } from './pending.ts'
 import type { OsdMapService } from './service.ts'
 
 type Boot = Extract<Message, { type: 'OsdBoot' }>
@@ -50,7 +50,7 @@ export class OsdReports {
 
   begin(context: MonContext): void {
     this.end()
-    for (const { id, up } of this.#service.map?.osds ?? []) if (up) this.#heard(id, context)
+    for (const { id, up } of this.#service.map?.osds ?? []) if (up) this.#recordBeacon(id, context)
   }
   end(): void {
     this.failures.clear()
@@ -63,17 +63,17 @@ export class OsdReports {
     for (const id of before ? map.osdsChangedSince(before) : [...this.#beacons.keys()]) if (!map.isUp(id)) this.#beacons.delete(id)
   }
   /** When an OSD that is up last spoke to the monitors, monotonic. */
-  lastHeard(id: number, context: MonContext): number {
+  lastBeaconMs(id: number, context: MonContext): number {
     const beacon = this.#beacons.get(id)
     if (beacon) return beacon.atMs
-    this.#heard(id, context)
+    this.#recordBeacon(id, context)
     return context.monotonicMs
   }
   minLastEpochClean(map: OSDMap | undefined): number {
     const floors = (map?.osds ?? []).filter(({ up }) => up).map(({ id }) => this.#beacons.get(id)?.minLastEpochClean ?? 0)
     return floors.length === 0 ? 0 : Math.min(...floors)
   }
-  #heard(id: number, context: MonContext, minLastEpochClean?: number): void {
+  #recordBeacon(id: number, context: MonContext, minLastEpochClean?: number): void {
     const known = this.#beacons.get(id)
     this.#beacons.set(id, { atMs: context.monotonicMs, minLastEpochClean: minLastEpochClean ?? known?.minLastEpochClean ?? 0 })
   }
@@ -85,7 +85,7 @@ export class OsdReports {
         break
       case 'OsdBeacon': {
         const { osd, minLastEpochClean } = message.body
-        if (this.#service.map?.isUp(osd)) this.#heard(osd, context, minLastEpochClean)
+        if (this.#service.map?.isUp(osd)) this.#recordBeacon(osd, context, minLastEpochClean)
         break
       }
       case 'OsdFailure':
@@ -132,7 +132,7 @@ export class OsdReports {
       context.clog('error', `osd.${id} boots, but it has been destroyed: ignored`)
       return
     }
-    if (isHeld(pending, id, 'noup')) {
+    if (hasOsdFlag(pending, id, 'noup')) {
       context.log.info({ osd: id }, 'boot is ignored while noup is set')
       return
     }
@@ -151,13 +151,13 @@ export class OsdReports {
     this.#place(message, context)
     pending.editOsd(id, this.#bootFields(pending.osd(id) as OsdInfo, message, known === undefined))
     pending.metadata.set(id, metadataOf(message))
-    this.#heard(id, context, 0)
+    this.#recordBeacon(id, context, 0)
     context.clog('info', `osd.${id} [${addrString(body.addr)}] boot`)
   }
 
   #bootFields(osd: OsdInfo, { body }: Boot, isNew: boolean): Partial<OsdInfo> {
     const { pending } = this.#service
-    const noin = isHeld(pending, osd.id, 'noin')
+    const noin = hasOsdFlag(pending, osd.id, 'noin')
     const comesIn = !noin && osd.weight === 0 && (isNew || osd.autoOut || osd.upFrom === 0)
     return {
       up: true,
@@ -208,24 +208,24 @@ export class OsdReports {
       return
     }
     if (body.immediate) {
-      if (isHeld(pending, body.target, 'nodown')) return
+      if (hasOsdFlag(pending, body.target, 'nodown')) return
       context.clog('info', `osd.${body.target} failed (connection refused reported by osd.${reporter})`)
       pending.markDown(body.target, context.nowMs, true)
       return
     }
     this.failures.add(body.target, reporter, context.monotonicMs - Math.max(0, body.failedForMs))
     context.clog('debug', `osd.${body.target} reported failed by osd.${reporter}`)
-    this.judge(body.target, context)
+    this.checkFailure(body.target, context)
   }
 
   /** Marks an OSD down when enough reporters have missed it for long enough. */
-  judge(id: number, context: MonContext): void {
+  checkFailure(id: number, context: MonContext): void {
     const { map, pending } = this.#service
-    if (!map || !pending.osd(id)?.up || isHeld(pending, id, 'nodown')) return
+    if (!map || !pending.osd(id)?.up || hasOsdFlag(pending, id, 'nodown')) return
     const wanted = context.options.get('mon_osd_min_down_reporters')
     const { subtreeOf, needed, levelName } = reporterLevel(map, id, context.options.get('mon_osd_reporter_subtree_level'), wanted)
     const graceMs = context.options.get('osd_heartbeat_grace_ms') * this.#laggards.factor(id, context.monotonicMs)
-    if (!this.failures.isConvincing(id, { nowMs: context.monotonicMs, graceMs, needed, subtreeOf })) return
+    if (!this.failures.hasEnoughReporters(id, { nowMs: context.monotonicMs, graceMs, needed, subtreeOf })) return
     const osds = pending.osds
     const stillUp = osds.filter((osd) => osd.up).length - 1
     if (stillUp / osds.length < MIN_UP_RATIO && stillUp > 0) return
@@ -242,7 +242,7 @@ export class OsdReports {
   #markMeDown(id: number, addr: string, context: MonContext): void {
     const { pending } = this.#service
     const osd = pending.osd(id)
-    if (!osd?.up || !isAddressed(addr, osd.addr) || isHeld(pending, id, 'nodown')) return
+    if (!osd?.up || !isAddressed(addr, osd.addr) || hasOsdFlag(pending, id, 'nodown')) return
     context.clog('info', `osd.${id} marked itself down and dead`)
     pending.markDown(id, context.nowMs, true)
   }

@@ -75,7 +75,7 @@ export class OsdMapService implements MonService {
   /** A committed epoch, when it is still kept. */
   mapAt(epoch: number): OSDMap | undefined {
     if (epoch === this.#map?.epoch) return this.#map
-    return this.#store && keptMap(this.#store, epoch)
+    return this.#store && storedMap(this.#store, epoch)
   }
   metadata(id: number): OsdMetadata | undefined {
     const bytes = this.#store?.get('osdmap', `metadata_${id}`)
@@ -103,7 +103,7 @@ export class OsdMapService implements MonService {
       }
       if (map) return map
     }
-    const map = keptMap(store, last)
+    const map = storedMap(store, last)
     assert(map, `osdmap ${last} is in the store`)
     return map
   }
@@ -223,7 +223,7 @@ export class OsdMapService implements MonService {
 }
 
 /** From the last epoch before it that is there in full. */
-function keptMap(store: StoreReader, epoch: number): OSDMap | undefined {
+function storedMap(store: StoreReader, epoch: number): OSDMap | undefined {
   let at = epoch
   while (at > epoch - FULL_EVERY && !store.get('osdmap', `full_${at}`)) at--
   const full = store.get('osdmap', `full_${at}`)

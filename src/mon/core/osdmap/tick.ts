@@ -4,7 +4,7 @@ import { type OSDMap, OsdState, PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import { autoscale } from './autoscale.ts'
-import { isHeld } from './pending.ts'
+import { hasOsdFlag } from './pending.ts'
 import type { OsdReports } from './reports.ts'
 import type { OsdMapService } from './service.ts'
 
@@ -20,11 +20,11 @@ export class OsdTicker {
   }
 
   tick(context: MonContext): void {
-    for (const id of this.#reports.failures.targets) this.#reports.judge(id, context)
+    for (const id of this.#reports.failures.targets) this.#reports.checkFailure(id, context)
     this.#downSilent(context)
     this.#outLongDown(context)
-    this.#fillOsds()
-    this.#fillPools(context)
+    this.#updateOsdFullness()
+    this.#updatePoolFullness(context)
     forgetPurgedSnaps(this.#service, this.#pgmap)
     autoscale(this.#service, this.#pgmap, context)
     this.#service.poolPgs.tick(context)
@@ -36,8 +36,8 @@ export class OsdTicker {
     const { pending } = this.#service
     const timeoutMs = context.options.get('mon_osd_beacon_timeout_ms')
     for (const { id, up } of pending.osds) {
-      if (!up || !pending.base.isUp(id) || isHeld(pending, id, 'nodown')) continue
-      const silentMs = context.monotonicMs - this.#reports.lastHeard(id, context)
+      if (!up || !pending.base.isUp(id) || hasOsdFlag(pending, id, 'nodown')) continue
+      const silentMs = context.monotonicMs - this.#reports.lastBeaconMs(id, context)
       if (silentMs < timeoutMs) continue
       context.clog('info', `osd.${id} marked down after no beacon for ${(silentMs / 1000).toFixed(3)} seconds`)
       pending.markDown(id, context.nowMs, false)
@@ -49,7 +49,7 @@ export class OsdTicker {
     const intervalMs = context.options.get('mon_osd_down_out_interval_ms')
     if (intervalMs === 0) return
     for (const osd of pending.osds) {
-      if (osd.up || osd.weight === 0 || osd.downStampMs === 0 || isHeld(pending, osd.id, 'noout')) continue
+      if (osd.up || osd.weight === 0 || osd.downStampMs === 0 || hasOsdFlag(pending, osd.id, 'noout')) continue
       const downMs = context.nowMs - osd.downStampMs
       if (downMs < intervalMs) continue
       const osds = pending.osds
@@ -60,7 +60,7 @@ export class OsdTicker {
   }
 
   /** Each OSD's level in the map, from what it last said of its disk. */
-  #fillOsds(): void {
+  #updateOsdFullness(): void {
     const { pending } = this.#service
     for (const { osd, totalBytes, usedBytes } of this.#pgmap.osdStatsUp(pending.base)) {
       const known = pending.osd(osd)
@@ -71,7 +71,7 @@ export class OsdTicker {
   }
 
   /** A pool is full when an OSD that it may write to is, or its quota is used up. */
-  #fillPools(context: MonContext): void {
+  #updatePoolFullness(context: MonContext): void {
     const { pending } = this.#service
     const { crush } = pending.base
     const stateOf = new Map(pending.osds.filter(({ up }) => up).map(({ id, state }) => [id, state]))

@@ -21,7 +21,7 @@ export interface ProgressEvent {
   readonly remainingMs: number | undefined
 }
 
-interface Tracked {
+interface TrackedEvent {
   readonly id: string
   readonly message: string
   readonly epoch: number
@@ -38,13 +38,13 @@ const WORKING = ['recovering', 'recovery_wait', 'backfilling', 'backfill_wait', 
 const GLOBAL = 'global-recovery'
 
 export class Progress {
-  #events: Tracked[] = []
+  #events: TrackedEvent[] = []
   /** Maps in which OSDs came in or went out. Which PGs that moves is worked out when somebody looks: right now clients wait for the map. */
   #changes: { readonly before: OSDMap; readonly map: OSDMap }[] = []
   #nowMs = 0
 
   mapChanged(before: OSDMap | undefined, map: OSDMap): void {
-    if (!before || before.epoch >= map.epoch || cameOrWent(before, map).length === 0) return
+    if (!before || before.epoch >= map.epoch || osdsMarkedInOrOut(before, map).length === 0) return
     this.#changes.push({ before, map })
     if (this.#changes.length > EVENTS_MAX) this.#changes.shift()
   }
@@ -54,7 +54,7 @@ export class Progress {
   /** OSDs that came in or went out, and the PGs that this moves. */
   #begin(before: OSDMap, map: OSDMap): void {
     let pgs: Set<number> | undefined
-    for (const id of cameOrWent(before, map)) {
+    for (const id of osdsMarkedInOrOut(before, map)) {
       // In and out again, or the other way round: what moves now is the new event's.
       this.#events = this.#events.filter((event) => !event.id.endsWith(`osd.${id}`))
       pgs ??= movedPgs(before, map)
@@ -63,7 +63,7 @@ export class Progress {
       this.#add({ id: `${map.epoch}-osd.${id}`, message, epoch: map.epoch, pgs, startedMs: undefined, total: 0, left: 0 })
     }
   }
-  #add(event: Tracked): void {
+  #add(event: TrackedEvent): void {
     this.#events.push(event)
     if (this.#events.length > EVENTS_MAX) this.#events.shift()
   }
@@ -81,7 +81,7 @@ export class Progress {
     this.#events = this.#events.filter((event) => this.#measure(event, views, working.length > 0))
   }
   /** False: it is over. */
-  #measure(event: Tracked, views: readonly ProgressView[], working: boolean): boolean {
+  #measure(event: TrackedEvent, views: readonly ProgressView[], working: boolean): boolean {
     let left = 0
     let open = false
     for (const { pg, states, report } of views) {
@@ -111,7 +111,7 @@ export class Progress {
   }
 }
 
-const cameOrWent = (before: OSDMap, map: OSDMap): number[] =>
+const osdsMarkedInOrOut = (before: OSDMap, map: OSDMap): number[] =>
   map.osdsChangedSince(before).filter((id) => before.exists(id) && map.exists(id) && before.isIn(id) !== map.isIn(id))
 
 function movedPgs(before: OSDMap, map: OSDMap): Set<number> {

@@ -24,14 +24,14 @@ function fileSystems(stats: readonly OsdReport[]): FileSystem[] {
 }
 
 /** By how much the sum of what these OSDs have, and of what they have left, is too high. */
-export const countedTwice = (stats: readonly OsdReport[]): number =>
+export const doubleCountedBytes = (stats: readonly OsdReport[]): number =>
   fileSystems(stats).reduce((sum, { claimed, free }) => sum + Math.max(0, claimed - free), 0)
 
 /**
  * What may be written to OSDs that get these shares of it, until the first of them, or a file system that several are on, is full.
  * Infinity: nothing is known of any.
  */
-export function roomFor(map: OSDMap, pgmap: PgMapService, shares: ReadonlyMap<number, number>): number {
+export function writableBytes(map: OSDMap, pgmap: PgMapService, shares: ReadonlyMap<number, number>): number {
   const stats = [...shares].flatMap(([osd, share]) => (share > 0 ? (pgmap.osdStat(osd) ?? []) : []))
   const usable = ({ availBytes, totalBytes }: Pick<OsdReport, 'availBytes' | 'totalBytes'>): number =>
     Math.max(0, availBytes - totalBytes * (1 - map.fullRatio))

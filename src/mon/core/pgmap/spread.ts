@@ -2,13 +2,13 @@
 // `reweight-by-utilization`.
 import type { OSDMap } from '../../../maps/mod.ts'
 
-interface Spread {
+interface Distribution {
   readonly pgs: ReadonlyMap<number, number>
   readonly avg: number
   readonly deviation: number
 }
 
-function spreadOf(map: OSDMap, pools: readonly number[]): Spread {
+function distributionOf(map: OSDMap, pools: readonly number[]): Distribution {
   const pgs = new Map(map.osds.filter(({ id }) => map.isUp(id) && map.isIn(id)).map(({ id }) => [id, 0]))
   for (const pool of pools) {
     for (const pg of map.pgsOfPool(pool)) for (const id of map.pgToUpActing(pg).up) if (pgs.has(id)) pgs.set(id, (pgs.get(id) ?? 0) + 1)
@@ -36,9 +36,13 @@ function moves(map: OSDMap, next: OSDMap, pools: readonly number[]): { moved: nu
 const short = (n: number): string => String(Number(n.toPrecision(6)))
 
 /** @param next what to compare with. @param pools all when left out. */
-export function pgSpread(map: OSDMap, next?: OSDMap, pools: readonly number[] = [...map.pools.keys()]): { json: object; text: string } {
-  const now = spreadOf(map, pools)
-  const then = next && spreadOf(next, pools)
+export function pgDistribution(
+  map: OSDMap,
+  next?: OSDMap,
+  pools: readonly number[] = [...map.pools.keys()],
+): { json: object; text: string } {
+  const now = distributionOf(map, pools)
+  const then = next && distributionOf(next, pools)
   const change = next && moves(map, next, pools)
   const sorted = [...now.pgs].sort((a, b) => a[1] - b[1] || a[0] - b[0])
   const baseline = now.pgs.size > 0 ? Math.sqrt(now.avg * (1 - 1 / now.pgs.size)) : 0

@@ -6,8 +6,8 @@ import { StepCode } from '../../../ceph/mod.ts'
 import { type Pool, PoolFlag, PoolType } from '../../../maps/mod.ts'
 import { fail, type OpResultData, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { Running } from '../../ops/running.ts'
-import { type Done, giving, type Op, output, type StepKind, type StepKinds, SUCCESS, touching } from './types.ts'
+import type { OpContext } from '../../ops/running.ts'
+import { type Op, output, performAndTouch, type StepKind, type StepKinds, type StepReturn, SUCCESS, withOutput } from './types.ts'
 
 const EXTENT_BYTES = 16
 
@@ -24,7 +24,7 @@ const filledExtent =
     return op
   }
 
-function stat(run: Running): StepResult {
+function stat(run: OpContext): StepResult {
   run.mustExist()
   const { mtimeMs = 0, mtimeNs = 0 } = run.context.info ?? {}
   const { seconds, nanoseconds } = timeOf(mtimeMs)
@@ -37,22 +37,22 @@ function stat(run: Running): StepResult {
   )
 }
 
-async function sparseRead(run: Running, op: Op): Promise<OpResultData> {
+async function sparseRead(run: OpContext, op: Op): Promise<OpResultData> {
   const found = op.length === 0 ? undefined : await perform(run, op, EMPTY_BYTES)
   const extents = found?.result.value ?? EMPTY_BYTES
   const data = found?.data ?? []
   const head = new Writer(extents.length + 8).u32(extents.length / EXTENT_BYTES).raw(extents)
   return { result: SUCCESS, data: [head.u32(chunksLength(data)).finish(), ...data] }
 }
-async function mapExtents(run: Running, op: Op, _input: Uint8Array, pool: Pool): Promise<StepResult> {
+async function mapExtents(run: OpContext, op: Op, _input: Uint8Array, pool: Pool): Promise<StepResult> {
   if (pool.type === PoolType.erasure) fail('EOPNOTSUPP')
   const { data } = await sparseRead(run, op)
   return output(data[0]!.subarray(0, -4))
 }
 
-const sums = giving(({ value }) => value ?? EMPTY_BYTES)
+const sums = withOutput(({ value }) => value ?? EMPTY_BYTES)
 /** What lies beyond the object's end is left out. */
-function checksum(run: Running, op: Op): Done {
+function checksum(run: OpContext, op: Op): StepReturn {
   const [offset, length] = [op.offset ?? 0, op.length ?? 0]
   if (op.max && (length === 0 || length % op.max !== 0)) fail('EINVAL')
   if (offset === 0 && length === 0) return sums(run, op, EMPTY_BYTES)
@@ -60,20 +60,20 @@ function checksum(run: Running, op: Op): Done {
   return length === 0 ? output(new Uint8Array(4)) : sums(run, { ...op, length: Math.min(length, run.size - offset) }, EMPTY_BYTES)
 }
 
-function checkExtent({ limits }: Running, offset: number, length: number): void {
+function checkExtent({ limits }: OpContext, offset: number, length: number): void {
   if (offset >= limits.objectBytesMax || offset + length > limits.objectBytesMax) fail('EFBIG')
 }
-function resize(run: Running, size: number): Done {
+function resize(run: OpContext, size: number): StepReturn {
   run.create()
-  return touching(run, { code: OpCode.truncate, offset: size }, EMPTY_BYTES)
+  return performAndTouch(run, { code: OpCode.truncate, offset: size }, EMPTY_BYTES)
 }
-function write(run: Running, op: Op, data: Uint8Array, pool: Pool): Done {
+function write(run: OpContext, op: Op, data: Uint8Array, pool: Pool): StepReturn {
   const offset = op.code === OpCode.append ? run.size : (op.offset ?? 0)
   if (isAppendOnly(pool) && (offset !== run.size || offset % (pool.stripeWidth || 1) !== 0)) fail('EOPNOTSUPP')
   checkExtent(run, offset, data.length)
   return data.length === 0 ? resize(run, Math.max(run.size, offset)) : perform(run, op, data)
 }
-function writeSame(run: Running, { offset, length }: Op, pattern: Uint8Array, pool: Pool): Done {
+function writeSame(run: OpContext, { offset, length }: Op, pattern: Uint8Array, pool: Pool): StepReturn {
   if (!length) return undefined
   if (pattern.length === 0 || length % pattern.length !== 0) fail('EINVAL')
   // All that the operation writes is in memory at once.
@@ -81,14 +81,14 @@ function writeSame(run: Running, { offset, length }: Op, pattern: Uint8Array, po
   if (written > run.limits.writeBytesMax) fail('EFBIG')
   return write(run, { code: OpCode.write, offset: offset ?? 0 }, Buffer.alloc(length, pattern), pool)
 }
-function truncate(run: Running, { offset }: Op, _input: Uint8Array, pool: Pool): Done {
+function truncate(run: OpContext, { offset }: Op, _input: Uint8Array, pool: Pool): StepReturn {
   if (isAppendOnly(pool)) fail('EOPNOTSUPP')
   if (!run.exists) return undefined
   checkExtent(run, offset ?? 0, 0)
   return resize(run, offset ?? 0)
 }
 /** Zeros up to the object's end shorten it. */
-function zero(run: Running, op: Op, input: Uint8Array, pool: Pool): Done {
+function zero(run: OpContext, op: Op, input: Uint8Array, pool: Pool): StepReturn {
   const [offset, length] = [op.offset ?? 0, op.length ?? 0]
   const { objectBytesMax } = run.limits
   const reachesEnd = run.exists && length > 0 && offset + length >= run.size && offset < objectBytesMax && length <= objectBytesMax
@@ -116,10 +116,10 @@ export const dataKinds: StepKinds = {
     }),
     run: checksum,
   },
-  [StepCode.create]: { parse: () => ({ code: OpCode.create }), run: touching },
+  [StepCode.create]: { parse: () => ({ code: OpCode.create }), run: performAndTouch },
   [StepCode.write]: { parse: filledExtent(OpCode.write), run: write },
   [StepCode.append]: { parse: filledExtent(OpCode.append), run: write },
-  [StepCode.writeFull]: { parse: filledExtent(OpCode.writeFull), run: touching },
+  [StepCode.writeFull]: { parse: filledExtent(OpCode.writeFull), run: performAndTouch },
   [StepCode.writeSame]: { parse: extent(OpCode.writeSame), run: writeSame },
   [StepCode.truncate]: { parse: extent(OpCode.truncate), run: truncate },
   [StepCode.zero]: { parse: extent(OpCode.zero), run: zero },

@@ -1,14 +1,14 @@
 // Ceph's steps on an object's attributes and omap.
 import { CmpMode, CmpOp, OpCode, type pb } from '../../../../proto/mod.ts'
-import { EMPTY_BYTES, isNameLonger, keptName, OMAP_KEYS_PER_OPERATION_MAX, SepiolaError } from '../../../base/mod.ts'
+import { decodeName, EMPTY_BYTES, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, SepiolaError } from '../../../base/mod.ts'
 import { BadEncoding, Reader, Writer } from '../../../ceph/encoding/mod.ts'
 import { StepCode } from '../../../ceph/mod.ts'
 import { maxAttrValueBytes } from '../../../store/mod.ts'
 import { omapPage } from '../../ops/omap.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { Running } from '../../ops/running.ts'
-import { type Done, giving, type Op, output, type StepKinds, touching } from './types.ts'
+import type { OpContext } from '../../ops/running.ts'
+import { type Op, output, performAndTouch, type StepKinds, type StepReturn, withOutput } from './types.ts'
 
 /** Ceph's osd_max_attr_name_len and osd_max_omap_entries_per_request, on which its clients count. */
 const ATTR_NAME_BYTES_MAX = 100
@@ -25,9 +25,9 @@ const CMP_MODES = [undefined, CmpMode.bytes, CmpMode.numbers]
 
 const writePairs = (w: Writer, pairs: readonly pb.KeyValue.$Properties[]): Writer =>
   w.list(pairs, ({ key, value }) => w.str(key ?? '').bytes(value ?? EMPTY_BYTES))
-const givingPairs = giving(({ pairs }) => writePairs(new Writer(), pairs ?? []).finish())
+const outputPairs = withOutput(({ pairs }) => writePairs(new Writer(), pairs ?? []).finish())
 /** A copy: the value may be the store's own. */
-const givingValue = giving(({ value }) => new Uint8Array(value ?? EMPTY_BYTES))
+const outputValue = withOutput(({ value }) => new Uint8Array(value ?? EMPTY_BYTES))
 
 /** A list with an item for each key. One that no operation may have is not read at all. */
 function keyed<T>(input: Uint8Array, item: (r: Reader) => T): T[] {
@@ -38,7 +38,7 @@ const keysOf = (input: Uint8Array): string[] => keyed(input, (r) => r.str())
 
 function attribute(code: number, args: Reader, input: Uint8Array): Op {
   const r = new Reader(input)
-  return { code, name: keptName(r.raw(args.u32())), value: r.raw(args.u32()) }
+  return { code, name: decodeName(r.raw(args.u32())), value: r.raw(args.u32()) }
 }
 function comparison(args: Reader, input: Uint8Array): Op {
   const op = attribute(OpCode.cmpXattr, args, input)
@@ -47,11 +47,11 @@ function comparison(args: Reader, input: Uint8Array): Op {
   if (cmpMode === undefined) throw new BadEncoding('attributes are compared as bytes or as numbers')
   return { ...op, cmp: MIRRORED[cmp] ?? cmp, cmpMode }
 }
-async function compareXattr(run: Running, op: Op): Promise<StepResult> {
+async function compareXattr(run: OpContext, op: Op): Promise<StepResult> {
   await perform(run, op, EMPTY_BYTES)
   return { result: { rval: 1 }, data: [] }
 }
-function setXattr(run: Running, op: Op): Done {
+function setXattr(run: OpContext, op: Op): StepReturn {
   if ((op.value?.length ?? 0) > maxAttrValueBytes) fail('EFBIG')
   if (isNameLonger(op.name ?? '', ATTR_NAME_BYTES_MAX)) fail('ENAMETOOLONG')
   return perform(run, op, EMPTY_BYTES)
@@ -61,7 +61,7 @@ function range(code: number, input: Uint8Array): Op {
   const r = new Reader(input)
   return { code, after: r.str(), max: r.u64(), prefix: code === OpCode.omapGet ? r.str() : '' }
 }
-async function page(run: Running, { code, after, prefix, max }: Op): Promise<StepResult> {
+async function page(run: OpContext, { code, after, prefix, max }: Op): Promise<StepResult> {
   const found = await omapPage(run, after ?? '', prefix ?? '', max || 1, PAGE_MAX)
   const { pairs, more } = max ? found : { pairs: [], more: found.pairs.length > 0 }
   const w = new Writer()
@@ -71,7 +71,7 @@ async function page(run: Running, { code, after, prefix, max }: Op): Promise<Ste
 }
 const assertionsOf = (input: Uint8Array): Op[] =>
   keyed(input, (r) => ({ code: OpCode.omapCmp, keys: [r.str()], value: r.bytes(), cmp: r.s32() }))
-async function compareOmap(run: Running, assertions: readonly Op[]): Promise<StepResult> {
+async function compareOmap(run: OpContext, assertions: readonly Op[]): Promise<StepResult> {
   run.mustExist()
   run.nameOmapKeys(assertions.length)
   for (const op of assertions) {
@@ -88,22 +88,22 @@ function removedRange(input: Uint8Array): Op {
 }
 
 export const keyKinds: StepKinds = {
-  [StepCode.getXattr]: { parse: (args, { input }) => attribute(OpCode.getXattr, args, input), run: givingValue },
-  [StepCode.getXattrs]: { parse: () => ({ code: OpCode.getXattrs }), run: givingPairs },
+  [StepCode.getXattr]: { parse: (args, { input }) => attribute(OpCode.getXattr, args, input), run: outputValue },
+  [StepCode.getXattrs]: { parse: () => ({ code: OpCode.getXattrs }), run: outputPairs },
   [StepCode.cmpXattr]: { parse: (args, { input }) => comparison(args, input), run: compareXattr },
   [StepCode.setXattr]: { parse: (args, { input }) => attribute(OpCode.setXattr, args, input), run: setXattr },
   [StepCode.removeXattr]: { parse: (args, { input }) => attribute(OpCode.rmXattr, args, input) },
   [StepCode.omapGetKeys]: { parse: (_, { input }) => range(OpCode.omapGetKeys, input), run: page },
   [StepCode.omapGetValues]: { parse: (_, { input }) => range(OpCode.omapGet, input), run: page },
-  [StepCode.omapGetHeader]: { parse: () => ({ code: OpCode.omapGetHeader }), run: givingValue },
-  [StepCode.omapGetByKeys]: { parse: (_, { input }) => ({ code: OpCode.omapGetByKeys, keys: keysOf(input) }), run: givingPairs },
+  [StepCode.omapGetHeader]: { parse: () => ({ code: OpCode.omapGetHeader }), run: outputValue },
+  [StepCode.omapGetByKeys]: { parse: (_, { input }) => ({ code: OpCode.omapGetByKeys, keys: keysOf(input) }), run: outputPairs },
   [StepCode.omapCmp]: { parse: () => ({ code: OpCode.omapCmp }), run: (run, _, input) => compareOmap(run, assertionsOf(input)) },
   [StepCode.omapSet]: {
     parse: (_, { input }) => ({ code: OpCode.omapSet, pairs: keyed(input, (r) => ({ key: r.str(), value: r.bytes() })) }),
-    run: touching,
+    run: performAndTouch,
   },
   [StepCode.omapSetHeader]: { parse: (_, { input }) => ({ code: OpCode.omapSetHeader, value: input }) },
   [StepCode.omapClear]: { parse: () => ({ code: OpCode.omapClear }) },
-  [StepCode.omapRemove]: { parse: (_, { input }) => ({ code: OpCode.omapRm, keys: keysOf(input) }), run: touching },
+  [StepCode.omapRemove]: { parse: (_, { input }) => ({ code: OpCode.omapRm, keys: keysOf(input) }), run: performAndTouch },
   [StepCode.omapRemoveRange]: { parse: (_, { input }) => removedRange(input) },
 }

@@ -5,15 +5,15 @@ import type { OsdStep } from '../../../ceph/mod.ts'
 import type { Pool } from '../../../maps/mod.ts'
 import { fail } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { Running } from '../../ops/running.ts'
+import type { OpContext } from '../../ops/running.ts'
 import { dataKinds } from './data.ts'
 import { keyKinds } from './keys.ts'
 import { objectKinds } from './object.ts'
 import { tmapKinds } from './tmap.ts'
-import type { Done, Op, StepKinds } from './types.ts'
+import type { Op, StepKinds, StepReturn } from './types.ts'
 import { watchKinds } from './watch.ts'
 
-export { type Done, type Op, output } from './types.ts'
+export { type Op, output, type StepReturn } from './types.ts'
 
 const kinds: StepKinds = { ...dataKinds, ...keyKinds, ...objectKinds, ...tmapKinds, ...watchKinds }
 
@@ -26,7 +26,7 @@ export function parseStep(step: OsdStep): Op {
 }
 
 /** `op`: as `parseStep` gave it. @throws StepFailed. */
-export function runStep(run: Running, { code, input }: OsdStep, op: Op, pool: Pool, index: number): Done {
+export function runStep(run: OpContext, { code, input }: OsdStep, op: Op, pool: Pool, index: number): StepReturn {
   try {
     return (kinds[code]?.run ?? perform)(run, op, input, pool, index)
   } catch (error) {

@@ -1,18 +1,18 @@
 // Ceph's steps on an object as a whole: its version, its snapshots, copies of others, and calls of class methods.
 import { OpCode } from '../../../../proto/mod.ts'
-import { EMPTY_BYTES, type Intervals, keptName } from '../../../base/mod.ts'
+import { decodeName, EMPTY_BYTES, type Intervals } from '../../../base/mod.ts'
 import { encode, Reader, SNAP_HEAD } from '../../../ceph/encoding/mod.ts'
 import { locator, type OsdStep, StepCode, snapList } from '../../../ceph/mod.ts'
 import { NO_SNAPSHOTS } from '../../core/mod.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { Running } from '../../ops/running.ts'
-import { type Op, output, type StepKinds, touching } from './types.ts'
+import type { OpContext } from '../../ops/running.ts'
+import { type Op, output, performAndTouch, type StepKinds } from './types.ts'
 
 export const rangesOf = (flat: Intervals): [offset: number, length: number][] =>
   Array.from({ length: flat.length / 2 }, (_, i) => [flat[2 * i]!, flat[2 * i + 1]!])
 
-function listSnaps({ context: { info, exists } }: Running): StepResult {
+function listSnaps({ context: { info, exists } }: OpContext): StepResult {
   const { seq, clones } = info?.snapshots ?? NO_SNAPSHOTS
   const older = clones.map(({ id, snaps, size, overlap }) => ({
     id,
@@ -32,8 +32,8 @@ function copy(args: Reader, { input }: OsdStep): Op {
 
 function call(args: Reader, { input }: OsdStep): Op {
   const r = new Reader(input)
-  const name = keptName(r.raw(args.u8()))
-  const method = keptName(r.raw(args.u8()))
+  const name = decodeName(r.raw(args.u8()))
+  const method = decodeName(r.raw(args.u8()))
   args.skip(1)
   return { code: OpCode.exec, name, method, value: r.raw(args.u32()) }
 }
@@ -49,7 +49,7 @@ export const objectKinds: StepKinds = {
   [StepCode.rollback]: {
     parse: (args) => ({ code: OpCode.rollback, snap: args.u64() }),
     // It would undo what the same operation has written.
-    run: (run, op, input) => (run.dataEdits.length > 0 ? fail('EINVAL') : touching(run, op, input)),
+    run: (run, op, input) => (run.dataEdits.length > 0 ? fail('EINVAL') : performAndTouch(run, op, input)),
   },
   [StepCode.copyFrom]: { parse: copy },
   // What it has more is about truncations by Ceph's file system.

@@ -6,7 +6,7 @@ import { StepCode } from '../../../ceph/mod.ts'
 import { bytesOf } from '../../ops/data.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { Running } from '../../ops/running.ts'
+import type { OpContext } from '../../ops/running.ts'
 import type { Op, StepKinds } from './types.ts'
 
 const tmap = struct({ header: bytes, pairs: map(str, bytes) })
@@ -31,7 +31,7 @@ function updated(stored: Uint8Array, commands: Reader): Uint8Array {
   return encode(tmap, { header, pairs: [...pairs].sort(([a], [b]) => compareUtf8(a, b)) })
 }
 
-async function update(run: Running, op: Op, commands: Uint8Array): Promise<StepResult> {
+async function update(run: OpContext, op: Op, commands: Uint8Array): Promise<StepResult> {
   if (run.store.noOmap) fail('EOPNOTSUPP')
   if (run.size + commands.length > BYTES_MAX) fail('EFBIG')
   if (commands.length === 0) return undefined

@@ -1,21 +1,21 @@
 // A kind of Ceph's steps, as it is told in Sepiola's.
 import type { pb } from '../../../../proto/mod.ts'
-import { whenThere } from '../../../base/mod.ts'
+import { whenReady } from '../../../base/mod.ts'
 import type { Reader } from '../../../ceph/encoding/mod.ts'
 import type { OsdStep } from '../../../ceph/mod.ts'
 import type { Pool } from '../../../maps/mod.ts'
 import type { OpResultData, StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { Running } from '../../ops/running.ts'
+import type { OpContext } from '../../ops/running.ts'
 
 export type Op = pb.Op.$Properties
-export type Done = StepResult | Promise<StepResult>
+export type StepReturn = StepResult | Promise<StepResult>
 
 export interface StepKind {
   /** The step of Sepiola's that it comes to, or whose rights and order it has. @throws BadEncoding. */
   parse(args: Reader, step: OsdStep): Op
   /** Its data is the output in Ceph's encoding. Absent: `op` is performed on the input. @throws StepFailed, BadEncoding. */
-  run?(run: Running, op: Op, input: Uint8Array, pool: Pool, index: number): Done
+  run?(run: OpContext, op: Op, input: Uint8Array, pool: Pool, index: number): StepReturn
 }
 export type StepKinds = Readonly<Record<number, StepKind>>
 
@@ -23,13 +23,13 @@ export const SUCCESS = { rval: 0 } as const
 export const output = (bytes: Uint8Array): OpResultData => ({ result: SUCCESS, data: bytes.length === 0 ? [] : [bytes] })
 
 /** Performs the step, and encodes its result as the output. */
-export const giving =
+export const withOutput =
   (encode: (result: pb.OpResult.$Properties) => Uint8Array) =>
-  (run: Running, op: Op, input: Uint8Array): Done =>
-    whenThere(perform(run, op, input), (done) => output(encode(done?.result ?? SUCCESS)))
+  (run: OpContext, op: Op, input: Uint8Array): StepReturn =>
+    whenReady(perform(run, op, input), (done) => output(encode(done?.result ?? SUCCESS)))
 
 /** Performs a write that does not wait for the store. The object gets a new version and time, though nothing else may change. */
-export function touching(run: Running, op: Op, input: Uint8Array): Done {
+export function performAndTouch(run: OpContext, op: Op, input: Uint8Array): StepReturn {
   const done = perform(run, op, input)
   if (run.exists && run.changes.length === 0) run.changes.push({ op: 'touch' })
   return done

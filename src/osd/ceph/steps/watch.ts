@@ -5,7 +5,7 @@ import { AddrKind, BadEncoding, encode, Reader } from '../../../ceph/encoding/mo
 import { type OsdStep, StepCode, WatchStep, watcherList } from '../../../ceph/mod.ts'
 import { cephInstanceOf } from '../../ops/classes/encodings.ts'
 import type { StepResult } from '../../ops/result.ts'
-import type { Running } from '../../ops/running.ts'
+import type { OpContext } from '../../ops/running.ts'
 import { type Op, output, type StepKind, type StepKinds } from './types.ts'
 
 const WATCH_OPS: Readonly<Record<number, number>> = {
@@ -47,7 +47,7 @@ const run: NonNullable<StepKind['run']> = (running, op, _input, _pool, index) =>
   return running.watching.step(op, op.value ?? EMPTY_BYTES, index)
 }
 
-function listWatchers({ watched }: Running): StepResult {
+function listWatchers({ watched }: OpContext): StepResult {
   const watchers = watched.watchers.map((record) => ({
     ...cephInstanceOf(record.client, record.addr, AddrKind.any),
     cookie: record.cookie,

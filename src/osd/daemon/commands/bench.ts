@@ -2,7 +2,7 @@
 import { SepiolaError } from '../../../base/mod.ts'
 import type { ObjectKey } from '../../core/mod.ts'
 import type { PgHost } from '../../pg/host.ts'
-import type { CommandWords } from '../../work/pg-command.ts'
+import type { CommandArgs } from '../../work/pg-command.ts'
 
 /** Holds the written objects, and nothing when no bench runs: what a crash leaves of it goes at the next start. */
 export const BENCH = 'bench'
@@ -23,7 +23,7 @@ function bytes(name: string, given: unknown, fallback: number, max: number): num
 const running = new WeakSet<object>()
 
 /** Writes `count` bytes in pieces of `size`, over a few objects again and again. @throws SepiolaError EINVAL, EBUSY, ENOSPC. */
-export async function bench(osd: Pick<PgHost, 'store' | 'env' | 'disk' | 'look'>, command: CommandWords): Promise<object> {
+export async function bench(osd: Pick<PgHost, 'store' | 'env' | 'disk' | 'look'>, command: CommandArgs): Promise<object> {
   const count = bytes('count', command['count'], 2 ** 30, COUNT_MAX)
   const size = Math.min(count, bytes('size', command['size'], 4 << 20, SIZE_MAX))
   const { store, env, disk } = osd

@@ -1,12 +1,12 @@
 // `ceph tell osd.N injectdataerr POOL OBJNAME`: makes this OSD's copy of an object unreadable, as a bad sector would.
 import { SepiolaError } from '../../../base/mod.ts'
-import type { CommandWords } from '../../work/pg-command.ts'
+import type { CommandArgs } from '../../work/pg-command.ts'
 import type { CommandHost } from './host.ts'
 
 /** @returns what was done, in words. @throws SepiolaError EINVAL, ENOENT. */
 export async function injectDataError(
   { map, pgs, store, scrubs, whoami }: Pick<CommandHost, 'map' | 'pgs' | 'store' | 'scrubs' | 'whoami'>,
-  { pool: poolName, objname: name }: CommandWords,
+  { pool: poolName, objname: name }: CommandArgs,
 ): Promise<string> {
   if (typeof poolName !== 'string' || typeof name !== 'string') throw new SepiolaError('EINVAL', 'injectdataerr takes a pool and an object')
   const pool = map.poolByName(poolName)

@@ -13,14 +13,14 @@ import {
   version,
 } from '../../../base/mod.ts'
 import type { Session } from '../../../msg/types.ts'
-import { refusedCommand } from '../../clients/access.ts'
+import { checkCommandAccess } from '../../clients/access.ts'
 import { opsInFlight } from '../../clients/op-tracker.ts'
 import { pgFromPb, servedAs } from '../../core/mod.ts'
 import type { Pg } from '../../pg/pg.ts'
 import { pgCommands } from '../../pg/query.ts'
 import { recoveryCommands } from '../../recovery/commands.ts'
 import { scrubCommands } from '../../scrub/commands.ts'
-import type { CommandAnswer, CommandOutcome, CommandWords, PgCommand } from '../../work/pg-command.ts'
+import type { CommandArgs, CommandOutcome, CommandReply, PgCommand } from '../../work/pg-command.ts'
 import { bench } from './bench.ts'
 import type { CommandHost } from './host.ts'
 import { injectDataError } from './inject.ts'
@@ -28,13 +28,13 @@ import { perfDump } from './perf.ts'
 
 interface OsdCommand {
   readonly permission: 'r' | 'rw'
-  run(osd: CommandHost, command: CommandWords): CommandAnswer | Promise<CommandAnswer>
+  run(osd: CommandHost, command: CommandArgs): CommandReply | Promise<CommandReply>
 }
 
 /** Of a PG's primary: `sepiola pg PGID NAME`. */
-const ofPgs: Readonly<Record<string, PgCommand<Pg>>> = { ...pgCommands, ...recoveryCommands, ...scrubCommands }
+const PG_COMMANDS: Readonly<Record<string, PgCommand<Pg>>> = { ...pgCommands, ...recoveryCommands, ...scrubCommands }
 /** Of the daemon: `sepiola tell osd.N NAME`. */
-const ofOsds: Readonly<Record<string, OsdCommand>> = {
+const OSD_COMMANDS: Readonly<Record<string, OsdCommand>> = {
   version: { permission: 'r', run: () => ({ json: { version } }) },
   dump_ops_in_flight: { permission: 'r', run: (osd) => ({ json: opsInFlight(osd) }) },
   ops: { permission: 'r', run: (osd) => ({ json: opsInFlight(osd) }) },
@@ -85,19 +85,19 @@ const ofOsds: Readonly<Record<string, OsdCommand>> = {
   ...Object.fromEntries(
     Object.entries(configCommands).map(([prefix, { permission, run }]) => [
       prefix,
-      { permission, run: ({ options }: CommandHost, command: CommandWords) => ({ json: run(options, command) }) },
+      { permission, run: ({ options }: CommandHost, command: CommandArgs) => ({ json: run(options, command) }) },
     ]),
   ),
-  help: { permission: 'r', run: () => ({ json: Object.keys(ofOsds).sort() }) },
+  help: { permission: 'r', run: () => ({ json: Object.keys(OSD_COMMANDS).sort() }) },
 }
 
-type Asked = Pick<MessageBody<'OsdCommand'>, 'cmd' | 'pg'>
+type CommandRequest = Pick<MessageBody<'OsdCommand'>, 'cmd' | 'pg'>
 
-async function carryOut(host: CommandHost, session: Session, body: Asked): Promise<CommandOutcome> {
+async function execute(host: CommandHost, session: Session, body: CommandRequest): Promise<CommandOutcome> {
   const command = parseCommandJson(body.cmd)
-  const table = body.pg ? ofPgs : ofOsds
+  const table = body.pg ? PG_COMMANDS : OSD_COMMANDS
   const found = Object.hasOwn(table, command.prefix) ? table[command.prefix] : undefined
-  const denied = refusedCommand(host, session, found?.permission ?? 'r')
+  const denied = checkCommandAccess(host, session, found?.permission ?? 'r')
   if (denied !== undefined) throw new SepiolaError(denied, `access denied: ${command.prefix} asks for more than this client's caps grant`)
   if (!found) throw new SepiolaError('EINVAL', `no command '${command.prefix}'; there is ${Object.keys(table).join(', ')}`)
   if (found.permission === 'rw' && !body.pg) host.isAlteredByCommand = true
@@ -111,8 +111,8 @@ async function carryOut(host: CommandHost, session: Session, body: Asked): Promi
 }
 
 /** Never rejects. */
-export function outcomeOf(host: CommandHost, session: Session, body: Asked): Promise<CommandOutcome> {
-  return carryOut(host, session, body).catch((error) => {
+export function outcomeOf(host: CommandHost, session: Session, body: CommandRequest): Promise<CommandOutcome> {
+  return execute(host, session, body).catch((error) => {
     if (error instanceof SepiolaError) return { result: -errno[error.code], text: error.message }
     host.log.error({ command: body.cmd.slice(0, 200), error: String(error) }, 'a command failed')
     return { result: -errno.EIO, text: String(error) }

@@ -4,21 +4,21 @@ import type { OSDMap } from '../../../maps/mod.ts'
 import type { MonLink } from '../mon-link.ts'
 
 export class FailureReporter {
-  readonly #told = new Set<number>()
+  readonly #reported = new Set<number>()
 
-  tell(mon: MonLink | undefined, body: { readonly target: number; readonly failed: boolean }): void {
+  report(mon: MonLink | undefined, body: { readonly target: number; readonly failed: boolean }): void {
     const { target, failed } = body
-    if (failed) this.#told.add(target)
+    if (failed) this.#reported.add(target)
     else this.#forget(mon, target)
     mon?.send('OsdFailure', body, failed ? { keep: slotOf(target) } : {})
     if (failed) mon?.doubt?.()
   }
   /** `stands`: whether we would still say so of an OSD that is up. */
   mapChanged(mon: MonLink | undefined, map: OSDMap, stands: (osd: number) => boolean): void {
-    for (const osd of this.#told) if (!map.isUp(osd) || !stands(osd)) this.#forget(mon, osd)
+    for (const osd of this.#reported) if (!map.isUp(osd) || !stands(osd)) this.#forget(mon, osd)
   }
   #forget(mon: MonLink | undefined, osd: number): void {
-    if (this.#told.delete(osd)) mon?.forget(slotOf(osd))
+    if (this.#reported.delete(osd)) mon?.forget(slotOf(osd))
   }
 }
 

@@ -20,7 +20,7 @@ import {
   versionFromPb,
 } from '../../core/mod.ts'
 import type { Pg } from '../../pg/pg.ts'
-import { takeWrite } from '../../pg/replicate.ts'
+import { applyReplicatedWrite } from '../../pg/replicate.ts'
 import { loggedFromPb } from '../../scrub/exchange.ts'
 import { copyFromPb } from '../../scrub/map.ts'
 
@@ -49,7 +49,7 @@ export function peerMessage(host: PeerHost, fromOsd: number, message: Message): 
   }
   switch (type) {
     case 'RepOp':
-      return withPg((pg) => takeWrite(pg, from, body, message.header, data))
+      return withPg((pg) => applyReplicatedWrite(pg, from, body, message.header, data))
     case 'EcRead':
       return () => {
         const pg = host.pgs.get(cid)

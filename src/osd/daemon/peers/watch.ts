@@ -10,7 +10,7 @@ import { FailureReporter } from './failure-reports.ts'
 import { Heartbeats, peersToWatch } from './heartbeat.ts'
 import { instanceOf } from './sessions.ts'
 
-export interface PeerWatchHost {
+export interface FailureDetectorHost {
   readonly env: Env
   readonly options: Options
   readonly whoami: number
@@ -23,15 +23,15 @@ export interface PeerWatchHost {
   send<N extends MessageName>(osd: number, type: N, body: MessageBody<N> | object): void
 }
 
-export class PeerWatch {
-  readonly #host: PeerWatchHost
+export class FailureDetector {
+  readonly #host: FailureDetectorHost
   readonly #heartbeats: Heartbeats
   readonly #failures = new FailureReporter()
   #mon: MonLink | undefined
   /** There are PGs whose members are yet to be watched. */
   #hasNewPgs = false
 
-  constructor(host: PeerWatchHost) {
+  constructor(host: FailureDetectorHost) {
     const { env, options } = host
     this.#host = host
     this.#heartbeats = new Heartbeats({
@@ -85,6 +85,6 @@ export class PeerWatch {
     if (!host.isActive || !host.map.isUp(osd)) return
     const { map, epoch } = host
     const body = { target: osd, targetAddr: instanceOf(map, osd), epoch, failed, failedForMs: Math.round(silentMs), immediate }
-    this.#failures.tell(this.#mon, body)
+    this.#failures.report(this.#mon, body)
   }
 }

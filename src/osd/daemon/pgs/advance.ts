@@ -57,7 +57,7 @@ export function reconcilePgs(host: PgsHost, pgNums: ReadonlyMap<Pg, number>): vo
 }
 
 /** What shards have kept of replaced content is of no use once their PG's log is gone. */
-const dropKept = ({ cid, core }: Pg): StoreOp[] => core.rollForward(core.log.head).map((oid) => ({ op: 'remove', cid, oid }))
+const dropRollbackObjects = ({ cid, core }: Pg): StoreOp[] => core.rollForward(core.log.head).map((oid) => ({ op: 'remove', cid, oid }))
 const hasSnapshots = ({ snapSeq }: Pool): boolean => snapSeq > 0
 
 function splitPg(host: PgsHost, parent: Pg, seeds: readonly number[], map: OSDMap): void {
@@ -98,7 +98,7 @@ function mergePg(host: PgsHost, source: Pg, before: Pool, map: OSDMap, inOrder: 
     return
   }
   source.detach()
-  const kept = [...dropKept(target), ...dropKept(source)]
+  const kept = [...dropRollbackObjects(target), ...dropRollbackObjects(source)]
   const merge = inOrder ? pool.merges.find((one) => one.source === seed && one.target === id.seed) : undefined
   mergeCore(target.core, source.core, map.epoch, merge && { source: merge.sourceVersion, target: merge.targetVersion })
   target.merges++

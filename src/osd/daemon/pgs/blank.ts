@@ -35,7 +35,7 @@ export async function loadBlank(host: PgsHost, cid: string, maps: MapStore, newe
     sameIntervalSince: created,
     samePrimarySince: created,
   })
-  const { objects, others } = await look(host, cid)
+  const { objects, others } = await scanObjects(host, cid)
   info.objects = objects
   info.statsInvalid = true
   const map = viewFor(await maps.get(from), id)
@@ -52,7 +52,7 @@ export async function loadBlank(host: PgsHost, cid: string, maps: MapStore, newe
 }
 
 /** How many objects there are, and what is there beside them: half received, or kept for changes that might have been undone. */
-async function look({ store }: PgsHost, cid: string): Promise<{ objects: number; others: ObjectKey[] }> {
+async function scanObjects({ store }: PgsHost, cid: string): Promise<{ objects: number; others: ObjectKey[] }> {
   const others: ObjectKey[] = []
   let objects = 0
   for (let after: ObjectKey | undefined; ; ) {

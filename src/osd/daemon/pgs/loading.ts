@@ -14,7 +14,7 @@ interface Host extends PgsHost {
 }
 type Maps = MessageBody<'OsdMaps'>
 
-export class PgLoading {
+export class PgLoader {
   readonly #host: Host
   readonly #maps: MapStore
   #waiting: Maps[] | undefined

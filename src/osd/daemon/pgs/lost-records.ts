@@ -10,7 +10,7 @@ import type { Pg } from '../../pg/pg.ts'
 import { isDamage } from '../../scrub/mend.ts'
 
 const KEY = 'lost_records'
-interface Noted {
+interface LossRecord {
   readonly why: string
   /** Of the newest map that was here when it was noticed. */
   readonly epoch?: number
@@ -51,7 +51,7 @@ export class LostRecords {
   async check(ofPgs: readonly string[]): Promise<void> {
     const { store, log, pgs } = this.#host
     const before = await store.getMeta(KEY)
-    const noted: Noted = before ? JSON.parse(before) : { why: '', marked: true }
+    const noted: LossRecord = before ? JSON.parse(before) : { why: '', marked: true }
     const found = (await store.listCollections()).filter(isLostCollection)
     const strange = found.filter((cid) => !noted.found?.includes(cid))
     this.#found = found
@@ -99,7 +99,10 @@ export class LostRecords {
     this.#note(true).catch((error) => this.#host.fatal(error))
   }
   #note(marked: boolean): Promise<void> {
-    return this.#host.store.setMeta(KEY, JSON.stringify({ why: this.why, epoch: this.#epoch, found: this.#found, marked } satisfies Noted))
+    return this.#host.store.setMeta(
+      KEY,
+      JSON.stringify({ why: this.why, epoch: this.#epoch, found: this.#found, marked } satisfies LossRecord),
+    )
   }
 }
 

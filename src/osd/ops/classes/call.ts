@@ -4,7 +4,7 @@ import { EMPTY_BYTES, type ErrorCode, errno, isBytes, SepiolaError } from '../..
 import { type OpResultData, StepFailed } from '../result.ts'
 import { changesWatchers } from '../watch.ts'
 import { findMethod } from './registry.ts'
-import { ClassObject, MethodAnswer, type Perform, type RunningSteps } from './types.ts'
+import { ClassObject, type ClassOpContext, MethodResult, type Perform } from './types.ts'
 
 export { findMethod } from './registry.ts'
 
@@ -16,13 +16,19 @@ const OUTPUT_BYTES_MAX = 64 << 20
  * else as EIO. What a method holds on to of its object is of no use once it has returned.
  * @throws StepFailed; SepiolaError EIO for what cannot be read, as the store throws it.
  */
-export async function callMethod(run: RunningSteps, perform: Perform, cls: string, name: string, input: Uint8Array): Promise<OpResultData> {
+export async function callMethod(
+  run: ClassOpContext,
+  perform: Perform,
+  cls: string,
+  name: string,
+  input: Uint8Array,
+): Promise<OpResultData> {
   const method = findMethod(cls, name)
   if (!method) throw new StepFailed(-errno.EOPNOTSUPP)
   const object = new ClassObject(run, perform, method.write, method.read)
   try {
     const given = (await method.run(object, input)) ?? EMPTY_BYTES
-    const { rval, output } = given instanceof MethodAnswer ? given : { rval: 0, output: given }
+    const { rval, output } = given instanceof MethodResult ? given : { rval: 0, output: given }
     if (!isBytes(output) || output.length > OUTPUT_BYTES_MAX) throw new StepFailed(-errno.EIO)
     const data = output.length === 0 ? [] : [output]
     if (rval < 0) throw new StepFailed(rval, run.origin.caller.speaksCeph ? data : [])

@@ -1,18 +1,18 @@
 // hello: the sample class that comes with Ceph (cls_hello), which guides to librados call. Inputs and outputs are plain text.
-import { errno, keptName, nameBytes } from '../../../base/mod.ts'
+import { decodeName, errno, nameBytes } from '../../../base/mod.ts'
 import { rest } from '../../../ceph/encoding/mod.ts'
 import { addrOf } from '../caller.ts'
 import { fail } from '../result.ts'
 import { nothing, reads, writes } from './encodings.ts'
 import type { ClassObject, ObjectClass } from './types.ts'
-import { type ClassMethod, MethodAnswer } from './types.ts'
+import { type ClassMethod, MethodResult } from './types.ts'
 
 const NAME_BYTES_MAX = 100
 const GREETING_BYTES_MAX = 1100
 
 function greeting(name: Uint8Array): Uint8Array {
   if (name.length > NAME_BYTES_MAX) fail('EINVAL')
-  return nameBytes(`Hello, ${keptName(name) || 'world'}!`)
+  return nameBytes(`Hello, ${decodeName(name) || 'world'}!`)
 }
 const recorded = (object: ClassObject): Promise<Uint8Array> => object.read(0, GREETING_BYTES_MAX)
 const sign = (object: ClassObject, attribute: string): Promise<void> =>
@@ -24,7 +24,7 @@ const answering = (answer: (input: Uint8Array) => [rval: number, text: string]):
   async run(object, input) {
     await object.setXattr('foo', nameBytes('bar'))
     const [rval, text] = answer(input)
-    return new MethodAnswer(rval, nameBytes(text))
+    return new MethodResult(rval, nameBytes(text))
   },
 })
 const answeringBriefly = answering((input) => (input.length > 0 ? [-errno.EINVAL, 'too much input data!'] : [42, 'you might see this']))
@@ -43,7 +43,7 @@ export const helloClass: ObjectClass = {
   turn_it_to_11: writes(rest, async (object, input) => {
     if (input.length > 0) fail('EINVAL')
     await object.create(false)
-    await object.writeFull(nameBytes(keptName(await recorded(object)).replace(/[a-z]+/g, (word) => word.toUpperCase())))
+    await object.writeFull(nameBytes(decodeName(await recorded(object)).replace(/[a-z]+/g, (word) => word.toUpperCase())))
     await sign(object, 'amplified_by')
   }),
 
@@ -52,6 +52,6 @@ export const helloClass: ObjectClass = {
   write_too_much_return_data: answering(() => [42, 'more than the log keeps. '.repeat(20)]),
 
   // Two that do what they are not declared to do.
-  bad_reader: { write: true, read: false, run: async (object) => new MethodAnswer(0, await recorded(object)) },
+  bad_reader: { write: true, read: false, run: async (object) => new MethodResult(0, await recorded(object)) },
   bad_writer: reads(rest, nothing, (object, data) => object.writeFull(data)),
 }

@@ -1,6 +1,6 @@
 // numops: arithmetic on a number kept as decimal text in an omap value (after Ceph's cls_numops). An absent one counts as 0.
 import { pb } from '../../../../proto/mod.ts'
-import { type ErrorCode, fromUtf8, keptName, utf8 } from '../../../base/mod.ts'
+import { decodeName, type ErrorCode, fromUtf8, utf8 } from '../../../base/mod.ts'
 import { str, struct } from '../../../ceph/encoding/mod.ts'
 import type { Caller } from '../caller.ts'
 import { fail } from '../result.ts'
@@ -26,7 +26,7 @@ function number(text: string, otherwise: ErrorCode = 'EINVAL'): number {
 }
 function storedNumber(stored: Uint8Array | undefined, { speaksCeph }: Caller): number {
   if (stored === undefined || (speaksCeph && stored.length === 0)) return 0
-  return speaksCeph ? number(keptName(stored), 'EBADMSG') : number(fromUtf8(stored))
+  return speaksCeph ? number(decodeName(stored), 'EBADMSG') : number(fromUtf8(stored))
 }
 
 const numop =

@@ -7,7 +7,7 @@ import { fail, type StepResult } from '../result.ts'
 import type { OpOrigin } from '../running.ts'
 
 /** What a write gives one of Ceph's clients that asks for it (RETURNVEC): the log then keeps it. A negative `rval` fails the step. */
-export class MethodAnswer {
+export class MethodResult {
   readonly rval: number
   readonly output: Uint8Array
   constructor(rval: number, output: Uint8Array) {
@@ -21,13 +21,13 @@ export type ClassMethod = {
   /** False: it does not read its object, and fails if it tries. */
   readonly read?: boolean
 } & (
-  | { readonly write: true; readonly run: (object: ClassObject, input: Uint8Array) => Promise<void> | Promise<MethodAnswer> }
+  | { readonly write: true; readonly run: (object: ClassObject, input: Uint8Array) => Promise<void> | Promise<MethodResult> }
   | { readonly write: false; readonly run: (object: ClassObject, input: Uint8Array) => Promise<Uint8Array> }
 )
 export type ObjectClass = Readonly<Record<string, ClassMethod>>
 
 /** The running operation, as far as classes need it. */
-export interface RunningSteps {
+export interface ClassOpContext {
   readonly exists: boolean
   readonly size: number
   readonly origin: OpOrigin
@@ -38,14 +38,14 @@ export type Perform = (op: pb.Op.$Properties, data: Uint8Array) => StepResult | 
 
 /** The object as a method sees it (cls_cxx_* of Ceph). */
 export class ClassObject {
-  readonly #run: RunningSteps
+  readonly #run: ClassOpContext
   readonly #perform: Perform
   readonly #mayWrite: boolean
   readonly #mayRead: boolean
 
   #ended = false
 
-  constructor(run: RunningSteps, perform: Perform, mayWrite: boolean, mayRead = true) {
+  constructor(run: ClassOpContext, perform: Perform, mayWrite: boolean, mayRead = true) {
     this.#run = run
     this.#perform = perform
     this.#mayWrite = mayWrite

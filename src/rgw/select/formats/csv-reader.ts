@@ -1,7 +1,7 @@
 // Reads CSV. It passes over a byte order mark, empty lines, comments, and the CR before a record delimiter that is LF.
 // With that delimiter, an object may end its lines with CR alone, as older spreadsheets on a Mac do.
 import { S3Error } from '../../errors.ts'
-import { type Hold, RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
+import { RECORD_MAX_BYTES, type ReportMemory, recordTooLarge } from '../limits.ts'
 import { Struct } from '../values/value.ts'
 import type { CsvInput, RecordReader } from './types.ts'
 import { BYTE_ORDER_MARK, decode, placeText, refuseUtf16 } from './utf8.ts'
@@ -13,7 +13,7 @@ const FIELD_BYTES = 16
 
 export class CsvReader implements RecordReader {
   readonly #input: CsvInput
-  readonly #hold: Hold
+  readonly #hold: ReportMemory
   #headerBytes = 0
   #delimiter: Buffer
   #endsLinesWithReturn = false
@@ -31,7 +31,7 @@ export class CsvReader implements RecordReader {
   #fields: string[] = []
   #open: string | undefined
 
-  constructor(input: CsvInput, hold: Hold) {
+  constructor(input: CsvInput, hold: ReportMemory) {
     this.#input = input
     this.#hold = hold
     this.#delimiter = Buffer.from(input.recordDelimiter)

@@ -1,6 +1,6 @@
 // Reads the records that the path behind FROM names in JSON. Only records are built, so the document around them may have any size.
 // Where the path leads nowhere, the record is MISSING.
-import { type Hold, RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
+import { RECORD_MAX_BYTES, type ReportMemory, recordTooLarge } from '../limits.ts'
 import { Name, type WildStep } from '../values/path.ts'
 import { Struct, type Value } from '../values/value.ts'
 import { type JsonListener, JsonParser } from './json-parser.ts'
@@ -13,14 +13,14 @@ const ARRAY_BYTES = 128
 const SLICE_BYTES = 8 << 10
 
 /** An open object or list on the way to records. */
-interface Passage {
+interface PathLevel {
   readonly step: WildStep
   /** The name or index of the value that comes next. */
   key: string | number
   hasMatched: boolean
 }
 
-function leadsOn({ step, key }: Passage): boolean {
+function leadsOn({ step, key }: PathLevel): boolean {
   if (typeof key === 'number') return step === '[*]' || step === key
   return step === '.*' || (step instanceof Name && step.matches(key))
 }
@@ -31,7 +31,7 @@ class RecordBuilder implements JsonListener {
   #finishedBytes = 0
   #openBytes = 0
   readonly #path: readonly WildStep[]
-  readonly #passages: Passage[] = []
+  readonly #passages: PathLevel[] = []
   /** The open objects and lists of a record; a list has no names. */
   readonly #building: { readonly names: string[] | undefined; readonly values: Value[] }[] = []
   /** How deep the parser is in a value beside the path. */
@@ -69,7 +69,7 @@ class RecordBuilder implements JsonListener {
 
   name(name: string): void {
     if (this.#building.length > 0) this.#building.at(-1)?.names?.push(name)
-    else if (this.#skipping === 0) (this.#passages.at(-1) as Passage).key = name
+    else if (this.#skipping === 0) (this.#passages.at(-1) as PathLevel).key = name
   }
 
   scalar(value: Value): void {
@@ -105,7 +105,7 @@ class RecordBuilder implements JsonListener {
 }
 
 /** @param path from each value at the top to the records. @param offset in the object of the first byte that it will be given. */
-export function jsonReader(path: readonly WildStep[], offset: number, hold: Hold): RecordReader {
+export function jsonReader(path: readonly WildStep[], offset: number, hold: ReportMemory): RecordReader {
   const builder = new RecordBuilder(path)
   const parser = new JsonParser(builder, offset)
   function* records(bytes: Buffer, isLast: boolean): Generator<Value> {

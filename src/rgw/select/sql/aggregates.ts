@@ -5,10 +5,10 @@ import { asNumber } from '../values/convert.ts'
 import { Decimal } from '../values/decimal.ts'
 import { add, divide, type Numeric } from '../values/numbers.ts'
 import { Timestamp } from '../values/timestamp.ts'
-import type { Known, Value } from '../values/value.ts'
+import type { KnownValue, Value } from '../values/value.ts'
 
 export interface Aggregate {
-  add(value: Known): void
+  add(value: KnownValue): void
   result(): Value
 }
 

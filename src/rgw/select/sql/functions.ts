@@ -7,7 +7,7 @@ import { type Arithmetic, add, divide, modulo, multiply, subtract, toInt } from 
 import { isLike, lengthOf, type Side, substring, trim } from '../values/strings.ts'
 import { formatTimestamp } from '../values/time-pattern.ts'
 import { type Part, Timestamp, type Unit } from '../values/timestamp.ts'
-import { isKnown, type Known, textOf, type Value } from '../values/value.ts'
+import { isKnown, type KnownValue, textOf, type Value } from '../values/value.ts'
 
 export type Evaluate = (record: Value) => Value
 
@@ -32,8 +32,8 @@ const total = (min: number, apply: (args: Args<Value>, context: Context) => Valu
   bind: (args, context) => (record) => apply(args.map((arg) => arg(record)) as [Value, Value, Value], context),
 })
 /** A function that is NULL when an argument is NULL or MISSING. */
-const strict = (min: number, apply: (args: Args<Known>, context: Context) => Value, max = min): SqlFunction =>
-  total(min, (args, context) => (args.every(isKnown) ? apply(args as Args<Known>, context) : null), max)
+const strict = (min: number, apply: (args: Args<KnownValue>, context: Context) => Value, max = min): SqlFunction =>
+  total(min, (args, context) => (args.every(isKnown) ? apply(args as Args<KnownValue>, context) : null), max)
 
 /** Three-valued OR (`decisive` is true) or AND (false). Stops at the first item that decides. */
 function decide<T>(decisive: boolean, items: readonly T[], truthOf: (item: T) => boolean | null): boolean | null {
@@ -60,14 +60,14 @@ function isLess(a: Value, b: Value): boolean | null {
 const arithmetic = (operation: Arithmetic): SqlFunction =>
   strict(2, ([a, b]) => (a === '' || b === '' ? null : operation(asNumber(a, 'InvalidDataType'), asNumber(b, 'InvalidDataType'))))
 
-const count = (value: Known): number => Number(toInt(asNumber(value)))
-const likeText = (value: Known): string => asText(value, 'LikeInvalidInputs')
+const count = (value: KnownValue): number => Number(toInt(asNumber(value)))
+const likeText = (value: KnownValue): string => asText(value, 'LikeInvalidInputs')
 
-function like([text, pattern, escaper]: Args<Known>, { budget }: Context): boolean {
+function like([text, pattern, escaper]: Args<KnownValue>, { budget }: Context): boolean {
   return isLike(likeText(text), likeText(pattern), escaper === undefined ? undefined : likeText(escaper), budget)
 }
 
-function isIn([subject, list]: Args<Known>, { budget }: Context): boolean | null {
+function isIn([subject, list]: Args<KnownValue>, { budget }: Context): boolean | null {
   return decide(true, Array.isArray(list) ? list : [list], (item) => {
     // Text is read anew for each item of another type.
     if (typeof subject === 'string' && typeof item !== 'string') budget.spend(subject.length)
@@ -75,7 +75,7 @@ function isIn([subject, list]: Args<Known>, { budget }: Context): boolean | null
   })
 }
 
-function toTimestamp([value]: Args<Known>): Timestamp {
+function toTimestamp([value]: Args<KnownValue>): Timestamp {
   const time = value instanceof Timestamp ? value : Timestamp.parse(asText(value))
   if (!time) throw new S3Error('ValueParseFailure', `${excerpt(textOf(value))} is not a timestamp.`)
   return time

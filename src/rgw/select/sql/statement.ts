@@ -1,6 +1,6 @@
 // Parses the one statement of S3 Select: SELECT, FROM, WHERE and LIMIT.
 import { S3Error } from '../../errors.ts'
-import type { Hold } from '../limits.ts'
+import type { ReportMemory } from '../limits.ts'
 import type { Name } from '../values/path.ts'
 import { parseExpression } from './expression.ts'
 import { acceptName, parseSteps, refuseUnsupported } from './names.ts'
@@ -43,7 +43,7 @@ function parseLimit(tokens: Tokens): number {
 }
 
 /** @throws S3Error with one of AWS's codes of parsing. */
-export function parseStatement(sql: string, hold: Hold): Statement {
+export function parseStatement(sql: string, hold: ReportMemory): Statement {
   const tokens = new Tokens(sql)
   tokens.expect('SELECT')
   const columns = parseColumns(tokens)

@@ -14,13 +14,13 @@ export class Struct {
   }
 }
 
-export type Known = boolean | string | Numeric | Timestamp | Struct | Value[]
+export type KnownValue = boolean | string | Numeric | Timestamp | Struct | Value[]
 /** Undefined is SQL's MISSING. */
-export type Value = Known | null | undefined
+export type Value = KnownValue | null | undefined
 
-export const isKnown = (value: Value): value is Known => value !== null && value !== undefined
+export const isKnown = (value: Value): value is KnownValue => value !== null && value !== undefined
 
-export function typeOf(value: Known): string {
+export function typeOf(value: KnownValue): string {
   if (typeof value === 'boolean') return 'BOOL'
   if (typeof value === 'string') return 'STRING'
   if (typeof value === 'bigint') return 'INT'
@@ -55,4 +55,4 @@ export function jsonOf(value: Value): string {
   return `{${members}}`
 }
 
-export const textOf = (value: Known): string => (value instanceof Struct || Array.isArray(value) ? jsonOf(value) : String(value))
+export const textOf = (value: KnownValue): string => (value instanceof Struct || Array.isArray(value) ? jsonOf(value) : String(value))

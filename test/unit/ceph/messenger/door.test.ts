@@ -5,7 +5,7 @@ import * as cephx from '../../../../src/ceph/auth/cephx.ts'
 import { bits64, type Codec, decode, EntityKind, encode } from '../../../../src/ceph/encoding/mod.ts'
 import { control } from '../../../../src/ceph/messenger/control.ts'
 import { Tag } from '../../../../src/ceph/messenger/frames.ts'
-import { authenticateByKey, CephDoor, type CephSession } from '../../../../src/ceph/mod.ts'
+import { authenticateByKey, CephListener, type CephSession } from '../../../../src/ceph/mod.ts'
 import type { Connection } from '../../../../src/env/mod.ts'
 import { SimWorld } from '../../../../src/env/sim/mod.ts'
 import { parseKey } from '../../../../src/msg/mod.ts'
@@ -33,7 +33,7 @@ function monitor(options: Record<string, unknown> = {}) {
   const challenge = encode(bits64, decode(cephx.challenge, decode(control.authReplyMore, headOf(withKey('AUTH_REPLY_MORE', 'mon')))).value)
   const env = { ...plain, random: { float: () => 0, below: () => 7, bytes: (n: number) => (n === 8 ? challenge : plain.random.bytes(n)) } }
   const state = { inQuorum: true, log: [] as string[], heard: [] as (number | string)[], sessions: [] as CephSession[] }
-  const door = new CephDoor({
+  const door = new CephListener({
     env,
     options: new Options({ auth_service_required: 'cephx none', ...options }),
     log: { ...silentLogger, warn: (_, text) => void state.log.push(text) },

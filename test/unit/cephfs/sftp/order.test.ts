@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { conflict, Order, type Touch } from '../../../../src/cephfs/sftp/order.ts'
+import { conflict, type PathAccess, RequestScheduler } from '../../../../src/cephfs/sftp/order.ts'
 
 describe('what conflicts', () => {
-  const cases: [what: string, a: Touch, b: Touch, conflicts: boolean][] = [
+  const cases: [what: string, a: PathAccess, b: PathAccess, conflicts: boolean][] = [
     ['two looks', { path: '/a', how: 'look' }, { path: '/a', how: 'look' }, false],
     ['a look and a change', { path: '/a', how: 'look' }, { path: '/a', how: 'change' }, true],
     ['writes that overlap', { path: '/a', how: 'change', from: 0, to: 10 }, { path: '/a', how: 'change', from: 9, to: 20 }, true],
@@ -23,10 +23,10 @@ describe('what conflicts', () => {
 })
 
 test('a request waits for all earlier ones in its way, and for no others', () => {
-  const order = new Order()
+  const order = new RequestScheduler()
   const started: string[] = []
   const done = new Map<string, () => void>()
-  const admit = (name: string, ...touches: Touch[]): void =>
+  const admit = (name: string, ...touches: PathAccess[]): void =>
     order.admit(touches, (end) => {
       started.push(name)
       done.set(name, end)

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { outlookOf, type PgView } from '../../../../cluster/bring-up/outlook.ts'
+import { type PgView, readinessOf } from '../../../../cluster/bring-up/outlook.ts'
 import { allClean } from '../../../../cluster/bring-up/status.ts'
 import { hasCluster, parseDaemonId, readLayout } from '../../../../cluster/directory/layout.ts'
 import { Cluster, type ClusterStatus } from '../../../../cluster/mod.ts'
@@ -169,7 +169,7 @@ describe('what waiting will still bring', () => {
       'serving',
     ],
   ] as const)('%s', (_what, given, daemons, views, expected) => {
-    expect(outlookOf(given, daemons, allClean, views)).toBe(expected)
+    expect(readinessOf(given, daemons, allClean, views)).toBe(expected)
   })
 
   const without = running('mon.a', 'osd.0', 'mds.a')
@@ -180,10 +180,10 @@ describe('what waiting will still bring', () => {
     ['one was on the missing OSD alone', ['active+clean', 'unknown'], [pg('active+clean', 0), pg('unknown')], 'serving'],
     ['none has enough copies', ['undersized+peered'], [pg('undersized+peered', 0)], 'useless'],
   ] as const)('an OSD is missing: %s', (_what, states, views, expected) => {
-    expect(outlookOf(status({ osdmap: oneUp, pgmap: pgs(...states) }), without, allClean, views)).toBe(expected)
+    expect(readinessOf(status({ osdmap: oneUp, pgmap: pgs(...states) }), without, allClean, views)).toBe(expected)
   })
   test('a metadata server whose data is not served is not waited for', () => {
     const given = { osdmap: oneUp, pgmap: pgs('active+clean', 'undersized+peered'), fsmap: replaying }
-    expect(outlookOf(status(given), without, allClean, [pg('active+clean', 0), pg('undersized+peered', 0)])).toBe('serving')
+    expect(readinessOf(status(given), without, allClean, [pg('active+clean', 0), pg('undersized+peered', 0)])).toBe('serving')
   })
 })

@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { claimDirectory } from '../../../../cluster/directory/claim.ts'
+import { lockDirectory } from '../../../../cluster/directory/claim.ts'
 import { makeFolderDurably, writeFileDurably } from '../../../../cluster/directory/files.ts'
 import { hasCluster, paths } from '../../../../cluster/directory/layout.ts'
 import { provision } from '../../../../cluster/setup/provision.ts'
@@ -90,7 +90,7 @@ const options = {
 
 test('a new cluster is whole up to the folder in which its own was made', async () => {
   const dir = join(parent, 'some', 'where')
-  const claim = await claimDirectory(env.disk, dir)
+  const claim = await lockDirectory(env.disk, dir)
   await provision(env, dir, options)
   await claim.release()
   expect(hasCluster(dir)).toBe(true)
@@ -109,12 +109,12 @@ test('what comes later is durable, too; a file that is written without is not', 
 
 test('a directory is taken by one at a time, is no one else’s, and goes when it was made for nothing', async () => {
   const dir = join(parent, 'a', 'b')
-  const claim = await claimDirectory(env.disk, dir)
-  await expect(claimDirectory(env.disk, dir)).rejects.toMatchObject({ code: 'EBUSY', message: expect.stringContaining('this process') })
+  const claim = await lockDirectory(env.disk, dir)
+  await expect(lockDirectory(env.disk, dir)).rejects.toMatchObject({ code: 'EBUSY', message: expect.stringContaining('this process') })
   await claim.release()
   expect(readdirSync(parent)).toEqual([])
   fs.writeFileSync(join(parent, 'mine'), '')
-  await expect(claimDirectory(env.disk, parent)).rejects.toMatchObject({ code: 'EEXIST' })
-  await expect(claimDirectory(env.disk, join(parent, 'mine', 'x'))).rejects.toMatchObject({ code: 'ENOTDIR' })
+  await expect(lockDirectory(env.disk, parent)).rejects.toMatchObject({ code: 'EEXIST' })
+  await expect(lockDirectory(env.disk, join(parent, 'mine', 'x'))).rejects.toMatchObject({ code: 'ENOTDIR' })
   expect(readdirSync(parent)).toEqual(['mine'])
 })

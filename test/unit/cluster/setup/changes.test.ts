@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { bySignal } from '../../../../cluster/directory/exit-cause.ts'
+import { describeSignalExit } from '../../../../cluster/directory/exit-cause.ts'
 import { type ClusterLayout, paths } from '../../../../cluster/directory/layout.ts'
 import { s3Access } from '../../../../cluster/s3.ts'
-import { compare } from '../../../../cluster/setup/changes.ts'
+import { planChanges } from '../../../../cluster/setup/changes.ts'
 import { type ClusterOptions, checkChoices, daemonOptions } from '../../../../cluster/setup/options.ts'
 import { assertPorts } from '../../../../cluster/setup/ports.ts'
 import { checkS3, useS3Tls } from '../../../../cluster/setup/s3-settings.ts'
@@ -30,7 +30,7 @@ const layout: ClusterLayout = {
   s3: { region: 'us-east-1', accessKeyId: 'A', secretAccessKey: 'S' },
   options: { osd_pool_default_size: 2, osd_crush_chooseleaf_type: 1 },
 }
-const changes = (asked: ClusterOptions) => compare(layout, asked, daemonOptions(asked))
+const changes = (asked: ClusterOptions) => planChanges(layout, asked, daemonOptions(asked))
 
 test('what is as it was asked for stays as it is', async () => {
   const same: ClusterOptions = {
@@ -124,13 +124,13 @@ describe('refused', () => {
 describe('the S3 endpoint', () => {
   test('keeps what is not asked for', async () => {
     const before = { ...layout, s3: { ...layout.s3, buckets: ['photos'], anonymous: true } }
-    const next = await compare(before, { s3Host: '::1', s3Domains: ['S3.Localhost'], users: [{ uid: 'zoe' }] }, {})
+    const next = await planChanges(before, { s3Host: '::1', s3Domains: ['S3.Localhost'], users: [{ uid: 'zoe' }] }, {})
     expect(next.layout).toMatchObject({
       rgws: [{ host: '::1', port: 9000 }],
       s3: { region: 'us-east-1', accessKeyId: 'A', domains: ['s3.localhost'], buckets: ['photos'], anonymous: true },
     })
     const [zoe] = next.layout.s3.users ?? []
-    const again = await compare(
+    const again = await planChanges(
       next.layout,
       { users: [{ uid: 'zoe' }, { uid: 'max', accessKey: 'M', secretKey: 'N' }], s3Anonymous: false },
       {},
@@ -179,7 +179,7 @@ describe('the S3 endpoint', () => {
 test('a signal is named with what it means', () => {
   expect(signalIn(128 + 7)).toBe('SIGBUS')
   expect([signalIn(0), signalIn(1)]).toEqual([undefined, undefined])
-  expect(bySignal('/d', 'osd.1', 'SIGBUS')).toContain('/d/osd.1')
+  expect(describeSignalExit('/d', 'osd.1', 'SIGBUS')).toContain('/d/osd.1')
 })
 
 test('an IPv6 gateway is a URL', () => {

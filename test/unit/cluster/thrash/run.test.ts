@@ -1,9 +1,9 @@
 // The checks of `sepiola thrash` on stores that lie: each must be found out.
 import { expect, test } from 'vitest'
-import { Account } from '../../../../cluster/thrash/account.ts'
+import { RunStats } from '../../../../cluster/thrash/account.ts'
 import { SharedObjects } from '../../../../cluster/thrash/many-writers.ts'
 import { fixedContent, readFixed, snapshotter } from '../../../../cluster/thrash/one-writer.ts'
-import { Dice } from '../../../../cluster/thrash/random.ts'
+import { SeededRandom } from '../../../../cluster/thrash/random.ts'
 import { type IoCtx, RadosError } from '../../../../src/librados/mod.ts'
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
@@ -55,7 +55,7 @@ function pool(lie: Lie): IoCtx {
   } as unknown as IoCtx
 }
 async function shared(lie: Lie): Promise<readonly string[]> {
-  const account = new Account()
+  const account = new RunStats()
   const work = new SharedObjects(account, 3)
   const io = pool(lie)
   const clients = ['a', 'b', 'c', 'd'].map((name) => work.client(name, io))
@@ -80,7 +80,7 @@ test.each<[Lie, RegExp]>([
 
 test('fixed objects with other bytes, or that cannot be read, are found; silence is not a violation', async () => {
   const verdict = async (read: () => Promise<Uint8Array>): Promise<string> => {
-    const account = new Account()
+    const account = new RunStats()
     await readFixed(account, { read } as unknown as IoCtx, 3)
     return account.violations.join()
   }
@@ -112,7 +112,7 @@ test.each([false, true])('a snapshot that follows the head is found (lies: %s)',
     },
     removeSelfManagedSnap: async () => {},
   } as unknown as IoCtx
-  const account = new Account()
+  const account = new RunStats()
   await snapshotter(account, io, 5, 's', () => account.operations.rados > 25)
   if (lies) expect(account.violations.join()).toMatch(/at snapshot \d+ is/)
   else expect(account.violations).toEqual([])
@@ -120,7 +120,7 @@ test.each([false, true])('a snapshot that follows the head is found (lies: %s)',
 
 test('the same seed makes the same choices', () => {
   const draw = (seed: number, name: string): number[] => {
-    const dice = new Dice(seed, name)
+    const dice = new SeededRandom(seed, name)
     return Array.from({ length: 50 }, () => dice.below(1000))
   }
   expect(draw(1, 'a')).toEqual(draw(1, 'a'))

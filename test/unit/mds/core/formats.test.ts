@@ -17,7 +17,7 @@ import {
   splitFrag,
 } from '../../../../src/mds/core/frag.ts'
 import { decodeFrame, encodeFrame } from '../../../../src/mds/core/journal.ts'
-import { type Corrupt, seal, unseal } from '../../../../src/mds/core/records.ts'
+import { type CorruptRecord, seal, unseal } from '../../../../src/mds/core/records.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
@@ -33,7 +33,7 @@ test('a record', () => {
     try {
       if (i > 1) unseal(pb.MdsCounter, bad, 'o', 'k')
     } catch (thrown) {
-      expect((thrown as Corrupt).text).toBe('o "k": its checksum is wrong')
+      expect((thrown as CorruptRecord).text).toBe('o "k": its checksum is wrong')
     }
   }
   expect(() => unseal(pb.MdsCounter, record.subarray(0, 5), 'o', '')).toThrow()

@@ -5,7 +5,7 @@ import { osdMapTable } from '../../../../src/ceph/maps/osdmap-table.ts'
 import * as wire from '../../../../src/ceph/mod.ts'
 import { MANAGER_NONCE } from '../../../../src/mon/ceph/manager.ts'
 import { EPOCHS_BEHIND_MAX } from '../../../../src/mon/ceph/recent-maps.ts'
-import { answerLimits } from '../../../../src/mon/core/cluster/answers.ts'
+import { resultLimits } from '../../../../src/mon/core/cluster/answers.ts'
 import { unusedPort } from '../../../support/ports.ts'
 import { FAST, MonCluster, until } from '../support.ts'
 import { WireClient } from './wire-client.ts'
@@ -169,7 +169,7 @@ describe('commands', () => {
     const pool = await newPool(client, 'many')
     const request = { op: PoolOp.createOwnSnap, pool }
     const snap = async () => decode(u64, (await client.next(wire.POOL_OP_REPLY)).output!)
-    const tids = Array.from({ length: answerLimits.countPerCephClient + 1 }, (_, i) => 100 + i)
+    const tids = Array.from({ length: resultLimits.countPerCephClient + 1 }, (_, i) => 100 + i)
     for (const tid of tids) client.send(wire.POOL_OP, request, tid)
     const snaps = new Set<number>()
     for (const _ of tids) snaps.add(await snap())

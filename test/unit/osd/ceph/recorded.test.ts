@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { decode, encode, struct, u16, u64 } from '../../../../src/ceph/encoding/mod.ts'
 import {
   type CephMessage,
-  notifyAnswers,
+  notifyReplies,
   OSD_OP,
   OSD_OP_REPLY,
   readOsdOp,
@@ -57,7 +57,7 @@ test('every recorded event of a watch is written again byte for byte', () => {
   expect(events).toHaveLength(12)
   for (const { front, data } of events) {
     expect(hex(encode(watchEvent, decode(watchEvent, front)))).toBe(hex(front))
-    if (data.length > 0) expect(hex(encode(notifyAnswers, decode(notifyAnswers, data)))).toBe(hex(data))
+    if (data.length > 0) expect(hex(encode(notifyReplies, decode(notifyReplies, data)))).toBe(hex(data))
   }
 })
 

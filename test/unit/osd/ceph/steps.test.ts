@@ -4,14 +4,14 @@ import { CmpOp } from '../../../../proto/mod.ts'
 import { ALL_NAMESPACES, errno, globalIdOf, utf8 } from '../../../../src/base/mod.ts'
 import { decode, SNAP_DIR, SNAP_HEAD, struct, time, u64, Writer } from '../../../../src/ceph/encoding/mod.ts'
 import {
-  FIRST_PLACE,
+  FIRST_POSITION,
   locator,
-  notifyAnswers,
+  notifyReplies,
   OsdErrno,
   OsdOpFlag,
   type OsdStep,
   objectList,
-  place,
+  objectPosition,
   StepCode,
   snapList,
   WATCH_EVENT,
@@ -114,9 +114,9 @@ test('a listing goes through all PGs page by page, by namespace and filter', asy
   for (const name of names) await client.run(name, [attribute(StepCode.setXattr, 'k', name < 'd' ? 'yes' : 'no')], inNamespace('listed'))
   const listed = async (namespace: string, filter: string[] = []): Promise<string[]> => {
     const found: string[] = []
-    for (let from = FIRST_PLACE; !from.isEnd; ) {
+    for (let from = FIRST_POSITION; !from.isEnd; ) {
       const input = (w: Writer): Writer =>
-        place.write(
+        objectPosition.write(
           filter.reduce((to, word) => to.str(word), w),
           from,
         ) as Writer
@@ -147,7 +147,7 @@ test("Ceph's clients and Sepiola's hear and answer one another's notifies", asyn
   ])
   await world.run(200)
   expect(events()).toMatchObject([{ kind: WatchEventKind.complete, cookie: 8, notifyId: decode(u64, id), result: 0 }])
-  expect(decode(notifyAnswers, events()[0]!.data).acks.map(({ globalId, payload }) => [globalId, text(payload)])).toEqual([
+  expect(decode(notifyReplies, events()[0]!.data).acks.map(({ globalId, payload }) => [globalId, text(payload)])).toEqual([
     [ownId, 'heard hi'],
   ])
 

@@ -13,7 +13,6 @@ import {
   infoFromPb,
   infoToPb,
   isNewInterval,
-  judgePeerLog,
   keyOf,
   type LogEntry,
   LogOp,
@@ -24,6 +23,7 @@ import {
   type PastInterval,
   type PgInfo,
   PgLog,
+  processPeerLog,
 } from '../../../../src/osd/core/mod.ts'
 
 const PG = { pool: 1, seed: 0 }
@@ -133,14 +133,14 @@ describe('a peer judged by our log', () => {
   test('divergent entries go, and it is at the last version both have', () => {
     const mine = logOf("1'0", "1'1 a", "1'2 b", "3'3 c")
     const peer = logOf("1'0", "1'1 a", "1'2 b", "2'3 a 1'1", "2'4 d")
-    judgePeerLog(mine.log, peer.info, part("1'0", "1'1 a", "1'2 b", "2'3 a 1'1", "2'4 d"), peer.missing)
+    processPeerLog(mine.log, peer.info, part("1'0", "1'1 a", "1'2 b", "2'3 a 1'1", "2'4 d"), peer.missing)
     expect(peer.info.lastUpdate).toEqual(v("1'2"))
     expect(show(peer.missing)).toEqual(["a need 1'1 have 0'0"])
   })
   test('one that is merely behind stays as it is', () => {
     const mine = logOf("1'0", "1'1 a", "1'2 b", "3'3 c")
     const peer = logOf("1'0", "1'1 a")
-    judgePeerLog(mine.log, peer.info, part("1'0", "1'1 a"), peer.missing)
+    processPeerLog(mine.log, peer.info, part("1'0", "1'1 a"), peer.missing)
     expect(peer.info.lastUpdate).toEqual(v("1'1"))
     expect(peer.missing.size).toBe(0)
   })

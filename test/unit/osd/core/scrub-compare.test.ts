@@ -8,10 +8,10 @@ import {
   type LoggedObject,
   NEVER_SCRUBBED,
   type ObjectKey,
+  resolveByCounts,
   type ScrubCopy,
   type ShardError,
   scrubDue,
-  settleDoubts,
 } from '../../../../src/osd/core/mod.ts'
 import type { ObjectInfo } from '../../../../src/osd/core/object-info.ts'
 
@@ -191,12 +191,12 @@ describe('an object that some members lack', () => {
   })
   test('doubts are settled by counts that fit one answer alone, and removing needs most members besides', () => {
     const doubt = (bytes: number, mostLackIt = true) => ({ oid, bytes, mostLackIt })
-    expect(settleDoubts([doubt(3), doubt(4)], { objects: 2, bytes: 7 })).toBe('there')
-    expect(settleDoubts([doubt(3), doubt(4)], { objects: 0, bytes: 0 })).toBe('removed')
-    expect(settleDoubts([doubt(3), doubt(4, false)], { objects: 0, bytes: 0 })).toBeUndefined()
-    expect(settleDoubts([doubt(3), doubt(4)], { objects: 1, bytes: 3 })).toBeUndefined()
-    expect(settleDoubts([doubt(3), doubt(4)], { objects: 2, bytes: 8 })).toBeUndefined()
-    expect(settleDoubts([], { objects: 0, bytes: 0 })).toBeUndefined()
+    expect(resolveByCounts([doubt(3), doubt(4)], { objects: 2, bytes: 7 })).toBe('there')
+    expect(resolveByCounts([doubt(3), doubt(4)], { objects: 0, bytes: 0 })).toBe('removed')
+    expect(resolveByCounts([doubt(3), doubt(4, false)], { objects: 0, bytes: 0 })).toBeUndefined()
+    expect(resolveByCounts([doubt(3), doubt(4)], { objects: 1, bytes: 3 })).toBeUndefined()
+    expect(resolveByCounts([doubt(3), doubt(4)], { objects: 2, bytes: 8 })).toBeUndefined()
+    expect(resolveByCounts([], { objects: 0, bytes: 0 })).toBeUndefined()
   })
 })
 

@@ -7,8 +7,6 @@ import {
   emptyHistory,
   emptyInfo,
   findBestShard,
-  judgePeerLog,
-  keptOf,
   type LogEntry,
   LogOp,
   type MapView,
@@ -17,6 +15,8 @@ import {
   osdOf,
   type PgInfo,
   PgLog,
+  processPeerLog,
+  rollbackObjectOf,
   shardOf,
 } from '../../../../src/osd/core/mod.ts'
 
@@ -126,8 +126,8 @@ describe('undoing', () => {
     const again = entry("2'4 a 2'3")
     const { log, info, missing } = shardLog("1'2", entry("1'1 a"), entry("1'2 b"), change, again, entry("2'5 n"))
     const { remove, restore } = log.merge(part(entry("1'1 a"), entry("1'2 b")), info, missing)
-    expect(restore).toEqual([{ from: keptOf(change), to: oid('a'), snaps: [] }])
-    expect(remove).toEqual([keptOf(again), oid('a'), oid('n')])
+    expect(restore).toEqual([{ from: rollbackObjectOf(change), to: oid('a'), snaps: [] }])
+    expect(remove).toEqual([rollbackObjectOf(again), oid('a'), oid('n')])
     expect(show(missing)).toEqual([])
     expect(info.lastUpdate).toEqual(v("1'2"))
   })
@@ -144,7 +144,7 @@ describe('undoing', () => {
     const { log, info, missing } = shardLog("1'1", entry("1'1 a"), change)
     const { remove, restore } = log.merge(part(entry("1'1 a"), entry("3'2 a 1'1")), info, missing)
     expect(restore).toEqual([])
-    expect(remove).toEqual([keptOf(change), oid('a')])
+    expect(remove).toEqual([rollbackObjectOf(change), oid('a')])
     expect(show(missing)).toEqual(["a need 3'2 have 0'0"])
   })
   test('entries from a peer cannot be undone here', () => {
@@ -157,7 +157,7 @@ describe('undoing', () => {
     const { log } = shardLog("1'1", entry("1'1 a"), entry("1'2 b"))
     const peer = (...more: LogEntry[]) => {
       const { info, missing } = shardLog("1'2", entry("1'1 a"), entry("1'2 b"), ...more)
-      judgePeerLog(log, info, part(entry("1'1 a"), entry("1'2 b"), ...more), missing)
+      processPeerLog(log, info, part(entry("1'1 a"), entry("1'2 b"), ...more), missing)
       return { lastUpdate: eversionString(info.lastUpdate), missing: show(missing) }
     }
     expect(peer(entry("2'3 a 1'1"), entry("2'4 -b 1'2"))).toEqual({ lastUpdate: "1'2", missing: [] })

@@ -4,12 +4,12 @@ import { Options } from '../../../../src/base/mod.ts'
 import { SimWorld } from '../../../../src/env/sim/mod.ts'
 import type { OSDMap } from '../../../../src/maps/mod.ts'
 import type { MonLink } from '../../../../src/osd/daemon/mon-link.ts'
-import { PeerWatch } from '../../../../src/osd/daemon/peers/watch.ts'
+import { FailureDetector } from '../../../../src/osd/daemon/peers/watch.ts'
 import type { DiskSpace } from '../../../../src/osd/disk/disk-space.ts'
 
 test('an OSD that has no map yet neither watches nor reports others, whoever refuses it', () => {
   const told: string[] = []
-  const watch = new PeerWatch({
+  const watch = new FailureDetector({
     env: new SimWorld({ seed: 1 }).process('osd.0'),
     options: new Options(),
     whoami: 0,

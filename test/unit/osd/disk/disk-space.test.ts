@@ -1,7 +1,7 @@
 // Room on disks: what a write may still take, of our own disk and of others'.
 import { expect, test } from 'vitest'
 import { type OSDMap, PoolFlag } from '../../../../src/maps/mod.ts'
-import { DiskSpace, type Need, transactionBytes } from '../../../../src/osd/disk/disk-space.ts'
+import { DiskSpace, type SpacePolicy, transactionBytes } from '../../../../src/osd/disk/disk-space.ts'
 import type { StoreOp, StoreSpace } from '../../../../src/store/types.ts'
 
 const MIB = 1 << 20
@@ -22,7 +22,7 @@ function diskAt(usedMib: number) {
   const disk = new DiskSpace({ space: async () => space(at.used), map: () => map, failsafeRatio: () => 0.97 })
   return { at, disk }
 }
-const ask = (disk: DiskSpace, need: Need, bytes: number, flags = 0, members = [0]) => disk.refusal(need, bytes, flags, members, 0)
+const ask = (disk: DiskSpace, need: SpacePolicy, bytes: number, flags = 0, members = [0]) => disk.refusal(need, bytes, flags, members, 0)
 
 test('what is queued counts before the store is looked at again', async () => {
   const { at, disk } = diskAt(94)

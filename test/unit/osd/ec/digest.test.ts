@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { multiply } from '../../../../src/osd/ec/codec/field.ts'
 import { ErasureCode } from '../../../../src/osd/ec/codec/reed-solomon.ts'
-import { misfits, wrongShards } from '../../../../src/osd/ec/compare.ts'
+import { inconsistentShards, wrongShards } from '../../../../src/osd/ec/compare.ts'
 import { digestChunk, ShardDigest } from '../../../../src/osd/ec/digest.ts'
 
 const noise = (length: number, seed: number): Uint8Array => {
@@ -85,7 +85,7 @@ test.each([
       const expected = a === b ? [a] : [a, b]
       expect(wrongShards(code, wrong)).toEqual(expected.length < m ? expected : undefined)
       const right = new Set([...digests.keys()].filter((shard) => !expected.includes(shard)))
-      if (right.size >= k) expect(misfits(code, wrong, right)).toEqual(expected)
+      if (right.size >= k) expect(inconsistentShards(code, wrong, right)).toEqual(expected)
     }
   }
   // Of as many shards as are needed nothing can be said.

@@ -1,13 +1,13 @@
 // Objects whose names, namespaces, locator keys, xattrs and omap keys are no UTF-8, on whole OSDs.
 import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
-import { keptName, nameBytes } from '../../../../src/base/mod.ts'
+import { decodeName, nameBytes } from '../../../../src/base/mod.ts'
 import { exportObjects, importObjects, type ListedObject, type RadosIoCtx } from '../../../../src/librados/mod.ts'
 import { shortKey } from '../../../../src/osd/disk/pg-store.ts'
 import { awkwardKeys } from '../../../support/awkward-bytes.ts'
 import { CID, cleanCluster, PG, type TestCluster } from '../harness.ts'
 
-const keys = awkwardKeys(2, 12).map(keptName)
+const keys = awkwardKeys(2, 12).map(decodeName)
 const objects: ListedObject[] = [
   { namespace: '', oid: '\ufffd' },
   { namespace: '\0', oid: '\ufeff\0\udcff' },
@@ -23,7 +23,7 @@ async function expectAll(io: RadosIoCtx): Promise<void> {
   expect(new Set(await Array.fromAsync(io.list({ allNamespaces: true, pageSize: 1 })))).toEqual(new Set(objects))
   for (const object of objects) {
     const [data, attrs, page] = await at(io, object).operateRead(object.oid, (op) => op.read().getXattrs().omapGet())
-    expect([keptName(data), [...attrs.keys()], page.entries.map(([key]) => key)]).toEqual([object.oid, keys, keys])
+    expect([decodeName(data), [...attrs.keys()], page.entries.map(([key]) => key)]).toEqual([object.oid, keys, keys])
   }
 }
 async function deepScrubErrors(cluster: TestCluster): Promise<number | undefined> {

@@ -1,7 +1,7 @@
 // Large answers: a bound on what is being read, and nothing large for a client that does not take what it has.
 import { expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
-import { bytesToRead, LargeAnswers } from '../../../../src/osd/work/large-answers.ts'
+import { bytesToRead, LargeReadThrottle } from '../../../../src/osd/work/large-answers.ts'
 import { FakeTimers } from '../../librados/fake-cluster.ts'
 
 const MIB = 1 << 20
@@ -14,7 +14,7 @@ class Client {
 }
 function start() {
   const timers = new FakeTimers()
-  const answers = new LargeAnswers({ timers, clock: { monotonic: () => timers.nowMs } } as never)
+  const answers = new LargeReadThrottle({ timers, clock: { monotonic: () => timers.nowMs } } as never)
   const begun: string[] = []
   const ask = async (name: string, client: Client, bytes: number): Promise<void> => {
     await answers.enter(client, bytes)

@@ -93,7 +93,7 @@ class Bench {
   ): Promise<{ error: number; bytes: Buffer }> {
     this.sent.length = 0
     this.say(requestBytes(type, 5n, offset, length, flags, data))
-    while (this.session.requestsInWork > 0) await settled()
+    while (this.session.requestsInFlight > 0) await settled()
     const bytes = Buffer.concat(this.sent)
     return { bytes, error: errorOf(bytes) }
   }
@@ -175,7 +175,7 @@ describe('requests', () => {
       bench.say(request, randomBytes(length))
       if (i % 4 === 0) await settled()
     }
-    while (bench.session.requestsInWork > 0) await settled()
+    while (bench.session.requestsInFlight > 0) await settled()
     expect(bench.failed).toBeUndefined()
     expect(bench.sent.length).toBe(3000)
     expect(bench.budget.takenBytes).toBe(0)
@@ -360,13 +360,13 @@ describe('requests in flight', () => {
     const gates: (() => void)[] = []
     bench.device.before = () => new Promise<void>((resolve) => gates.push(resolve))
     for (let i = 0; i < 20; i++) bench.say(requestBytes(WRITE, BigInt(i), i * 512, 512, 0, pattern(512)))
-    expect(bench.session.requestsInWork).toBe(limits.requestsMax)
+    expect(bench.session.requestsInFlight).toBe(limits.requestsMax)
     expect(bench.reading).toBe(false)
     let peak = 0
     while (gates.length > 0) {
       gates.shift()?.()
       await settled()
-      peak = Math.max(peak, bench.session.requestsInWork)
+      peak = Math.max(peak, bench.session.requestsInFlight)
     }
     expect(peak).toBeLessThanOrEqual(limits.requestsMax)
     expect(bench.sent.length).toBe(20)
@@ -380,7 +380,7 @@ describe('requests in flight', () => {
     a.device.before = () => new Promise<void>((resolve) => gates.push(resolve))
     a.say(requestBytes(WRITE, 1n, 0, MIB, 0, Buffer.alloc(MIB)))
     b.say(requestBytes(WRITE, 2n, 0, 4096, 0), Buffer.alloc(4096))
-    expect([b.session.requestsInWork, b.reading, b.inbox.length]).toEqual([0, false, 4096])
+    expect([b.session.requestsInFlight, b.reading, b.inbox.length]).toEqual([0, false, 4096])
     gates.shift()?.()
     await settled()
     await settled()
@@ -417,14 +417,14 @@ describe('requests in flight', () => {
     const bench = new Bench()
     bench.device.before = () => new Promise<void>(() => {})
     for (let i = 0n; i < 8n; i++) bench.say(requestBytes(READ, i, 0, 4 * MIB))
-    expect([bench.session.requestsInWork, bench.reading]).toEqual([3, false])
+    expect([bench.session.requestsInFlight, bench.reading]).toEqual([3, false])
   })
 
   test('wait while a client does not take its replies', async () => {
     const bench = new Bench()
     bench.queuedBytes = limits.queuedBytesMax + 1
     bench.say(requestBytes(READ, 1n, 0, 512))
-    expect([bench.session.requestsInWork, bench.reading]).toEqual([0, false])
+    expect([bench.session.requestsInFlight, bench.reading]).toEqual([0, false])
     bench.queuedBytes = 0
     bench.session.receive()
     await settled()

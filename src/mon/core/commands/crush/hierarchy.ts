@@ -14,7 +14,7 @@ import {
 import { committed, listArg, textArg } from '../../common/answer.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
-import { locationArg, missing, osdIdOf, real, text } from '../args.ts'
+import { floatArg, locationArg, missing, osdIdOf, text } from '../args.ts'
 import { CrushCommands, commandsOf } from './access.ts'
 
 const WEIGHT_MAX = 10_000
@@ -87,7 +87,7 @@ class HierarchyCommands extends CrushCommands {
   #device(request: CommandRequest): { id: number; weight: number; location: Record<string, string> } {
     const id = osdIdOf(text(request, 'id'))
     if (!this.pending.osd(id)) throw missing(`osd.${id} does not exist. Create it before updating the crush map`)
-    const weight = toFixedWeight(real(request, 'weight', { min: 0, max: WEIGHT_MAX }))
+    const weight = toFixedWeight(floatArg(request, 'weight', { min: 0, max: WEIGHT_MAX }))
     return { id, weight, location: locationArg(request, 'args') }
   }
   set(request: CommandRequest): CommandResult {
@@ -117,13 +117,13 @@ class HierarchyCommands extends CrushCommands {
   }
   reweight(request: CommandRequest): CommandResult {
     const name = text(request, 'name')
-    const weight = toFixedWeight(real(request, 'weight', { min: 0, max: WEIGHT_MAX }))
+    const weight = toFixedWeight(floatArg(request, 'weight', { min: 0, max: WEIGHT_MAX }))
     this.pending.editCrush((crush) => adjustWeight(crush, name, weight))
     return committed(`reweighted item id ${this.pending.crush.itemId(name)} name '${name}' to ${textArg(request, 'weight')} in crush map`)
   }
   reweightSubtree(request: CommandRequest): CommandResult {
     const name = text(request, 'name')
-    const weight = toFixedWeight(real(request, 'weight', { min: 0, max: WEIGHT_MAX }))
+    const weight = toFixedWeight(floatArg(request, 'weight', { min: 0, max: WEIGHT_MAX }))
     this.pending.editCrush((crush) => adjustSubtreeWeight(crush, name, weight))
     return committed(
       `reweighted subtree id ${this.pending.crush.itemId(name)} name '${name}' to ${textArg(request, 'weight')} in crush map`,

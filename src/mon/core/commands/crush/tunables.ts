@@ -3,7 +3,7 @@ import { type CrushMap, legacyTunables, optimalTunables, type Tunables, tunableN
 import { answer, committed } from '../../common/answer.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
-import { invalid, real, text } from '../args.ts'
+import { floatArg, invalid, text } from '../args.ts'
 import { CrushCommands, commandsOf } from './access.ts'
 
 const PROFILES: Readonly<Record<string, Readonly<Tunables>>> = {
@@ -59,7 +59,7 @@ class TunableCommands extends CrushCommands {
   setTunable(request: CommandRequest): CommandResult {
     const name = text(request, 'tunable')
     const key = this.#tunable(name)
-    const value = real(request, 'value', { min: 0, max: 1 << 16 })
+    const value = floatArg(request, 'value', { min: 0, max: 1 << 16 })
     if (!Number.isInteger(value)) throw invalid(`${name} is a whole number`)
     this.pending.editCrush((crush) => {
       crush.tunables = { ...crush.tunables, [key]: value }

@@ -7,15 +7,15 @@ import type { FsMapService } from '../../fsmap/service.ts'
 import { invalid } from '../args.ts'
 import { fsMapOf } from './file-systems.ts'
 
-interface Part {
+interface PathGrant {
   readonly path: string
   readonly rights: string
   readonly isSquashed: boolean
 }
 
 /** @throws SepiolaError EINVAL. */
-function partsOf(words: readonly string[]): Part[] {
-  const parts: Part[] = []
+function partsOf(words: readonly string[]): PathGrant[] {
+  const parts: PathGrant[] = []
   for (let i = 0; i < words.length; ) {
     const [path = '', rights = ''] = [words[i], words[i + 1]]
     if (!path.startsWith('/')) throw invalid(`a path begins with /: '${path}'`)
@@ -32,7 +32,7 @@ function partsOf(words: readonly string[]): Part[] {
 const where = (fs: string, path: string): string => `${fs === '*' ? '' : ` fsname=${fs}`}${path === '/' ? '' : ` path=${path}`}`
 
 /** What is there, with these: a grant for the same place gets the new rights, and nothing is taken away beside it. */
-function merge(grants: readonly string[], fs: string, parts: readonly Part[]): string[] {
+function merge(grants: readonly string[], fs: string, parts: readonly PathGrant[]): string[] {
   const merged = [...grants]
   for (const { path, rights, isSquashed } of parts) {
     const place = where(fs, path)

@@ -9,7 +9,7 @@ import type { FsMapService } from '../../fsmap/service.ts'
 import type { PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
-import { asWhole, invalid, isSet, isSure, mapOf, missing, text } from '../args.ts'
+import { invalid, isConfirmed, isSet, mapOf, missing, parseIntegerArg, text } from '../args.ts'
 import { withMetadata } from '../pool/applications.ts'
 import { maxAvail } from '../status.ts'
 
@@ -150,7 +150,7 @@ class FsCommands {
     const name = text(request, 'vol_name')
     const fs = this.#fsmap.pending.fsByName(name)
     if (!fs) return committed(`volume '${name}' does not exist`)
-    if (!isSure(request)) {
+    if (!isConfirmed(request)) {
       throw new SepiolaError(
         'EPERM',
         `WARNING: this will *PERMANENTLY DESTROY* all data stored in the filesystem '${name}'. If you are *ABSOLUTELY CERTAIN* that is what you want, re-issue the command followed by --yes-i-really-mean-it.`,
@@ -267,7 +267,7 @@ class FsCommands {
   setFlag(request: CommandRequest): CommandResult {
     const flag = text(request, 'flag_name')
     if (flag !== 'enable_multiple') throw invalid(`unknown flag '${flag}': there is enable_multiple`)
-    if (!truth(text(request, 'val'))) throw new SepiolaError('EOPNOTSUPP', 'several file systems are always allowed')
+    if (!parseBooleanArg(text(request, 'val'))) throw new SepiolaError('EOPNOTSUPP', 'several file systems are always allowed')
     return committed('')
   }
 
@@ -291,7 +291,7 @@ class FsCommands {
     if (this.#fsmap.pending.holder(fs.fscid)) {
       return failure('EINVAL', `all MDS daemons must be inactive/failed before removing filesystem. See \`ceph fs fail\`.`)
     }
-    if (!isSure(request)) {
+    if (!isConfirmed(request)) {
       throw new SepiolaError(
         'EPERM',
         'this is a DESTRUCTIVE operation and will make data in your filesystem permanently inaccessible. Add --yes-i-really-mean-it if you are sure you wish to continue.',
@@ -324,7 +324,7 @@ function fsName(name: string): string {
   if (!/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/.test(name)) throw invalid(`'${name.slice(0, 40)}' is not a valid filesystem name`)
   return name
 }
-function truth(value: string): boolean {
+function parseBooleanArg(value: string): boolean {
   if (['true', '1', 'yes', 'on'].includes(value)) return true
   if (['false', '0', 'no', 'off'].includes(value)) return false
   throw invalid(`expecting boolean value, not '${value}'`)
@@ -332,22 +332,22 @@ function truth(value: string): boolean {
 function settingOf(fs: MdsMap, variable: string, value: string): Partial<MdsMap> {
   switch (variable) {
     case 'max_mds': {
-      const n = asWhole('max_mds', value, { min: 1, max: 256 })
+      const n = parseIntegerArg('max_mds', value, { min: 1, max: 256 })
       if (n > 1) throw new SepiolaError('EOPNOTSUPP', 'several active MDSs of one filesystem are not supported: max_mds is 1')
       return { maxMds: n }
     }
     case 'max_file_size':
-      return { maxFileSize: asWhole(variable, value, { min: 65_536, max: 2 ** 50 }) }
+      return { maxFileSize: parseIntegerArg(variable, value, { min: 65_536, max: 2 ** 50 }) }
     case 'session_timeout':
-      return { sessionTimeoutMs: 1000 * asWhole(variable, value, { min: 1, max: 86_400 }) }
+      return { sessionTimeoutMs: 1000 * parseIntegerArg(variable, value, { min: 1, max: 86_400 }) }
     case 'session_autoclose':
-      return { sessionAutocloseMs: 1000 * asWhole(variable, value, { min: 1, max: 604_800 }) }
+      return { sessionAutocloseMs: 1000 * parseIntegerArg(variable, value, { min: 1, max: 604_800 }) }
     case 'standby_count_wanted':
-      return { options: { ...fs.options, standby_count_wanted: String(asWhole(variable, value, { max: 256 })) } }
+      return { options: { ...fs.options, standby_count_wanted: String(parseIntegerArg(variable, value, { max: 256 })) } }
     case 'joinable':
-      return { isJoinable: truth(value) }
+      return { isJoinable: parseBooleanArg(value) }
     case 'cluster_down':
-      return { isJoinable: !truth(value) }
+      return { isJoinable: !parseBooleanArg(value) }
     default:
       throw invalid(
         `unknown variable '${variable}': use max_mds, max_file_size, session_timeout, session_autoclose, standby_count_wanted, joinable`,

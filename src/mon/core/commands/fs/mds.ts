@@ -55,17 +55,17 @@ export function mdsCommands(fsmap: FsMapService): Command[] {
   ]
 }
 
-type Ranked = Pick<FSMap, 'filesystems'> & { holder(fscid: number, rank: number): MdsInfo | undefined }
+type RankLookup = Pick<FSMap, 'filesystems'> & { holder(fscid: number, rank: number): MdsInfo | undefined }
 
 /** "0", "cephfs:0", "1:0" (by id). */
-function roleOf(map: Ranked, word: string): { fs: MdsMap; rank: number } | undefined {
+function roleOf(map: RankLookup, word: string): { fs: MdsMap; rank: number } | undefined {
   const found = /^(?:([^:]+):)?(\d{1,3})$/.exec(word)
   if (!found) return undefined
   const [, of, rank] = found
   const fs = of === undefined ? map.filesystems[0] : map.filesystems.find(({ name, fscid }) => name === of || String(fscid) === of)
   return fs && { fs, rank: Number(rank) }
 }
-function daemonOf(map: Ranked & { daemons: readonly MdsInfo[] }, word: string): MdsInfo | undefined {
+function daemonOf(map: RankLookup & { daemons: readonly MdsInfo[] }, word: string): MdsInfo | undefined {
   const name = word.replace(/^mds\./, '')
   const byName = map.daemons.find((mds) => mds.name === name)
   if (byName) return byName

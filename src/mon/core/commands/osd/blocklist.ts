@@ -1,10 +1,10 @@
 // `ceph osd blocklist ...`: clients, whole hosts and networks that OSDs no longer serve.
 import { isAddress, parseNetwork, SepiolaError, stamp } from '../../../../base/mod.ts'
-import { instanceString, namesSomebody, parseInstance, rangeString } from '../../../../maps/mod.ts'
+import { instanceString, isFenceable, parseInstance, rangeString } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/answer.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
-import { invalid, mapOf, real, text } from '../args.ts'
+import { floatArg, invalid, mapOf, text } from '../args.ts'
 
 const EXPIRE_SECONDS = 3600
 const ENTRIES_MAX = 10_000
@@ -13,7 +13,7 @@ function instanceArg(request: CommandRequest): string {
   const addr = text(request, 'addr')
   const instance = parseInstance(addr)
   if (!instance || !isAddress(instance.host)) throw invalid(`unable to parse address '${addr}': it is HOST:0/NONCE, or an IP address`)
-  if (!namesSomebody(instance)) throw invalid(`'${addr}' names no client: give its nonce, or a host`)
+  if (!isFenceable(instance)) throw invalid(`'${addr}' names no client: give its nonce, or a host`)
   return instanceString(instance)
 }
 function rangeArg(request: CommandRequest): string {
@@ -29,7 +29,7 @@ export function blocklistCommands(osdmap: OsdMapService): Command[] {
     return { ...result, outs: `listed ${entries.length} entries` }
   }
   const add = (addr: string, request: CommandRequest, context: MonContext): CommandResult => {
-    const seconds = textArg(request, 'expire') === undefined ? EXPIRE_SECONDS : real(request, 'expire', { min: 0, max: 1e9 })
+    const seconds = textArg(request, 'expire') === undefined ? EXPIRE_SECONDS : floatArg(request, 'expire', { min: 0, max: 1e9 })
     if (mapOf(osdmap).blocklist.size >= ENTRIES_MAX) throw new SepiolaError('ENOSPC', 'the blocklist is full')
     // Shortening an entry lifts it, which a key that may only fence others must not do.
     const earliestMs = request.may?.('osd blocklist rm') === false ? (osdmap.pending.blocklistedUntil(addr) ?? 0) : 0

@@ -6,7 +6,7 @@ import { committed } from '../../common/answer.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdFlag, PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
-import { invalid, isSure, mapOf, missing, osdIds, text } from '../args.ts'
+import { invalid, isConfirmed, mapOf, missing, osdIds, text } from '../args.ts'
 
 /** Flags that an administrator sets by name; pause is two of them. */
 const SETTABLE: Readonly<Record<string, readonly MapFlagName[]>> = {
@@ -27,7 +27,7 @@ const SETTABLE: Readonly<Record<string, readonly MapFlagName[]>> = {
   nosnaptrim: ['nosnaptrim'],
 }
 /** Those that single OSDs can have. */
-const OF_ONE: readonly OsdFlag[] = ['noup', 'nodown', 'noin', 'noout']
+const PER_OSD_FLAGS: readonly OsdFlag[] = ['noup', 'nodown', 'noin', 'noout']
 
 export function osdFlagCommands(osdmap: OsdMapService): Command[] {
   const pending = (): PendingMap => {
@@ -57,9 +57,9 @@ export function osdFlagCommands(osdmap: OsdMapService): Command[] {
   }
   const groupFlags = (request: CommandRequest): OsdFlag[] => {
     const flags = text(request, 'flags').split(',').filter(Boolean)
-    const unknown = flags.find((flag) => !OF_ONE.includes(flag as OsdFlag))
+    const unknown = flags.find((flag) => !PER_OSD_FLAGS.includes(flag as OsdFlag))
     if (flags.length === 0 || unknown !== undefined)
-      throw invalid(`unrecognized flag '${unknown ?? ''}', must be one or more of ${OF_ONE.join(', ')}`)
+      throw invalid(`unrecognized flag '${unknown ?? ''}', must be one or more of ${PER_OSD_FLAGS.join(', ')}`)
     return flags as OsdFlag[]
   }
   const keys = Object.keys(SETTABLE).join('|')
@@ -71,7 +71,7 @@ export function osdFlagCommands(osdmap: OsdMapService): Command[] {
       description: `set <${keys}>`,
       run: (request) => {
         const key = text(request, 'key')
-        if (key === 'full' && !isSure(request)) {
+        if (key === 'full' && !isConfirmed(request)) {
           throw new SepiolaError('EPERM', 'this stops all writes to the cluster: pass --yes-i-really-mean-it if you really mean it')
         }
         return setMap(key, true)
@@ -91,11 +91,11 @@ export function osdFlagCommands(osdmap: OsdMapService): Command[] {
         prefix: `osd ${verb}-group`,
         permission: 'rw',
         args: ['flags', 'who*'],
-        description: `${verb} <${OF_ONE.join('|')}>, separated by commas, on OSDs by id`,
+        description: `${verb} <${PER_OSD_FLAGS.join('|')}>, separated by commas, on OSDs by id`,
         run: (request) => setOsds(groupFlags(request), request, 'who', verb === 'set'),
       }),
     ),
-    ...OF_ONE.flatMap((flag) =>
+    ...PER_OSD_FLAGS.flatMap((flag) =>
       (['add', 'rm'] as const).map(
         (verb): Command => ({
           prefix: `osd ${verb}-${flag}`,

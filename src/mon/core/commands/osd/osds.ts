@@ -8,8 +8,8 @@ import { addrString } from '../../osdmap/address.ts'
 import { mapJson, mapText, osdText, RELEASES, requiredClient } from '../../osdmap/dump.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { type PgMapService, perfJson } from '../../pgmap/service.ts'
-import { pgSpread } from '../../pgmap/spread.ts'
-import { invalid, isSure, mapOf, missing, optionalWhole, osdIdOf, osdIds, pgArg, real, text, whole } from '../args.ts'
+import { pgDistribution } from '../../pgmap/spread.ts'
+import { floatArg, integerArg, invalid, isConfirmed, mapOf, missing, optionalIntegerArg, osdIdOf, osdIds, pgArg, text } from '../args.ts'
 import { remappedCount } from '../status.ts'
 
 const LISTED_MAX = 1 << 20
@@ -119,7 +119,7 @@ class OsdCommands {
     return this.#osdmap.pending
   }
   #mapAt(request: CommandRequest): OSDMap {
-    const epoch = optionalWhole(request, 'epoch')
+    const epoch = optionalIntegerArg(request, 'epoch')
     if (epoch === undefined || epoch === 0) return this.#map
     const map = this.#osdmap.mapAt(epoch)
     if (!map) throw missing(`there is no map for epoch ${epoch}`)
@@ -174,7 +174,7 @@ class OsdCommands {
     return answer(request, { epoch, max_osd: maxOsd }, `max_osd = ${maxOsd} in epoch ${epoch}`)
   }
   setMaxOsd(request: CommandRequest): CommandResult {
-    const newmax = whole(request, 'newmax', { max: LISTED_MAX })
+    const newmax = integerArg(request, 'newmax', { max: LISTED_MAX })
     const blocking = this.#pending.osds.find(({ id }) => id >= newmax)
     if (blocking)
       throw new SepiolaError('EBUSY', `cannot shrink max_osd to ${newmax} because osd.${blocking.id} (and possibly others) still in use`)
@@ -220,7 +220,7 @@ class OsdCommands {
   }
   lost(request: CommandRequest): CommandResult {
     const id = this.#osdArg(request)
-    if (!isSure(request)) {
+    if (!isConfirmed(request)) {
       throw new SepiolaError(
         'EPERM',
         'are you SURE?  this might mean real, permanent data loss.  pass --yes-i-really-mean-it if you really do.',
@@ -231,8 +231,8 @@ class OsdCommands {
     this.#pending.editOsd(id, { lostAt: Math.max(osd?.downAt ?? 0, 1), deadEpoch: this.#pending.epoch })
     return committed(`marked osd lost in epoch ${osd?.downAt ?? 0}`)
   }
-  #mustBeSureOfDown(id: number, what: string, request: CommandRequest): void {
-    if (!isSure(request)) {
+  #requireConfirmedAndDown(id: number, what: string, request: CommandRequest): void {
+    if (!isConfirmed(request)) {
       throw new SepiolaError(
         'EPERM',
         `Are you SURE?  Did you verify with 'ceph osd safe-to-destroy osd.${id}'?  This will ${what}.  Pass --yes-i-really-mean-it if you are really sure.`,
@@ -243,7 +243,7 @@ class OsdCommands {
   purge(request: CommandRequest, context: MonContext): CommandResult {
     const id = osdIdOf(text(request, 'id'))
     if (!this.#pending.osd(id)) return committed(`osd.${id} does not exist. `)
-    this.#mustBeSureOfDown(id, 'mean real, permanent data loss, as well as deletion of cephx and lockbox keys', request)
+    this.#requireConfirmedAndDown(id, 'mean real, permanent data loss, as well as deletion of cephx and lockbox keys', request)
     if (this.#pending.crush.itemNames.has(id)) this.#pending.editCrush((crush) => removeItem(crush, id))
     this.#pending.removeOsd(id)
     this.#osdmap.forgetKey(`osd.${id}`, context)
@@ -251,7 +251,7 @@ class OsdCommands {
   }
   destroy(request: CommandRequest, context: MonContext): CommandResult {
     const id = this.#osdArg(request)
-    this.#mustBeSureOfDown(id, 'mean real, permanent data loss, as well as deletion of cephx and lockbox keys', request)
+    this.#requireConfirmedAndDown(id, 'mean real, permanent data loss, as well as deletion of cephx and lockbox keys', request)
     const state = (this.#pending.osd(id)?.state ?? 0) | OsdState.destroyed
     const gone = { uuid: '', upFrom: 0, downAt: 0, lostAt: this.#pending.epoch, weight: 0, autoOut: true, oldWeight: OSD_IN, state }
     this.#pending.editOsd(id, gone)
@@ -279,7 +279,7 @@ class OsdCommands {
   }
   reweight(request: CommandRequest): CommandResult {
     const id = this.#osdArg(request)
-    const weight = Math.floor(real(request, 'weight', { min: 0, max: 1 }) * 0x10000)
+    const weight = Math.floor(floatArg(request, 'weight', { min: 0, max: 1 }) * 0x10000)
     this.#pending.editOsd(id, { weight, autoOut: false })
     return committed(`reweighted osd.${id} to ${textArg(request, 'weight')} (${weight.toString(16)})`)
   }
@@ -311,7 +311,7 @@ class OsdCommands {
   }
   primaryAffinity(request: CommandRequest): CommandResult {
     const id = this.#osdArg(request)
-    const primaryAffinity = Math.floor(real(request, 'weight', { min: 0, max: 1 }) * 0x10000)
+    const primaryAffinity = Math.floor(floatArg(request, 'weight', { min: 0, max: 1 }) * 0x10000)
     this.#pending.editOsd(id, { primaryAffinity })
     return committed(`set osd.${id} primary-affinity to ${textArg(request, 'weight')} (${(primaryAffinity / 0x10000).toFixed(7)})`)
   }
@@ -376,7 +376,7 @@ class OsdCommands {
   }
 
   #ratio(request: CommandRequest, which: 'full' | 'backfillfull' | 'nearfull'): CommandResult {
-    const ratio = real(request, 'ratio', { min: 0, max: 1 })
+    const ratio = floatArg(request, 'ratio', { min: 0, max: 1 })
     this.#pending.setRatio(which, ratio)
     return committed(`osd set-${which}-ratio ${ratio}`)
   }
@@ -457,7 +457,7 @@ class OsdCommands {
     )
   }
   utilization(request: CommandRequest): CommandResult {
-    const { json, text } = pgSpread(this.#map)
+    const { json, text } = pgDistribution(this.#map)
     return answer(request, { utilization: json }, text)
   }
   perf(request: CommandRequest): CommandResult {

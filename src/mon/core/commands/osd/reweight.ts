@@ -5,8 +5,8 @@ import { answer, textArg } from '../../common/answer.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
-import { pgSpread } from '../../pgmap/spread.ts'
-import { invalid, isSet, mapOf, missing, optionalWhole, real } from '../args.ts'
+import { pgDistribution } from '../../pgmap/spread.ts'
+import { floatArg, invalid, isSet, mapOf, missing, optionalIntegerArg } from '../args.ts'
 
 const FULL_WEIGHT = 0x10000
 
@@ -72,15 +72,15 @@ function reweigh(map: OSDMap, { average, byOsd }: Loads, { oload, maxChange, max
 
 export function reweightCommands(osdmap: OsdMapService, pgmap: PgMapService): Command[] {
   const limitsOf = (request: CommandRequest): Limits => {
-    const oload = optionalWhole(request, 'oload') ?? 120
+    const oload = optionalIntegerArg(request, 'oload') ?? 120
     // Below the average itself nothing is overloaded; a cluster would chase its own tail.
     if (oload <= 100)
       throw invalid(
         `You must give a percentage higher than 100. The reweighting threshold will be calculated as <average-utilization> times <input-percentage>. For example, an argument of 200 would reweight OSDs which are twice as utilized as the average OSD.`,
       )
-    const maxChange = textArg(request, 'max_change') === undefined ? 0.05 : real(request, 'max_change', { min: 0, max: 1 })
+    const maxChange = textArg(request, 'max_change') === undefined ? 0.05 : floatArg(request, 'max_change', { min: 0, max: 1 })
     if (maxChange === 0) throw invalid('max_change 0 must be positive')
-    const maxOsds = optionalWhole(request, 'max_osds', { min: 1 }) ?? 4
+    const maxOsds = optionalIntegerArg(request, 'max_osds', { min: 1 }) ?? 4
     return { oload, maxChange, maxOsds, increasing: !isSet(request, 'no_increasing') }
   }
   const poolsOf = (request: CommandRequest, map: OSDMap): number[] => {
@@ -101,7 +101,11 @@ export function reweightCommands(osdmap: OsdMapService, pgmap: PgMapService): Co
     const loads = byPg ? pgsPerWeight(map, pools) : usedShares(map, pgmap)
     const changes = reweigh(map, loads, limits)
     const newOsds = changes.map(({ osd, next }) => ({ ...map.osd(osd), weight: next }))
-    const spread = pgSpread(map, map.apply({ fsid: map.fsid, epoch: map.epoch + 1, newOsds } as Parameters<OSDMap['apply']>[0]), pools)
+    const spread = pgDistribution(
+      map,
+      map.apply({ fsid: map.fsid, epoch: map.epoch + 1, newOsds } as Parameters<OSDMap['apply']>[0]),
+      pools,
+    )
     if (!dry) for (const { osd, next } of changes) osdmap.pending.editOsd(osd, { weight: next, autoOut: false })
     const threshold = (loads.average * limits.oload) / 100
     const share = (weight: number): number => weight / FULL_WEIGHT

@@ -7,7 +7,7 @@ import type { Command, CommandRequest, CommandResult } from '../../common/servic
 import { bytesText, textTable, weightText } from '../../common/text.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
-import { countedTwice } from '../../pgmap/shared-disks.ts'
+import { doubleCountedBytes } from '../../pgmap/shared-disks.ts'
 import { crushItemOf, invalid, mapOf, text } from '../args.ts'
 
 /** An item of the hierarchy where it is held, roots first, each before its items. */
@@ -145,7 +145,7 @@ function tree(map: OSDMap, request: CommandRequest, top?: number): CommandResult
 
 // ---- osd df
 
-interface Use {
+interface DiskUsage {
   readonly kb: number
   readonly used: number
   readonly data: number
@@ -153,8 +153,8 @@ interface Use {
   readonly meta: number
   readonly avail: number
 }
-const NOTHING: Use = { kb: 0, used: 0, data: 0, omap: 0, meta: 0, avail: 0 }
-const plus = (a: Use, b: Use): Use => ({
+const NOTHING: DiskUsage = { kb: 0, used: 0, data: 0, omap: 0, meta: 0, avail: 0 }
+const plus = (a: DiskUsage, b: DiskUsage): DiskUsage => ({
   kb: a.kb + b.kb,
   used: a.used + b.used,
   data: a.data + b.data,
@@ -190,23 +190,23 @@ function df(map: OSDMap, pgmap: PgMapService, request: CommandRequest): CommandR
   for (const { placed } of pgmap.views()) {
     for (const id of new Set([...placed.up, ...placed.acting])) if (id !== ITEM_NONE) pgs.set(id, (pgs.get(id) ?? 0) + 1)
   }
-  const useOf = (id: number): Use => {
+  const useOf = (id: number): DiskUsage => {
     if (id < 0) return sumOf(map.crush.devicesUnder(id).filter(isShown))
     const stat = map.isIn(id) ? pgmap.osdStat(id) : undefined
     if (!stat) return NOTHING
     const { totalBytes, usedBytes, dataBytes, omapBytes, metaBytes, availBytes } = stat
     return { kb: totalBytes, used: usedBytes, data: dataBytes, omap: omapBytes, meta: metaBytes, avail: availBytes }
   }
-  const sumOf = (ids: readonly number[]): Use => {
-    const twice = countedTwice(ids.flatMap((id) => (map.isIn(id) ? (pgmap.osdStat(id) ?? []) : [])))
+  const sumOf = (ids: readonly number[]): DiskUsage => {
+    const twice = doubleCountedBytes(ids.flatMap((id) => (map.isIn(id) ? (pgmap.osdStat(id) ?? []) : [])))
     return ids.map(useOf).reduce(plus, { ...NOTHING, kb: -twice, avail: -twice })
   }
   const total = sumOf(osds.map(({ id }) => id))
-  const share = (use: Use): number => (use.kb > 0 ? (100 * use.used) / use.kb : 0)
+  const share = (use: DiskUsage): number => (use.kb > 0 ? (100 * use.used) / use.kb : 0)
   const isBranch = (id: number): boolean => filter === undefined || map.crush.devicesUnder(id).some(isShown)
   // Of OSDs one by one: also those that share a disk are compared with one another.
   const average = share(osds.map(({ id }) => useOf(id)).reduce(plus, NOTHING))
-  const relative = (use: Use): number => (average > 0 ? share(use) / average : 0)
+  const relative = (use: DiskUsage): number => (average > 0 ? share(use) / average : 0)
   const items = treeItems(map, { top: filter?.top }).filter(({ id }) => (id >= 0 ? isShown(id) : isTree && isBranch(id)))
   const placed = new Set(items.map(({ id }) => id))
   for (const { id } of osds) if (!placed.has(id)) items.push({ id, depth: 0, weight: 0, children: [] })
@@ -219,7 +219,7 @@ function df(map: OSDMap, pgmap: PgMapService, request: CommandRequest): CommandR
   const deviation = Math.sqrt(variance)
 
   const kib = (bytes: number): number => Math.floor(bytes / 1024)
-  const useJson = (use: Use): object => ({
+  const useJson = (use: DiskUsage): object => ({
     kb: kib(use.kb),
     kb_used: kib(use.used),
     kb_used_data: kib(use.data),
@@ -259,7 +259,7 @@ function df(map: OSDMap, pgmap: PgMapService, request: CommandRequest): CommandR
     },
   }
   return answer(request, json, () => {
-    const cells = (use: Use): string[] => [
+    const cells = (use: DiskUsage): string[] => [
       ...[use.kb, use.used, use.data, use.omap, use.meta, use.avail].map(bytesText),
       share(use).toFixed(2),
       relative(use).toFixed(2),

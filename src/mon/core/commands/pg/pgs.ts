@@ -7,7 +7,7 @@ import { bytesText, percent, setText, textTable } from '../../common/text.ts'
 import { intervalsJson } from '../../osdmap/dump.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { type PgMapService, type PgView, perfJson, type Sums } from '../../pgmap/service.ts'
-import { asWhole, invalid, mapOf, missing, optionalWhole, osdIdOf, pgArg, text } from '../args.ts'
+import { invalid, mapOf, missing, optionalIntegerArg, osdIdOf, parseIntegerArg, pgArg, text } from '../args.ts'
 import { clientIoText, countStates, pgSummaryJson, recoveryIoText, spaceOf } from '../status.ts'
 
 const STUCK_SECONDS = 60
@@ -185,7 +185,7 @@ class PgCommands {
   dumpStuck(request: CommandRequest, context: MonContext): CommandResult {
     const kinds = listArg(request, 'stuckops').filter((word) => !/^\d+$/.test(word))
     const number = listArg(request, 'stuckops').find((word) => /^\d+$/.test(word)) ?? textArg(request, 'threshold')
-    const threshold = number === undefined ? STUCK_SECONDS : asWhole('threshold', number)
+    const threshold = number === undefined ? STUCK_SECONDS : parseIntegerArg('threshold', number)
     for (const kind of kinds) if (!Object.hasOwn(STUCK, kind)) throw invalid(`'${kind}' is not one of ${Object.keys(STUCK).join(', ')}`)
     const wanted = kinds.length > 0 ? kinds : ['unclean']
     const views = this.#pgmap
@@ -211,7 +211,7 @@ class PgCommands {
     const first = words[0]
     // A first word that is a number is a pool's id.
     const named = first !== undefined && /^\d+$/.test(first)
-    const pool = named ? this.#poolId(first) : optionalWhole(request, 'pool')
+    const pool = named ? this.#poolId(first) : optionalIntegerArg(request, 'pool')
     return this.#listed(request, named ? words.slice(1) : words, ({ pg }) => pool === undefined || pg.pool === pool)
   }
   listByPool(request: CommandRequest): CommandResult {

@@ -39,7 +39,7 @@ export function scrubCommands(osdmap: OsdMapService): Command[] {
   ]
 }
 
-function ask(osdmap: OsdMapService, osd: number, kind: Kind, pgs: readonly PgId[]): DaemonReply {
+function scrubMessage(osdmap: OsdMapService, osd: number, kind: Kind, pgs: readonly PgId[]): DaemonReply {
   const { fsid, epoch } = mapOf(osdmap)
   return { to: `osd.${osd}` as EntityName, type: 'OsdScrub', body: { fsid, epoch, pgs: [...pgs], ...kinds[kind] } }
 }
@@ -50,15 +50,15 @@ function ofPg(osdmap: OsdMapService, kind: Kind, request: CommandRequest): Comma
   const osd = map.pgToUpActing(pg).actingPrimary
   const id = pgIdString(pg)
   if (osd < 0) throw missing(`pg ${id} has no primary osd`)
-  return { rc: 0, outs: `instructing pg ${id} on osd.${osd} to ${kind}`, out: '', send: [ask(osdmap, osd, kind, [pg])] }
+  return { rc: 0, outs: `instructing pg ${id} on osd.${osd} to ${kind}`, out: '', send: [scrubMessage(osdmap, osd, kind, [pg])] }
 }
 
 /** To each primary, those of its PGs that are meant. */
-function askPrimaries(osdmap: OsdMapService, kind: Kind, pools: Iterable<number>, osds: readonly number[]): DaemonReply[] {
+function scrubMessages(osdmap: OsdMapService, kind: Kind, pools: Iterable<number>, osds: readonly number[]): DaemonReply[] {
   const map = mapOf(osdmap)
   const byPrimary = new Map<number, PgId[]>(osds.map((osd) => [osd, []]))
   for (const pool of pools) for (const pg of map.pgsOfPool(pool)) byPrimary.get(map.pgToUpActing(pg).actingPrimary)?.push(pg)
-  return [...byPrimary].flatMap(([osd, pgs]) => (pgs.length > 0 ? [ask(osdmap, osd, kind, pgs)] : []))
+  return [...byPrimary].flatMap(([osd, pgs]) => (pgs.length > 0 ? [scrubMessage(osdmap, osd, kind, pgs)] : []))
 }
 
 function ofPools(osdmap: OsdMapService, kind: Kind, request: CommandRequest): CommandResult {
@@ -66,7 +66,7 @@ function ofPools(osdmap: OsdMapService, kind: Kind, request: CommandRequest): Co
   if (names.length === 0) throw invalid('missing required parameter who')
   const pools = names.map((name) => poolNamed(osdmap, name).id)
   const up = mapOf(osdmap).osds.filter((osd) => osd.up)
-  const send = askPrimaries(
+  const send = scrubMessages(
     osdmap,
     kind,
     pools,
@@ -83,5 +83,5 @@ function ofOsds(osdmap: OsdMapService, kind: Kind, request: CommandRequest): Com
   const down = wanted.filter((osd) => !map.isUp(osd))
   if (up.length === 0) throw missing(`osd(s) ${down.join(',')} not up`)
   const outs = `osd(s) ${up.join(',')} instructed to ${kind}${down.length > 0 ? `; not up: ${down.join(',')}` : ''}`
-  return { rc: 0, outs, out: '', send: askPrimaries(osdmap, kind, map.pools.keys(), up) }
+  return { rc: 0, outs, out: '', send: scrubMessages(osdmap, kind, map.pools.keys(), up) }
 }

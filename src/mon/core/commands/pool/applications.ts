@@ -5,7 +5,7 @@ import { answer, committed, textArg } from '../../common/answer.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import { applicationsJson } from '../../osdmap/dump.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
-import { invalid, isSure, mapOf, missing, pendingPoolNamed, poolNamed, text } from '../args.ts'
+import { invalid, isConfirmed, mapOf, missing, pendingPoolNamed, poolNamed, text } from '../args.ts'
 
 type Applications = Readonly<Record<string, string>>
 
@@ -27,7 +27,7 @@ export function poolApplicationCommands(osdmap: OsdMapService): Command[] {
     if (!/^[A-Za-z0-9._-]{1,128}$/.test(app)) throw invalid(`'${app}' is not a valid application name`)
     if (Object.hasOwn(pool.application, app)) return committed(`application '${app}' is already enabled on pool '${pool.name}'`)
     const others = Object.keys(pool.application)
-    if (others.length > 0 && !isSure(request)) {
+    if (others.length > 0 && !isConfirmed(request)) {
       throw new SepiolaError(
         'EPERM',
         `Are you SURE? Pool '${pool.name}' already has an enabled application; pass --yes-i-really-mean-it to proceed anyway`,
@@ -40,7 +40,7 @@ export function poolApplicationCommands(osdmap: OsdMapService): Command[] {
   const disable = (request: CommandRequest): CommandResult => {
     const pool = pendingPoolNamed(osdmap, text(request, 'pool'))
     const app = text(request, 'app')
-    if (!isSure(request)) {
+    if (!isConfirmed(request)) {
       throw new SepiolaError(
         'EPERM',
         `Are you SURE? Disabling an application within a pool might result in loss of application functionality; pass --yes-i-really-mean-it to proceed anyway`,

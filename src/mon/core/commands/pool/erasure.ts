@@ -6,7 +6,7 @@ import { answer, committed, listArg, textArg } from '../../common/answer.ts'
 import type { Command, MonContext } from '../../common/service.ts'
 import type { PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
-import { asWhole, invalid, isSet, mapOf, missing, text } from '../args.ts'
+import { invalid, isSet, mapOf, missing, parseIntegerArg, text } from '../args.ts'
 
 export const DEFAULT_PROFILE = 'default'
 const CHUNKS_MAX = 32
@@ -39,8 +39,8 @@ function checked(profile: Profile): Profile {
       throw invalid(`property '${key}' is no longer supported; try 'crush-${key.slice('ruleset-'.length)}' instead`)
     if (!KEYS.has(key)) throw invalid(`'${key}' is not a property of an erasure code profile: ${[...KEYS].join(', ')}`)
   }
-  const k = asWhole('k', profile['k'] ?? '', { min: 2, max: CHUNKS_MAX - 1 })
-  const m = asWhole('m', profile['m'] ?? '', { min: 1, max: CHUNKS_MAX - 2 })
+  const k = parseIntegerArg('k', profile['k'] ?? '', { min: 2, max: CHUNKS_MAX - 1 })
+  const m = parseIntegerArg('m', profile['m'] ?? '', { min: 1, max: CHUNKS_MAX - 2 })
   if (k + m > CHUNKS_MAX) throw invalid(`k=${k} and m=${m} are ${k + m} chunks; at most ${CHUNKS_MAX} are possible`)
   const { plugin = '', technique = '', w = '8' } = profile
   // Both make the same chunks of the same data.

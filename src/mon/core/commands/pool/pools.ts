@@ -10,17 +10,17 @@ import type { PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
 import {
-  asWhole,
   checkPoolId,
+  floatArg,
   invalid,
+  isConfirmed,
   isSet,
-  isSure,
   mapOf,
   missing,
-  optionalWhole,
+  optionalIntegerArg,
+  parseIntegerArg,
   pendingPoolNamed,
   poolNamed,
-  real,
   text,
 } from '../args.ts'
 import { clientIoText, ioJson, recoveryIoText } from '../status.ts'
@@ -142,8 +142,8 @@ class PoolCommands {
     const erasure = named[0] === 'erasure'
     const ruleName = named.find((word) => word !== 'replicated')
     const first = numbers[0] ?? String(defaultPgNum(pending, request, context))
-    const pgNum = asWhole('pg_num', first, { min: 1, max: PG_NUM_MAX })
-    const pgpNum = numbers[1] === undefined ? pgNum : asWhole('pgp_num', numbers[1], { min: 1 })
+    const pgNum = parseIntegerArg('pg_num', first, { min: 1, max: PG_NUM_MAX })
+    const pgpNum = numbers[1] === undefined ? pgNum : parseIntegerArg('pgp_num', numbers[1], { min: 1 })
     if (pgpNum > pgNum) throw invalid(`'pgp_num' must be less than or equal to 'pg_num' (${pgNum}), which in this case is ${pgpNum}`)
     const known = pending.poolByName(name)
     if (known) return committed(`pool '${name}' already exists`)
@@ -155,8 +155,8 @@ class PoolCommands {
       const profile = textArg(request, 'pool_type') === 'erasure' ? textArg(request, 'erasure_code_profile') : named[1]
       return this.#createErasure(pending, pool, { profile: profile ?? DEFAULT_PROFILE, rule: named[2] }, context)
     }
-    const size = optionalWhole(request, 'size', { min: 1, max: SIZE_MAX }) ?? context.options.get('osd_pool_default_size')
-    if (size === 1 && context.options.get('osd_pool_default_size') > 1 && !isSure(request)) {
+    const size = optionalIntegerArg(request, 'size', { min: 1, max: SIZE_MAX }) ?? context.options.get('osd_pool_default_size')
+    if (size === 1 && context.options.get('osd_pool_default_size') > 1 && !isConfirmed(request)) {
       throw new SepiolaError('EPERM', 'a pool of size 1 loses data with the first disk: you must pass --yes-i-really-mean-it to have it')
     }
     const crushRule = this.#rule(pending, ruleName)
@@ -270,8 +270,8 @@ class PoolCommands {
         if (pool.type === PoolType.erasure) throw new SepiolaError('EPERM', 'can not change the size of an erasure-coded pool')
         if ((pool.flags & PoolFlag.nosizechange) !== 0)
           throw new SepiolaError('EPERM', 'pool size change is disabled; you must unset nosizechange flag for the pool first')
-        const size = asWhole('pool size', value, { min: 1, max: SIZE_MAX })
-        if (size === 1 && pool.size > 1 && !isSure(request)) {
+        const size = parseIntegerArg('pool size', value, { min: 1, max: SIZE_MAX })
+        if (size === 1 && pool.size > 1 && !isConfirmed(request)) {
           throw new SepiolaError(
             'EPERM',
             'WARNING: setting pool size 1 could lead to data loss without recovery. If you are *ABSOLUTELY CERTAIN* that is what you want, pass the flag --yes-i-really-mean-it.',
@@ -280,12 +280,12 @@ class PoolCommands {
         return { size, minSize: size < pool.size ? Math.min(pool.minSize, minSizeFor(size, context)) : minSizeFor(size, context) }
       }
       case 'min_size':
-        return { minSize: asWhole('pool min_size', value, { min: pool.dataChunks ?? 1, max: pool.size }) }
+        return { minSize: parseIntegerArg('pool min_size', value, { min: pool.dataChunks ?? 1, max: pool.size }) }
       case 'pg_num':
         return this.#pgNumTargets(pool, value, context)
       case 'pgp_num': {
         mayChangePgs(pool, 'pgp_num')
-        const pgpNumTarget = asWhole('pgp_num', value, { min: 1 })
+        const pgpNumTarget = parseIntegerArg('pgp_num', value, { min: 1 })
         if (pgpNumTarget > pool.pgNumTarget) throw invalid(`specified pgp_num ${pgpNumTarget} > pg_num ${pool.pgNumTarget}`)
         return { pgpNumTarget }
       }
@@ -297,36 +297,37 @@ class PoolCommands {
       }
       case 'allow_ec_overwrites':
         if (pool.type !== PoolType.erasure) throw invalid('ec overwrites can only be enabled for an erasure coded pool')
-        if (!truth(value) && (pool.flags & PoolFlag.ecOverwrites) !== 0) throw invalid('ec overwrites cannot be disabled once enabled')
-        return { flags: withFlag(pool.flags, PoolFlag.ecOverwrites, truth(value)) }
+        if (!parseBooleanArg(value) && (pool.flags & PoolFlag.ecOverwrites) !== 0)
+          throw invalid('ec overwrites cannot be disabled once enabled')
+        return { flags: withFlag(pool.flags, PoolFlag.ecOverwrites, parseBooleanArg(value)) }
       case 'nodelete':
-        return { flags: withFlag(pool.flags, PoolFlag.nodelete, truth(value)) }
+        return { flags: withFlag(pool.flags, PoolFlag.nodelete, parseBooleanArg(value)) }
       case 'nopgchange':
-        return { flags: withFlag(pool.flags, PoolFlag.nopgchange, truth(value)) }
+        return { flags: withFlag(pool.flags, PoolFlag.nopgchange, parseBooleanArg(value)) }
       case 'write_fadvise_dontneed':
-        return { flags: withFlag(pool.flags, PoolFlag.writeFadviseDontneed, truth(value)) }
+        return { flags: withFlag(pool.flags, PoolFlag.writeFadviseDontneed, parseBooleanArg(value)) }
       case 'nosizechange':
-        return { flags: withFlag(pool.flags, PoolFlag.nosizechange, truth(value)) }
+        return { flags: withFlag(pool.flags, PoolFlag.nosizechange, parseBooleanArg(value)) }
       case 'noscrub':
-        return { flags: withFlag(pool.flags, PoolFlag.noscrub, truth(value)) }
+        return { flags: withFlag(pool.flags, PoolFlag.noscrub, parseBooleanArg(value)) }
       case 'nodeep-scrub':
-        return { flags: withFlag(pool.flags, PoolFlag.nodeepScrub, truth(value)) }
+        return { flags: withFlag(pool.flags, PoolFlag.nodeepScrub, parseBooleanArg(value)) }
       case 'hashpspool':
-        if (!isSure(request))
+        if (!isConfirmed(request))
           throw new SepiolaError(
             'EPERM',
             'are you SURE? this will remap all placement groups in this pool, this triggers large data movement, pass --yes-i-really-mean-it if you really do.',
           )
-        return { flags: withFlag(pool.flags, PoolFlag.hashpspool, truth(value)) }
+        return { flags: withFlag(pool.flags, PoolFlag.hashpspool, parseBooleanArg(value)) }
       case 'pg_autoscale_mode':
         return { options: { ...pool.options, ...autoscaleOption(value) } }
       case 'recovery_priority':
-        return { options: { ...pool.options, recovery_priority: String(asWhole(variable, value, { min: -10, max: 10 })) } }
+        return { options: { ...pool.options, recovery_priority: String(parseIntegerArg(variable, value, { min: -10, max: 10 })) } }
       case 'scrub_min_interval':
       case 'scrub_max_interval':
       case 'deep_scrub_interval': {
         const { [variable]: _former, ...others } = pool.options
-        const seconds = real(request, 'val', { min: 0, max: 1e9 })
+        const seconds = floatArg(request, 'val', { min: 0, max: 1e9 })
         return { options: seconds === 0 ? others : { ...others, [variable]: String(seconds) } }
       }
       default: {
@@ -339,7 +340,7 @@ class PoolCommands {
   /** What pg_num is to become. pgp_num goes with it, unless it has been set otherwise. */
   #pgNumTargets(pool: Fields, value: string, context: MonContext): Partial<Fields> {
     mayChangePgs(pool, 'pg_num')
-    const pgNumTarget = asWhole('pg_num', value)
+    const pgNumTarget = parseIntegerArg('pg_num', value)
     if (pgNumTarget < 1 || pgNumTarget > PG_NUM_MAX)
       throw new SepiolaError(
         'ERANGE',
@@ -440,7 +441,7 @@ function mayChangePgs(pool: Fields, what: string): void {
   throw new SepiolaError('EPERM', `pool ${what} change is disabled; you must unset nopgchange flag for the pool first`)
 }
 const withFlag = (flags: number, bit: number, on: boolean): number => (on ? flags | bit : flags & ~bit)
-function truth(value: string): boolean {
+function parseBooleanArg(value: string): boolean {
   if (['true', '1', 'yes'].includes(value)) return true
   if (['false', '0', 'no'].includes(value)) return false
   throw invalid(`expecting value 'true', 'false', '0', or '1', not '${value}'`)

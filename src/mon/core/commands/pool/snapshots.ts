@@ -6,7 +6,7 @@ import { type Pool, PoolFlag } from '../../../../maps/mod.ts'
 import { answer } from '../../common/answer.ts'
 import type { Command, CommandRequest } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
-import { checkPoolId, invalid, missing, pendingPoolNamed, text, whole } from '../args.ts'
+import { checkPoolId, integerArg, invalid, missing, pendingPoolNamed, text } from '../args.ts'
 
 const NAME_CHARS_MAX = 256
 const POOL_SNAPS_MAX = 1024
@@ -56,7 +56,7 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
       run(request) {
         const pool = poolOf(request)
         mustBeSelfManaged(pool)
-        const snapid = whole(request, 'snapid', { min: 1 })
+        const snapid = integerArg(request, 'snapid', { min: 1 })
         if (snapid > pool.snapSeq) throw missing(`pool '${pool.name}' has no snapshot ${snapid}: the newest is ${pool.snapSeq}`)
         const removedSnaps = unionOf(pool.removedSnaps, [snapid, 1])
         if (sizeOfIntervals(removedSnaps) > sizeOfIntervals(pool.removedSnaps)) osdmap.pending.editPool(pool.id, { removedSnaps })

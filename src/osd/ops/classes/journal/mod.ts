@@ -10,7 +10,7 @@ import { journal } from './records.ts'
 import { tagMethods } from './tags.ts'
 
 /** EOVERFLOW sends the client on to the next set. */
-async function checkRoom(object: ClassObject, softMax: number): Promise<void> {
+async function checkSoftMax(object: ClassObject, softMax: number): Promise<void> {
   if (object.exists && object.size >= softMax) fail('EOVERFLOW')
 }
 
@@ -38,9 +38,9 @@ export const journalClass: ObjectClass = {
     set < (await journal.minimumSet.get(object)) ? fail('EINVAL') : advance(object, journal.activeSet, set),
   ),
 
-  guard_append: writes(u64, checkRoom),
+  guard_append: writes(u64, checkSoftMax),
   append: writes(struct({ softMax: u64, data: bytes }), async (object, { softMax, data }) => {
-    await checkRoom(object, softMax)
+    await checkSoftMax(object, softMax)
     await object.write(data, object.size)
   }),
 

@@ -1,6 +1,6 @@
 // Live migration: source and destination each name the other in their header, and bear a mark that keeps older clients out. In format 2 the
 // mark is a feature, in format 1 another first line.
-import { keptName, utf8 } from '../../../../base/mod.ts'
+import { decodeName, utf8 } from '../../../../base/mod.ts'
 import { bits64, bool, map, s64, section, since, str, struct, u8, type Value } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
 import { nothing, reads, writes } from '../encodings.ts'
@@ -35,7 +35,7 @@ const migration = new Field('migration', spec)
 /** ENXIO for an object that is no header. */
 async function markOf(object: ClassObject): Promise<{ isOld: boolean; isMarked: boolean }> {
   if (await header.features.has(object)) return { isOld: false, isMarked: await hasFeature(object, 'migrating') }
-  const line = keptName(await object.read(0, OLD_LINE.plain.length))
+  const line = decodeName(await object.read(0, OLD_LINE.plain.length))
   if (line !== OLD_LINE.plain && line !== OLD_LINE.marked) fail('ENXIO')
   return { isOld: true, isMarked: line === OLD_LINE.marked }
 }

@@ -1,6 +1,6 @@
 // Images of format 1. The header is the data of `NAME.rbd`, and clients write all of it but its snapshots: a fixed part, id and size of each
 // snapshot, newest first, then their names, each with a zero behind it.
-import { keptName, nameBytes } from '../../../../base/mod.ts'
+import { decodeName, nameBytes } from '../../../../base/mod.ts'
 import {
   BadEncoding,
   bits64,
@@ -35,7 +35,7 @@ const oldHeader: Codec<OldHeader> = {
   read(reader) {
     const fixed = fixedPart.read(reader)
     const numbers = new Reader(reader.raw(16 * fixed.count))
-    const names = keptName(reader.raw(fixed.nameBytes)).split('\0', fixed.count)
+    const names = decodeName(reader.raw(fixed.nameBytes)).split('\0', fixed.count)
     if (names.length < fixed.count) throw new BadEncoding('a snapshot has no name')
     return { ...fixed, snaps: names.map((name) => ({ id: numbers.u64(), size: numbers.bits64(), name })) }
   },

@@ -1,8 +1,8 @@
 // Where copies lie as hosts come and go, by the maps that the monitors make.
 import { expect, test } from 'vitest'
-import type { Parts } from '../../../../../src/mon/core/machines/parts.ts'
+import type { MachineDependencies } from '../../../../../src/mon/core/machines/parts.ts'
 import { Records } from '../../../../../src/mon/core/machines/records.ts'
-import { spreadCopies } from '../../../../../src/mon/core/machines/spread.ts'
+import { spreadReplicas } from '../../../../../src/mon/core/machines/spread.ts'
 import { MapDriver } from '../map-driver.ts'
 
 /** A pool of each size, named by it, on hosts with so many OSDs. */
@@ -18,7 +18,7 @@ function hostsWith(counts: readonly number[], sizes: readonly number[], bytesOf 
     driver.run(`osd pool set size${size} size ${size} --yes-i-really-mean-it`)
   }
   const spread = (): void => {
-    spreadCopies({ records, osdmap: driver.services.osdmap } as Parts, driver.context)
+    spreadReplicas({ records, osdmap: driver.services.osdmap } as MachineDependencies, driver.context)
     driver.commit()
   }
   /** The ways in which the copies of a pool's PGs are shared out among hosts: "2+1". */

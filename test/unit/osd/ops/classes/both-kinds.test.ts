@@ -1,7 +1,7 @@
 // One state behind two encodings: what a client of one kind does to an object, a client of the other kind sees.
 import { beforeEach, describe, expect, test } from 'vitest'
 import { OpCode, pb } from '../../../../../proto/mod.ts'
-import { fromUtf8, globalIdOf, keptName, utf8 } from '../../../../../src/base/mod.ts'
+import { decodeName, fromUtf8, globalIdOf, utf8 } from '../../../../../src/base/mod.ts'
 import { addr, decode, list, Reader, SnapKind, sentObjectMap, snapNamespace, str, Writer } from '../../../../../src/ceph/encoding/mod.ts'
 import { CEPH, ClassBench, hex, OWN } from './bench.ts'
 
@@ -103,7 +103,7 @@ describe('images', () => {
     await bench.omapSet({ [Buffer.from(parent).toString('latin1')]: plain((w) => w.u32(1).str('old')) })
     expect(decode(list(str), await rbd('get_children', (w) => w.raw(parent)))).toEqual(['old'])
     await rbd('add_child', (w) => w.raw(parent).str('new'))
-    expect((await bench.stored()).omap).toEqual({ [keptName(parent)]: hex(plain((w) => w.u32(2).str('new').str('old'))) })
+    expect((await bench.stored()).omap).toEqual({ [decodeName(parent)]: hex(plain((w) => w.u32(2).str('new').str('old'))) })
   })
 
   test('a snapshot that an earlier release began to remove is in the trash', async () => {

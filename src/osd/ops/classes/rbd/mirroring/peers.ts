@@ -1,5 +1,5 @@
 // The mirroring mode of a pool, and the other sites that take part.
-import { keptName, nameBytes } from '../../../../../base/mod.ts'
+import { decodeName, nameBytes } from '../../../../../base/mod.ts'
 import { converted, list, rest, str, struct, timeOf, u8, u32 } from '../../../../../ceph/encoding/mod.ts'
 import { fail } from '../../../result.ts'
 import { nothing, reads, writes } from '../../encodings.ts'
@@ -10,7 +10,7 @@ import { type MirrorPeer, mirrorPeer, PeerDirection } from './records.ts'
 
 const Mode = { disabled: 0, image: 1, pool: 2 } as const
 const mode = new Field('mirror_mode', u32)
-const ownUuid = new Field('mirror_uuid', converted(rest, keptName, nameBytes))
+const ownUuid = new Field('mirror_uuid', converted(rest, decodeName, nameBytes))
 const peers = new Table('mirror_peer_', mirrorPeer)
 
 const isEnabled = async (object: ClassObject): Promise<boolean> => (await mode.orDefault(object)) !== Mode.disabled
