@@ -1,16 +1,16 @@
 // The connections of a program to its cluster, as client.admin: the one for the cluster's own commands, and those that the program has asked for.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../src/base/mod.ts'
+import { clientCredentials } from '../src/datadir/identity.ts'
+import { type AdminCommand, askMonitors } from '../src/datadir/keys.ts'
+import type { ClusterLayout } from '../src/datadir/layout.ts'
+import { clientTls } from '../src/datadir/tls.ts'
 import type { Env } from '../src/env/mod.ts'
 import { anchor, createNodeEnv } from '../src/env/node/mod.ts'
 import { Rados, RadosError } from '../src/librados/mod.ts'
-import type { ClusterStatus } from './bring-up/status.ts'
-import { clientCredentials } from './directory/identity.ts'
-import { type AdminCommand, askMonitors } from './directory/keys.ts'
-import type { ClusterLayout } from './directory/layout.ts'
-import { clientTls } from './directory/tls.ts'
-import type { Lifeline } from './lifeline.ts'
-import type { MovableClock } from './time/clock.ts'
+import type { MovableClock } from './clock/clock.ts'
+import type { Lifeline } from './keep-alive.ts'
+import type { ClusterStatus } from './startup/status.ts'
 
 const FLUSH_MS_MAX = 15_000
 

@@ -1,6 +1,6 @@
 // The environment variables by which programs in any language find a cluster.
-import { speaksCeph } from './directory/ceph-files.ts'
-import { type ClusterLayout, paths } from './directory/layout.ts'
+import { speaksCeph } from '../src/datadir/ceph-files.ts'
+import { type ClusterLayout, paths } from '../src/datadir/layout.ts'
 import { s3Access } from './s3.ts'
 
 export type Variables = Readonly<Record<string, string>>

@@ -1,5 +1,6 @@
 // Functions for the command line that the package does not export. Everything in mod.ts is a released interface.
-export { addedButStopped } from './bring-up/missing-daemons.ts'
+
+export { removeTemporaryCluster } from '../src/datadir/creation.ts'
+export { assertNotInUseElsewhere, assertRunFilesKept, assertStatesKnown } from '../src/datadir/in-use.ts'
 export { removeAfterKill } from './daemons/sweeper.ts'
-export { removeTemporaryCluster } from './directory/creation.ts'
-export { assertNotInUseElsewhere, assertRunFilesKept, assertStatesKnown } from './directory/in-use.ts'
+export { addedButStopped } from './startup/missing-daemons.ts'

@@ -1,7 +1,7 @@
 // S3Access: the address of a cluster's S3 gateway, and the keys to it.
 import { existsSync, readFileSync } from 'node:fs'
 import { SepiolaError } from '../src/base/mod.ts'
-import { type ClusterLayout, paths } from './directory/layout.ts'
+import { type ClusterLayout, paths } from '../src/datadir/layout.ts'
 
 /** The settings of AWS's SDK, and nothing else: `new S3Client(cluster.s3.client)`. */
 export interface S3ClientSettings {

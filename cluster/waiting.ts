@@ -2,9 +2,9 @@
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../src/base/mod.ts'
-import { allClean, type ClusterStatus, describe } from './bring-up/status.ts'
-import { hasOtherMachines } from './directory/others.ts'
-import { type DaemonState, isStarting } from './directory/states.ts'
+import { type DaemonState, isStarting } from '../src/datadir/daemon-state.ts'
+import { hasOtherMachines } from '../src/datadir/other-machines.ts'
+import { allClean, type ClusterStatus, describe } from './startup/status.ts'
 
 interface WatchedCluster {
   readonly dir: string

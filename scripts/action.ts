@@ -5,7 +5,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type * as cluster from '../cluster/mod.ts'
-import { shellWord } from '../src/base/shell-word.ts'
+import { shellWord } from '../src/base/text/shell-word.ts'
 
 const program = join(import.meta.dirname, '..', 'dist', 'sepiola.js')
 const { applyVariables, readLayout, variablesOf }: typeof cluster = await import(new URL('../dist/cluster.js', import.meta.url).href)

@@ -1,4 +1,4 @@
-// Writes src/rgw/identity/service-models.ts: the input parameters of the IAM, STS and SNS operations that the gateway serves, from AWS's
+// Writes src/rgw/iam/service-models.ts: the input parameters of the IAM, STS and SNS operations that the gateway serves, from AWS's
 // service models as botocore ships them.
 //
 //   node scripts/gen-service-models.ts SITE-PACKAGES/botocore/data && npm run format

@@ -8,7 +8,7 @@ const root = join(import.meta.dirname, '..')
 const out = join(root, 'src', 'base', 'generated', 'wasm.ts')
 const flags = ['--runtime', 'stub', '-O3', '--noAssert', '--enable', 'simd', '--initialMemory', '5', '--outFile', 'out']
 
-/** In pages of 64 KiB: src/base/arenas.ts keeps data in this one's memory. */
+/** In pages of 64 KiB: src/base/memory/arenas.ts keeps data in this one's memory. */
 const growth: Record<string, number> = { 'piece-sums.ts': 256 }
 
 const lines = ['// Made by scripts/gen-wasm.ts. Do not edit.']

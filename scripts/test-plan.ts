@@ -20,7 +20,7 @@ const SHORT_PROCESS_TESTS: readonly string[] = [
   'test/cluster/up.test.ts',
   'test/cluster/librados.test.ts',
   'test/cluster/embedded.test.ts',
-  'test/cluster/life.test.ts',
+  'test/cluster/lifecycle.test.ts',
   'test/cluster/full-disk.test.ts',
   'test/cluster/cephfs-programs.test.ts',
   'test/clients/stock-clients.test.ts',

@@ -1,6 +1,7 @@
 // The lock that tells other processes that the daemons inside this process are running. They share one lock, held from the first start to the last stop.
+
+import { paths } from '../../src/datadir/layout.ts'
 import { type HeldLock, takeLock } from '../../src/env/node/mod.ts'
-import { paths } from '../directory/layout.ts'
 
 /** One daemon's part in the lock. */
 export interface LockShare {

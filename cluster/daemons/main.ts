@@ -4,6 +4,23 @@ import { existsSync } from 'node:fs'
 import { clearInterval, setInterval, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { hostPort, isError } from '../../src/base/mod.ts'
+import { removeTemporaryCluster } from '../../src/datadir/creation.ts'
+import { daemonState, isAlive, logBytes, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
+import { replaceFile } from '../../src/datadir/files.ts'
+import {
+  type ClusterLayout,
+  type DaemonId,
+  type DaemonKind,
+  daemonsByAddress,
+  daemonsOf,
+  followLayout,
+  parseDaemonId,
+  paths,
+  readLayout,
+} from '../../src/datadir/layout.ts'
+import { isMoved, isTemporary, movedText, whenAbandoned } from '../../src/datadir/owner-process.ts'
+import { createReserve } from '../../src/datadir/reserves.ts'
+import { daemonTls } from '../../src/datadir/tls.ts'
 import {
   countBuffers,
   createNodeEnv,
@@ -16,23 +33,6 @@ import {
   tuneYoungGeneration,
 } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
-import { removeTemporaryCluster } from '../directory/creation.ts'
-import { replaceFile } from '../directory/files.ts'
-import {
-  type ClusterLayout,
-  type DaemonId,
-  type DaemonKind,
-  daemonsByAddress,
-  daemonsOf,
-  followLayout,
-  parseDaemonId,
-  paths,
-  readLayout,
-} from '../directory/layout.ts'
-import { isMoved, isTemporary, movedText, whenAbandoned } from '../directory/owner.ts'
-import { createReserve } from '../directory/reserves.ts'
-import { daemonState, isAlive, logBytes, removePidFile, writePidFile } from '../directory/states.ts'
-import { daemonTls } from '../directory/tls.ts'
 import { type Faults, injectable, readFaults } from '../faults/injected.ts'
 import { partitionable, readPartition } from '../faults/partitions.ts'
 import { readUses, remainingFaults, usesWith } from '../faults/s3-faults.ts'

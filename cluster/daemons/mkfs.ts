@@ -2,13 +2,13 @@
 // what that takes. `mkfs.json` in its folder asks for it: a store that is missing without it has been lost, and is not made anew.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { daemonContents, MARK } from '../../src/datadir/contents.ts'
+import { writeFileDurably } from '../../src/datadir/files.ts'
+import { type ClusterLayout, type DaemonId, paths } from '../../src/datadir/layout.ts'
 import type { Env } from '../../src/env/mod.ts'
 import { removeContents, removeFile } from '../../src/env/node/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { parseKeyring } from '../../src/msg/mod.ts'
-import { daemonContents, MARK } from '../directory/contents.ts'
-import { writeFileDurably } from '../directory/files.ts'
-import { type ClusterLayout, type DaemonId, paths } from '../directory/layout.ts'
 
 /** What a monitor is born with, and the layout does not say. */
 export interface MonitorSeed {

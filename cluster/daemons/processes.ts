@@ -5,6 +5,10 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout } from 'node:timers'
 import { fileURLToPath } from 'node:url'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { daemonState, isAlive, logBytes, processOf, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
+import { describeSignalExit, lastError } from '../../src/datadir/exit-cause.ts'
+import { replaceFile, unwritable } from '../../src/datadir/files.ts'
+import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
 import {
   type HeldLock,
   isRunning,
@@ -17,10 +21,6 @@ import {
   startupHeapOptions,
   takeLock,
 } from '../../src/env/node/mod.ts'
-import { describeSignalExit, lastError } from '../directory/exit-cause.ts'
-import { replaceFile, unwritable } from '../directory/files.ts'
-import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
-import { daemonState, isAlive, logBytes, processOf, removePidFile, writePidFile } from '../directory/states.ts'
 
 /** What to run for a daemon: this program as it was shipped (this file is then bundled into a chunk of dist/), or its sources. */
 export function entryPoint(): string {

@@ -3,13 +3,13 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { writeCephFiles } from '../directory/ceph-files.ts'
-import { writeFileDurably } from '../directory/files.ts'
-import { type AdminCommand, entityOf } from '../directory/keys.ts'
-import { parseDaemonId, paths, readLayout } from '../directory/layout.ts'
-import { writeDaemonKeyring } from '../directory/ownership.ts'
-import { daemonState } from '../directory/states.ts'
-import { noteAuthority } from '../directory/tls.ts'
+import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
+import { daemonState } from '../../src/datadir/daemon-state.ts'
+import { writeFileDurably } from '../../src/datadir/files.ts'
+import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
+import { type AdminCommand, entityOf } from '../../src/datadir/keys.ts'
+import { parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
+import { noteAuthority } from '../../src/datadir/tls.ts'
 import { signalDaemon } from './processes.ts'
 
 const USED_MS_MAX = 15_000

@@ -1,5 +1,5 @@
-import { type ClusterLayout, DASHBOARD, daemonsOf } from '../directory/layout.ts'
-import type { DaemonState } from '../directory/states.ts'
+import type { DaemonState } from '../../src/datadir/daemon-state.ts'
+import { type ClusterLayout, DASHBOARD, daemonsOf } from '../../src/datadir/layout.ts'
 import type { Faults } from '../faults/injected.ts'
 import type { Partition } from '../faults/partitions.ts'
 

@@ -5,18 +5,18 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src/base/mod.ts'
+import { crushLocation, readKey } from '../../src/datadir/identity.ts'
+import { type ClusterLayout, type DaemonId, hasJoined, isAmongOthers, paths } from '../../src/datadir/layout.ts'
+import { recordHome } from '../../src/datadir/linked-folders.ts'
+import { daemonTls, s3Tls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { Mds } from '../../src/mds/mod.ts'
 import type { Rewinder } from '../../src/osd/mod.ts'
 import type { Rgw, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
-import { crushLocation, readKey } from '../directory/identity.ts'
-import { type ClusterLayout, type DaemonId, hasJoined, isAmongOthers, paths } from '../directory/layout.ts'
-import { recordHome } from '../directory/linked-folders.ts'
-import { daemonTls, s3Tls } from '../directory/tls.ts'
-import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './follow-others.ts'
 import { mkfsIfNew } from './mkfs.ts'
+import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './track-monitors.ts'
 
 /** Of a daemon, by its kind: what states and the clock need of one inside this process. */
 export interface DaemonInternals {
@@ -60,7 +60,7 @@ async function loadClasses(modules: string): Promise<void> {
   }
 }
 
-const memoryFiles = () => import('../state/memory-file.ts')
+const memoryFiles = () => import('../state-file/memory-file.ts')
 async function diskOf(dir: string, osd: string, image: DiskImage | undefined): Promise<MemoryDisk> {
   const { MemoryDisk } = await import('../../src/store/mod.ts')
   if (image) return MemoryDisk.from(image)
@@ -107,7 +107,7 @@ async function startOne(
       const { startMonitor } = await import('../../src/mon/mod.ts')
       const places = layout.mons.map(({ id, host, port, grpcPort }) => ({ name: id, host, port, grpcPort }))
       const tls = daemonTls(dir, layout)
-      const certify = tls && (await import('../directory/certificates.ts')).certify
+      const certify = tls && (await import('../../src/datadir/certificates.ts')).certify
       const monitor = await startMonitor({ env, name: daemon.id, dataDir, places, options, log, grpc: true, tls, certify, onFatal })
       return stoppingFirst(trackMonitorsAsMonitor(env, dir, layout, monitor), {
         inside: { mon: monitor.daemon, options },

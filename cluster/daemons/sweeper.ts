@@ -1,8 +1,8 @@
 // Removes a temporary cluster whose daemons were inside a program that has been killed. Daemons in their own processes do this themselves.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { removeTemporaryCluster } from '../../src/datadir/creation.ts'
+import { lostOwner, own } from '../../src/datadir/owner-process.ts'
 import { runAfterExit } from '../../src/env/node/mod.ts'
-import { removeTemporaryCluster } from '../directory/creation.ts'
-import { lostOwner, own } from '../directory/owner.ts'
 import { entryPoint } from './processes.ts'
 
 const EXIT_WITHIN_MS = 5000

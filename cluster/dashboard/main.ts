@@ -1,11 +1,11 @@
 // The body of the dashboard's process. It is no daemon of the cluster: no fault reaches it, so that it can show and end them all.
 import { setInterval } from 'node:timers'
+import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
+import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../../src/datadir/layout.ts'
+import { whenAbandoned } from '../../src/datadir/owner-process.ts'
 import { createPinoLogger, receiveSignals } from '../../src/env/node/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { becomeDaemon, notifyParent, wakePaused } from '../daemons/processes.ts'
-import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../directory/layout.ts'
-import { whenAbandoned } from '../directory/owner.ts'
-import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../directory/states.ts'
 import { readSettings } from './settings.ts'
 import { startDashboardServer } from './starter.ts'
 

@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { checkOptions, hostPort, parseJsonFile, SepiolaError } from '../../src/base/mod.ts'
-import { type ClusterLayout, paths } from '../directory/layout.ts'
-import { checkRange, DASHBOARD_OPTIONS, type DashboardOptions, invalid } from '../setup/options.ts'
-import { freePorts, isFree, portsOf } from '../setup/ports.ts'
+import { type ClusterLayout, paths } from '../../src/datadir/layout.ts'
+import { checkRange, DASHBOARD_OPTIONS, type DashboardOptions, invalid } from '../config/options.ts'
+import { freePorts, isFree, portsOf } from '../config/ports.ts'
 
 export type DashboardSettings = Required<DashboardOptions>
 

@@ -1,9 +1,9 @@
 // Starts a cluster's dashboard where its daemons are: inside this process, or in one of its own.
 import { existsSync, readFileSync } from 'node:fs'
+import { writeFileDurably } from '../../src/datadir/files.ts'
+import { DASHBOARD, paths } from '../../src/datadir/layout.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
 import { spawnDaemon, stopDaemon } from '../daemons/processes.ts'
-import { writeFileDurably } from '../directory/files.ts'
-import { DASHBOARD, paths } from '../directory/layout.ts'
 import { accessBy, type DashboardAccess, type DashboardSettings } from './settings.ts'
 import { type ServedCluster, startDashboardServer } from './starter.ts'
 

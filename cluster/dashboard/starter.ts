@@ -2,8 +2,8 @@
 // implementation (src/entry/dashboard.ts).
 import { SepiolaError } from '../../src/base/errors.ts'
 import type { Logger } from '../../src/base/mod.ts'
+import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import type { Runner } from '../daemons/runner.ts'
-import type { ClusterLayout } from '../directory/layout.ts'
 
 /** The cluster that a dashboard shows. */
 export interface ServedCluster {

@@ -1,17 +1,17 @@
 // The first machine tells the monitors what it runs, and what machines that join need to know.
 
 import { utf8 } from '../../src/base/mod.ts'
+import { crushLocation } from '../../src/datadir/identity.ts'
+import type { AdminCommand } from '../../src/datadir/keys.ts'
+import { type ClusterLayout, hostOf } from '../../src/datadir/layout.ts'
+import { daemonTls, ownAuthority } from '../../src/datadir/tls.ts'
 import type { Announcement, SharedTlsSettings } from '../../src/mon/types.ts'
-import { crushLocation } from '../directory/identity.ts'
-import type { AdminCommand } from '../directory/keys.ts'
-import { type ClusterLayout, hostOf } from '../directory/layout.ts'
-import { daemonTls, ownAuthority } from '../directory/tls.ts'
-import { sharedNames } from '../setup/s3-settings.ts'
+import { sharedNames } from '../config/s3-settings.ts'
 
 async function tlsOf(dir: string, layout: ClusterLayout): Promise<SharedTlsSettings | undefined> {
   const files = daemonTls(dir, layout)
   if (!files) return undefined
-  const { anchorOf, pinOf } = await import('../directory/certificates.ts')
+  const { anchorOf, pinOf } = await import('../../src/datadir/certificates.ts')
   return { ca: files.ca, pin: pinOf(anchorOf(files) ?? files.ca), names: sharedNames(layout.s3) }
 }
 

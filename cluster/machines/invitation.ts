@@ -1,10 +1,10 @@
 // Lets a machine in at the monitors: by a token, or by their addresses and a key that may make keys.
 import { readFileSync } from 'node:fs'
 import { SepiolaError, textOf } from '../../src/base/mod.ts'
+import { readKey } from '../../src/datadir/identity.ts'
+import { authorityInKeyring } from '../../src/datadir/tls.ts'
 import type { Token } from '../../src/mon/mod.ts'
-import { readKey } from '../directory/identity.ts'
-import { authorityInKeyring } from '../directory/tls.ts'
-import { pinnedAuthority, probeMonitors } from './reach.ts'
+import { pinnedAuthority, probeMonitors } from './reachability.ts'
 import { type Caller, openSession, type Session } from './session.ts'
 
 /** With a token, `monHosts` take the place of those that it names. */

@@ -2,14 +2,8 @@
 import { createHash, createPublicKey } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
-import type { JoinReply, JoinRequest } from '../../src/mon/types.ts'
-import { formatKey, formatKeyring, parseKeyring } from '../../src/msg/mod.ts'
-import { requestMkfs } from '../daemons/mkfs.ts'
-import { writeFileDurably } from '../directory/files.ts'
-import { ownCredentials } from '../directory/identity.ts'
-import { entityOf } from '../directory/keys.ts'
-import { type ClusterLayout, daemonsOf, type JoinedLayout, paths, type S3Settings, writeLayout } from '../directory/layout.ts'
-import { recordOtherMachines } from '../directory/others.ts'
+import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
+import { writeFileDurably } from '../../src/datadir/files.ts'
 import {
   assertReplaceable,
   assertSpareFoldersReplaceable,
@@ -17,12 +11,18 @@ import {
   isOwned,
   removeDaemonFolder,
   writeDaemonKeyring,
-} from '../directory/ownership.ts'
-import { daemonState, isAlive } from '../directory/states.ts'
-import { daemonTls, writeTlsFiles } from '../directory/tls.ts'
-import type { ClusterOptions } from '../setup/options.ts'
-import { assertPorts, freePorts, isFree, portSeries, portsOf } from '../setup/ports.ts'
-import { useS3Tls } from '../setup/s3-settings.ts'
+} from '../../src/datadir/folder-ownership.ts'
+import { ownCredentials } from '../../src/datadir/identity.ts'
+import { entityOf } from '../../src/datadir/keys.ts'
+import { type ClusterLayout, daemonsOf, type JoinedLayout, paths, type S3Settings, writeLayout } from '../../src/datadir/layout.ts'
+import { recordOtherMachines } from '../../src/datadir/other-machines.ts'
+import { daemonTls, writeTlsFiles } from '../../src/datadir/tls.ts'
+import type { JoinReply, JoinRequest } from '../../src/mon/types.ts'
+import { formatKey, formatKeyring, parseKeyring } from '../../src/msg/mod.ts'
+import type { ClusterOptions } from '../config/options.ts'
+import { assertPorts, freePorts, isFree, portSeries, portsOf } from '../config/ports.ts'
+import { useS3Tls } from '../config/s3-settings.ts'
+import { requestMkfs } from '../daemons/mkfs.ts'
 import type { Session } from './session.ts'
 
 export type DaemonRequest = Pick<ClusterOptions, 'osds' | 'mds' | 'rgw' | 'portBase' | 's3Port' | 's3Host'>

@@ -1,11 +1,11 @@
 // A session with the monitors for commands alone: it needs no right to any map, which a token does not have.
 import { entity, errorCodeOf, fromUtf8, Options, parseMonHosts, SepiolaError, silentLogger, utf8 } from '../../src/base/mod.ts'
+import { ownCredentials } from '../../src/datadir/identity.ts'
+import type { AdminCommand } from '../../src/datadir/keys.ts'
+import { type ClusterLayout, hasJoined } from '../../src/datadir/layout.ts'
+import { clientTls } from '../../src/datadir/tls.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { MonClient } from '../../src/msg/mod.ts'
-import { ownCredentials } from '../directory/identity.ts'
-import type { AdminCommand } from '../directory/keys.ts'
-import { type ClusterLayout, hasJoined } from '../directory/layout.ts'
-import { clientTls } from '../directory/tls.ts'
 
 export interface Caller {
   readonly name: string

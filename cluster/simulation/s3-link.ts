@@ -3,7 +3,7 @@ import { xxh32 } from '../../src/base/mod.ts'
 import { SimRandom, type SimWorld } from '../../src/env/sim/mod.ts'
 import type { InProcessRequest, InProcessResponse } from '../../src/rgw/mod.ts'
 import type { Driver } from './driver.ts'
-import type { RandomFaults } from './faults/weather.ts'
+import type { RandomFaults } from './faults/random-faults.ts'
 import type { GatewayProcess } from './gateway.ts'
 
 export interface LinkRequest extends Pick<InProcessRequest, 'method' | 'url' | 'headers' | 'body'> {

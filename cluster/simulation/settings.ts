@@ -1,7 +1,7 @@
 // The settings of a simulation: checked, with their defaults, and with the seeds that the environment asks for.
 import { checkOptions, type OptionTypes, unknownName } from '../../src/base/mod.ts'
 import { isBucketName } from '../../src/rgw/mod.ts'
-import { checkChoices, checkRange, daemonOptions, invalid } from '../setup/options.ts'
+import { checkChoices, checkRange, daemonOptions, invalid } from '../config/options.ts'
 import type { FaultKind, SeedsOptions } from './types.ts'
 
 const DEFAULT_FAULTS: readonly FaultKind[] = [

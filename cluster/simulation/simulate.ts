@@ -1,5 +1,5 @@
 // Cluster.simulate: one simulation for the caller to hold, or a body through seed after seed until one fails.
-import { invalid } from '../setup/options.ts'
+import { invalid } from '../config/options.ts'
 import { failureOf, recordOf, replayOf, reportIfTestFails, runnersSignal, textOf } from './failure.ts'
 import { type Caller, Run } from './run.ts'
 import { replayedSeed, type Settings, settingsOf } from './settings.ts'

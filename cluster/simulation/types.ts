@@ -2,9 +2,9 @@
 import type { FileSystem, MountOptions } from '../../src/cephfs/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
-import type { ClusterStatus } from '../bring-up/status.ts'
+import type { ClusterOptions } from '../config/options.ts'
 import type { S3ClientSettings } from '../s3.ts'
-import type { ClusterOptions } from '../setup/options.ts'
+import type { ClusterStatus } from '../startup/status.ts'
 
 /** Between an S3 client and the gateway. */
 export type S3FaultKind = 'lost-request' | 'lost-answer' | 'slow-down' | 'delay' | 'half-answer' | 'late-request'

@@ -4,13 +4,13 @@
 import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers'
+import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
+import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
 import type { Runner } from '../daemons/runner.ts'
-import { type ClusterLayout, daemonsOf, paths } from '../directory/layout.ts'
-import { daemonState, isAlive } from '../directory/states.ts'
 import type { Faults } from '../faults/injected.ts'
-import { type RunStats, sleep } from './account.ts'
 import { FIXED_MARK } from './one-writer.ts'
 import { SeededRandom } from './random.ts'
+import { type RunStats, sleep } from './run-stats.ts'
 
 const SCAN_BYTES_MAX = 512 << 20
 const SCAN_PIECE = 1 << 20

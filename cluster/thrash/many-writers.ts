@@ -2,9 +2,9 @@
 // three: they must agree, and the history of every object must be linearizable. Objects are new every round, so that histories stay short enough to decide.
 import type { IoCtx } from '../../src/librados/mod.ts'
 import { RadosError } from '../../src/librados/mod.ts'
-import { type RunStats, sleep } from './account.ts'
 import { checkObjectHistory, describeHistory, type ObjectInput, type ObjectOutput, type Operation } from './linearizability.ts'
 import { SeededRandom } from './random.ts'
+import { type RunStats, sleep } from './run-stats.ts'
 
 type History = Operation<ObjectInput, ObjectOutput>[]
 

@@ -1,8 +1,8 @@
 // Objects with one writer each, so that what must be there is known exactly: fixed ones that never change, read over and over while bytes of their copies
 // are damaged on disk, and ones with snapshots, whose past must stay what it was.
 import { type IoCtx, RadosError } from '../../src/librados/mod.ts'
-import { type RunStats, sleep } from './account.ts'
 import { SeededRandom } from './random.ts'
+import { type RunStats, sleep } from './run-stats.ts'
 
 const TIMEOUT_MS = 90_000
 export const FIXED_OBJECTS = 24

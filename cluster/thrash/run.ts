@@ -1,16 +1,16 @@
 // `sepiola thrash` (the role of teuthology's thrashosds): real daemons are killed, paused, separated, filled, slowed and their disks damaged while
 // clients whose every answer is checked go on; then all is healed, becomes clean, is deep-scrubbed and read back, and there is a verdict.
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
+import { type ClusterLayout, isAmongOthers } from '../../src/datadir/layout.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
-import { type ClusterLayout, isAmongOthers } from '../directory/layout.ts'
 import { s3Access } from '../s3.ts'
-import { type Fault, RunStats, sleep } from './account.ts'
 import { Thrasher } from './faults.ts'
 import { SharedObjects } from './many-writers.ts'
 import { FIXED_OBJECTS, fixedReader, readFixed, snapshotter, writeFixed } from './one-writer.ts'
+import { type Fault, RunStats, sleep } from './run-stats.ts'
 import { S3Work } from './s3.ts'
-import { type ScrubVerdict, scrubAll, waitForClean } from './settle.ts'
+import { type ScrubVerdict, scrubAll, waitForClean } from './verify.ts'
 
 export interface ThrashOptions {
   /** Of a cluster whose daemons run, as processes. */

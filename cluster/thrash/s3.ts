@@ -2,8 +2,8 @@
 import { createHash, createHmac, randomBytes } from 'node:crypto'
 import type { Agent, request } from 'node:http'
 import type { S3Access } from '../s3.ts'
-import { type RunStats, sleep } from './account.ts'
 import { SeededRandom } from './random.ts'
+import { type RunStats, sleep } from './run-stats.ts'
 
 const RETRY_MS = 60_000
 const REQUEST_TIMEOUT_MS = 45_000

@@ -1,5 +1,5 @@
 // Commands that the page has the server run: the words behind `sepiola`, and what they printed.
-import { shellWord } from '../../src/base/shell-word.ts'
+import { shellWord } from '../../src/base/text/shell-word.ts'
 
 export interface CommandRequest {
   readonly words: readonly string[]

@@ -5,7 +5,7 @@ import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/m
 import type { Logger } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { CommandOutcome, CommandRequest } from '../contract/commands.ts'
-import { GRACE_MS, withTimeout } from './patience.ts'
+import { GRACE_MS, withTimeout } from './timeouts.ts'
 
 /** The command line, as the dashboard's buttons run it. An entry point supplies it (src/entry/dashboard.ts). */
 export interface CommandRunner {

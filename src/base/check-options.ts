@@ -1,8 +1,8 @@
 // Checks the options object of a public function: an unknown key is an error that suggests the nearest known key, and a value of the wrong type is
 // an error that names both types. The compiler derives each table from the declared type of the options, so the two cannot drift apart.
 import { SepiolaError } from './errors.ts'
-import { nearestKey } from './nearest.ts'
 import { isAbortSignal } from './realms.ts'
+import { nearestKey } from './text/suggestions.ts'
 
 const isArrayOf = (type: string) => (value: unknown) => Array.isArray(value) && value.every((item) => typeof item === type)
 const KINDS = {

@@ -13,12 +13,12 @@ type Handler = (argv: string[], globals: Globals, io: CliIo, connect: Connect) =
 const isOfPg = (words: readonly string[]): boolean => words.length > 1 && /^\d+\.[0-9a-f]+(s\d+)?$/.test(words[0] ?? '')
 
 const handlers: Record<string, () => Promise<Handler>> = {
-  up: async () => (await import('./up.ts')).runUp,
-  down: async () => (await import('./up.ts')).runDown,
-  join: async () => (await import('./join.ts')).runJoin,
-  leave: async () => (await import('./join.ts')).runLeave,
-  dashboard: async () => (await import('./dashboard.ts')).runDashboard,
-  cluster: async () => (await import('./cluster.ts')).runCluster,
+  up: async () => (await import('./lifecycle/up.ts')).runUp,
+  down: async () => (await import('./lifecycle/up.ts')).runDown,
+  join: async () => (await import('./lifecycle/join.ts')).runJoin,
+  leave: async () => (await import('./lifecycle/join.ts')).runLeave,
+  dashboard: async () => (await import('./lifecycle/dashboard.ts')).runDashboard,
+  cluster: async () => (await import('./cluster/run.ts')).runCluster,
   rados: async () => {
     const { runRados } = await import('./rados/run.ts')
     return (argv, _globals, io, connect) => runRados(argv, io, connect)
@@ -29,12 +29,12 @@ const handlers: Record<string, () => Promise<Handler>> = {
   },
   fs: async () => (await import('./fs/run.ts')).runFs,
   'radosgw-admin': async () => {
-    const [{ runRgw }, { radosgwAdminTool }] = await Promise.all([import('./rgw/run.ts'), import('./rgw/words.ts')])
+    const [{ runRgw }, { radosgwAdminTool }] = await Promise.all([import('./rgw/run.ts'), import('./rgw/usage.ts')])
     return (argv, _globals, io, connect) => runRgw(argv, io, connect, radosgwAdminTool)
   },
   completion: async () => (await import('./completion/run.ts')).runCompletion,
   lab: async () => (await import('./lab.ts')).runLab,
-  test: async () => (await import('./test.ts')).runTest,
+  test: async () => (await import('./lifecycle/test.ts')).runTest,
   thrash: async () => (await import('./thrash.ts')).runThrash,
   locate: async () => (await import('./locate.ts')).runLocate,
   objectstore: async () => {
@@ -139,8 +139,8 @@ export async function main(
 /** Rejects when a command that is connected is not to be waited for any longer. */
 async function watch(rados: Rados, words: readonly string[], { dir, mon }: Globals, io: CliIo, over: AbortSignal): Promise<void> {
   const [{ runWatchdog, COMMAND_LIMITS, SERVER_LIMITS }, directory] = await Promise.all([
-    import('./common/give-up.ts'),
-    mon === undefined ? import('../../cluster/directory/access.ts') : undefined,
+    import('./common/watchdog.ts'),
+    mon === undefined ? import('../datadir/access.ts') : undefined,
   ])
   const fate = directory?.followFate(dir) ?? (async () => 'there' as const)
   return runWatchdog({ rados, dir, fate }, io, words.includes('serve') ? SERVER_LIMITS : COMMAND_LIMITS, over)

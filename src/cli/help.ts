@@ -1,9 +1,9 @@
 // `sepiola --help` and `sepiola help COMMAND`: the general text, and help on one command from its tool's usage.
 import { cephTool } from './ceph/tool.ts'
-import { clusterTool } from './cluster-usage.ts'
+import { clusterTool } from './cluster/usage.ts'
 import type { OwnCommand, ToolName } from './common/names.ts'
 import { findCommand, type Tool, toolHelp } from './common/tool.ts'
-import { upHelp } from './up.ts'
+import { upHelp } from './lifecycle/up.ts'
 
 export const helpText = `usage: sepiola [--dir DIR | --mon HOST:PORT,... --keyring FILE [--tls-ca FILE]] [--name client.admin] [--format plain|json] COMMAND
        'sepiola help COMMAND' tells what a command takes, 'sepiola help osd pool' lists what begins so
@@ -53,23 +53,23 @@ const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
   cluster: async () => clusterTool,
   fs: async () => (await import('./fs/usage.ts')).fsTool,
   rados: async () => (await import('./rados/usage.ts')).radosTool,
-  rbd: async () => (await import('./rbd/words.ts')).rbdTool,
-  'radosgw-admin': async () => (await import('./rgw/words.ts')).radosgwAdminTool,
+  rbd: async () => (await import('./rbd/help.ts')).rbdTool,
+  'radosgw-admin': async () => (await import('./rgw/usage.ts')).radosgwAdminTool,
 }
 const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   up: async () => upHelp,
   completion: async () => (await import('./completion/run.ts')).completionHelp,
   down: async () => 'sepiola down [--dir D]: stops all daemons of D cleanly',
-  join: async () => (await import('./join.ts')).joinHelp,
-  leave: async () => (await import('./join.ts')).leaveHelp,
-  dashboard: async () => (await import('./dashboard.ts')).dashboardHelp,
+  join: async () => (await import('./lifecycle/join.ts')).joinHelp,
+  leave: async () => (await import('./lifecycle/join.ts')).leaveHelp,
+  dashboard: async () => (await import('./lifecycle/dashboard.ts')).dashboardHelp,
   tell: async () =>
     Object.values((await import('./ceph/tell/usage.ts')).tellTools)
       .filter(({ name }) => name.startsWith('tell'))
       .map((tool) => toolHelp(tool, []))
       .join('\n'),
   lab: async () => (await import('./lab.ts')).labUsage,
-  test: async () => (await import('./test.ts')).testHelp,
+  test: async () => (await import('./lifecycle/test.ts')).testHelp,
   thrash: async () => (await import('./thrash.ts')).thrashUsage,
   locate: async () => (await import('../locate/target.ts')).locateUsage,
   objectstore: async () => (await import('./objectstore.ts')).objectstoreUsage,
@@ -85,7 +85,7 @@ export async function helpFor(typed: readonly string[]): Promise<string> {
   // `help fs volume` is about the monitors' commands.
   const ofMonitors = rest.length > 0 && Object.keys(cephTool.usages).some((name) => `${name} `.startsWith(`${words.join(' ')} `))
   if (tool && !(ofMonitors && !findCommand(tool, rest))) return toolHelp(tool, rest)
-  const { rgwTool, rgwWords } = await import('./rgw/words.ts')
+  const { rgwTool, rgwWords } = await import('./rgw/usage.ts')
   if (rgwWords.has(verb)) return toolHelp(rgwTool, words)
   const { tellTools } = await import('./ceph/tell/usage.ts')
   const daemon = verb === 'tell' || verb === 'daemon' ? /^(osd|mon|mds)(\.|$)/.exec(rest[0] ?? '')?.[1] : undefined

@@ -15,7 +15,7 @@ export interface ConnectOptions {
   dir?: string
   /** For a cluster that speaks TLS: the authority that signed its certificates, PEM. With `dir` it is found there. */
   tls?: { readonly ca: string | Uint8Array } | undefined
-  /** Options by name (src/base/options.ts). */
+  /** Options by name (src/base/config/options.ts). */
   options?: Readonly<Record<string, unknown>>
   log?: Logger
   /** Told what a call on a file system or an image waits for, when that takes more than a moment: "client.x (...) to let go of /a/b". */
@@ -47,7 +47,7 @@ export async function prepareConnect(
   const { dir } = connect
   const [node, directory] = await Promise.all([
     given ? undefined : import('../env/node/mod.ts'),
-    dir === undefined ? undefined : import('../../cluster/directory/access.ts'),
+    dir === undefined ? undefined : import('../datadir/access.ts'),
   ])
   node?.anchor.hold()
   const over = (): void => node?.anchor.release()

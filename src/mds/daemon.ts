@@ -7,8 +7,8 @@ import type { Rados } from '../librados/mod.ts'
 import { FSMap } from '../maps/mod.ts'
 import type { Addr, Dispatcher, Message, Session } from '../msg/mod.ts'
 import type { MdsCore } from './core/core.ts'
-import type { ClientMessage, Connection, OutMessage } from './core/effects.ts'
-import { type DaemonState, daemonCommandReply } from './own-commands.ts'
+import type { ClientMessage, Connection, OutMessage } from './core/runtime/effects.ts'
+import { type DaemonState, daemonCommandReply } from './daemon-commands.ts'
 import { Rank, type RankHost } from './rank.ts'
 
 /** What it uses of its MonClient. */

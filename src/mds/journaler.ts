@@ -12,8 +12,8 @@ import {
   type JournalHeader,
   journalOid,
   PAYLOAD_MAX,
-} from './core/journal.ts'
-import { CorruptRecord } from './core/records.ts'
+} from './core/format/journal.ts'
+import { CorruptRecord } from './core/format/records.ts'
 
 /** Events of one append, in bytes, unless one alone is larger. */
 const BATCH_BYTES = 1 << 20

@@ -3,9 +3,9 @@ import { VOUCHER_XATTR } from '../../proto/mod.ts'
 import { forEachLimit, type Logger, range } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { absent, firstPartialObject, type IoCtx, isCode, objectBytes, objectToFile, type Rados, RadosError } from '../librados/mod.ts'
-import type { Effect, Event, Job, NewObject, SnapSet } from './core/effects.ts'
-import type { ObjectUpdate, OmapRead, Writeback } from './core/overlay.ts'
-import type { Layout } from './core/records.ts'
+import type { Layout } from './core/format/records.ts'
+import type { ObjectUpdate, OmapRead, Writeback } from './core/metadata/overlay.ts'
+import type { Effect, Event, Job, NewObject, SnapSet } from './core/runtime/effects.ts'
 
 /** Keys of one operation. */
 const KEYS_PER_OP = 500

@@ -1,5 +1,5 @@
 // Names that earlier releases exported. They remain as aliases, so that existing programs keep working.
-import { unsupportedCommandHints } from './core/commands/instead.ts'
+import { unsupportedCommandHints } from './core/commands/unsupported.ts'
 
 /** @deprecated Use `unsupportedCommandHints`. */
 export const instead = unsupportedCommandHints

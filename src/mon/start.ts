@@ -2,12 +2,12 @@
 import type { EntityName, Logger, Options } from '../base/mod.ts'
 import { checkOptions, EMPTY_BYTES } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
-import type { MonPlace } from './core/cluster/places.ts'
+import type { MonPlace } from './core/cluster/mon-addresses.ts'
 import type { Certify } from './core/machines/types.ts'
 import { createGrpcServer, type GrpcServer } from './grpc/mod.ts'
-import type { Reply } from './local-requests.ts'
-import { openMonitorStore } from './mkfs.ts'
 import { MonitorDaemon } from './monitor.ts'
+import type { Reply } from './requests/local-requests.ts'
+import { openMonitorStore } from './store/mkfs.ts'
 
 export interface StartMonitorOptions {
   readonly env: Env

@@ -2,7 +2,7 @@
 import { pb } from '../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, errno, joinChunks, type Logger, parseEntity, SepiolaError } from '../base/mod.ts'
 import type { Connection, Random, Timers } from '../env/mod.ts'
-import { formsOf } from './ceph-key.ts'
+import { formsOf } from './auth/ceph-key.ts'
 import { BadFrame, FrameType, type InFrame, outFrame } from './frame.ts'
 import {
   AuthKind,

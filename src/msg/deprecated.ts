@@ -1,6 +1,6 @@
 // Names that earlier releases exported. They remain as aliases, so that existing programs keep working.
-import type { SingleRequest } from './ask-once.ts'
-import { requestOnce } from './ask-once.ts'
+import type { SingleRequest } from './request-once.ts'
+import { requestOnce } from './request-once.ts'
 
 /** @deprecated Use `SingleRequest`. */
 export type Asked<T> = SingleRequest<T>

@@ -1,13 +1,13 @@
 // One monitor's protocol core: probing for the others, full copies for those too far behind, elections, Paxos. No I/O and no clock of its
 // own: `step(event, now)` returns what to do, `deadline` says when to call again with 'tick' at the latest.
 import { assert } from '../base/mod.ts'
-import { chunkOf, makeCopy, type StoreCopy } from './copy.ts'
 import { Elector } from './elector.ts'
 import { LeaseMemory } from './lease.ts'
 import { Paxos } from './paxos.ts'
 import type { PaxosDeadline } from './paxos-host.ts'
 import { majorityOf } from './quorum.ts'
-import { RecoverySource } from './quorum-of-others.ts'
+import { RecoverySource } from './recovery-source.ts'
+import { chunkOf, makeCopy, type StoreCopy } from './store-copy.ts'
 import {
   type Effect,
   NO_RANK,

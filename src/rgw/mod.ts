@@ -12,7 +12,13 @@ export {
   unlinkBucket,
 } from './admin/buckets.ts'
 export { checkBucket } from './admin/check.ts'
-export { garbageList } from './admin/garbage.ts'
+export { garbageList } from './admin/gc.ts'
+export { lifecycleGet, lifecycleList, lifecycleProcess } from './admin/lifecycle.ts'
+export { type S3ObjectExtent, type S3ObjectLocation, whereIsS3Object } from './admin/locate.ts'
+export { objectManifest, objectStat, putObject, reindexObject, removeObject } from './admin/objects.ts'
+export { openStore } from './admin/open-store.ts'
+export { notificationList, topicGet, topicList } from './admin/topics.ts'
+export { bucketStats, limitCheck, userStats } from './admin/usage.ts'
 export {
   attach,
   attachedJson,
@@ -22,12 +28,7 @@ export {
   type SubuserChange,
   setSubuser,
   subuserNames,
-} from './admin/identity.ts'
-export { lifecycleGet, lifecycleList, lifecycleProcess } from './admin/lifecycle.ts'
-export { objectManifest, objectStat, putObject, reindexObject, removeObject } from './admin/objects.ts'
-export { openStore } from './admin/open.ts'
-export { notificationList, topicGet, topicList } from './admin/topics.ts'
-export { bucketStats, limitCheck, userStats } from './admin/usage.ts'
+} from './admin/users.ts'
 export {
   metadataGet,
   metadataList,
@@ -42,12 +43,11 @@ export { collectEarly, type GcResult } from './bucket/gc-early.ts'
 export * from './deprecated.ts'
 export type { S3EventListener } from './events/mod.ts'
 export type { S3Event } from './events/record.ts'
-export { checkFault, type S3Fault } from './faults.ts'
+export { checkFault, type S3Fault } from './gateway/faults.ts'
+export type { InProcessRequest, InProcessResponse } from './gateway/in-process.ts'
 export { providerJson } from './identity/providers.ts'
 export { checkPolicy, checkSessionLength, type Role, roleJson } from './identity/roles.ts'
-export { isBucketName } from './request.ts'
+export { type AccessKey, checkKey, checkUid, type User, type UserChange, UserStore, userJson } from './identity/users.ts'
+export { isBucketName } from './request/request.ts'
 export { type Rgw, type RgwOptions, startRgw } from './rgw.ts'
 export type { Store } from './store.ts'
-export { type AccessKey, checkKey, checkUid, type User, type UserChange, UserStore, userJson } from './users.ts'
-export { type S3ObjectExtent, type S3ObjectLocation, whereIsS3Object } from './where.ts'
-export type { InProcessRequest, InProcessResponse } from './whole.ts'

@@ -1,5 +1,5 @@
 // Clusters of ours: the one that is measured beside a peer, and others for work that needs one to itself.
-import { paths } from '../../cluster/directory/layout.ts'
+import { paths } from '../../src/datadir/layout.ts'
 import { absent, Rados } from '../../src/librados/mod.ts'
 import { program, UpCluster } from '../support/program.ts'
 import { type Side, waitUntilWhole } from './side.ts'

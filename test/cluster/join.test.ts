@@ -5,7 +5,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { issue, makeAuthority, type TlsFiles } from '../../cluster/directory/certificates.ts'
+import { issue, makeAuthority, type TlsFiles } from '../../src/datadir/certificates.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
 import { makeCertificates } from '../support/certificates.ts'
@@ -13,7 +13,7 @@ import { isLong } from '../support/length.ts'
 import { disks, obstacles, type Site, treeOf, writeDeep } from '../support/planted.ts'
 import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
-import { run as typed } from '../unit/cli/typed.ts'
+import { run as typed } from '../unit/cli/run-offline.ts'
 
 const ANY_PORTS = ['--port-base', '0', '--s3-port', '0']
 let folder: string

@@ -49,7 +49,7 @@ test.runIf(isLong)('commands leave only private files, and a start restricts tho
   } finally {
     await sepiola(['down', '--dir', dir])
   }
-  const { removeTemporaryCluster } = await import('../../cluster/directory/creation.ts')
+  const { removeTemporaryCluster } = await import('../../src/datadir/creation.ts')
   removeTemporaryCluster(dir)
   expect(pathsIn(base).map((path) => relative(base, path))).toEqual(['exported', 'state', 'token', 'values'])
 })

@@ -2,7 +2,7 @@
 // no buffer that is used again shows another object's bytes. Only in the long run: it writes gigabytes.
 import { createHash, randomBytes } from 'node:crypto'
 import { expect, onTestFinished, test } from 'vitest'
-import { paths } from '../../cluster/directory/layout.ts'
+import { paths } from '../../src/datadir/layout.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'

@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { readLayout } from '../../cluster/directory/layout.ts'
+import { readLayout } from '../../src/datadir/layout.ts'
 import { Cluster } from '../support/shipped.ts'
 
 test.each(['inline', 'processes'] as const)('a new cluster chooses other ports, %s', async (mode) => {

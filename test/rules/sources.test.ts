@@ -310,7 +310,7 @@ const bannedExceptions: Readonly<Record<string, string>> = {
 
 const LINES_MAX = 500
 /** Longer than that, and why they are not cut. */
-const longFiles: Readonly<Record<string, string>> = { 'src/base/options.ts': 'one table' }
+const longFiles: Readonly<Record<string, string>> = { 'src/base/config/options.ts': 'one table' }
 
 // --- reading the sources ---
 

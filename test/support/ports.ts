@@ -2,7 +2,7 @@
 // A range is reserved by listening on its first port. The kernel releases it when the process exits, and concurrent test runs respect it.
 import { createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freeRange, isFree } from '../../cluster/setup/ports.ts'
+import { freeRange, isFree } from '../../cluster/config/ports.ts'
 
 const HOST = '127.0.0.1'
 /** All ranges are below the ports that systems assign to outgoing connections and to `listen(0)`. */

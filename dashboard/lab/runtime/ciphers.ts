@@ -1,8 +1,8 @@
 // The ciphers of `node:crypto` for a worker: AES in Node's shape, piece by piece, over a library that takes whole messages.
 // They serve simulated clusters alone, whose keys come from a seed.
 import { cbc, ctr, gcm } from '@noble/ciphers/aes.js'
-import { unsupportedError } from './absent.ts'
 import { asBuffer, Buffer } from './buffer.ts'
+import { unsupportedError } from './unsupported.ts'
 
 const BLOCK = 16
 /** GCM is counter mode from its nonce and this count on. */

@@ -1,8 +1,9 @@
 // Node's modules for a worker: as much of each as simulated runs use. Every other part fails by its name when it is used.
-import { unsupported } from './absent.ts'
+
 import * as buffer from './buffer.ts'
 import * as crypto from './crypto.ts'
 import * as events from './events.ts'
+import { unsupported } from './unsupported.ts'
 import * as zlib from './zlib.ts'
 
 const standIns: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {

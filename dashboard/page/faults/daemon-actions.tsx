@@ -4,7 +4,7 @@ import type { CrushNode, Daemon } from '../../contract/live.ts'
 import { Action, Card, Notice, Segmented } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { hasEnded } from '../map/condition.ts'
-import { LiveOnly } from './present.tsx'
+import { LiveOnly } from './live-only.tsx'
 import { text } from './texts.ts'
 
 const DISK_FAULTS = ['disk-slow', 'disk-full', 'disk-error'] as const

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { shellLine } from '../../contract/commands.ts'
 import type { Picture } from '../../contract/live.ts'
 import { Action, Card, notify, run } from '../kit/mod.ts'
-import { repairStepsOf } from './cures.ts'
+import { repairStepsOf } from './repair-steps.ts'
 import { text } from './texts.ts'
 
 const SHOWN_MAX = 12

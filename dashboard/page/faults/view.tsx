@@ -11,8 +11,8 @@ import { DaemonActions } from './daemon-actions.tsx'
 import { Damage } from './damage.tsx'
 import { AddDaemons, Load } from './grow.tsx'
 import { Heal } from './heal.tsx'
+import { LiveOnly } from './live-only.tsx'
 import { Partition } from './partition.tsx'
-import { LiveOnly } from './present.tsx'
 import { text } from './texts.ts'
 
 function Daemons({ now }: { now: Picture }) {

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks'
 import type { Descent, Placement, TreeItem } from '../../contract/follow.ts'
 import { Meter } from '../kit/mod.ts'
 import { hex } from './placement.ts'
-import { PathSection } from './station.tsx'
+import { PathSection } from './section.tsx'
 import { text } from './texts/placement.ts'
 
 /** A deeper tree is indented at every width. */

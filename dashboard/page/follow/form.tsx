@@ -5,7 +5,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { INTERFACES, interfaceOf, interfacePrefix, type Sample, type StorageInterface, type Suggestion } from '../../contract/follow.ts'
 import { Action, Badge, Card, Field, get, go, href, Notice, notify, post, Segmented, useFetched } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
-import { text } from './texts/doors.ts'
+import { text } from './texts/resolution.ts'
 
 const TYPING_PAUSE_MS = 200
 

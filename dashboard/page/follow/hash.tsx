@@ -2,7 +2,7 @@
 import type { ObjectPosition, Placement } from '../../contract/follow.ts'
 import { Badge, href } from '../kit/mod.ts'
 import { type Changes, hex } from './placement.ts'
-import { PathSection } from './station.tsx'
+import { PathSection } from './section.tsx'
 import { text } from './texts/placement.ts'
 
 const CELLS_MAX = 32

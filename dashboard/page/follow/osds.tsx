@@ -3,7 +3,7 @@ import type { Copy, Placement } from '../../contract/follow.ts'
 import { Action, Badge, Facts, formatBytes, href, Notice, type Tone } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { type Changes, isActive, osdName, stateTone } from './placement.ts'
-import { PathSection } from './station.tsx'
+import { PathSection } from './section.tsx'
 import { text } from './texts/placement.ts'
 
 export const copyTone: Readonly<Record<Copy['state'], Tone>> = {

@@ -4,9 +4,9 @@ import type { DataPath, ObjectPosition, Placement } from '../../contract/follow.
 import { Badge } from '../kit/mod.ts'
 import { copyTone } from './osds.tsx'
 import { type Changes, hex, osdName, stateTone } from './placement.ts'
-import { type SectionId, showSection } from './station.tsx'
-import { text as doorText } from './texts/doors.ts'
+import { type SectionId, showSection } from './section.tsx'
 import { text } from './texts/placement.ts'
+import { text as doorText } from './texts/resolution.ts'
 
 const Stop = ({ to, label, isChanged, children }: { to: SectionId; label: string; isChanged?: boolean; children: ComponentChildren }) => (
   <li data-to={to}>

@@ -4,7 +4,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { type ObjectPosition, type Placement, PROBE_BYTES, PROBE_NAMESPACE, type Stage, type Timing } from '../../contract/follow.ts'
 import { ApiError, formatBytes, formatDuration, Loaded, request, type Tone, useFetched } from '../kit/mod.ts'
 import { isActive, osdName } from './placement.ts'
-import { PathSection } from './station.tsx'
+import { PathSection } from './section.tsx'
 import { text } from './texts/times.ts'
 
 /** Of the stages that are half of a round trip. */

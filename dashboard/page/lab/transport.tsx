@@ -1,6 +1,6 @@
 // Transport: the buttons, keys and slider that move through a run.
 import { useEffect, useState } from 'preact/hooks'
-import { clock } from './look.ts'
+import { clock } from './appearance.ts'
 import { type Player, type RunProps, type Speed, speeds } from './player.ts'
 import { text } from './texts.ts'
 

@@ -4,11 +4,11 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import { runOf } from '../../../src/lab-contract/link.ts'
 import { LabRefusal, type LabRun } from '../../../src/lab-contract/types.ts'
 import { Empty, href, Notice, route } from '../kit/mod.ts'
-import { Workbench } from './bench.tsx'
-import { clock } from './look.ts'
+import { clock } from './appearance.ts'
 import { Picker } from './picker.tsx'
 import { Player } from './player.ts'
 import { say, text } from './texts.ts'
+import { Workbench } from './workbench.tsx'
 
 function Run({ run, params }: { run: LabRun; params: URLSearchParams }) {
   const [player, setPlayer] = useState<Player>()

@@ -2,7 +2,7 @@
 import type { Osd, Pg } from '../../contract/live.ts'
 import { formatBytes, formatNumber, href } from '../kit/mod.ts'
 import { type Condition, conditions } from './condition.ts'
-import { OsdPgs } from './held.tsx'
+import { OsdPgs } from './osd-pgs.tsx'
 import { text } from './texts.ts'
 import type { Part } from './tree.ts'
 

@@ -1,6 +1,6 @@
 // The commands that help against a trouble, for the daemons, pools and PGs that have it now.
 import type { Daemon, HealthCheck, Picture } from '../../contract/live.ts'
-import { type RepairStep, repairStepsOf } from '../faults/cures.ts'
+import { type RepairStep, repairStepsOf } from '../faults/repair-steps.ts'
 import type { HealthProblem } from './advice.ts'
 
 export interface Remedy {

@@ -1,9 +1,9 @@
 // One PG: its state word by word, its members, what a scrub has found, and what can be asked of it.
 import { NO_OSD, type Pg, type Pool } from '../../contract/live.ts'
-import { LiveOnly } from '../faults/present.tsx'
+import { LiveOnly } from '../faults/live-only.tsx'
 import { Action, ask, CommandLine, Facts, formatBytes, formatNumber, href, Loaded, Notice, useFetched } from '../kit/mod.ts'
 import { StateBadge } from './legend.tsx'
-import { stateTexts } from './state-words.ts'
+import { stateTexts } from './state-texts.ts'
 import { text } from './texts.ts'
 
 const FINDINGS_MAX = 20

@@ -1,6 +1,6 @@
 // Takes the body of an upload in pieces, within a bound on the memory that all uploads hold together.
 import { type Call, HttpError } from '../http/route.ts'
-import { WRITE_MS, withTimeout } from '../patience.ts'
+import { WRITE_MS, withTimeout } from '../timeouts.ts'
 
 const HELD_BYTES_MAX = 256 << 20
 let heldBytes = 0

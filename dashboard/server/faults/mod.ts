@@ -5,7 +5,7 @@ import { absent, type Rados } from '../../../src/librados/mod.ts'
 import type { PlacedObject } from '../../contract/faults.ts'
 import type { ClusterHost } from '../host.ts'
 import type { Routes } from '../http/route.ts'
-import { READ_MS, withTimeout } from '../patience.ts'
+import { READ_MS, withTimeout } from '../timeouts.ts'
 
 const LOOKED_AT_MAX = 200
 const OFFERED_MAX = 30

@@ -3,7 +3,7 @@ import { SepiolaError } from '../../../src/base/mod.ts'
 import { isCode, type Rados } from '../../../src/librados/mod.ts'
 import { type LocateResult, locate, locateUsage, type ObjectRange, resolveTarget, type Step } from '../../../src/locate/mod.ts'
 import type { DataObject, DataPath, Lookup, LookupQuery, LookupStep, StepKind } from '../../contract/follow.ts'
-import type { LookupConnections, LookupTimeoutError } from './visits.ts'
+import type { LookupConnections, LookupTimeoutError } from './connections.ts'
 
 const REMEMBERED_MAX = 64
 /** Objects on one page of the strip; with parents and wide stripes, OBJECTS_MAX. */

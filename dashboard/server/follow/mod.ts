@@ -4,13 +4,13 @@ import type { ObjectPosition } from '../../contract/follow.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, type Routes, required } from '../http/route.ts'
 import { count, optional } from '../parameters.ts'
+import { LookupConnections } from './connections.ts'
 import { placesFor } from './crush.ts'
 import { Lookups } from './lookup.ts'
 import { placementOf, poolNamed } from './placement.ts'
 import { makeSamples } from './samples.ts'
 import { suggest } from './suggestions.ts'
 import { Timings } from './timing.ts'
-import { LookupConnections } from './visits.ts'
 
 const TIMEOUT_MS = 4000
 const TIMEOUT_MAX_MS = 30_000

@@ -16,7 +16,7 @@ import {
   ROWS_MAX,
 } from '../../contract/clients.ts'
 import type { Picture } from '../../contract/live.ts'
-import { withTimeout } from '../patience.ts'
+import { withTimeout } from '../timeouts.ts'
 import { ask } from './monitors.ts'
 
 const TIMEOUT_MS = 3000

@@ -1,6 +1,6 @@
 // CRC-32C (Castagnoli), by `assembly/crc32c.ts`.
 import { crc32cWasm } from '../generated/wasm.ts'
-import { instantiate } from './wasm.ts'
+import { instantiate } from '../wasm.ts'
 
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer }

@@ -1,9 +1,9 @@
 // Checksums of data in pieces, XXH32 of each 4 KiB: with large data the messenger sends a sum over them, and the block store keeps one with each block.
 // What has been summed once is noted with its memory, so that a write is hashed once by each OSD that has it, and so is what an OSD reads.
 
-import { arenaOf, newArena } from '../arenas.ts'
-import { ensureMetadata, metadataOf } from '../buffer-notes.ts'
 import { type Chunks, chunksLength, joinChunks } from '../bytes.ts'
+import { arenaOf, newArena } from '../memory/arenas.ts'
+import { ensureMetadata, metadataOf } from '../memory/buffer-metadata.ts'
 import { xxh32 } from './xxhash.ts'
 
 export const PIECE_BYTES = 4096

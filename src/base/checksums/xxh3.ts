@@ -1,6 +1,6 @@
 // XXH3 of data in chunks, 64 or 128 bits, by the WebAssembly of `assembly/xxh3.ts`. One instance serves all sums: each brings its accumulators along.
 import { xxh3Wasm } from '../generated/wasm.ts'
-import { instantiate } from './wasm.ts'
+import { instantiate } from '../wasm.ts'
 
 const BLOCK = 1024
 /** The bytes before the last block, which the last stripe may reach back to. */

@@ -1,9 +1,9 @@
 // xxHash (XXH64, XXH32): the WebAssembly of the xxhash-wasm package. Its own JavaScript compiles it asynchronously, and a module that waited for that
 // could not be loaded with require().
 
-import { arenaOf } from '../arenas.ts'
 import { xxhashWasm } from '../generated/wasm.ts'
-import { instantiate } from './wasm.ts'
+import { arenaOf } from '../memory/arenas.ts'
+import { instantiate } from '../wasm.ts'
 
 interface Exports {
   readonly mem: { readonly buffer: ArrayBuffer; grow(pages: number): void }

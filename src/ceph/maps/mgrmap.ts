@@ -1,7 +1,7 @@
 // Ceph's MgrMap, as far as clients need it.
 import type { MapAddr } from '../../maps/mod.ts'
 import { AddrKind, addr, addrs, bits64, bool, list, map, section, str, time, u32, u64 } from '../encoding/mod.ts'
-import { canonical, encodeChecked } from './read-back.ts'
+import { canonical, encodeChecked } from './checked-encoding.ts'
 
 /** Standbys and modules: read past, and never written. */
 const ofManagers = section(4, 1, {})

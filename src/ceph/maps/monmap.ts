@@ -2,7 +2,7 @@
 import { compareUtf8 } from '../../base/mod.ts'
 import type { MonMap } from '../../maps/mod.ts'
 import { AddrKind, addr, addrs, bool, list, map, section, str, time, timeOf, u8, u16, u32, u64, uuid } from '../encoding/mod.ts'
-import { canonical, encodeChecked } from './read-back.ts'
+import { canonical, encodeChecked } from './checked-encoding.ts'
 import { RELEASE } from './release.ts'
 
 /** From Kraken to Pacific. By these a client knows what it may ask, and in which words. */

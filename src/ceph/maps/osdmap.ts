@@ -11,10 +11,10 @@ import {
   parseInstance,
 } from '../../maps/mod.ts'
 import { AddrKind, addr, type EntityAddr, type Input, timeOf, uuid } from '../encoding/mod.ts'
+import { canonical, encodeChecked } from './checked-encoding.ts'
 import { type clientPart, osdMapTable, type osdPart } from './osdmap-table.ts'
 import { placementOf } from './placement.ts'
 import type { poolTable } from './pool-table.ts'
-import { canonical, encodeChecked } from './read-back.ts'
 import { RELEASE } from './release.ts'
 
 const EXISTS = 1

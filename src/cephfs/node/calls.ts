@@ -8,10 +8,10 @@ import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import { Errno, throwIfAborted } from '../client/errors.ts'
 import type { Inode } from '../client/inode.ts'
+import { type WhereFile, whereIsFile } from '../client/locate.ts'
 import type { Mount } from '../client/mount.ts'
 import { parsePath } from '../client/paths.ts'
 import { SNAP_DIR } from '../client/snap-directory.ts'
-import { type WhereFile, whereIsFile } from '../client/where.ts'
 import { changeXattr, getxattr, listxattr } from '../client/xattrs.ts'
 import {
   bytesOf,

@@ -17,9 +17,9 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   if (instead) throw instead
   const found = findCommand(cephTool, words)
   if (!found) {
-    const { rgwWords } = await import('../rgw/words.ts')
+    const { rgwWords } = await import('../rgw/usage.ts')
     if (rgwWords.has(words[0] ?? '')) return (await import('../rgw/run.ts')).runRgw(argv, io, connect)
-    throw (await import('./unknown-words.ts')).unknownTopLevelCommand(words)
+    throw (await import('./unknown-command.ts')).unknownTopLevelCommand(words)
   }
   const parsed = parseCommandLine([...found.name.split(' '), ...found.args], monCommands)
   if ('error' in parsed) throw new UsageError(parsed.error)

@@ -25,9 +25,9 @@ export function connector(
     const [{ entity, textOf }, { Rados }, { hasCluster }, { readKey }, { authorityInKeyring }] = await Promise.all([
       import('../../base/mod.ts'),
       import('../../librados/mod.ts'),
-      import('../../../cluster/directory/layout.ts'),
-      import('../../../cluster/directory/identity.ts'),
-      import('../../../cluster/directory/tls.ts'),
+      import('../../datadir/layout.ts'),
+      import('../../datadir/identity.ts'),
+      import('../../datadir/tls.ts'),
     ])
     const { mon, keyring, name, tlsCa, connectTimeoutMs } = globals
     const patience = connectTimeoutMs === undefined ? {} : { timeoutMs: connectTimeoutMs }

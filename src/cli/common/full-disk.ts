@@ -9,7 +9,7 @@ export async function noteFullDisk(dir: string, io: Pick<CliIo, 'err'>, over: Ab
   for (;;) {
     await sleep(CHECK_EVERY_MS, undefined, { ref: false })
     if (over.aborted) return
-    const note = (await import('../../../cluster/directory/access.ts')).fullDiskNote(dir)
+    const note = (await import('../../datadir/access.ts')).fullDiskNote(dir)
     if (note !== undefined && !over.aborted) return io.err(`note: ${note}`)
   }
 }

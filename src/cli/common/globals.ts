@@ -1,6 +1,6 @@
 // Global flags: every command takes them, wherever they stand, and some of them say where the cluster is.
 import { parseArgs } from 'node:util'
-import { nearestNames } from '../../base/nearest.ts'
+import { nearestNames } from '../../base/text/suggestions.ts'
 import { UsageError } from './io.ts'
 
 export interface Globals {

@@ -1,13 +1,13 @@
 // The commands and their options, read from the usage that `sepiola help` prints: a new one is completed as soon as it has its help.
 import { cephTool } from '../ceph/tool.ts'
-import { clusterTool } from '../cluster-usage.ts'
+import { clusterTool } from '../cluster/usage.ts'
 import { ownCommands } from '../common/names.ts'
 import type { Tool } from '../common/tool.ts'
 import { fsTool } from '../fs/usage.ts'
 import { helpFor } from '../help.ts'
 import { radosTool } from '../rados/usage.ts'
-import { rbdTool } from '../rbd/words.ts'
-import { radosgwAdminTool, rgwTool } from '../rgw/words.ts'
+import { rbdTool } from '../rbd/help.ts'
+import { radosgwAdminTool, rgwTool } from '../rgw/usage.ts'
 
 /** Second words that no tool lists. */
 const more = [

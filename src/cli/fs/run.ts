@@ -145,7 +145,7 @@ export async function runFs(argv: string[], globals: Globals, io: CliIo, connect
   if (!isFileCommand(argv)) {
     const { monCommands } = await import('../../mon/mod.ts')
     if (!monCommands.some(({ prefix }) => prefix.startsWith('fs ') && prefix.split(' ')[1] === argv[0]))
-      throw (await import('../ceph/unknown-words.ts')).unknownTopLevelCommand(
+      throw (await import('../ceph/unknown-command.ts')).unknownTopLevelCommand(
         ['fs', ...argv],
         Object.keys(fsTool.usages).map((name) => `fs ${name}`),
       )

@@ -1,8 +1,8 @@
 // `sepiola rbd ...`: answers as `rbd` does. Each verb is loaded when it is needed.
 import type { CliIo, Connect } from '../common/io.ts'
 import { findCommand, unknownCommand } from '../common/tool.ts'
+import { rbdTool } from './help.ts'
 import type { Verb } from './usage.ts'
-import { rbdTool } from './words.ts'
 
 type Handler = (argv: readonly string[], io: CliIo, connect: Connect) => Promise<number>
 

@@ -2,7 +2,7 @@
 import { SepiolaError } from '../../base/mod.ts'
 import { parseFlags, wholeNumber } from '../common/globals.ts'
 import { wrongArguments } from '../common/tool.ts'
-import { type Command, commandArgs, rgwTool } from './words.ts'
+import { type Command, commandArgs, rgwTool } from './usage.ts'
 
 export interface ParsedFlags {
   /** A flag's value; undefined when it was not given. */

@@ -45,7 +45,7 @@ import {
 import type { CliIo } from '../common/io.ts'
 import type { ParsedFlags } from './flags.ts'
 import { identity } from './identity.ts'
-import type { Command } from './words.ts'
+import type { Command } from './usage.ts'
 
 /** @returns what is printed; undefined: nothing. */
 type Handler = (store: Store, given: ParsedFlags, io: CliIo) => Promise<unknown>

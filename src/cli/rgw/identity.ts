@@ -17,7 +17,7 @@ import {
   userJson,
 } from '../../rgw/mod.ts'
 import type { ParsedFlags } from './flags.ts'
-import type { Command } from './words.ts'
+import type { Command } from './usage.ts'
 
 type Handler = (store: Store, given: ParsedFlags) => Promise<unknown>
 

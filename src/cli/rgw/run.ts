@@ -2,7 +2,7 @@
 import type { CliIo, Connect } from '../common/io.ts'
 import { findCommand, type Tool, unknownCommand, unsupportedCommand } from '../common/tool.ts'
 import { readFlags } from './flags.ts'
-import { type Command, rgwTool } from './words.ts'
+import { type Command, rgwTool } from './usage.ts'
 
 /** @throws UsageError; SepiolaError. */
 export async function runRgw(argv: readonly string[], io: CliIo, connect: Connect, tool: Tool = rgwTool): Promise<number> {

@@ -1,6 +1,6 @@
 // The arguments and the interrupts of a program. Loaded before all else, so it imports next to nothing.
 import { readFileSync } from 'node:fs'
-import { decodeName } from '../../base/byte-names.ts'
+import { decodeName } from '../../base/text/byte-names.ts'
 
 /**
  * The arguments as they were typed, with bytes escaped that are not UTF-8: Node makes U+FFFD of those, and two names would become one. Only Linux shows a

@@ -1,7 +1,7 @@
 // Commands that are shown to be pasted, for the shell of this machine: a POSIX one, or cmd and PowerShell.
 
 import { trimTrailing } from '../../base/mod.ts'
-import { shellWord } from '../../base/shell-word.ts'
+import { shellWord } from '../../base/text/shell-word.ts'
 import { thisSystem } from './system.ts'
 
 /** Double quotes are what both shells of Windows know. No path there holds one. */

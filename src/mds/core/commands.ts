@@ -1,10 +1,10 @@
 // Administration: JSON commands, as `ceph tell mds.NAME ...`.
 import { LockRule, LockType, type pb } from '../../../proto/mod.ts'
 import { mayCommandMds, negativeErrno, parseCommandJson, utf8 } from '../../base/mod.ts'
-import { pathOf } from './access.ts'
+import { pathOf } from './clients/access.ts'
 import type { MdsCore } from './core.ts'
-import type { Connection } from './effects.ts'
-import { MdsError } from './errors.ts'
+import { MdsError } from './metadata/errors.ts'
+import type { Connection } from './runtime/effects.ts'
 
 type Reply = (rc: number, outs: string, out?: unknown) => void
 type Command = (core: MdsCore, args: Readonly<Record<string, unknown>>, reply: Reply) => void

@@ -27,15 +27,15 @@ import {
 import type { Clock } from '../../env/mod.ts'
 import { MonMap } from '../../maps/mod.ts'
 import type { Services } from '../core/services.ts'
-import type { Reply } from '../local-requests.ts'
+import type { Reply } from '../requests/local-requests.ts'
 import { logOfClient } from './cluster-log.ts'
 import { CephCommands } from './commands/run.ts'
-import { CephSubscriptions } from './feeds.ts'
 import { Link, type LinkHost } from './link.ts'
 import { MANAGER_NONCE, ManagerSession } from './manager.ts'
 import { runPoolOp } from './pool-ops.ts'
 import { RecentMaps } from './recent-maps.ts'
 import { poolStats, statfs } from './statistics.ts'
+import { CephSubscriptions } from './subscriptions.ts'
 
 export interface CephClientsHost extends LinkHost {
   rank(): number

@@ -5,10 +5,10 @@ import { type Chunks, EMPTY_BYTES, type EntityName, joinChunks, type Logger } fr
 import { type Codec, encode } from '../../ceph/encoding/mod.ts'
 import type { CephSession, MessageKind } from '../../ceph/mod.ts'
 import type { Endpoint } from '../../env/mod.ts'
-import type { ClientSession } from '../client-session.ts'
-import type { ClientSessions } from '../client-sessions.ts'
-import type { Reply } from '../local-requests.ts'
-import { decodeMessage, encodeMessage } from '../wire.ts'
+import type { Reply } from '../requests/local-requests.ts'
+import { decodeMessage, encodeMessage } from '../requests/nested-messages.ts'
+import type { ClientSession } from '../sessions/client-session.ts'
+import type { ClientSessions } from '../sessions/client-sessions.ts'
 
 /** With so many unanswered, the client is not read. */
 const PENDING_REQUESTS_MAX = 256

@@ -1,12 +1,12 @@
 // The registry of services, in the order in which they are refreshed, ticked and asked for pending changes.
 
 import { type AuthService, createAuthService, type Entity, type KeyringCodec } from './auth/service.ts'
-import { CommandResultService } from './cluster/answers.ts'
+import { CommandResultService } from './cluster/command-results.ts'
 import { type ConfigService, createConfigService } from './cluster/config.ts'
 import { createConfigKeyService } from './cluster/config-key.ts'
 import { createLogService, type LogService } from './cluster/log.ts'
+import type { MonMapRecord, SeatedPlace } from './cluster/mon-addresses.ts'
 import { createMonMapService, type MonMapService } from './cluster/monmap.ts'
-import type { MonMapRecord, SeatedPlace } from './cluster/places.ts'
 import { fsAuthorizeCommand } from './commands/fs/authorize.ts'
 import { reportCommand } from './commands/report.ts'
 import type { Command, MonService } from './common/service.ts'

@@ -8,7 +8,7 @@ import { type Chunks, type EntityName, fromUtf8, type Logger, parseCommandJson, 
 import type { Env } from '../../env/mod.ts'
 import { decodeEncoded, type EncodedMessage, formsOf, isFormOf, type Session } from '../../msg/mod.ts'
 import { mayRead, parseMonCaps, topicService } from '../core/auth/caps.ts'
-import { RequestReader } from './intake.ts'
+import { RequestReader } from './request-reader.ts'
 import { keepalive, MESSAGE_BYTES_MAX, monApi, type RawRequest } from './service.ts'
 import { HEADERS, SignatureChecker } from './signature.ts'
 

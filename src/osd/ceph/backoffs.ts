@@ -8,7 +8,7 @@ import { encode } from '../../ceph/encoding/mod.ts'
 import { BackoffKind, type CephSession, END_POSITION, FIRST_POSITION, OSD_BACKOFF, type OsdOp, osdBackoff } from '../../ceph/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
 import { servedPg } from '../core/mod.ts'
-import { awaitsFullFlag } from './full.ts'
+import { awaitsFullFlag } from './full-pools.ts'
 import type { CephHost } from './host.ts'
 
 const BLOCKS_MAX = 4096

@@ -12,7 +12,7 @@ import {
 } from '../../base/mod.ts'
 import { encode } from '../../ceph/encoding/mod.ts'
 import { COMMAND_REPLY, type CommandArguments, DESCRIBE, describeCommands, parseCommand, type Signature } from '../../ceph/mod.ts'
-import type { CommandOutcome } from '../work/pg-command.ts'
+import type { CommandOutcome } from '../common/pg-command.ts'
 import type { CephClient } from './session.ts'
 
 /** A client that is told to ask another OSD asks at once, and the same one until it has the newer map. */

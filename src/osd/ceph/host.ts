@@ -4,8 +4,8 @@ import type { MessageBody } from '../../../proto/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Session } from '../../msg/types.ts'
 import type { ClientHost } from '../clients/accept.ts'
+import type { CommandOutcome } from '../common/pg-command.ts'
 import type { RecoveryPace } from '../recovery/pace.ts'
-import type { CommandOutcome } from '../work/pg-command.ts'
 
 export interface CephHost extends ClientHost {
   readonly isRunning: boolean

@@ -7,7 +7,7 @@ import type { Endpoint } from '../../env/mod.ts'
 import { parseInstance } from '../../maps/mod.ts'
 import type { Session } from '../../msg/types.ts'
 import { Backoffs } from './backoffs.ts'
-import { SpaceShortage } from './full.ts'
+import { SpaceShortage } from './full-pools.ts'
 import type { CephHost } from './host.ts'
 
 /** A client that is further behind skips to the newest map, and then sends all that is unanswered again. */

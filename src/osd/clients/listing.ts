@@ -6,7 +6,7 @@ import type { Session } from '../../msg/types.ts'
 import { compareObjects, compareStored, keyOf, LogOp, type ObjectInfo, type ObjectKey, pgFromPb, servedPg } from '../core/mod.ts'
 import { isMember } from '../disk/pg-store.ts'
 import type { Pg } from '../pg/pg.ts'
-import { isDamage, repairHeadAndClones } from '../scrub/mend.ts'
+import { isDamage, repairHeadAndClones } from '../scrub/read-repair.ts'
 import type { ClientHost } from './accept.ts'
 import { checkAccess } from './access.ts'
 

@@ -2,7 +2,7 @@
 // operation, so texts are made only when somebody asks.
 import { stamp } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import type { ClientOp } from '../work/client-op.ts'
+import type { ClientOp } from '../common/client-op.ts'
 import { type DescribedOp, describeOp } from './op-tracker.ts'
 
 /** Ceph's defaults of osd_op_history_size and osd_op_history_slow_op_size. */

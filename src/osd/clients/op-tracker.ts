@@ -2,9 +2,9 @@
 import { OpCode } from '../../../proto/mod.ts'
 import { stamp } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import type { ClientOp } from '../common/client-op.ts'
 import { keyOf } from '../core/mod.ts'
 import type { Pg } from '../pg/pg.ts'
-import type { ClientOp } from '../work/client-op.ts'
 
 interface TrackedHost {
   readonly env: Env

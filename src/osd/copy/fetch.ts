@@ -6,9 +6,9 @@ import { type Chunks, EMPTY_BYTES, errno, type Options, type PgId } from '../../
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import { pairsFromPb } from '../../store/mod.ts'
-import type { CopiedObject } from '../ops/copied.ts'
+import type { CopiedObject } from '../ops/copy-source.ts'
 import { StepFailed } from '../ops/result.ts'
-import { Throttle } from '../work/throttle.ts'
+import { Throttle } from '../throttling/throttle.ts'
 import type { Spool } from './spool.ts'
 
 export interface CopySource {

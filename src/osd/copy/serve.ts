@@ -3,8 +3,8 @@
 import { type MessageBody, OpCode } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, errno } from '../../base/mod.ts'
 import { ANY_HOST } from '../../maps/mod.ts'
+import type { ClientOp } from '../common/client-op.ts'
 import { objectFromPb, pgFromPb, servedPg } from '../core/mod.ts'
-import type { ClientOp } from '../work/client-op.ts'
 import type { CopyFetcher, CopyGetFields, CopyHost } from './fetch.ts'
 
 interface ServingHost extends CopyHost {

@@ -2,11 +2,11 @@
 // objects that are copied onto one another would else wait for each other for ever.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import { errno } from '../../base/mod.ts'
-import type { CopiedObject } from '../ops/copied.ts'
+import type { ClientOp } from '../common/client-op.ts'
+import type { ObjectState } from '../common/object-table.ts'
+import type { PgOsd, RunningPg } from '../common/running-pg.ts'
+import type { CopiedObject } from '../ops/copy-source.ts'
 import { StepFailed } from '../ops/result.ts'
-import type { ClientOp } from '../work/client-op.ts'
-import type { ObjectState } from '../work/objects.ts'
-import type { PgOsd, RunningPg } from '../work/running-pg.ts'
 import type { CopyFetcher, CopySource } from './fetch.ts'
 import { Spool, type SpoolHost } from './spool.ts'
 

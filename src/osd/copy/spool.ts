@@ -3,13 +3,13 @@
 // kept aside.
 import { errno } from '../../base/mod.ts'
 import { type Change, pairsToPb } from '../../store/mod.ts'
+import type { ClientOp } from '../common/client-op.ts'
+import type { PgOsd, RunningPg } from '../common/running-pg.ts'
 import { type ObjectKey, osdOf } from '../core/mod.ts'
 import type { SpacePolicy } from '../disk/disk-space.ts'
 import { PG_META, tempKey, tempOf } from '../disk/pg-store.ts'
-import type { Pairs, SpooledOmap } from '../ops/copied.ts'
+import type { Pairs, SpooledOmap } from '../ops/copy-source.ts'
 import { StepFailed } from '../ops/result.ts'
-import type { ClientOp } from '../work/client-op.ts'
-import type { PgOsd, RunningPg } from '../work/running-pg.ts'
 
 /** No snapshot reaches it. */
 const SPOOL_SNAP = 2 ** 51

@@ -1,10 +1,10 @@
 // Activation of an interval by its primary: the log that each member is sent, and how long to wait until earlier primaries' leases have run
 // out.
 import { compareEversion } from '../../base/mod.ts'
-import type { PgState } from './copies.ts'
 import type { LogPart } from './events.ts'
 import { lingeringPrimaries } from './intervals.ts'
 import { MissingSet } from './missing.ts'
+import type { PgState } from './pg-state.ts'
 import { CopyDoubt, cloneInfo, emptyInfo, infoToPb, intervalsToPb, isAbsentInfo, isBackfilled } from './types.ts'
 
 /** The body of a member's PgLogMsg. From now on the member counts as having that log, and as missing what it does not have of it. */

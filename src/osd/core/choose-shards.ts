@@ -3,7 +3,7 @@
 // A write is acknowledged when every acting shard has it, so that the shortest log of those that took part in the last activation has all
 // that was acknowledged. What others have beyond it may be on too few shards to be read: they undo it.
 import { compareEversion } from '../../base/mod.ts'
-import { type ActingChoice, findBest, isNewcomer, isUsable } from './choose.ts'
+import { type ActingChoice, findBest, isNewcomer, isUsable } from './choose-acting.ts'
 import type { UpActing } from './intervals.ts'
 import { shardOf } from './members.ts'
 import type { PgInfo } from './types.ts'

@@ -1,7 +1,8 @@
 // Effects of a PG's peering, which its shell carries out: gathered in order until the step ends.
-import type { PgState } from './copies.ts'
+
 import type { Effect, PeeringMessage, Restore } from './events.ts'
 import { lastCompleteOf } from './log.ts'
+import type { PgState } from './pg-state.ts'
 import type { ObjectKey } from './types.ts'
 
 export class Effects {

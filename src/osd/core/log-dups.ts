@@ -3,7 +3,7 @@
 // whole log takes them with it.
 import type { pb } from '../../../proto/mod.ts'
 import { compareEversion, type Eversion, eversionString, SepiolaError } from '../../base/mod.ts'
-import { type Requester, Requesters } from './requests.ts'
+import { type Requester, Requesters } from './requesters.ts'
 import { type LogEntry, outputsOf, type ReqId, reqIdFromPb, versionFromPb } from './types.ts'
 
 export interface LogDup {

@@ -6,7 +6,7 @@ import type { Restore } from './events.ts'
 import { type LogDup, LogDups } from './log-dups.ts'
 import { hasRollbackObject, rollbackObjectOf } from './members.ts'
 import type { MissingSet } from './missing.ts'
-import { Requesters } from './requests.ts'
+import { Requesters } from './requesters.ts'
 import {
   type BackfillCursor,
   isBackfilled,

@@ -5,14 +5,15 @@
 import { PgQueryType } from '../../../proto/mod.ts'
 import { compareEversion, unionOf, ZERO_VERSION } from '../../base/mod.ts'
 import { activateMember, earlierLeasesUntil } from './activation.ts'
-import { type ActingChoice, findRegressed, hasEnoughIntact } from './choose.ts'
-import { allInfos, chooseFor } from './choose-for.ts'
-import { CleanState } from './cleanliness.ts'
-import { PgState } from './copies.ts'
+import { type ActingChoice, findRegressed, hasEnoughIntact } from './choose-acting.ts'
+import { allInfos, chooseFor } from './choose-by-pool-type.ts'
+import { CleanState } from './clean-state.ts'
 import { Effects } from './effects.ts'
 import type { Effect, PgEvent } from './events.ts'
+import { osdsNeededForCoverage } from './interval-coverage.ts'
 import { buildPrior, closeInterval, isNewInterval, type MapView, type PriorSet, priorAffected, sameList } from './intervals.ts'
 import { processPeerLog } from './log.ts'
+import { PgState } from './pg-state.ts'
 import { PgReplica } from './replica.ts'
 import type { ScrubHistory } from './scrub-history.ts'
 import {
@@ -27,7 +28,6 @@ import {
   type PgHistory,
   type PgInfo,
 } from './types.ts'
-import { osdsNeededForCoverage } from './vouching.ts'
 
 export class PgCore extends PgState {
   readonly #effects = new Effects(this)

@@ -2,10 +2,10 @@
 // the log that it is activated with.
 import { PgQueryType } from '../../../proto/mod.ts'
 import { compareEversion } from '../../base/mod.ts'
-import type { PgState } from './copies.ts'
 import type { Effects } from './effects.ts'
 import type { PgEvent } from './events.ts'
 import type { Repairs } from './log.ts'
+import type { PgState } from './pg-state.ts'
 import { infoToPb, intervalsToPb, mergeHistory } from './types.ts'
 
 type EventOf<T extends PgEvent['type']> = PgEvent & { type: T }

@@ -6,7 +6,7 @@
 //
 // Whether an object should be there at all, the members' logs tell (scrub-logged.ts): what they say was removed is not brought back, and where they
 // know of a later version than any copy has, no copy is right. Of an object that the logs do not reach back to, a copy that no more members have than
-// lack it is in doubt (scrub-doubt.ts).
+// lack it is in doubt (scrub-ambiguous.ts).
 import { compareEversion, type Eversion, ZERO_VERSION } from '../../base/mod.ts'
 import type { ObjectInfo } from './object-info.ts'
 import type { LoggedObject } from './scrub-logged.ts'

@@ -2,11 +2,11 @@
 // a record says of an object goes where the object goes; what it says of the PG's past goes to all.
 import { type Eversion, intersectionOf, type PgId, ZERO_VERSION } from '../../base/mod.ts'
 import { isOfPg, pgBits, reversed } from '../../maps/mod.ts'
-import type { PgState } from './copies.ts'
 import type { PgCoreOptions } from './events.ts'
 import type { MapView } from './intervals.ts'
 import { lastCompleteOf } from './log.ts'
 import { MissingSet } from './missing.ts'
+import type { PgState } from './pg-state.ts'
 import { splitHistory } from './scrub-history.ts'
 import { type BackfillCursor, cloneInfo, type PgInfo, sameVersion } from './types.ts'
 

@@ -127,7 +127,7 @@ export interface PgInfo {
   doubt: number
   /**
    * Of a copy that has lost the PG's record, and claims nothing: the newest map that its OSD had when that was noticed. What it had acknowledged up to
-   * then others must tell (vouching.ts). 0: not so.
+   * then others must tell (interval-coverage.ts). 0: not so.
    */
   blankSince: number
   /** Snapshots of which this PG has nothing any more. */

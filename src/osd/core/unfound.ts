@@ -1,7 +1,8 @@
 // Finds the objects that the log names and no copy at hand has, and the OSDs that might have them yet (Ceph's might_have_unfound).
-import type { PgState } from './copies.ts'
+
 import { shardCount } from './members.ts'
 import type { MissingItem } from './missing.ts'
+import type { PgState } from './pg-state.ts'
 import { isAbsentInfo, isBackfilled, keyOf, type ObjectKey } from './types.ts'
 
 /** As primary: what we lack and nobody whom we have asked can give. */

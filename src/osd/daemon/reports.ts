@@ -8,7 +8,7 @@ import { slowOps } from '../clients/op-tracker.ts'
 import type { CommitLatency } from '../disk/commit-latency.ts'
 import type { DiskSpace } from '../disk/disk-space.ts'
 import type { Pg } from '../pg/pg.ts'
-import type { OsdScrubs } from '../scrub/osd.ts'
+import type { OsdScrubs } from '../scrub/osd-scrubs.ts'
 import { pgStat } from './pg-stats.ts'
 import type { LostRecords } from './pgs/lost-records.ts'
 

@@ -4,9 +4,9 @@
 // The log is trimmed to that update, for it tells of objects as they no longer are; whoever lacks anything from before is backfilled.
 import { compareEversion, type Eversion } from '../../base/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../store/mod.ts'
+import { ObjectTable } from '../common/object-table.ts'
 import { PG_META } from '../disk/pg-store.ts'
 import type { Pg } from '../pg/pg.ts'
-import { ObjectTable } from '../work/objects.ts'
 
 interface PgCounts {
   readonly lastUpdate: Eversion

@@ -3,7 +3,7 @@
 import { checkOptions, type EntityName, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
 import { isOutOfSpace, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
-import { createCephListener } from '../ceph/door.ts'
+import { createCephListener } from '../ceph/listener.ts'
 import { OsdDaemon } from './daemon.ts'
 import { initializeStore, readIdentity } from './data-dir.ts'
 import { startSurvivingFullDisk } from './full-disk.ts'

@@ -1,7 +1,8 @@
 // Interface between the shards of an erasure-coded PG and the PG.
+
+import type { PgOsd, RunningPg } from '../common/running-pg.ts'
 import type { ObjectKey } from '../core/mod.ts'
-import type { ClogLevel } from '../work/cluster-log.ts'
-import type { PgOsd, RunningPg } from '../work/running-pg.ts'
+import type { ClogLevel } from '../stats/cluster-log.ts'
 
 export interface ShardsHost extends Pick<RunningPg, 'cid' | 'core' | 'interval' | 'queue' | 'readObjectInfo' | 'run'> {
   readonly host: Pick<PgOsd, 'env' | 'store' | 'log' | 'tracer' | 'send' | 'fatal'> & {

@@ -8,6 +8,7 @@ import { type Eversion, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
 import { type Change, changesToPb, toStoreOps } from '../../store/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
+import type { WritePlan } from '../common/write-plan.ts'
 import {
   hasRollbackObject,
   type LogEntry,
@@ -23,7 +24,6 @@ import {
 import { persistOps } from '../disk/pg-store.ts'
 import { indexed } from '../disk/snap-index.ts'
 import type { ObjectReader, OpOutcome } from '../ops/mod.ts'
-import type { WritePlan } from '../work/write-plan.ts'
 import { ErasureCode } from './codec/reed-solomon.ts'
 import type { ShardsHost } from './host.ts'
 import { ShardReads } from './reads.ts'

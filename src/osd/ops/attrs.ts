@@ -4,8 +4,8 @@ import { compareUtf8, EMPTY_BYTES } from '../../base/mod.ts'
 import { maxAttrValueBytes } from '../../store/mod.ts'
 import { OBJECT_INFO_ATTR } from '../core/mod.ts'
 import { checkXattr } from './names.ts'
+import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
-import { type OpContext, type StepTable, valueResult } from './running.ts'
 
 export async function attrOf(run: OpContext, name: string): Promise<Uint8Array | undefined> {
   if (run.attrs.has(name)) return run.attrs.get(name)

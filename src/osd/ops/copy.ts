@@ -4,8 +4,8 @@ import { EMPTY_BYTES } from '../../base/mod.ts'
 import { OBJECT_INFO_ATTR } from '../core/mod.ts'
 import { bytesOf, put } from './data.ts'
 import { omapPage } from './omap.ts'
+import type { OpContext, StepTable } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
-import type { OpContext, StepTable } from './running.ts'
 
 /** ERANGE and EOVERFLOW as assert_version. `value`: pb.CopyPiece. */
 async function copyGet(run: OpContext, op: pb.Op.$Properties): Promise<StepResult> {

@@ -2,8 +2,8 @@
 import { OpCode, pb } from '../../../proto/mod.ts'
 import { type Chunks, chunksLength, EMPTY_BYTES, MAX_ERRNO, type MaybePromise } from '../../base/mod.ts'
 import { checksums } from './checksum.ts'
+import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, StepFailed, type StepResult } from './result.ts'
-import { type OpContext, type StepTable, valueResult } from './running.ts'
 
 /** LIBRADOS_OP_FLAG_EXCL. */
 const EXCLUSIVE = 1

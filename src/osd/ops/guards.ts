@@ -3,8 +3,8 @@ import { CmpMode, CmpOp, OpCode, type pb } from '../../../proto/mod.ts'
 import { compareBytes, EMPTY_BYTES, fromUtf8 } from '../../base/mod.ts'
 import { attrOf } from './attrs.ts'
 import { omapValues } from './omap.ts'
+import type { OpContext, StepTable } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
-import type { OpContext, StepTable } from './running.ts'
 
 function assertVersion(run: OpContext, version: number): StepResult {
   const current = run.exists ? (run.context.info?.userVersion ?? 0) : 0

@@ -3,8 +3,8 @@ import { OpCode, type pb } from '../../../proto/mod.ts'
 import { compareUtf8, EMPTY_BYTES, nameStartsWith } from '../../base/mod.ts'
 import { maxOmapValueBytes } from '../../store/mod.ts'
 import { checkAreNames, checkOmapKey } from './names.ts'
+import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
-import { type OpContext, type StepTable, valueResult } from './running.ts'
 
 const PAGE_MAX = 1000
 const PAGE_BYTES_MAX = 4 << 20

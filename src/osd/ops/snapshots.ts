@@ -1,8 +1,8 @@
 // Steps on an object's snapshots.
 import { OpCode, pb } from '../../../proto/mod.ts'
 import { atSnapshot, cloneKey, NO_SNAPSHOTS } from '../core/mod.ts'
+import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
-import { type OpContext, type StepTable, valueResult } from './running.ts'
 
 /** `value`: pb.SnapSet. */
 function listSnaps(run: OpContext): StepResult {

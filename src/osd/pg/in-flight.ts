@@ -1,8 +1,8 @@
 // Writes that a primary has ordered and not every member has durable yet. They end in log order, and what waits for one runs when it ends.
 import type { Eversion } from '../../base/mod.ts'
+import type { ObjectState } from '../common/object-table.ts'
 import { osdOf } from '../core/mod.ts'
-import type { ObjectState } from '../work/objects.ts'
-import type { MarkEvent } from '../work/stopwatch.ts'
+import type { MarkEvent } from '../stats/stopwatch.ts'
 
 interface Write {
   readonly version: Eversion

@@ -1,6 +1,7 @@
 // Tells the monitors that a PG has stopped for a merge, and how far it is, again and again until a map ends the waiting.
+
+import type { RunningPg } from '../common/running-pg.ts'
 import { osdsOf } from '../core/mod.ts'
-import type { RunningPg } from '../work/running-pg.ts'
 import type { PgHost } from './host.ts'
 import type { PgWrites } from './writes.ts'
 

@@ -1,10 +1,11 @@
 // Counts a PG's objects anew after a split, which can only guess how many of them a child gets. The primary walks through its objects in hash
 // order while clients go on writing: what a write changes behind the walk is added, what it changes before is seen on the way. The result is
 // logged, so that all members have it.
+
+import type { RunningPg } from '../common/running-pg.ts'
+import { countsOf, planCounted } from '../common/write-plan.ts'
 import { compareObjects, type ObjectKey } from '../core/mod.ts'
 import { isMember } from '../disk/pg-store.ts'
-import type { RunningPg } from '../work/running-pg.ts'
-import { countsOf, planCounted } from '../work/write-plan.ts'
 
 const PAGE = 256
 const RETRY_MS = 1000

@@ -7,6 +7,7 @@
 import { eversionString, intervalsHave, type MaybePromise, pgIdString, whenReady } from '../../base/mod.ts'
 import { PoolFlag } from '../../maps/mod.ts'
 import type { StoreOp, WireBytes } from '../../store/types.ts'
+import { type ObjectState, ObjectTable } from '../common/object-table.ts'
 import {
   decodeObjectInfo,
   type Effect,
@@ -29,7 +30,6 @@ import { Recovery } from '../recovery/recovery.ts'
 import { Scrubber } from '../scrub/scrubber.ts'
 import { reindexSnapshots } from '../snaps/reindex.ts'
 import { SnapTrimmer } from '../snaps/trim.ts'
-import { type ObjectState, ObjectTable } from '../work/objects.ts'
 import type { PgHost } from './host.ts'
 import { reportMergeReadiness } from './merge-ready.ts'
 import { ObjectCounter } from './object-count.ts'

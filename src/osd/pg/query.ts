@@ -1,5 +1,6 @@
 // `pg PGID query`: the state of a PG as its primary knows it, in the shape of Ceph's answer.
 import { eversionString, stamp } from '../../base/mod.ts'
+import type { PgCommand } from '../common/pg-command.ts'
 import {
   countCopies,
   mightHaveUnfound,
@@ -11,7 +12,6 @@ import {
   scrubErrors,
   shardOf,
 } from '../core/mod.ts'
-import type { PgCommand } from '../work/pg-command.ts'
 import type { Pg } from './pg.ts'
 
 const cursorText = (cursor: PgInfo['lastBackfill']): string =>

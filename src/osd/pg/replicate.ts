@@ -5,12 +5,12 @@ import { compareEversion, isIntervals, POOLED_BYTES_MIN, releaseReceived, unionO
 import { encodeMessage } from '../../msg/mod.ts'
 import { type Change, changesFromPb, changesToPb, toStoreOps } from '../../store/mod.ts'
 import type { StoreOp, WireBytes } from '../../store/types.ts'
+import type { RunningPg } from '../common/running-pg.ts'
+import type { WritePlan } from '../common/write-plan.ts'
 import { entryFromPb, type LogEntry, LogOp, osdOf, versionFromPb } from '../core/mod.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
 import { addPersistOps } from '../disk/pg-store.ts'
 import type { PgShards } from '../ec/shards.ts'
-import type { RunningPg } from '../work/running-pg.ts'
-import type { WritePlan } from '../work/write-plan.ts'
 import type { PgHost } from './host.ts'
 
 /** A PG that a write is replicated by, as primary or as another member. */

@@ -1,8 +1,8 @@
 // Interface between a PG and its watches, by which they also change an object's list of watchers on this OSD's own behalf.
 import { SepiolaError } from '../../base/mod.ts'
+import { planWatchers } from '../common/write-plan.ts'
 import type { ObjectKey, WatchRecord } from '../core/mod.ts'
 import { NO_WATCHERS } from '../ops/watch.ts'
-import { planWatchers } from '../work/write-plan.ts'
 import type { Pg } from './pg.ts'
 import type { WatchHost } from './watches.ts'
 

@@ -6,11 +6,11 @@ import { pb } from '../../../proto/mod.ts'
 import { errno, type Logger } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
+import type { ClientOp } from '../common/client-op.ts'
 import { isSameRequest, keyOf, type ObjectContext, type ObjectInfo, type ObjectKey, type WatchRecord } from '../core/mod.ts'
 import { addrOf } from '../ops/caller.ts'
 import type { OpResultData } from '../ops/result.ts'
 import { NO_WATCHERS, type WatchEffect, watchKey } from '../ops/watch.ts'
-import type { ClientOp } from '../work/client-op.ts'
 
 /** What watches need of their PG. */
 export interface WatchHost {

@@ -2,10 +2,10 @@
 import { type MessageBody, pb } from '../../../proto/mod.ts'
 import { assert, type Eversion, type Intervals, unionOf } from '../../base/mod.ts'
 import { type Change, toStoreOps } from '../../store/mod.ts'
+import type { ObjectState, ObjectTable } from '../common/object-table.ts'
+import type { WritePlan } from '../common/write-plan.ts'
 import { LogOp, minVersion, type ObjectKey, osdOf, versionFromPb } from '../core/mod.ts'
 import { addPersistOps } from '../disk/pg-store.ts'
-import type { ObjectState, ObjectTable } from '../work/objects.ts'
-import type { WritePlan } from '../work/write-plan.ts'
 import { InFlightWrites } from './in-flight.ts'
 import { type ReplicatingPg, sendWrite } from './replicate.ts'
 

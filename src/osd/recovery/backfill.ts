@@ -4,7 +4,7 @@
 import type { MessageBody } from '../../../proto/mod.ts'
 import { compareEversion, ZERO_VERSION } from '../../base/mod.ts'
 import { cloneKey, compareObjects, isBackfilled, keyOf, type ObjectKey, objectFromPb, versionFromPb } from '../core/mod.ts'
-import { runWithRepair } from '../scrub/mend.ts'
+import { runWithRepair } from '../scrub/read-repair.ts'
 import type { ObjectCopier } from './copier.ts'
 import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'

@@ -1,8 +1,8 @@
 // Commands about a PG's recovery, for its primary: `sepiola pg PGID list_unfound` and the like.
 import { eversionString, SepiolaError } from '../../base/mod.ts'
 import { PoolType } from '../../maps/mod.ts'
+import type { PgCommand } from '../common/pg-command.ts'
 import { mightHaveUnfound, osdOf, shardOf, unfoundItems } from '../core/mod.ts'
-import type { PgCommand } from '../work/pg-command.ts'
 import type { RecoveryHost } from './host.ts'
 import type { WorkKind } from './priority.ts'
 import type { Recovery } from './recovery.ts'

@@ -1,9 +1,10 @@
 // Interface between recovery and backfill and their PG. They mend what they find damaged, too.
+
+import type { RunningPg } from '../common/running-pg.ts'
 import type { ObjectKey } from '../core/mod.ts'
 import type { RepairHost } from '../scrub/host.ts'
-import type { Reserver } from '../work/reserver.ts'
-import type { RunningPg } from '../work/running-pg.ts'
-import type { Throttle } from '../work/throttle.ts'
+import type { Reserver } from '../throttling/reserver.ts'
+import type { Throttle } from '../throttling/throttle.ts'
 
 export interface RecoveryHost extends RepairHost, Pick<RunningPg, 'queue' | 'whenDurable'> {
   readonly host: RepairHost['host'] & {

@@ -2,7 +2,7 @@
 // begins at once, whatever else goes on; the rest in the order of the missing sets, as many at a time as the OSD's pace allows.
 import { ZERO_VERSION } from '../../base/mod.ts'
 import { keyOf, type ObjectKey } from '../core/mod.ts'
-import { isDamage } from '../scrub/mend.ts'
+import { isDamage } from '../scrub/read-repair.ts'
 import type { ObjectCopier } from './copier.ts'
 import type { RecoveryHost } from './host.ts'
 import { unreadable } from './pull.ts'

@@ -2,7 +2,7 @@
 import type { MessageBody } from '../../../proto/mod.ts'
 import { chunksLength, type Eversion, errno } from '../../base/mod.ts'
 import { keyOf, type MissingItem, type ObjectKey, objectFromPb, sameVersion, versionFromPb } from '../core/mod.ts'
-import { isDamage } from '../scrub/mend.ts'
+import { isDamage } from '../scrub/read-repair.ts'
 import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { applyPiece, type Cursor, fromStart, readPiece } from './pieces.ts'

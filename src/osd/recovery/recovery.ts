@@ -1,5 +1,5 @@
 // Brings a PG's copies up to date. Objects that the log names are pulled to the primary, then pushed to the members that lack them; copies
-// that the log cannot reach are backfilled object by object. Both need reservations (reserve.ts) and go at the OSD's pace (pace.ts); what
+// that the log cannot reach are backfilled object by object. Both need reservations (reservations.ts) and go at the OSD's pace (pace.ts); what
 // clients wait for needs neither. Pieces are bounded, one is under way per object, and a new interval drops everything that was begun.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../base/mod.ts'
@@ -8,13 +8,13 @@ import { Backfill } from './backfill.ts'
 import type { ObjectCopier } from './copier.ts'
 import { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
-import { type LostMode, markUnfoundLost } from './lost.ts'
+import { type LostMode, markUnfoundLost } from './mark-lost.ts'
 import { ObjectRecovery } from './objects.ts'
 import { applyPiece } from './pieces.ts'
 import type { WorkKind } from './priority.ts'
 import { onPull, pullObject } from './pull.ts'
 import { onPush, pushObject } from './push.ts'
-import { Reservations } from './reserve.ts'
+import { Reservations } from './reservations.ts'
 import { onNamedScan, onScan } from './scan.ts'
 import { ShardCopier } from './shard-copier.ts'
 

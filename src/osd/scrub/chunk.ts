@@ -11,9 +11,9 @@ import {
   type ScrubbedObject,
   type ScrubCopy,
 } from '../core/mod.ts'
+import { compareObject } from './compare-object.ts'
 import type { ScrubMaps } from './exchange.ts'
 import type { RepairHost } from './host.ts'
-import { compareObject } from './judge.ts'
 
 export interface ComparedChunk {
   readonly verdicts: ObjectVerdict[]

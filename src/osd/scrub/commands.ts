@@ -3,8 +3,8 @@
 import type { MessageBody } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
+import type { PgCommand } from '../common/pg-command.ts'
 import { type PgCore, pgFromPb, servedPg } from '../core/mod.ts'
-import type { PgCommand } from '../work/pg-command.ts'
 import { objectsJson, snapsetsJson } from './report.ts'
 import type { Scrubber, ScrubKind } from './scrubber.ts'
 

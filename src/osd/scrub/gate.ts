@@ -1,8 +1,9 @@
 // Keeps clients off the objects that are being scrubbed: their writes wait here, and whatever they ask behind those. A chunk that may be
 // preempted is given up for the first write that comes.
+
+import type { ClientOp } from '../common/client-op.ts'
+import type { ObjectState } from '../common/object-table.ts'
 import { keyOf } from '../core/mod.ts'
-import type { ClientOp } from '../work/client-op.ts'
-import type { ObjectState } from '../work/objects.ts'
 import { isInRange, type ScrubRange } from './map.ts'
 
 export class ScrubGate {

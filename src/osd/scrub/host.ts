@@ -1,10 +1,11 @@
 // Interface between scrubs, and whoever mends a damaged object, and their PG.
+
+import type { ClientOp } from '../common/client-op.ts'
+import type { PgOsd, RunningPg } from '../common/running-pg.ts'
 import type { ObjectKey } from '../core/mod.ts'
 import type { PgShards } from '../ec/shards.ts'
-import type { ClientOp } from '../work/client-op.ts'
-import type { PgOsd, RunningPg } from '../work/running-pg.ts'
 import type { ScrubExchange } from './exchange.ts'
-import type { OsdScrubs } from './osd.ts'
+import type { OsdScrubs } from './osd-scrubs.ts'
 
 /** Of whoever reads objects and may meet a damaged one. */
 export interface RepairHost

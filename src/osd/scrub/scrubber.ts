@@ -1,5 +1,8 @@
 // Scrubs one PG, as its primary: waits for its turn, then takes the objects a few at a time, keeps writes off those, has every member tell
 // what it has of them, and compares. A repair makes members fetch what is bad from the authoritative copy, as recovery does, and looks again.
+
+import type { ClientOp } from '../common/client-op.ts'
+import { planPurged } from '../common/write-plan.ts'
 import {
   type BackfillCursor,
   badMembers,
@@ -13,18 +16,16 @@ import {
   scrubErrors,
   scrubTimesFrom,
 } from '../core/mod.ts'
-import type { ClientOp } from '../work/client-op.ts'
-import { planPurged } from '../work/write-plan.ts'
 import { compareChunk } from './chunk.ts'
 import { ScrubExchange, type ScrubMaps } from './exchange.ts'
 import { ScrubGate, SharedLocks } from './gate.ts'
 import type { ScrubHost } from './host.ts'
 import { isInRange, selectRange } from './map.ts'
-import { noteLost, repairReplicas } from './refetch.ts'
+import { noteLost, repairReplicas } from './repair.ts'
 import { largeOmapLine, type ScrubReport, snapsetLines, verdictLines } from './report.ts'
 import { ScrubReservations } from './reservations.ts'
-import { resolveAmbiguous } from './settle.ts'
-import { dueNow, mayBegin } from './when.ts'
+import { resolveAmbiguous } from './resolve-ambiguous.ts'
+import { dueNow, mayBegin } from './schedule.ts'
 
 export type ScrubKind = 'scrub' | 'deep-scrub' | 'repair'
 interface ScrubRequest {

@@ -1,7 +1,8 @@
 // Interfaces between reading, indexing and trimming clones and their PG.
+
+import type { RunningPg } from '../common/running-pg.ts'
 import type { RepairHost } from '../scrub/host.ts'
-import type { RunningPg } from '../work/running-pg.ts'
-import type { Throttle } from '../work/throttle.ts'
+import type { Throttle } from '../throttling/throttle.ts'
 
 export interface ClonesHost extends Pick<RunningPg, 'core' | 'interval' | 'readObjectInfo'>, Pick<RepairHost, 'recovery'> {
   /** Known to have been removed: it is being trimmed, or has been. */

@@ -1,8 +1,8 @@
 // Finds the clone that an operation needs, and sees to it that it is here, or everywhere.
 import { OpCode } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
+import type { ClientOp } from '../common/client-op.ts'
 import { atSnapshot, cloneKey, NO_SNAPSHOTS, type ObjectContext, type ObjectKey } from '../core/mod.ts'
-import type { ClientOp } from '../work/client-op.ts'
 import type { ClonesHost } from './host.ts'
 
 /** What a read at a snapshot sees: a clone, which stays as it is as long as the head is held, or the head. */

@@ -4,10 +4,10 @@
 //
 // A PG trims while it is clean: then the index is whole, and whoever is away meanwhile gets the trims by log or backfill when it is back.
 import { differenceOf, type Intervals, intersectionOf, intervalsHave, sizeOfIntervals, unionOf } from '../../base/mod.ts'
+import { planPurged, planTrim } from '../common/write-plan.ts'
 import { cloneKey, keyOf, NO_SNAPSHOTS, type ObjectInfo, type ObjectKey } from '../core/mod.ts'
 import { clonesOf, unindexedKeys } from '../disk/snap-index.ts'
-import { isDamage, repairHeadAndClones } from '../scrub/mend.ts'
-import { planPurged, planTrim } from '../work/write-plan.ts'
+import { isDamage, repairHeadAndClones } from '../scrub/read-repair.ts'
 import type { TrimHost } from './host.ts'
 
 /** So many clones of an object that is passed over are passed over with it, in one look at the index. */

@@ -12,10 +12,10 @@ import { changeHeader, type Header, type HeaderChange, layoutOf, readHeader, typ
 import { headerObject, METADATA_PREFIX, objectMapObject } from '../records/names.ts'
 import type { NotifyMessage, Request } from '../records/notify.ts'
 import { breakMapLock, loadStates, ObjectMap } from '../records/object-map.ts'
-import { WriteGate } from './gate.ts'
 import { ExclusiveLock } from './lock.ts'
 import { Peers } from './peers.ts'
 import { openDataPool, openParent, View } from './view.ts'
+import { WriteGate } from './write-gate.ts'
 
 /** An owner that is silent for so long may be shut out by whoever wants its lock; shorter than Ceph's 30 s, which a crashed owner's successor waits. */
 const WATCH_MS = 10_000

@@ -10,12 +10,12 @@ import { type Keys, Pattern } from '../access/pattern.ts'
 import { type AccessQuery, mismatch, type Policy } from '../access/policy.ts'
 import { PolicyError } from '../access/policy-error.ts'
 import { arnOf, type Requester } from '../access/principals.ts'
+import { accessOf, grantsOf } from '../bucket/access.ts'
 import type { Head } from '../bucket/layout.ts'
-import { accessOf, grantsOf } from '../bucket-access.ts'
+import { anonymous, requesterOf } from '../identity/users.ts'
 import type { Store } from '../store.ts'
-import { anonymous, requesterOf } from '../users.ts'
 import { displayName } from './buckets.ts'
-import { inBucket } from './open.ts'
+import { inBucket } from './open-store.ts'
 
 const flags: Readonly<Record<Permission, number>> = { READ: 1, WRITE: 2, READ_ACP: 4, WRITE_ACP: 8, FULL_CONTROL: 15, READ_OBJECTS: 16 }
 /** Ceph's numbers of groups; a grant to one is of type 2, to a user of type 0. */

@@ -8,7 +8,7 @@ import { readEntry } from '../bucket/index.ts'
 import { type Bucket, type DirEntry, decodeRecord, historyName, keyOfHead, recordOf, shardName } from '../bucket/layout.ts'
 import type { Store } from '../store.ts'
 import type { BulkOptions } from './buckets.ts'
-import { inBucket } from './open.ts'
+import { inBucket } from './open-store.ts'
 import { count, newTally, objectsOf, type Tally, uploadsOf, uploadUsage, usageJson } from './usage.ts'
 
 const CONCURRENCY = 32

@@ -3,7 +3,7 @@ import { SepiolaError } from '../../base/mod.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { activeRules, invalidRules, type LifecycleRule, type Transition } from '../lifecycle/rules.ts'
 import type { Store } from '../store.ts'
-import { inBucket } from './open.ts'
+import { inBucket } from './open-store.ts'
 
 /** Stored rules that do not run, each with the reason. The field is absent if all rules are valid. */
 const invalidJson = (bucket: Bucket): object => (invalidRules(bucket).length > 0 ? { invalid_rules: invalidRules(bucket) } : {})

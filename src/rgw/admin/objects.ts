@@ -1,15 +1,15 @@
 // Single objects of the gateway, as radosgw-admin shows, writes and removes them.
 
 import { SepiolaError } from '../../base/mod.ts'
-import { uploadOfBytes } from '../body.ts'
 import { newTag } from '../bucket/context.ts'
 import type { Bucket, Head, Piece } from '../bucket/layout.ts'
-import { S3Error } from '../errors.ts'
-import { KEY_MAX_BYTES } from '../request.ts'
+import { S3Error } from '../common/errors.ts'
+import { KEY_MAX_BYTES } from '../request/request.ts'
+import { uploadOfBytes } from '../request/verified-body.ts'
 import type { Store } from '../store.ts'
-import { whereIsS3Object } from '../where.ts'
 import { objectPolicy } from './access.ts'
-import { inBucket } from './open.ts'
+import { whereIsS3Object } from './locate.ts'
+import { inBucket } from './open-store.ts'
 import { noPlacement } from './usage.ts'
 
 /** Each piece is a rule: tails are named by the tag in `override_prefix`. */

@@ -3,7 +3,7 @@ import { SepiolaError } from '../../base/mod.ts'
 import { notificationsOf } from '../events/configuration.ts'
 import { type Topic, topicArn } from '../events/topics.ts'
 import type { Store } from '../store.ts'
-import { inBucket } from './open.ts'
+import { inBucket } from './open-store.ts'
 
 const topicJson = ({ name, owner, attributes }: Topic): object => ({
   owner,

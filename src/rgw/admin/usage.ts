@@ -4,7 +4,7 @@ import { type Bucket, shardName } from '../bucket/layout.ts'
 import { listUploads } from '../bucket/list.ts'
 import { allVersions, type ListedVersion } from '../bucket/list-versions.ts'
 import type { Store } from '../store.ts'
-import { inBucket } from './open.ts'
+import { inBucket } from './open-store.ts'
 
 /** Of one kind of entries. */
 export interface Tally {

@@ -2,10 +2,10 @@
 
 import { SepiolaError } from '../../base/mod.ts'
 import { settingOf } from '../bucket/settings.ts'
-import type { IoCtx } from '../rados.ts'
+import type { IoCtx } from '../common/rados.ts'
+import { userJson } from '../identity/users.ts'
 import type { Store } from '../store.ts'
-import { userJson } from '../users.ts'
-import { inBucket } from './open.ts'
+import { inBucket } from './open-store.ts'
 import { noPlacement, noQuota } from './usage.ts'
 
 const ZONE = 'default'

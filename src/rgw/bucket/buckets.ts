@@ -3,8 +3,8 @@
 // A bucket is there from the moment its record is; its index comes before and goes before. A PUT asserts that the object of pending
 // entries exists, so one that races with the bucket's deletion either keeps the bucket or fails, and never ends in the void.
 import { pb } from '../../../proto/mod.ts'
-import { isCode, S3Error } from '../errors.ts'
-import { EVEN_IF_FULL, objectExists, optionsToReplace, type WriteOp } from '../rados.ts'
+import { isCode, S3Error } from '../common/errors.ts'
+import { EVEN_IF_FULL, objectExists, optionsToReplace, type WriteOp } from '../common/rados.ts'
 import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
@@ -19,7 +19,7 @@ import {
   shardName,
   splitTagged,
 } from './layout.ts'
-import { type BucketRange, OwnedBuckets, type UserBucket } from './owned.ts'
+import { type BucketRange, OwnedBuckets, type UserBucket } from './user-buckets.ts'
 
 /** What a bucket has from the beginning. */
 export type BucketSettings = Pick<pb.RgwBucket.$Properties, 'acl' | 'settings' | 'swiftMetadata' | 'versioning' | 'versionedMs'>

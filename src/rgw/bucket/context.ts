@@ -1,8 +1,8 @@
 // The context that every part of the bucket layer is given: pools, time, randomness and limits.
 import type { Logger, Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { toHex } from '../hex.ts'
-import type { Pools } from '../rados.ts'
+import { toHex } from '../common/hex.ts'
+import type { Pools } from '../common/rados.ts'
 
 export interface StoreContext {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'digests'>

@@ -5,8 +5,8 @@
 //   order matters: a completion makes its pending entry first, and then looks whether its upload is still there.
 // - Claims on stripes that are being written stay until their time has come.
 import type { pb } from '../../../proto/mod.ts'
-import { isCode } from '../errors.ts'
-import { objectExists } from '../rados.ts'
+import { isCode } from '../common/errors.ts'
+import { objectExists } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { abandonedKey, INDEX_SHARDS, type Piece, pendingKey, pendingName, shardName, shardOf, uploadName } from './layout.ts'
 

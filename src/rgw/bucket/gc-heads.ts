@@ -1,7 +1,7 @@
 // Garbage collection, where it meets heads: which one refers to logged pieces, and the heads of versions that are gone.
 import type { pb } from '../../../proto/mod.ts'
-import { isCode } from '../errors.ts'
-import { objectExists } from '../rados.ts'
+import { isCode } from '../common/errors.ts'
+import { objectExists } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { type OpenedObject, openHead, tagValue } from './heads.ts'
 import { headOf, namedIn, readHistory } from './history.ts'

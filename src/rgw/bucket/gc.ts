@@ -4,8 +4,8 @@
 // of. When its time has come the collector claims it, looks whether the stripes are in use after all, and removes them if not:
 // an entry too many is harmless. Entries are omap pairs TIME_TAG of a few log objects.
 import { pb } from '../../../proto/mod.ts'
-import { isCode, S3Error } from '../errors.ts'
-import { EVEN_IF_FULL, type WriteOp } from '../rados.ts'
+import { isCode, S3Error } from '../common/errors.ts'
+import { EVEN_IF_FULL, type WriteOp } from '../common/rados.ts'
 import { newTag, type StoreContext } from './context.ts'
 import { collectEarly, type GcLogEntry } from './gc-early.ts'
 import { referringHead, removeVersionHead } from './gc-heads.ts'

@@ -1,7 +1,7 @@
 // Heads of objects as they are read: the metadata, the first bytes, and where the others are.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
-import { isCode, S3Error } from '../errors.ts'
+import { isCode, S3Error } from '../common/errors.ts'
 import type { StoreContext } from './context.ts'
 import { decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
 import type { Lock } from './locks.ts'

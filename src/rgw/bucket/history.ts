@@ -9,8 +9,8 @@
 // A key without a history has at most the object of before versions: so buckets of before cost nothing to switch over, and those that never keep
 // versions have no histories. Ids sort by their order, so a page of versions begins anywhere without a look at those before it.
 import { pb } from '../../../proto/mod.ts'
-import { isCode } from '../errors.ts'
-import { EVEN_IF_FULL, type WriteOp } from '../rados.ts'
+import { isCode } from '../common/errors.ts'
+import { EVEN_IF_FULL, type WriteOp } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { openHead } from './heads.ts'
 import { decodeRecord, encodeRecord, entryOf, headName, historyName, versionHeadName } from './layout.ts'

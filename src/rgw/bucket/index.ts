@@ -5,15 +5,16 @@
 // 3. complete: the entry k KEY follows in its shard, and then the end of the pending one. A client does not wait for this: whoever
 //    lists meanwhile sees the pending entry and looks at the head itself, so a listing never misses what was acknowledged.
 //
-// Completions overtake one another, of one gateway and of several: their versions tell which is the last (entries.ts).
+// Completions overtake one another, of one gateway and of several: their versions tell which is the last (index-entries.ts).
 
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
-import { isCode, S3Error } from '../errors.ts'
-import { EVEN_IF_FULL } from '../rados.ts'
+import { isCode, S3Error } from '../common/errors.ts'
+import { EVEN_IF_FULL } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
-import { type Change, EntryWriter, type ExtraKeys } from './entries.ts'
 import { HISTORY_BASE, historyEntry, readHistory } from './history.ts'
+import { type Change, EntryWriter, type ExtraKeys } from './index-entries.ts'
+import { type PendingEntry, PendingWriter, VERSION_KIND, WAITING_MAX } from './index-pending.ts'
 import {
   abandonedKey,
   type Bucket,
@@ -27,7 +28,6 @@ import {
   shardOf,
   splitTagged,
 } from './layout.ts'
-import { type PendingEntry, PendingWriter, VERSION_KIND, WAITING_MAX } from './pendings.ts'
 
 export type { PendingEntry }
 

@@ -3,7 +3,7 @@
 
 import { pb } from '../../../proto/mod.ts'
 import { compareUtf8 } from '../../base/mod.ts'
-import { isCode } from '../errors.ts'
+import { isCode } from '../common/errors.ts'
 import type { StoreContext } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
 import { type Bucket, type DirEntry, decodeRecord, recordOf, shardName, splitTagged } from './layout.ts'

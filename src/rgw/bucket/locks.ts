@@ -1,7 +1,7 @@
 // Object Lock: what keeps a version from being removed. A lock is part of what the key's history says of the version, so that whoever removes the version
 // and whoever locks it cannot both succeed.
 import type { pb } from '../../../proto/mod.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import type { Bucket } from './layout.ts'
 import { settingOf } from './settings.ts'
 

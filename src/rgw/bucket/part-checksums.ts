@@ -9,7 +9,7 @@ import {
   startChecksum,
   supportsType,
 } from '../checksum/mod.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import type { StoredChecksum } from './objects.ts'
 
 export interface GivenChecksum {

@@ -2,7 +2,7 @@
 // since the previous tick, and only a few uploads keep the first bytes of a large object for its head. Thousands of slow clients thus cost little memory.
 import { ChurnSet } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
-import type { MemoryBudget } from '../memory.ts'
+import type { MemoryBudget } from '../common/memory-budget.ts'
 
 const PERIOD_MS = 5000
 /** Kept heads cannot be reclaimed, so they get only this part of the memory budget. */

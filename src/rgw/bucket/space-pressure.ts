@@ -1,6 +1,6 @@
 // Collects garbage early while the cluster is short of space. Deleted data normally waits half an hour for readers that have not finished, but
 // a user who deletes objects from a full cluster needs the space now. A download of a deleted or replaced object may then fail.
-import { isCode } from '../errors.ts'
+import { isCode } from '../common/errors.ts'
 import type { StoreContext } from './context.ts'
 
 /** For this long after a refused write, new garbage is collected early too. */

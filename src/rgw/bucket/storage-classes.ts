@@ -2,7 +2,7 @@
 // AWS's classes are always there, and get their pools when they are first used. A piece names its pool itself, so a class may be given another at any time.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
-import { isCode, S3Error } from '../errors.ts'
+import { isCode, S3Error } from '../common/errors.ts'
 import { TtlCache } from './cache.ts'
 import type { StoreContext } from './context.ts'
 import { decodeRecord, encodeRecord } from './layout.ts'

@@ -1,8 +1,8 @@
 // Object data as RADOS objects of one stripe each: written with several in flight while the client is still sending, read with a
 // few ahead of what the client has taken. Memory stays within the window whatever the object's size, and within the memory budget.
 import { releaseBuffer, SepiolaError } from '../../base/mod.ts'
-import { ChunkList } from '../chunk-list.ts'
-import { type MemoryAccount, MINIMUM_BYTES } from '../memory.ts'
+import { ChunkList } from '../common/chunk-list.ts'
+import { type MemoryAccount, MINIMUM_BYTES } from '../common/memory-budget.ts'
 import type { StoreContext } from './context.ts'
 import { type Piece, stripeName, stripesOf } from './layout.ts'
 import type { SlowUploads } from './slow-uploads.ts'

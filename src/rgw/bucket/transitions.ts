@@ -5,7 +5,7 @@
 // Both sets of stripes are in the collector's log before the head changes, and stay there. So wherever a crash or a writer comes between, the collector
 // takes the set that no head names.
 import type { pb } from '../../../proto/mod.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type OpenedObject, tagValue } from './heads.ts'

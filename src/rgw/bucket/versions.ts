@@ -6,7 +6,7 @@
 // A crash leaves a pending entry, and whoever finds it logs the head that goes with it: the collector removes what no history names (gc.ts).
 // The changes that this gateway makes to a key take turns, so that only other gateways can get into their way.
 import { pb } from '../../../proto/mod.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type OpenedObject, openHead, tagValue } from './heads.ts'
@@ -25,9 +25,9 @@ import {
   type Version,
 } from './history.ts'
 import { type BucketIndex, type Outcome, type PendingEntry, pendingEntries } from './index.ts'
+import { VERSION_KIND } from './index-pending.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, versionHeadName } from './layout.ts'
 import { checkRemoval, type Lock } from './locks.ts'
-import { VERSION_KIND } from './pendings.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 
 const ATTEMPTS = 50

@@ -2,7 +2,7 @@
 import { createHash, type Hash } from 'node:crypto'
 import { crc32 as zlibCrc32 } from 'node:zlib'
 import { crc32c, createXxh64, Xxh3 } from '../../base/mod.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { CRC32, CRC32C, CRC64NVME, type CrcShape, combineCrcs } from './combine.ts'
 import { Crc64Nvme } from './crc64nvme.ts'
 

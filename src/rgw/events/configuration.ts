@@ -1,8 +1,8 @@
 // A bucket's notification configuration: which events of which keys go to which topic.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
-import { S3Error } from '../errors.ts'
-import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
 
 export const NOTIFICATION = 'notification'
 const ROOT = 'NotificationConfiguration'

@@ -4,8 +4,8 @@ import { SepiolaError } from '../../base/mod.ts'
 import { TtlCache } from '../bucket/cache.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
-import { isCode } from '../errors.ts'
-import { type User, uniqueIdOf } from '../users.ts'
+import { isCode } from '../common/errors.ts'
+import { type User, uniqueIdOf } from '../identity/users.ts'
 
 export interface Topic {
   readonly name: string

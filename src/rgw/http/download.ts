@@ -3,7 +3,7 @@
 // The socket never holds a chunk of the body: it gets what the kernel accepts at once, or a small copy. The chunk can therefore be dropped while
 // the client is stalled, and be read again when the client continues.
 import { EMPTY_BYTES, releaseBuffer } from '../../base/mod.ts'
-import type { MemoryAccount, Reclaimable } from '../memory.ts'
+import type { MemoryAccount, Reclaimable } from '../common/memory-budget.ts'
 import type { S3Response } from '../s3/operation.ts'
 import type { Reply } from './reply.ts'
 

@@ -1,10 +1,10 @@
 // The body of one request, between the connection that brings it and the operation that pulls it.
 
 import type { Timers } from '../../env/mod.ts'
-import { ChunkList } from '../chunk-list.ts'
-import { S3Error } from '../errors.ts'
-import type { MemoryAccount } from '../memory.ts'
-import type { RawBody } from '../request.ts'
+import { ChunkList } from '../common/chunk-list.ts'
+import { S3Error } from '../common/errors.ts'
+import type { MemoryAccount } from '../common/memory-budget.ts'
+import type { RawBody } from '../request/request.ts'
 
 export interface BodySource {
   readonly timers: Timers

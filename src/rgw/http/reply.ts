@@ -2,7 +2,7 @@
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import { writeDirectly } from '../../env/node/descriptors.ts'
-import { headerValue, isHeaderName } from '../header-text.ts'
+import { headerValue, isHeaderName } from '../common/header-text.ts'
 import { httpTime, type S3Response } from '../s3/operation.ts'
 import type { RequestHead } from './request-head.ts'
 

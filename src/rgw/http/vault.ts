@@ -1,9 +1,9 @@
 // Asks Vault's transit engine for the keys of objects. The named key never leaves Vault, and nothing is remembered here: what Vault stops opening is closed at once.
 import { readFile } from 'node:fs/promises'
 import { type Options, textOf, trimTrailing } from '../../base/mod.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { requestJson } from '../http/json.ts'
-import type { KeyService, SealedKey } from '../master-keys.ts'
+import type { KeyService, SealedKey } from '../kms/master-keys.ts'
 
 const KEY_BYTES = 32
 /** Vault derives keys from a context only where a key is made so, and then wants one always. */

@@ -4,7 +4,7 @@
 // - Unknown keys and failures cause at most one fetch in 5 seconds, so unsigned requests cannot flood a provider.
 // - While a provider is unreachable, its keys stay valid for 24 hours.
 import type { Clock } from '../../env/mod.ts'
-import { ServiceError } from './service-error.ts'
+import { ServiceError } from '../common/service-error.ts'
 
 /** Reads a document of an identity provider. @param thumbprints of certificates that are trusted beside the system's authorities. */
 export type FetchJson = (url: string, thumbprints: readonly string[]) => Promise<unknown>

@@ -4,10 +4,10 @@ import { SepiolaError, trimTrailing } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { PROVIDER_ARN } from '../access/principals.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
-import { isCode } from '../errors.ts'
-import type { Pools } from '../rados.ts'
-import { type NameValue, namedOf } from '../users.ts'
+import { isCode } from '../common/errors.ts'
+import type { Pools } from '../common/rados.ts'
 import { ProviderKeys } from './provider-keys.ts'
+import { type NameValue, namedOf } from './users.ts'
 
 export interface Provider {
   /** As it was named, with its scheme. */

@@ -9,9 +9,9 @@ import { PolicyError } from '../access/policy-error.ts'
 import { type Requester, roleArn } from '../access/principals.ts'
 import { TtlCache } from '../bucket/cache.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
-import { isCode } from '../errors.ts'
-import { optionsToReplace, type Pools } from '../rados.ts'
-import { type NameValue, namedOf } from '../users.ts'
+import { isCode } from '../common/errors.ts'
+import { optionsToReplace, type Pools } from '../common/rados.ts'
+import { type NameValue, namedOf } from './users.ts'
 
 export interface Role {
   readonly name: string

@@ -4,9 +4,9 @@ import { createHmac } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
-import { isCode, S3Error } from '../errors.ts'
-import { EVEN_IF_FULL, type Pools } from '../rados.ts'
-import { equalSignatures } from '../sigv4/authenticate.ts'
+import { isCode, S3Error } from '../common/errors.ts'
+import { EVEN_IF_FULL, type Pools } from '../common/rados.ts'
+import { equalSignatures } from '../signatures/version-4.ts'
 
 const KEY_OBJECT = 'session_key'
 

@@ -2,11 +2,11 @@
 
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { lifecycleRule } from '../xml/documents.ts'
 import { malformed as malformedBecause } from '../xml/element.ts'
+import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
 import { many, parseIsoTime, structure } from '../xml/schema.ts'
-import { parseTrustedXml, type XmlElement } from '../xml.ts'
 
 export const LIFECYCLE_SETTING = 'lifecycle'
 

@@ -14,10 +14,10 @@ import { settingOf } from '../bucket/settings.ts'
 import { isRefusedForSpace } from '../bucket/space-pressure.ts'
 import type { StorageClasses } from '../bucket/storage-classes.ts'
 import type { Transitions } from '../bucket/transitions.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import type { Events } from '../events/mod.ts'
 import { type KeyChange, serviceCause } from '../events/record.ts'
-import { dueOf, type EvaluationContext, type RankedVersion } from './due.ts'
+import { dueOf, type EvaluationContext, type RankedVersion } from './due-actions.ts'
 import { activeRules, dueMs, hasTags, invalidRules, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
 
 const CONCURRENCY = 16

@@ -3,12 +3,12 @@ import { decide } from '../access/decide.ts'
 import { globalKey } from '../access/global-keys.ts'
 import type { Keys } from '../access/pattern.ts'
 import { LOG_SERVICE } from '../access/principals.ts'
+import { accessOf } from '../bucket/access.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { hasObjectLock } from '../bucket/locks.ts'
 import { parsedSetting } from '../bucket/settings.ts'
-import { accessOf } from '../bucket-access.ts'
-import { S3Error } from '../errors.ts'
-import { parseTrustedXml, type XmlElement } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
 
 export const LOGGING = { name: 'logging', root: 'BucketLoggingStatus' } as const
 /** Leaves room in a key for what follows. */

@@ -2,9 +2,9 @@
 // the file, a submit button for one, is let go.
 
 import { Busboy } from '@fastify/busboy'
-import { ChunkList } from '../chunk-list.ts'
-import { S3Error } from '../errors.ts'
-import type { RawBody } from '../request.ts'
+import { ChunkList } from '../common/chunk-list.ts'
+import { S3Error } from '../common/errors.ts'
+import type { RawBody } from '../request/request.ts'
 
 /** Of all fields together; the file is not one. */
 const FIELDS_MAX_BYTES = 20 << 10

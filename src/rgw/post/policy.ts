@@ -1,5 +1,5 @@
 // The policy document of a form: what its signer lets a browser upload, until when. Every field must be allowed by a condition.
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 
 /** Fields that need no condition: the signature's own, and what nobody reads. */
 const free = new Set(['policy', 'signature', 'x-amz-signature', 'awsaccesskeyid', 'file'])

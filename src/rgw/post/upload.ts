@@ -1,11 +1,11 @@
 // A form as the PUT that it stands for: its fields are the headers of the object, and the answer is one for a browser.
 import { trimTrailing } from '../../base/mod.ts'
-import { S3Error } from '../errors.ts'
-import { checkHeaderText } from '../header-text.ts'
-import type { ParsedRequest, RawBody } from '../request.ts'
-import { expectedBucket, precheck } from '../s3/access.ts'
+import { S3Error } from '../common/errors.ts'
+import { checkHeaderText } from '../common/header-text.ts'
+import type { ParsedRequest, RawBody } from '../request/request.ts'
+import { expectedBucket, precheck } from '../s3/authorize.ts'
 import type { S3Call, S3Response } from '../s3/operation.ts'
-import { parseXml, xmlDocument } from '../xml.ts'
+import { parseXml, xmlDocument } from '../xml/mod.ts'
 import type { Form } from './form.ts'
 import { checkPolicy, type SizeRange } from './policy.ts'
 

@@ -1,5 +1,5 @@
 // DELETE /bucket/key?uploadId
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { existing, uploadIdOf, uploadToManage } from './multipart-access.ts'
 import { httpTime, type Operation } from './operation.ts'
 

@@ -1,6 +1,6 @@
 // Transfer acceleration (`?accelerate`): kept and returned. There is one way to the gateway.
-import { S3Error } from '../errors.ts'
-import { xmlDocument } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { xmlDocument } from '../xml/mod.ts'
 import type { Setting } from './settings.ts'
 
 export const acceleration: Setting = {

@@ -1,6 +1,6 @@
 // Sub-resources of buckets that clients read and cannot set: the region, and replication, of which there is none.
-import { S3Error } from '../errors.ts'
-import { xmlDocument } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { xmlDocument } from '../xml/mod.ts'
 import { type Operation, ownBucket, regionOf } from './operation.ts'
 
 export const getBucketLocation: Operation = async (call) => {

@@ -1,15 +1,16 @@
 // POST /bucket/key?uploadId
-import { headerChecksum, readDocument } from '../body.ts'
+
 import { type CompletePart, MAX_PARTS } from '../bucket/multipart.ts'
 import { type ChecksumAlgorithm, checksumAlgorithms, checksumElement } from '../checksum/mod.ts'
-import { S3Error } from '../errors.ts'
-import { parseXml, type XmlElement, xmlDocument } from '../xml.ts'
-import { writeCondition } from './conditions.ts'
+import { S3Error } from '../common/errors.ts'
+import { headerChecksum, readDocument } from '../request/verified-body.ts'
+import { parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
 import { checkGivenKey, cryptHeaders, objectKey } from './encryption.ts'
-import { announce } from './events.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { uploadIdOf, uploadToWrite } from './multipart-access.ts'
+import { announce } from './notifications.ts'
 import { type Operation, protocolOf, quoted, unquoted } from './operation.ts'
+import { writeCondition } from './preconditions.ts'
 import { newVersionHeaders } from './version-ids.ts'
 
 const DOCUMENT_MAX_BYTES = 4 << 20

@@ -2,9 +2,9 @@
 // the bucket: whether a request is allowed at all is decided by its signature, as ever.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
-import { S3Error } from '../errors.ts'
-import { isHeaderText } from '../header-text.ts'
-import { parseTrustedXml, type XmlElement } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { isHeaderText } from '../common/header-text.ts'
+import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
 import type { S3Response } from './operation.ts'
 import type { Setting } from './settings.ts'
 

@@ -1,8 +1,8 @@
 // POST /bucket/key?uploads
 
 import { type ChecksumType, defaultChecksumType, supportsType, wantedAlgorithm } from '../checksum/mod.ts'
-import { S3Error } from '../errors.ts'
-import { xmlDocument } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { xmlDocument } from '../xml/mod.ts'
 import { cryptHeaders, newCrypt } from './encryption.ts'
 import { abortHeaders } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'

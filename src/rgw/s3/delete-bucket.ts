@@ -1,5 +1,5 @@
 // DELETE /bucket: uploads that are still going on are aborted, objects keep it from being deleted.
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { type Operation, ownBucket } from './operation.ts'
 
 export const deleteBucket: Operation = async (call) => {

@@ -1,9 +1,9 @@
 // DELETE /bucket/key
 import type { RemoveResult } from '../bucket/versions.ts'
-import { removalCondition, removalPreconditions } from './conditions.ts'
-import { announceRemoval } from './events.ts'
+import { announceRemoval } from './notifications.ts'
 import { bypassOf } from './object-lock.ts'
 import { type Operation, ownBucket } from './operation.ts'
+import { removalCondition, removalPreconditions } from './preconditions.ts'
 import { versionHeaders, versionOf } from './version-ids.ts'
 
 export const deleteObject: Operation = async (call) => {

@@ -1,16 +1,16 @@
 // POST /bucket?delete: up to a thousand keys at once.
 import { forEachLimit } from '../../base/mod.ts'
-import { readDocument } from '../body.ts'
 import { isVersionId } from '../bucket/history.ts'
-import { S3Error, s3ErrorOf } from '../errors.ts'
-import { KEY_MAX_BYTES } from '../request.ts'
-import { parseXml, type XmlNode, xmlDocument } from '../xml.ts'
-import { expectedBucket, permit, precheckObjects } from './access.ts'
+import { S3Error, s3ErrorOf } from '../common/errors.ts'
+import { KEY_MAX_BYTES } from '../request/request.ts'
+import { readDocument } from '../request/verified-body.ts'
+import { parseXml, type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { actionFor } from './actions.ts'
-import { removalCondition } from './conditions.ts'
-import { announceRemoval } from './events.ts'
+import { expectedBucket, permit, precheckObjects } from './authorize.ts'
+import { announceRemoval } from './notifications.ts'
 import { bypassOf } from './object-lock.ts'
 import type { Operation, S3Call } from './operation.ts'
+import { removalCondition } from './preconditions.ts'
 
 const KEYS_MAX = 1000
 const DOCUMENT_MAX_BYTES = 4 << 20

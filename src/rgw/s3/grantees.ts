@@ -1,9 +1,9 @@
 // Grants as clients send them: x-amz-acl, x-amz-grant-* and the document of PUT ?acl. Users are looked up, by id or by e-mail.
 import { cannedAcl, type Grant, groupOf, isPublicAcl, type Permission, permissions } from '../access/acl.ts'
+import { accessOf, isBlocked } from '../bucket/access.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { accessOf, isBlocked } from '../bucket-access.ts'
-import { isCode, S3Error } from '../errors.ts'
-import type { XmlElement } from '../xml.ts'
+import { isCode, S3Error } from '../common/errors.ts'
+import type { XmlElement } from '../xml/mod.ts'
 import type { S3Call } from './operation.ts'
 
 const GRANTS_MAX = 100

@@ -1,8 +1,8 @@
 // HEAD /bucket
 import type { Bucket } from '../bucket/layout.ts'
 import { allVersions } from '../bucket/list-versions.ts'
-import { Query } from '../request.ts'
-import { isAllowed } from './access.ts'
+import { Query } from '../request/request.ts'
+import { isAllowed } from './authorize.ts'
 import { type Operation, ownBucket, regionOf, type S3Call } from './operation.ts'
 
 /** Ceph's `read-stats`; it costs a listing of the bucket. */

@@ -1,14 +1,14 @@
 // Lifecycle rules of a bucket: ?lifecycle, and what answers say of an object's end.
 
-import { readDocument } from '../body.ts'
 import { newTag } from '../bucket/context.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
 import { STANDARD } from '../bucket/storage-classes.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { activeRules, appliesTo, dueMs, expiryOf, hasTags, LIFECYCLE_SETTING, MINIMUM_SETTING, rulesOf } from '../lifecycle/rules.ts'
-import { contentOf, parseXml, xmlDocument } from '../xml.ts'
-import { updateBucket } from './access.ts'
+import { readDocument } from '../request/verified-body.ts'
+import { contentOf, parseXml, xmlDocument } from '../xml/mod.ts'
+import { updateBucket } from './authorize.ts'
 import { httpTime, type Operation, ownBucket } from './operation.ts'
 import { getSetting, type Setting } from './settings.ts'
 

@@ -1,8 +1,8 @@
 // GET /
 import { forEachLimit } from '../../base/mod.ts'
-import { wholeNumber } from '../request.ts'
-import { xmlDocument } from '../xml.ts'
-import { permit } from './access.ts'
+import { wholeNumber } from '../request/request.ts'
+import { xmlDocument } from '../xml/mod.ts'
+import { permit } from './authorize.ts'
 import { parseToken, tokenOf } from './list-objects.ts'
 import { isoTime, type Operation, ownerNode } from './operation.ts'
 

@@ -2,8 +2,8 @@
 
 import { listUploads } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'
-import { wholeNumber } from '../request.ts'
-import { xmlDocument } from '../xml.ts'
+import { wholeNumber } from '../request/request.ts'
+import { xmlDocument } from '../xml/mod.ts'
 import { ownerNames } from './list-objects.ts'
 import { initiatorOf } from './multipart-access.ts'
 import { encodeKey, encodingType, isoTime, type Operation, ownBucket, ownerNode } from './operation.ts'

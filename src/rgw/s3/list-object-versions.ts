@@ -2,9 +2,9 @@
 
 import { type ListedVersion, listVersions } from '../bucket/list-versions.ts'
 import { classOf } from '../bucket/storage-classes.ts'
-import { S3Error } from '../errors.ts'
-import { KEY_MAX_BYTES } from '../request.ts'
-import { type XmlNode, xmlDocument } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { KEY_MAX_BYTES } from '../request/request.ts'
+import { type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { listParameters, ownerNames } from './list-objects.ts'
 import { encodeKey, isoTime, type Operation, ownBucket, ownerNode, quoted } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'

@@ -2,9 +2,9 @@
 
 import { type Listing, listObjects } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'
-import { S3Error } from '../errors.ts'
-import { wholeNumber } from '../request.ts'
-import { type XmlNode, xmlDocument } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { wholeNumber } from '../request/request.ts'
+import { type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { encodeKey, encodingType, isoTime, type Operation, ownBucket, ownerNode, quoted, type S3Call } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
 

@@ -2,8 +2,8 @@
 
 import { classOf } from '../bucket/storage-classes.ts'
 import { type ChecksumAlgorithm, checksumElement } from '../checksum/mod.ts'
-import { wholeNumber } from '../request.ts'
-import { xmlDocument } from '../xml.ts'
+import { wholeNumber } from '../request/request.ts'
+import { xmlDocument } from '../xml/mod.ts'
 import { checkGivenKey } from './encryption.ts'
 import { abortHeaders } from './lifecycle.ts'
 import { ownerNames } from './list-objects.ts'

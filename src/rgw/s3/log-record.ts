@@ -1,6 +1,6 @@
 // A request as a line of its bucket's access log, in the 26 fields of S3's user guide ("Amazon S3 server access log format").
 import { isBytes } from '../../base/mod.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { targetOf } from '../logs/target.ts'
 import { subResourceOf } from './mod.ts'
 import { encodeKey, type S3Call, type S3Response } from './operation.ts'

@@ -1,10 +1,10 @@
 // Object metadata between headers and records: standard headers, x-amz-meta-*, tags, checksums.
 import type { Head, Metadata } from '../bucket/layout.ts'
 import { type ChecksumAlgorithm, checksumHeader } from '../checksum/mod.ts'
-import { S3Error } from '../errors.ts'
-import { strictText } from '../request.ts'
+import { S3Error } from '../common/errors.ts'
+import { strictText } from '../request/request.ts'
 import { httpTime, quoted } from './operation.ts'
-import { parseTagging, type Tag } from './tags.ts'
+import { parseTagging, type Tag } from './tagging-header.ts'
 
 export const USER_METADATA_MAX_BYTES = 2048
 export const standard = {

@@ -6,8 +6,8 @@
 import type { pb } from '../../../proto/mod.ts'
 import { arnOf, type Requester } from '../access/principals.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { S3Error } from '../errors.ts'
-import { checkNotDenied, expectedBucket, isAllowed, permit, permitDespite } from './access.ts'
+import { S3Error } from '../common/errors.ts'
+import { checkNotDenied, expectedBucket, isAllowed, permit, permitDespite } from './authorize.ts'
 import type { S3Call } from './operation.ts'
 
 const CUSTOMER_ALGORITHM = 'x-amz-server-side-encryption-customer-algorithm'

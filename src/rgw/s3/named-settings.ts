@@ -1,12 +1,12 @@
 // Settings of which a bucket has many, each with an id (`?analytics&id=ID` and the like): kept and returned. AWS would write reports or
 // move objects by them; there is nothing here that they could change.
 import { compareUtf8 } from '../../base/mod.ts'
-import { readDocument } from '../body.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
-import { S3Error } from '../errors.ts'
-import { contentOf, type DocumentRoot, parseTrustedXml, parseXml, xmlDocument } from '../xml.ts'
-import { updateBucket } from './access.ts'
+import { S3Error } from '../common/errors.ts'
+import { readDocument } from '../request/verified-body.ts'
+import { contentOf, type DocumentRoot, parseTrustedXml, parseXml, xmlDocument } from '../xml/mod.ts'
+import { updateBucket } from './authorize.ts'
 import { parseToken, tokenOf } from './list-objects.ts'
 import { type Operation, ownBucket, type S3Call } from './operation.ts'
 

@@ -2,15 +2,15 @@
 
 import type { pb } from '../../../proto/mod.ts'
 import { type Grant, ofOwner } from '../access/acl.ts'
+import { accessOf, aclRecord } from '../bucket/access.ts'
 import type { Bucket, Metadata } from '../bucket/layout.ts'
 import type { Lock } from '../bucket/locks.ts'
 import { type Placement, STANDARD } from '../bucket/storage-classes.ts'
-import { accessOf, aclRecord } from '../bucket-access.ts'
-import { type AccessScope, checkNotDenied, permit } from './access.ts'
+import { type AccessScope, checkNotDenied, permit } from './authorize.ts'
 import { checkAcl, grantsOfHeaders } from './grantees.ts'
 import { newLock } from './object-lock.ts'
 import type { S3Call } from './operation.ts'
-import type { Tag } from './tags.ts'
+import type { Tag } from './tagging-header.ts'
 
 export interface NewObject {
   readonly owner: string

@@ -6,8 +6,8 @@ import { EMPTY_BYTES, markExclusive, releaseBuffer } from '../../base/mod.ts'
 import type { OpenedObject } from '../bucket/heads.ts'
 import { decrypted } from '../bucket/key-stream.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { MINIMUM_BYTES, type Reclaimable } from '../memory.ts'
-import { type AccessScope, openObject } from './access.ts'
+import { MINIMUM_BYTES, type Reclaimable } from '../common/memory-budget.ts'
+import { type AccessScope, openObject } from './authorize.ts'
 import type { S3Call } from './operation.ts'
 
 /** How long a request waits for the memory to read a head in one piece. */

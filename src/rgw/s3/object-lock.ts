@@ -1,13 +1,14 @@
 // Object Lock: a bucket's configuration, and retention and legal hold of versions.
-import { readDocument } from '../body.ts'
+
 import type { Bucket } from '../bucket/layout.ts'
 import { checkRetention, hasObjectLock, LOCK_SETTING, type Lock } from '../bucket/locks.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
 import { settingOf } from '../bucket/settings.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
+import { readDocument } from '../request/verified-body.ts'
+import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
 import { parseIsoTime } from '../xml/schema.ts'
-import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml.ts'
-import { type AccessScope, isAllowed, openObject } from './access.ts'
+import { type AccessScope, isAllowed, openObject } from './authorize.ts'
 import { type Operation, ownBucket, type S3Call } from './operation.ts'
 import type { Setting } from './settings.ts'
 import { versionHeaders } from './version-ids.ts'

@@ -2,17 +2,17 @@
 
 import type { Options } from '../../base/mod.ts'
 import type { Bucket, Metadata } from '../bucket/layout.ts'
-import { S3Error } from '../errors.ts'
-import type { LogBatcher } from '../logs/gatherer.ts'
-import type { MasterKeys } from '../master-keys.ts'
-import type { MemoryAccount } from '../memory.ts'
-import type { Peer, Query, RawBody } from '../request.ts'
-import type { VerifiedSignature } from '../sigv4/authenticate.ts'
+import { S3Error } from '../common/errors.ts'
+import type { MemoryAccount } from '../common/memory-budget.ts'
+import type { User } from '../identity/users.ts'
+import type { MasterKeys } from '../kms/master-keys.ts'
+import type { LogBatcher } from '../logs/batcher.ts'
+import type { Peer, Query, RawBody } from '../request/request.ts'
+import type { VerifiedSignature } from '../signatures/version-4.ts'
 import type { Store } from '../store.ts'
-import type { User } from '../users.ts'
-import type { CallAccess } from './access.ts'
+import type { CallAccess } from './authorize.ts'
 
-export { ownBucket, sourceBucket } from './access.ts'
+export { ownBucket, sourceBucket } from './authorize.ts'
 
 const DAY_MS = 86_400_000
 

@@ -1,9 +1,9 @@
 // Refuses parameters and headers that an operation would otherwise ignore. A request that names a version, a part or a sub-resource in a way that is not
 // understood must not run as a plain PUT or DELETE.
 import { checksumAlgorithms, checksumHeader } from '../checksum/mod.ts'
-import { S3Error } from '../errors.ts'
-import type { Query } from '../request.ts'
-import { subResources } from '../sub-resources.ts'
+import { S3Error } from '../common/errors.ts'
+import { subResources } from '../common/sub-resources.ts'
+import type { Query } from '../request/request.ts'
 
 const invalid = (message: string, name: string, value: string): S3Error =>
   new S3Error('InvalidArgument', message, { ArgumentName: name, ArgumentValue: value })

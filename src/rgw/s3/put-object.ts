@@ -1,14 +1,14 @@
 // PUT /bucket/key
 import { EMPTY_BYTES } from '../../base/mod.ts'
-import { openUpload } from '../body.ts'
 import { checksumHeader } from '../checksum/mod.ts'
-import { writeCondition } from './conditions.ts'
+import { openUpload } from '../request/verified-body.ts'
 import { cryptHeaders, newCrypt } from './encryption.ts'
-import { announce } from './events.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
 import { newObject } from './new-object.ts'
+import { announce } from './notifications.ts'
 import { type Operation, ownBucket, quoted, refuseHeaders } from './operation.ts'
+import { writeCondition } from './preconditions.ts'
 import { newVersionHeaders } from './version-ids.ts'
 
 export const putObject: Operation = async (call) => {

@@ -2,8 +2,8 @@
 // would, as with S3.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
-import { S3Error } from '../errors.ts'
-import { parseTrustedXml, xmlDocument } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { parseTrustedXml, xmlDocument } from '../xml/mod.ts'
 import type { S3Call } from './operation.ts'
 import type { Setting } from './settings.ts'
 

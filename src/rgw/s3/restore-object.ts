@@ -1,12 +1,13 @@
 // POST /bucket/key?restore, and what answers say of an object's storage class. An archived object is read only while it is restored; a restore is done at once.
-import { readDocument } from '../body.ts'
+
 import type { DirEntry, Head } from '../bucket/layout.ts'
 import { classOf, isArchive } from '../bucket/storage-classes.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { dueMs } from '../lifecycle/rules.ts'
-import { parseXml, type XmlNode } from '../xml.ts'
-import { openObject } from './access.ts'
-import { announce } from './events.ts'
+import { readDocument } from '../request/verified-body.ts'
+import { parseXml, type XmlNode } from '../xml/mod.ts'
+import { openObject } from './authorize.ts'
+import { announce } from './notifications.ts'
 import { httpTime, isoTime, type Operation, ownBucket, type S3Call } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10

@@ -1,6 +1,7 @@
 // POST /bucket/key?select: answers a query in SQL on an object, to whoever may GET that object.
-import { readDocument } from '../body.ts'
-import { type MemoryAccount, memoryExhausted } from '../memory.ts'
+
+import { type MemoryAccount, memoryExhausted } from '../common/memory-budget.ts'
+import { readDocument } from '../request/verified-body.ts'
 import type { ReportMemory } from '../select/limits.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { openData } from './object-data.ts'

@@ -1,10 +1,11 @@
 // Sub-resources of buckets that are set, read and taken away as one XML document each (GET, PUT and DELETE of `?cors` and the like).
-import { readDocument } from '../body.ts'
+
 import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
-import { type S3Code, S3Error } from '../errors.ts'
-import { type DocumentRoot, parseXml, type XmlElement } from '../xml.ts'
-import { updateBucket } from './access.ts'
+import { type S3Code, S3Error } from '../common/errors.ts'
+import { readDocument } from '../request/verified-body.ts'
+import { type DocumentRoot, parseXml, type XmlElement } from '../xml/mod.ts'
+import { updateBucket } from './authorize.ts'
 import { type Operation, ownBucket } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10

@@ -2,15 +2,15 @@
 
 import type { pb } from '../../../proto/mod.ts'
 import { compareUtf8 } from '../../base/mod.ts'
-import { readDocument } from '../body.ts'
 import type { Head } from '../bucket/layout.ts'
-import { parseXml, type XmlElement, xmlDocument } from '../xml.ts'
-import { concealing, openObject, permitHead } from './access.ts'
-import { announce } from './events.ts'
+import { readDocument } from '../request/verified-body.ts'
+import { parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
+import { concealing, openObject, permitHead } from './authorize.ts'
 import { checkTags } from './metadata.ts'
+import { announce } from './notifications.ts'
 import { type Operation, ownBucket, type S3Call } from './operation.ts'
 import type { Setting } from './settings.ts'
-import type { Tag } from './tags.ts'
+import type { Tag } from './tagging-header.ts'
 import { versionHeaders, versionOf } from './version-ids.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10

@@ -1,9 +1,10 @@
 // PUT /bucket/key?partNumber&uploadId, from the body or from another object
-import { openUpload } from '../body.ts'
+
 import { MAX_PARTS } from '../bucket/multipart.ts'
 import { type ChecksumAlgorithm, checksumElement, checksumHeader } from '../checksum/mod.ts'
-import { S3Error } from '../errors.ts'
-import { xmlDocument } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { openUpload } from '../request/verified-body.ts'
+import { xmlDocument } from '../xml/mod.ts'
 import { openSource, uploadOf } from './copy-source.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { existing, uploadIdOf, uploadToWrite } from './multipart-access.ts'

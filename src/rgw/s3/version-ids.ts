@@ -1,7 +1,7 @@
 // Versions of objects, as requests and answers name them.
 import { isVersionId } from '../bucket/history.ts'
-import { S3Error } from '../errors.ts'
-import type { Query } from '../request.ts'
+import { S3Error } from '../common/errors.ts'
+import type { Query } from '../request/request.ts'
 
 /** The version that a request is about; undefined: the newest. @throws S3Error InvalidArgument. */
 export const versionOf = (query: Query): string | undefined => checkedVersion(query.get('versionId'))

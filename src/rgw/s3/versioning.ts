@@ -1,9 +1,10 @@
 // GET and PUT /bucket?versioning
-import { readDocument } from '../body.ts'
+
 import { hasObjectLock } from '../bucket/locks.ts'
-import { S3Error } from '../errors.ts'
-import { parseXml, xmlDocument } from '../xml.ts'
-import { permitAgain } from './access.ts'
+import { S3Error } from '../common/errors.ts'
+import { readDocument } from '../request/verified-body.ts'
+import { parseXml, xmlDocument } from '../xml/mod.ts'
+import { permitAgain } from './authorize.ts'
 import { type Operation, ownBucket } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10

@@ -1,10 +1,10 @@
 // Serves a bucket as a website at BUCKET.s3-website.DOMAIN: index pages, error pages and redirects. Each page is read as a GET without a signature would be.
 //
 //   a rule for the key -> the object, or its own redirect -> a folder of that name -> a rule for the error -> the error page -> a page of the gateway's
-import { S3Error } from '../errors.ts'
-import { Query } from '../request.ts'
-import { escapeXml } from '../xml.ts'
-import { expectedBucket } from './access.ts'
+import { S3Error } from '../common/errors.ts'
+import { Query } from '../request/request.ts'
+import { escapeXml } from '../xml/mod.ts'
+import { expectedBucket } from './authorize.ts'
 import { getObject, headObject } from './get-object.ts'
 import { REDIRECT } from './metadata.ts'
 import { encodeKey, type Operation, protocolOf, type S3Call, type S3Response } from './operation.ts'

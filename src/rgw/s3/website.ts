@@ -1,8 +1,8 @@
 // A bucket's website configuration (`?website`): its index and error pages, and where it sends visitors instead. website-endpoint.ts serves by it.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
-import { S3Error } from '../errors.ts'
-import { parseTrustedXml, type XmlElement } from '../xml.ts'
+import { S3Error } from '../common/errors.ts'
+import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
 import type { Setting } from './settings.ts'
 
 const RULES_MAX = 50

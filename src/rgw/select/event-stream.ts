@@ -3,8 +3,8 @@
 //   length of all (4) | length of headers (4) | CRC32 of both (4) | headers | payload | CRC32 of all before (4)
 //   a header: length of name (1) | name | type (1) | length of value (2) | value
 import { crc32 } from 'node:zlib'
-import type { S3Error } from '../errors.ts'
-import { xmlDocument } from '../xml.ts'
+import type { S3Error } from '../common/errors.ts'
+import { xmlDocument } from '../xml/mod.ts'
 
 const PRELUDE_BYTES = 12
 const CRC_BYTES = 4

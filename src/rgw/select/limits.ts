@@ -1,5 +1,5 @@
 // The limits of a query. Together they bound its memory, and how long it can keep the gateway from other requests.
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 
 /** As with AWS. */
 export const EXPRESSION_MAX_BYTES = 256 << 10

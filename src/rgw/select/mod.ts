@@ -6,7 +6,7 @@
 // - An error before the first message is thrown, and so gets an HTTP status. A later one is the last message, in the place of End.
 import type { Logger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { s3ErrorOf } from '../errors.ts'
+import { s3ErrorOf } from '../common/errors.ts'
 import { bareMessage, type Counts, countsMessage, errorMessage, recordsMessage } from './event-stream.ts'
 import { type RowWriter, rowWriter } from './formats/writer.ts'
 import type { ReportMemory } from './limits.ts'
@@ -14,7 +14,7 @@ import { parseSelectRequest, type SelectRequest } from './request.ts'
 import { type Source, scan } from './scan.ts'
 import { Query } from './sql/query.ts'
 import { parseStatement } from './sql/statement.ts'
-import { TimeSlices } from './turns.ts'
+import { TimeSlices } from './time-slices.ts'
 import type { Struct, Value } from './values/value.ts'
 
 /** Rows are sent once they have so many characters. */

@@ -1,6 +1,6 @@
 // Reads and checks the document of a SelectObjectContent request.
-import { type S3Code, S3Error } from '../errors.ts'
-import { parseXml, type XmlElement } from '../xml.ts'
+import { type S3Code, S3Error } from '../common/errors.ts'
+import { parseXml, type XmlElement } from '../xml/mod.ts'
 import type { CsvDialect, Input, Output } from './formats/types.ts'
 import { DELIMITER_MAX_BYTES, EXPRESSION_MAX_BYTES, excerpt } from './limits.ts'
 

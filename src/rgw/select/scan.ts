@@ -1,7 +1,7 @@
 // Scans an object for its records: finds the bytes of a ScanRange, unpacks GZIP, and feeds the format's reader in small pieces.
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import type { Counts } from './event-stream.ts'
 import { CsvReader } from './formats/csv-reader.ts'
 import { jsonReader } from './formats/json-reader.ts'

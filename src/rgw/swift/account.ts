@@ -1,13 +1,13 @@
 // GET, HEAD and POST of an account, which is a user with its buckets.
 import { compareUtf8, forEachLimit } from '../../base/mod.ts'
 import { folderOf } from '../bucket/list.ts'
-import type { UserBucket } from '../bucket/owned.ts'
-import { S3Error } from '../errors.ts'
-import { permit } from '../s3/access.ts'
+import type { UserBucket } from '../bucket/user-buckets.ts'
+import { S3Error } from '../common/errors.ts'
+import { permit } from '../s3/authorize.ts'
 import { asS3, type SwiftCall, type SwiftOperation } from './call.ts'
 import { listedTime, timestamp } from './formats.ts'
-import { changedItems, itemChanges, itemHeaders } from './items.ts'
 import { type ListingQuery, listingQuery, listingResponse, pageOf, type Row } from './listing.ts'
+import { changedItems, itemChanges, itemHeaders } from './metadata-items.ts'
 import { ownsAccount } from './tokens.ts'
 import { type Usage, usageOf } from './usage.ts'
 

@@ -1,14 +1,14 @@
 // X-Container-Read and X-Container-Write as grants in the bucket's ACL, where the public access block and Object Ownership find them.
 
 import { type Grant, isPublicAcl, ofOwner, type Permission } from '../access/acl.ts'
+import { aclRecord, grantsOf, isBlocked } from '../bucket/access.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { aclRecord, grantsOf, isBlocked } from '../bucket-access.ts'
-import { S3Error } from '../errors.ts'
-import { permit } from '../s3/access.ts'
+import { S3Error } from '../common/errors.ts'
+import { isUid } from '../identity/users.ts'
+import { permit } from '../s3/authorize.ts'
 import { checkAcl } from '../s3/grantees.ts'
 import { headerText } from '../s3/metadata.ts'
 import { checkPayer } from '../s3/request-payment.ts'
-import { isUid } from '../users.ts'
 import { asS3, type Fields, type SwiftCall } from './call.ts'
 import { notImplemented, SwiftError } from './errors.ts'
 

@@ -1,6 +1,6 @@
 // Bodies of requests. Swift's clients need not say beforehand how long one is.
-import { bufferBody } from '../gather.ts'
-import { type RawBody, strictText } from '../request.ts'
+import { bufferBody } from '../request/buffer-body.ts'
+import { type RawBody, strictText } from '../request/request.ts'
 import { SwiftError } from './errors.ts'
 
 /** A body that may end anywhere up to a limit. Beyond that it fails with 413. */

@@ -1,12 +1,12 @@
 // A Swift request, and the S3 calls that it is made of. Access is decided on those calls, so that S3's rules hold for Swift.
 import type { Requester } from '../access/principals.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { S3Error } from '../errors.ts'
-import { CONTAINER_NAME_MAX_BYTES, isContainerName, KEY_MAX_BYTES, type Peer, Query, strictText } from '../request.ts'
+import { S3Error } from '../common/errors.ts'
+import type { User } from '../identity/users.ts'
+import { CONTAINER_NAME_MAX_BYTES, isContainerName, KEY_MAX_BYTES, type Peer, Query, strictText } from '../request/request.ts'
 import { ownBucket, type S3Call, type S3Response } from '../s3/operation.ts'
-import { unsigned } from '../sigv4/authenticate.ts'
-import { percentDecode } from '../sigv4/canonical.ts'
-import type { User } from '../users.ts'
+import { percentDecode } from '../signatures/canonical.ts'
+import { unsigned } from '../signatures/version-4.ts'
 import { SwiftError } from './errors.ts'
 import type { Place } from './paths.ts'
 

@@ -2,11 +2,11 @@
 import type { Head, Metadata } from '../bucket/layout.ts'
 import { copyObject as copyS3Object } from '../s3/copy-object.ts'
 import { httpTime, type S3Response, unquoted } from '../s3/operation.ts'
-import { parseTrustedXml } from '../xml.ts'
+import { parseTrustedXml } from '../xml/mod.ts'
 import { at, decodePath, encodePath, type Fields, isTrue, type SwiftCall, type SwiftOperation } from './call.ts'
 import { open } from './content.ts'
 import { notImplemented, SwiftError } from './errors.ts'
-import { largeContent } from './large.ts'
+import { largeContent } from './large-objects.ts'
 import { contentTypeOf, metadataOf } from './metadata.ts'
 import { announcedMd5, checkEtag, created, putContent, writingCall } from './put-object.ts'
 

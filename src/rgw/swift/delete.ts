@@ -1,17 +1,17 @@
 // Deletions, as S3's DeleteObject and DeleteBucket: one, many at once (?bulk-delete), or a static large object with its segments.
 
 import { forEachLimit } from '../../base/mod.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { deleteBucket } from '../s3/delete-bucket.ts'
 import { deleteObject } from '../s3/delete-object.ts'
 import type { S3Response } from '../s3/operation.ts'
-import { xmlDocument } from '../xml.ts'
+import { xmlDocument } from '../xml/mod.ts'
 import { readText } from './bodies.ts'
 import { asS3, at, containerOf, decodePath, encodePath, enter, type SwiftCall, type SwiftOperation } from './call.ts'
 import { open } from './content.ts'
 import { refusalOf, SwiftError } from './errors.ts'
 import { type Format, formatOf, textResponse } from './formats.ts'
-import { isStatic, staticSegments } from './large.ts'
+import { isStatic, staticSegments } from './large-objects.ts'
 import { mayWrite } from './tokens.ts'
 
 export const BULK_MAX = 1000

@@ -1,5 +1,5 @@
 // Swift's errors are a status and a sentence. S3's errors are turned into them here.
-import { type S3Code, S3Error } from '../errors.ts'
+import { type S3Code, S3Error } from '../common/errors.ts'
 
 export class SwiftError extends Error {
   override readonly name = 'SwiftError'

@@ -1,11 +1,12 @@
 // GET and HEAD of an object: conditions, one range or several, and manifests as such.
-import { checkRead, rangeHolds } from '../s3/conditions.ts'
+
 import { expectedRangeOf, parseRange, spanOf } from '../s3/get-object.ts'
 import { quoted, type S3Response } from '../s3/operation.ts'
+import { checkRead, rangeHolds } from '../s3/preconditions.ts'
 import type { SwiftCall, SwiftOperation } from './call.ts'
 import { bytesContent, type Content, jsonContent, open, type StoredContent } from './content.ts'
 import { SwiftError } from './errors.ts'
-import { isStatic, largeContent, staticSegments } from './large.ts'
+import { isStatic, largeContent, staticSegments } from './large-objects.ts'
 import { metadataHeaders } from './metadata.ts'
 import { tempUrlHeaders } from './temp-url.ts'
 

@@ -1,16 +1,16 @@
 // GET /info: the features and limits that clients adapt to.
 import type { Options } from '../../base/mod.ts'
-import { CONTAINER_NAME_MAX_BYTES, KEY_MAX_BYTES } from '../request.ts'
+import { CONTAINER_NAME_MAX_BYTES, KEY_MAX_BYTES } from '../request/request.ts'
 import { USER_METADATA_MAX_BYTES } from '../s3/metadata.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { BULK_MAX } from './delete.ts'
-import { STORAGE_POLICY } from './demands.ts'
 import { textResponse } from './formats.ts'
-import { ITEMS_MAX } from './items.ts'
-import { DYNAMIC_SEGMENTS_MAX } from './large.ts'
+import { DYNAMIC_SEGMENTS_MAX } from './large-objects.ts'
 import { LISTING_MAX } from './listing.ts'
+import { ITEMS_MAX } from './metadata-items.ts'
 import { MANIFEST_MAX_BYTES, STATIC_SEGMENTS_MAX } from './put-manifest.ts'
 import { tempUrlDigests, tempUrlMethods } from './temp-url.ts'
+import { STORAGE_POLICY } from './unsupported.ts'
 
 export function info(options: Options): S3Response {
   const features = {

@@ -1,7 +1,7 @@
 // Listings of accounts and containers: their parameters, the page that these select, and its text.
 import { compareUtf8 } from '../../base/mod.ts'
 import type { S3Response } from '../s3/operation.ts'
-import { escapeXml } from '../xml.ts'
+import { escapeXml } from '../xml/mod.ts'
 import { isTrue, type SwiftCall } from './call.ts'
 import { SwiftError } from './errors.ts'
 import { type Format, formatOf, textResponse } from './formats.ts'

@@ -5,7 +5,7 @@ import { httpTime } from '../s3/operation.ts'
 import { at, decodePath, isTrue, type SwiftCall } from './call.ts'
 import { SwiftError } from './errors.ts'
 import { timestamp } from './formats.ts'
-import { changedItems, itemChanges, itemHeaders } from './items.ts'
+import { changedItems, itemChanges, itemHeaders } from './metadata-items.ts'
 
 const UNKNOWN_TYPE = 'application/octet-stream'
 /** Swift's clients leave it to the server to tell a type by the name's extension. */

@@ -1,12 +1,11 @@
 // OpenStack's Swift API on the buckets of S3: one request from its head to its answer. Loaded when the first such request comes.
-import { type S3Error, s3ErrorOf } from '../errors.ts'
-import { type ParsedRequest, Query, type WireRequest } from '../request.ts'
+import { type S3Error, s3ErrorOf } from '../common/errors.ts'
+import { anonymous, requesterOf } from '../identity/users.ts'
+import { type ParsedRequest, Query, type WireRequest } from '../request/request.ts'
 import { corsHeaders, preflight } from '../s3/cors.ts'
 import { logCall } from '../s3/log-record.ts'
 import type { S3Response } from '../s3/operation.ts'
-import { anonymous, requesterOf } from '../users.ts'
 import { asS3, type Caller, checkNames, type SwiftCall } from './call.ts'
-import { refuseUnsupported } from './demands.ts'
 import { hasCode, refusalOf, SwiftError, unauthorized } from './errors.ts'
 import { textResponse } from './formats.ts'
 import { info } from './info.ts'
@@ -14,6 +13,7 @@ import { targetOf } from './paths.ts'
 import { routesOf } from './routes.ts'
 import { callerOfTempUrl } from './temp-url.ts'
 import { callerOfToken, signIn } from './tokens.ts'
+import { refuseUnsupported } from './unsupported.ts'
 
 type Services = Pick<SwiftCall, 'store' | 'keys' | 'logs' | 'region' | 'options'>
 

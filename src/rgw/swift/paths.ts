@@ -1,5 +1,5 @@
 // Tells Swift's requests from those for S3 buckets named swift, auth and info. The only file of this folder that a gateway loads at its start.
-import { bucketOfHost, isContainerName, type ParsedRequest } from '../request.ts'
+import { bucketOfHost, isContainerName, type ParsedRequest } from '../request/request.ts'
 import type { Store } from '../store.ts'
 
 /** An account, a container or an object; '' for each part that is left out. */

@@ -1,8 +1,8 @@
 // POST of an object replaces its metadata. A version never changes, so in a bucket that keeps versions the object is copied to a new one.
 import type { Head, Metadata } from '../bucket/layout.ts'
-import { concealing, ownBucket } from '../s3/access.ts'
+import { concealing, ownBucket } from '../s3/authorize.ts'
 import { cryptHeaders } from '../s3/encryption.ts'
-import { announce } from '../s3/events.ts'
+import { announce } from '../s3/notifications.ts'
 import type { SwiftCall, SwiftOperation } from './call.ts'
 import { open } from './content.ts'
 import { copyStored } from './copy-object.ts'

@@ -1,13 +1,13 @@
 // PUT and POST of a container: makes the bucket, and changes its metadata and its ACL.
 import { pb } from '../../../proto/mod.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { S3Error } from '../errors.ts'
-import { permit } from '../s3/access.ts'
+import { S3Error } from '../common/errors.ts'
+import { permit } from '../s3/authorize.ts'
 import { permitInAccount } from './account.ts'
 import { changedAcl, permitNewAcl } from './acl.ts'
 import { asS3, containerOf, enter, type SwiftCall, type SwiftOperation } from './call.ts'
 import { hasCode } from './errors.ts'
-import { changedItems, itemChanges } from './items.ts'
+import { changedItems, itemChanges } from './metadata-items.ts'
 import { ownsAccount } from './tokens.ts'
 
 /** A container's metadata is guarded as a bucket's tags are. */

@@ -7,7 +7,7 @@ import { at, type SwiftCall, type SwiftOperation } from './call.ts'
 import { jsonContent, open } from './content.ts'
 import { refusalOf, SwiftError } from './errors.ts'
 import { listedTime } from './formats.ts'
-import { type Segment, totalOf } from './large.ts'
+import { type Segment, totalOf } from './large-objects.ts'
 import { contentTypeOf, metadataOf } from './metadata.ts'
 import { checkEtag, created, putContent, writingCall } from './put-object.ts'
 

@@ -1,7 +1,8 @@
 // PUT of an object, as S3's PutObject.
+
+import { accessOf } from '../bucket/access.ts'
 import type { Metadata } from '../bucket/layout.ts'
-import { accessOf } from '../bucket-access.ts'
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { httpTime, type S3Call, type S3Response, unquoted } from '../s3/operation.ts'
 import { putObject as putS3Object } from '../s3/put-object.ts'
 import { bodyOf, bounded } from './bodies.ts'

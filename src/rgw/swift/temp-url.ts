@@ -2,7 +2,7 @@
 // that nobody gains a right by signing one.
 import { createHmac } from 'node:crypto'
 import type { Bucket } from '../bucket/layout.ts'
-import { equalSignatures } from '../sigv4/authenticate.ts'
+import { equalSignatures } from '../signatures/version-4.ts'
 import type { Caller, SwiftCall } from './call.ts'
 import { SwiftError, unauthorized } from './errors.ts'
 import { findSubuser, unlessSuspended } from './tokens.ts'

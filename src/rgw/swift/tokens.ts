@@ -1,12 +1,12 @@
 // Swift's authentication, version 1: a subuser's key buys a token. Tokens are not stored. Each says whose it is and until when, signed with
 // the key that all gateways share. The signature covers the subuser's key too, so a new key ends the tokens of the old one.
 import { hash } from 'node:crypto'
-import { subuserRequester } from '../identity/holder.ts'
-import type { Peer } from '../request.ts'
+import { subuserRequester } from '../auth/key-holder.ts'
+import { isUid } from '../identity/users.ts'
+import type { Peer } from '../request/request.ts'
 import { protocolOf, type S3Call, type S3Response } from '../s3/operation.ts'
-import { equalSignatures } from '../sigv4/authenticate.ts'
+import { equalSignatures } from '../signatures/version-4.ts'
 import type { Store } from '../store.ts'
-import { isUid } from '../users.ts'
 import type { Caller } from './call.ts'
 import { SwiftError, unauthorized } from './errors.ts'
 

@@ -1,7 +1,7 @@
 // Parses S3's dialect of XML in one pass. Each limit is checked when it is reached, so the cost is linear and the tree is bounded.
 // Unlike XML 1.0, the dialect allows references to control characters, which object keys may contain. A DOCTYPE is refused, so the
 // only entities are the five predefined ones.
-import { S3Error } from '../errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { excerpt, localName, malformed, type XmlAttribute, XmlElement } from './element.ts'
 
 /** The largest valid document completes an upload of 10,000 parts with 13 elements each. */

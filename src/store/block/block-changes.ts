@@ -4,7 +4,7 @@
 import { assert, type Chunks, type MaybePromise, SepiolaError, whenReady } from '../../base/mod.ts'
 import { numbersOf, type Run } from './allocator.ts'
 import { blocksOf, splitBlocks } from './checksum.ts'
-import type { DeferredBlock } from './deferred.ts'
+import type { DeferredBlock } from './deferred-blocks.ts'
 import { blockBytes, shardBlocks } from './layout.ts'
 import { type Onode, reserveMap } from './onode.ts'
 import { loggedSpan, padded, placedSpan, type Span, zeroBlock as zeros } from './span.ts'

@@ -45,7 +45,7 @@ export class OnodeCache {
   readonly #slots = new Map<BinaryKey, Slot>()
   /** All that the KV store has, or is to have. */
   readonly #existingKeys = new KeyFilter()
-  /** Changed, and without records yet. Replaced, never cleared: src/base/passing.ts says why. */
+  /** Changed, and without records yet. Replaced, never cleared: src/base/collections/churn-map.ts says why. */
   #changed = new Map<BinaryKey, Onode | null>()
   /** By onode id, the shards beside the first that have changed. */
   #changedShards = new Map<number, Set<number>>()

@@ -4,7 +4,7 @@
 import { pb } from '../../../proto/mod.ts'
 import type { Env, Kv, KvOp, TimerHandle } from '../../env/mod.ts'
 import { numbersOf } from './allocator.ts'
-import type { BlocksByNumber, DeferredBlock } from './deferred.ts'
+import type { BlocksByNumber, DeferredBlock } from './deferred-blocks.ts'
 import { type BinaryKey, checkpointKey, fromKeyBytes, keyBytes, statsKey } from './keys.ts'
 import type { KeyRange, PendingChange } from './kv-view.ts'
 import type { Cut, Log } from './log.ts'

@@ -106,7 +106,7 @@ export class Execution {
       throw new SepiolaError('E2BIG', `the transaction's metadata takes ${bytes} bytes of ${maxTransactionBytes}`)
   }
 
-  /** One whose ops wait for nothing, with one span at most (waiting.ts). */
+  /** One whose ops wait for nothing, with one span at most (deferred-apply.ts). */
   redoPlain({ ops, spans }: LogRecord): void {
     for (let i = 0; i < ops.length; i++) {
       const op = ops[i] as AnyOp

@@ -1,7 +1,7 @@
 // Opens the files of a block store, and reads the records that say which store it is and where it stands.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
-import { shellWord } from '../../base/shell-word.ts'
+import { shellWord } from '../../base/text/shell-word.ts'
 import type { DiskFile, Env, Kv, KvOpenOptions } from '../../env/mod.ts'
 import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
 import { files } from './layout.ts'

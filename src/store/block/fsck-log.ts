@@ -2,7 +2,7 @@
 import { SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Disk } from '../../env/mod.ts'
 import { rangesOfCheckpoint } from './checkpoint.ts'
-import type { BlocksByNumber } from './deferred.ts'
+import type { BlocksByNumber } from './deferred-blocks.ts'
 import { readCheckpoint, type StoreFiles } from './files.ts'
 import { damagedLog, type Sequence } from './frame.ts'
 import { statsKey } from './keys.ts'

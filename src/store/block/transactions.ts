@@ -1,9 +1,10 @@
-// Takes transactions into the log, one after another. A plain one goes there at once and is worked out later (waiting.ts). Any other is worked
+// Takes transactions into the log, one after another. A plain one goes there at once and is worked out later (deferred-apply.ts). Any other is worked
 // out first, for it may be refused, and what it makes of old data must be in its record.
 import { type Chunks, chunksLength, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { StagedData, WireBytes } from '../types.ts'
 import { Checkpoints } from './checkpoint.ts'
+import { DeferredApply, type PlainTransaction } from './deferred-apply.ts'
 import { Execution } from './execution.ts'
 import { blockBytes } from './layout.ts'
 import { Log, type SettleCallback } from './log.ts'
@@ -11,7 +12,6 @@ import { type AnyOp, encodeRecord, encodeSpilled, isCleanupOp } from './record.t
 import { padded, type Span } from './span.ts'
 import { StagedBlocks } from './staged.ts'
 import type { StoreState } from './state.ts'
-import { DeferredApply, type PlainTransaction } from './waiting.ts'
 
 export interface QueuedTransaction {
   readonly ops: readonly AnyOp[]

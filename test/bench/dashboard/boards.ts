@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePorts } from '../../../cluster/setup/ports.ts'
+import { freePorts } from '../../../cluster/config/ports.ts'
 import { sepiolaOk } from '../../support/program.ts'
 import { Cluster, FileSystem } from '../../support/shipped.ts'
 

@@ -2,8 +2,8 @@
 //   --minutes 60 [--every 3] [--view overview]   leaves the page open under a light load and faults: do page and server grow?
 //   --cost [--rounds 6] [--seconds 10]           how fast the page loads, and small writes with the page open and closed in turns
 import { parseArgs } from 'node:util'
-import { DASHBOARD } from '../../../cluster/directory/layout.ts'
 import { daemonState } from '../../../cluster/mod.ts'
+import { DASHBOARD } from '../../../src/datadir/layout.ts'
 import { launchBrowser, visit } from '../../support/dashboard.ts'
 import { cpuOf, residentMiB, sleep } from '../cpu.ts'
 import { median } from '../report.ts'

@@ -4,7 +4,7 @@ import { EMPTY_BYTES, type EntityName, silentLogger } from '../../../src/base/mo
 import type { OSDMap } from '../../../src/maps/mod.ts'
 import type { DaemonMessage, MonContext, StoreReader, StoreWrite } from '../../../src/mon/core/common/service.ts'
 import type { PendingMap } from '../../../src/mon/core/osdmap/pending.ts'
-import { Subscriptions } from '../../../src/mon/subscriptions.ts'
+import { Subscriptions } from '../../../src/mon/sessions/subscriptions.ts'
 import type { Session } from '../../../src/msg/mod.ts'
 import { median } from '../report.ts'
 import { FSID, PGS_PER_OSD, REPLICAS, type ScaleCluster } from './cluster.ts'

@@ -1,12 +1,12 @@
 // A simulated S3 gateway: the store that a real one has, without HTTP, at work on keys that it shares with others.
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
-import { uploadOfBytes } from '../../../src/rgw/body.ts'
 import { collectEarly } from '../../../src/rgw/bucket/gc-early.ts'
 import type { Bucket } from '../../../src/rgw/bucket/layout.ts'
 import type { Lock } from '../../../src/rgw/bucket/locks.ts'
 import type { StoredHead } from '../../../src/rgw/bucket/versions.ts'
-import { S3Error } from '../../../src/rgw/errors.ts'
+import { S3Error } from '../../../src/rgw/common/errors.ts'
 import { serviceCause } from '../../../src/rgw/events/record.ts'
+import { uploadOfBytes } from '../../../src/rgw/request/verified-body.ts'
 import type { Store } from '../../../src/rgw/store.ts'
 import { dataOf, EXPIRING_BYTES, etagOf, type KnownVersion, type S3Ledger, type Write } from './s3-ledger.ts'
 

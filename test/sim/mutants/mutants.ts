@@ -42,7 +42,7 @@ const onBlocks = where({ where: ({ store }) => store === 'block' })
 
 /** Nobody remembers which copies lack an object. */
 const anySource: Edit = {
-  file: 'src/osd/core/copies.ts',
+  file: 'src/osd/core/pg-state.ts',
   find: 'if (missing ? missing.has(oid) : compareEversion(info.lastComplete, info.lastUpdate) !== 0 || this.strays.has(osd)) continue',
   put: 'void missing',
 }
@@ -64,7 +64,7 @@ export const mutants: readonly Mutant[] = [
   ),
   ofFiles(
     'what vouches for a file that was synced is not looked at',
-    'src/mds/core/client-replay.ts',
+    'src/mds/core/startup/client-replay.ts',
     'if (msg) this.#replays.push({ session: new Session(NO_CLIENT), msg })',
     'if (msg) this.#purge(ino)',
   ),
@@ -76,19 +76,19 @@ export const mutants: readonly Mutant[] = [
   ),
   ofFiles(
     'what a client was told early is not done again by the next MDS',
-    'src/mds/core/client-replay.ts',
+    'src/mds/core/startup/client-replay.ts',
     'this.#replays.push({ session, msg })',
     '',
   ),
   ofFiles(
     'what was lost is done again in any order',
-    'src/mds/core/client-replay.ts',
+    'src/mds/core/startup/client-replay.ts',
     'this.#replays.sort((a, b) => a.msg.event - b.msg.event)',
     'this.#replays.reverse()',
   ),
   ofFiles(
     'the files of a new file system pass for lost ones at its first take-over',
-    'src/mds/core/startup.ts',
+    'src/mds/core/startup/startup.ts',
     'core.replay.settle()',
     '',
   ),
@@ -187,13 +187,13 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant(
     'a read does not wait for writes that are under way',
-    'src/osd/work/objects.ts',
+    'src/osd/common/object-table.ts',
     'return exclusive ? this.#readers === 0 : this.inFlight === 0',
     'return exclusive ? this.#readers === 0 : true',
   ),
   mutant(
     'min_size is ignored',
-    'src/osd/core/copies.ts',
+    'src/osd/core/pg-state.ts',
     "return this.phase === 'active' && this.now.acting.length >= this.minSize",
     "return this.phase === 'active'",
   ),
@@ -214,7 +214,7 @@ export const mutants: readonly Mutant[] = [
   // --- leases ---
   mutant(
     'a primary reads without a lease',
-    'src/osd/core/copies.ts',
+    'src/osd/core/pg-state.ts',
     'return this.isWriteable && now < this.readableUntil && now >= this.priorReadableUntil',
     'return this.isWriteable && now >= this.priorReadableUntil',
   ),
@@ -226,7 +226,7 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant(
     'a replica forgets the lease that it confirmed',
-    'src/osd/core/copies.ts',
+    'src/osd/core/pg-state.ts',
     'this.leaseGiven = Math.max(this.leaseGiven, this.clock() + leaseMs)\n    return true',
     'return true',
   ),
@@ -258,7 +258,7 @@ export const mutants: readonly Mutant[] = [
   ),
   ofShards(
     'a copy that missed the last activation may be the authoritative one',
-    'src/osd/core/choose.ts',
+    'src/osd/core/choose-acting.ts',
     'info.lastEpochStarted >= lastStarted && !isIncompleteInfo(info)',
     '!isIncompleteInfo(info)',
   ),
@@ -321,7 +321,7 @@ export const mutants: readonly Mutant[] = [
   ),
   inBackfills(
     'a write does not reach what has been backfilled already',
-    'src/osd/core/copies.ts',
+    'src/osd/core/pg-state.ts',
     'if (isBackfilled(oid, cursor)) return true\n    const started',
     "if (cursor === 'max') return true\n    const started",
   ),
@@ -347,7 +347,7 @@ export const mutants: readonly Mutant[] = [
   mutant('a clone forgets its snapshots', 'src/osd/core/snapset.ts', 'snaps, size: head.size', 'snaps: snaps.slice(0, 1), size: head.size'),
   mutant(
     'trimming leaves the clone in the set',
-    'src/osd/work/write-plan.ts',
+    'src/osd/common/write-plan.ts',
     'const fit = fitting({ ...old, version, priorVersion: old.version }, set)',
     'const fit = fitting({ ...old, version, priorVersion: old.version }, old.snapshots)',
   ),
@@ -368,7 +368,7 @@ export const mutants: readonly Mutant[] = [
   ...storeMutants,
   atMonitors(
     "the monitors' store is not synced",
-    'src/mon/store.ts',
+    'src/mon/store/store.ts',
     'await this.#kv.batch(ops, { sync })',
     'await this.#kv.batch(ops, { sync: sync && false })',
   ),
@@ -437,7 +437,7 @@ export const mutants: readonly Mutant[] = [
   // --- lost records ---
   ofLostPgs(
     'members that have lost the record of a PG count as having seen that nothing was written',
-    'src/osd/core/vouching.ts',
+    'src/osd/core/interval-coverage.ts',
     'if (isEnough) continue',
     'if (isEnough || !isEnough) continue',
   ),

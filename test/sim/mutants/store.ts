@@ -4,7 +4,7 @@ import { type Mutant, where } from './plant.ts'
 
 const onBlocks = where({ where: ({ store }) => store === 'block' })
 const inTakeOvers = where({ where: ({ theme }) => theme === 'takeOvers' })
-const inLives = where({ tests: 'test/unit/store/lives.test.ts' })
+const inLives = where({ tests: 'test/unit/store/crash-cycles.test.ts' })
 const inReplays = where({ tests: 'test/unit/store/replay.test.ts' })
 const inUpgrades = where({ tests: 'test/unit/store/upgrade.test.ts' })
 const inSegments = where({ tests: 'test/unit/osd/disk/log-segments.test.ts' })
@@ -55,7 +55,12 @@ const bugs: readonly Mutant[] = [
   inLives('the log is written over before its checkpoint', at('log'), '    if (this.hasTurned) return false\n', ''),
   inLives('a replay puts logged blocks where a record lies', at('replay'), 'frames.flatMap(({ spilled }) => numbersOf(spilled))', '[]'),
   inReplays("a killed process's last frame is taken for durable", at('mount'), 'durable: state.file.sync()', 'durable: Promise.resolve()'),
-  inLives('a write that ends within the object is taken for plain', at('waiting'), '(onode?.size ?? 0) <= end', 'onode !== undefined'),
+  inLives(
+    'a write that ends within the object is taken for plain',
+    at('deferred-apply'),
+    '(onode?.size ?? 0) <= end',
+    'onode !== undefined',
+  ),
   inReplays(
     'a partial write is replayed from old data',
     at('execution'),
@@ -70,7 +75,7 @@ const bugs: readonly Mutant[] = [
   inReplays('a last frame whose data was written over is taken for torn', at('checkpoint'), 'if (isOverwritten) await', 'if (false) await'),
   inReplays(
     'no room is kept for writes that wait',
-    at('waiting'),
+    at('deferred-apply'),
     'if (state.allocator.readyBlocks - this.#reserved < count) return undefined\n      this',
     'this',
   ),

@@ -9,7 +9,7 @@ import type { Globals } from '../../../src/cli/common/globals.ts'
 import { type CliIo, UsageError } from '../../../src/cli/common/io.ts'
 import { type Rados, RadosError } from '../../../src/librados/mod.ts'
 import type { FSMap } from '../../../src/maps/mod.ts'
-import { type DaemonState, daemonCommandReply } from '../../../src/mds/own-commands.ts'
+import { type DaemonState, daemonCommandReply } from '../../../src/mds/daemon-commands.ts'
 
 describe('tell', () => {
   test('options may be among the words', () => {

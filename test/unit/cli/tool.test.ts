@@ -1,18 +1,18 @@
 // Wrong commands lead to the right ones, and help has a word on each argument.
 import { describe, expect, test } from 'vitest'
 import { SepiolaError } from '../../../src/base/errors.ts'
-import { nearestNames } from '../../../src/base/nearest.ts'
+import { nearestNames } from '../../../src/base/text/suggestions.ts'
 import { tellTools } from '../../../src/cli/ceph/tell/usage.ts'
 import { cephTool } from '../../../src/cli/ceph/tool.ts'
-import { unknownTopLevelCommand } from '../../../src/cli/ceph/unknown-words.ts'
-import { clusterTool } from '../../../src/cli/cluster-usage.ts'
+import { unknownTopLevelCommand } from '../../../src/cli/ceph/unknown-command.ts'
+import { clusterTool } from '../../../src/cli/cluster/usage.ts'
 import { UsageError } from '../../../src/cli/common/io.ts'
 import { findCommand, type Tool, toolHelp, unknownCommand } from '../../../src/cli/common/tool.ts'
 import { fsTool } from '../../../src/cli/fs/usage.ts'
 import { helpFor } from '../../../src/cli/help.ts'
 import { radosTool } from '../../../src/cli/rados/usage.ts'
-import { rbdTool } from '../../../src/cli/rbd/words.ts'
-import { radosgwAdminTool, rgwTool } from '../../../src/cli/rgw/words.ts'
+import { rbdTool } from '../../../src/cli/rbd/help.ts'
+import { radosgwAdminTool, rgwTool } from '../../../src/cli/rgw/usage.ts'
 
 const words = (line: string): string[] => line.split(' ').filter(Boolean)
 

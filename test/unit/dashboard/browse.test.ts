@@ -6,7 +6,7 @@ import { resolve } from '../../../dashboard/page/browse/files/paths.ts'
 import { decode, encodingOf, hexLines } from '../../../dashboard/page/browse/preview/decode.ts'
 import { attachment, rangeOf } from '../../../dashboard/server/browse/download.ts'
 import { shownValue } from '../../../dashboard/server/browse/values.ts'
-import { withTimeout } from '../../../dashboard/server/patience.ts'
+import { withTimeout } from '../../../dashboard/server/timeouts.ts'
 
 const WESTERN = 'name;city\nJosé Müller;Köln\nZoë;São Paulo\n'
 

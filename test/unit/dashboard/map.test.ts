@@ -1,7 +1,7 @@
 // The logic under the CRUSH map, the cells of PGs and the healing of faults.
 import { expect, test } from 'vitest'
 import type { CrushNode, Daemon, Flow, Osd } from '../../../dashboard/contract/live.ts'
-import { repairStepsOf } from '../../../dashboard/page/faults/cures.ts'
+import { repairStepsOf } from '../../../dashboard/page/faults/repair-steps.ts'
 import { conditionsIn } from '../../../dashboard/page/map/condition.ts'
 import { ELSEWHERE, linksIn, pathTo, treeOf } from '../../../dashboard/page/map/tree.ts'
 import { cellAfter, cellAt } from '../../../dashboard/page/pgs/grid.ts'

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Connection } from '../../../src/env/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
-import { until } from '../msg/wires.ts'
+import { until } from '../msg/memory-network.ts'
 
 const env = createNodeEnv()
 const processes = env.processes as NonNullable<typeof env.processes>

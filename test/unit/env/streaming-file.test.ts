@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { allocateForDisk, allowArenas, markExclusive, releaseBuffer } from '../../../src/base/mod.ts'
-import { CachePolicy, LARGE_BYTES } from '../../../src/env/node/disk/cache-choice.ts'
+import { CachePolicy, LARGE_BYTES } from '../../../src/env/node/disk/cache-policy.ts'
 import { CachedFile } from '../../../src/env/node/disk/cached-file.ts'
 import { type DirectFile, openDirect, withAlignedBuffer } from '../../../src/env/node/disk/direct-file.ts'
+import { GroupLock } from '../../../src/env/node/disk/group-lock.ts'
 import { StreamingFile } from '../../../src/env/node/disk/streaming-file.ts'
-import { GroupLock } from '../../../src/env/node/disk/turns.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 
 const MIB = 1 << 20

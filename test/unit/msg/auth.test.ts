@@ -11,7 +11,7 @@ import {
   sealTicket,
   ticketSecretId,
 } from '../../../src/msg/mod.ts'
-import { seededRandom } from './wires.ts'
+import { seededRandom } from './memory-network.ts'
 
 const random = seededRandom(1)
 

@@ -8,7 +8,7 @@ import { proofOf } from '../../../src/msg/handshake.ts'
 import { initiateHandshake } from '../../../src/msg/initiator.ts'
 import type { Link } from '../../../src/msg/link.ts'
 import { createMessenger } from '../../../src/msg/mod.ts'
-import { seededRandom, until, wiredEnv } from './wires.ts'
+import { seededRandom, until, wiredEnv } from './memory-network.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 const join = (chunks: readonly Uint8Array[]): Uint8Array => Uint8Array.from(Buffer.concat(chunks))

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { entity, Options, silentLogger } from '../../../src/base/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { createMessenger, type Dispatcher, type Message, type Messenger, type Session } from '../../../src/msg/mod.ts'
-import { seededRandom, until } from './wires.ts'
+import { seededRandom, until } from './memory-network.ts'
 
 const env = createNodeEnv()
 const secret = new Uint8Array(32).fill(4)

@@ -10,7 +10,7 @@ import {
   type Messenger,
   type Session,
 } from '../../../src/msg/mod.ts'
-import { name, until, type Wires, wiredEnv } from './wires.ts'
+import { name, until, type Wires, wiredEnv } from './memory-network.ts'
 
 const secret = new Uint8Array(32).fill(7)
 const clientAuth = (self: EntityName, key: Uint8Array = secret): AuthClient => ({

@@ -13,7 +13,7 @@ import {
   sealFor,
   sealTicket,
 } from '../../../src/msg/mod.ts'
-import { until, type Wires, wiredEnv } from './wires.ts'
+import { until, type Wires, wiredEnv } from './memory-network.ts'
 
 const key = new Uint8Array(32).fill(3)
 const service: ServiceKey = { id: 5, secret: new Uint8Array(32).fill(9) }

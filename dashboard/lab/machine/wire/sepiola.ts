@@ -1,6 +1,6 @@
 // Reads a stream of Sepiola's messenger, with the parser and the codecs that the daemons use.
 import { OpFlag, pb } from '../../../../proto/mod.ts'
-import { decodeMessage } from '../../../../src/mon/wire.ts'
+import { decodeMessage } from '../../../../src/mon/requests/nested-messages.ts'
 import { BANNER, FrameParser, FrameType, PREAMBLE_BYTES } from '../../../../src/msg/frame.ts'
 import type { Message } from '../../../../src/msg/mod.ts'
 import { decodePaxos } from '../../../../src/paxos/mod.ts'

@@ -1,7 +1,7 @@
 // The panel of an S3 object: preview, metadata, tags and versions.
 import type { KeyDetails, KeyVersion, Pair, Versioning } from '../../../contract/browse.ts'
 import { ApiError, apiUrl, Badge, Facts, formatBytes, formatDate, go, href, Loaded, Notice } from '../../kit/mod.ts'
-import { type Item, useBrowseQuery } from '../door.ts'
+import { type Item, useBrowseQuery } from '../item.ts'
 import { ItemLinks, ItemPanel, Section } from '../parts/layout.tsx'
 import { Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'

@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals'
 import type { Pair, Versioning } from '../../../contract/browse.ts'
 import { type Query, request } from '../../kit/mod.ts'
-import { type Command, option } from '../door.ts'
+import { type Command, option } from '../item.ts'
 
 export type Key = { readonly bucket: string; readonly key: string; readonly version?: string }
 

@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals'
 import type { BucketEntry, Entry, Versioning } from '../../../contract/browse.ts'
 import { Action, Badge, Card, type Column, formatDate, get, go, href, Loaded, route, useFetched } from '../../kit/mod.ts'
-import { changed, changes, useBrowseQuery } from '../door.ts'
+import { changed, changes, useBrowseQuery } from '../item.ts'
 import { Browser, type Crumb, Section } from '../parts/layout.tsx'
 import { entryColumns, Listing } from '../parts/listing.tsx'
 import { EntryLink, Name } from '../parts/name.tsx'

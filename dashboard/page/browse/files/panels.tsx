@@ -1,7 +1,7 @@
 // The panels of a file, a symbolic link and a directory.
 import type { Entry, FileDetails } from '../../../contract/browse.ts'
 import { Card, Facts, formatBytes, formatDate, go, href, Loaded, Notice, run } from '../../kit/mod.ts'
-import { exists, type Item, operands, useBrowseQuery } from '../door.ts'
+import { exists, type Item, operands, useBrowseQuery } from '../item.ts'
 import { ItemLinks, ItemPanel, Section, Values } from '../parts/layout.tsx'
 import { Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'

@@ -2,7 +2,7 @@
 import { useEffect } from 'preact/hooks'
 import type { Entry, FileDetails } from '../../../contract/browse.ts'
 import { Action, go, href, Loaded, Notice, route } from '../../kit/mod.ts'
-import { changed, operands, useBrowseQuery } from '../door.ts'
+import { changed, operands, useBrowseQuery } from '../item.ts'
 import { Browser, type Crumb } from '../parts/layout.tsx'
 import { entryColumns, Listing } from '../parts/listing.tsx'
 import { Prompt } from '../parts/prompt.tsx'

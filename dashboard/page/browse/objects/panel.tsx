@@ -1,14 +1,14 @@
 // The panel of a RADOS object, now or at a snapshot.
 import { nameFromUrl, type ObjectDetails, type Value } from '../../../contract/browse.ts'
 import { Facts, formatBytes, formatDate, go, href, Loaded, Notice } from '../../kit/mod.ts'
-import { type Item, useBrowseQuery } from '../door.ts'
+import { type Item, useBrowseQuery } from '../item.ts'
 import { ItemLinks, ItemPanel, Section, Values } from '../parts/layout.tsx'
 import { Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'
 import { Prompt } from '../parts/prompt.tsx'
 import { Preview } from '../preview/preview.tsx'
 import { text } from '../texts.ts'
-import { type ObjectLocation, rados } from './place.ts'
+import { type ObjectLocation, rados } from './location.ts'
 import { radosText } from './texts.ts'
 
 interface Props {

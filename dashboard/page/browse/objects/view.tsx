@@ -1,15 +1,15 @@
 // The browser of RADOS objects: all pools, or the objects of one.
 import { nameFromUrl, nameInUrl, OBJECT_UPLOAD_BYTES_MAX, type ObjectEntry, type PoolEntry } from '../../../contract/browse.ts'
 import { Card, type Column, go, href, Loaded, Notice, route, Table } from '../../kit/mod.ts'
-import { useBrowseQuery } from '../door.ts'
+import { useBrowseQuery } from '../item.ts'
 import { Browser, type Crumb, Section } from '../parts/layout.tsx'
 import { entryColumns, Listing } from '../parts/listing.tsx'
 import { EntryLink, Name } from '../parts/name.tsx'
 import { Snapshots } from '../parts/snapshots.tsx'
 import { text } from '../texts.ts'
 import type { Destination } from '../uploads/queue.ts'
+import { type ObjectLocation, rados } from './location.ts'
 import { ObjectPanel } from './panel.tsx'
-import { type ObjectLocation, rados } from './place.ts'
 import { radosText } from './texts.ts'
 
 /** The door that keeps its data in a pool, in words. */

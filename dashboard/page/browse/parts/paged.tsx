@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
 import { get, Loaded, type Query, useFetched } from '../../kit/mod.ts'
-import { changes } from '../door.ts'
+import { changes } from '../item.ts'
 import { text } from '../texts.ts'
 
 /** For so long short answers are gathered into one page: a few objects in many PGs come in several. */

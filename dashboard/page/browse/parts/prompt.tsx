@@ -1,7 +1,7 @@
 // Prompt: a button whose dialog asks for a name or two, or only whether one is sure, and shows the command while one types.
 import { useState } from 'preact/hooks'
 import { Action, Dialog, Field } from '../../kit/mod.ts'
-import { type Command, changed } from '../door.ts'
+import { type Command, changed } from '../item.ts'
 
 export interface PromptField {
   readonly label: string

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import { isMediaType, mediaTypes } from '../../../contract/browse.ts'
 import { apiUrl, formatBytes, Loaded, request, useFetched } from '../../kit/mod.ts'
-import type { Item } from '../door.ts'
+import type { Item } from '../item.ts'
 import { text } from '../texts.ts'
 import { decode, ENCODINGS, encodingOf, hexLines } from './decode.ts'
 

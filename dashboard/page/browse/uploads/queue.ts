@@ -5,7 +5,7 @@
 //      +------ asking      the name is taken: replace?
 import { signal } from '@preact/signals'
 import { ApiError, apiUrl, formatBytes, notify } from '../../kit/mod.ts'
-import { type Command, changed, exists, type Item } from '../door.ts'
+import { type Command, changed, exists, type Item } from '../item.ts'
 import { text } from '../texts.ts'
 import type { PickedFile } from './dropped.ts'
 

@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { labClients, labLimits } from '../../../../src/lab-contract/types.ts'
 import { Card, Field, Segmented } from '../../kit/mod.ts'
-import { shortName } from '../look.ts'
+import { shortName } from '../appearance.ts'
 import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 import { OperationLine } from './history.tsx'

@@ -1,7 +1,7 @@
 // The lists of what has happened up to this step, newest first: events, and the clients' operations.
 import type { LabOperation } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, Empty, formatDuration } from '../../kit/mod.ts'
-import { clock, shortName } from '../look.ts'
+import { clock, shortName } from '../appearance.ts'
 import type { RunProps } from '../player.ts'
 import { say, text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'

@@ -2,7 +2,7 @@
 import { useEffect, useRef } from 'preact/hooks'
 import type { LabValue } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, Empty, formatBytes, formatDuration } from '../../kit/mod.ts'
-import { messageTone } from '../look.ts'
+import { messageTone } from '../appearance.ts'
 import type { RunProps } from '../player.ts'
 import { say, text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'

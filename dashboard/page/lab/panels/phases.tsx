@@ -1,7 +1,7 @@
 // Phases: every PG as each OSD sees it.
 import type { LabCopy, LabPg } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, type Column, Facts, formatDuration, Table } from '../../kit/mod.ts'
-import { roleOf, roles } from '../look.ts'
+import { roleOf, roles } from '../appearance.ts'
 import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import type { LabMessage } from '../../../../src/lab-contract/types.ts'
 import { Card, Empty, Segmented } from '../../kit/mod.ts'
-import { clock, fateSigns, messageName, messageTone, shortName } from '../look.ts'
+import { clock, fateSigns, messageName, messageTone, shortName } from '../appearance.ts'
 import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'

@@ -1,6 +1,6 @@
 // Verdict: how a run of `npm run sim` has ended, and whether it is the run that its link was made of.
 import { Badge, Card, CopyButton, Facts, Field, Notice } from '../../kit/mod.ts'
-import { clock } from '../look.ts'
+import { clock } from '../appearance.ts'
 import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'

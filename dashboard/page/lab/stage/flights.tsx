@@ -1,6 +1,6 @@
 // Flights: the messages on the stage, those on their way and those that the last move has ended. The sequence diagram lists them all.
 import type { LabMessage } from '../../../../src/lab-contract/types.ts'
-import { fateSigns, messageName, messageTone } from '../look.ts'
+import { fateSigns, messageName, messageTone } from '../appearance.ts'
 import type { RunProps } from '../player.ts'
 import { curveOf } from './geometry.ts'
 import type { Places } from './places.ts'

@@ -1,6 +1,6 @@
 // StageNode: a monitor, OSD or client on the stage. An OSD has a slot for every PG, so that the copies of one PG stand in a line.
 import type { LabFrame, LabNode } from '../../../../src/lab-contract/types.ts'
-import { roleOf, roles, shortName } from '../look.ts'
+import { roleOf, roles, shortName } from '../appearance.ts'
 import { text } from '../texts.ts'
 
 /** With more PGs than these, a slot loses its phase, then its id. */

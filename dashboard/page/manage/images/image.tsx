@@ -1,9 +1,9 @@
 // One block image, and what can be done with it.
 import { ask, Card, CommandLine, Facts, formatBytes, href, Loaded, useFetched } from '../../kit/mod.ts'
+import { type ImageLocation, imageSpec, rbdWords } from '../command-args.ts'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
-import { type ImageLocation, imageSpec, rbdWords } from '../words.ts'
-import { type ImageEntry, nameInput, parentOf, sizeInput } from './listed.ts'
+import { type ImageEntry, nameInput, parentOf, sizeInput } from './image-entry.ts'
 
 /** Of `rbd info`. */
 interface Info {

@@ -1,9 +1,9 @@
 // The snapshots of a block image, and clones of them.
 import { Badge, Card, Table } from '../../kit/mod.ts'
+import { type ImageLocation, rbdWords } from '../command-args.ts'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
-import { type ImageLocation, rbdWords } from '../words.ts'
-import { type ImageEntry, nameInput } from './listed.ts'
+import { type ImageEntry, nameInput } from './image-entry.ts'
 
 export function Snapshots({
   place,

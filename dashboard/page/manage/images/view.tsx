@@ -2,12 +2,12 @@
 import type { Pool } from '../../../contract/live.ts'
 import { Action, ask, Card, Field, formatBytes, go, href, Loaded, route, Table, useFetched } from '../../kit/mod.ts'
 import { latest } from '../../live/store.ts'
-import { SelectionCards } from '../chosen.tsx'
+import { type ImageLocation, placeFlags, rbdWords } from '../command-args.ts'
 import { FormButton } from '../form.tsx'
+import { SelectionCards } from '../selection.tsx'
 import { text } from '../texts.ts'
-import { type ImageLocation, placeFlags, rbdWords } from '../words.ts'
 import { Image } from './image.tsx'
-import { type ImageEntry, nameInput, parentOf, sizeInput } from './listed.ts'
+import { type ImageEntry, nameInput, parentOf, sizeInput } from './image-entry.ts'
 import { Snapshots } from './snapshots.tsx'
 
 const isForImages = ({ name, applications }: Pool): boolean => name === 'rbd' || applications.includes('rbd')

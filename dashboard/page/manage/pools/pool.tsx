@@ -15,10 +15,10 @@ import {
   Table,
   useFetched,
 } from '../../kit/mod.ts'
-import { SelectionCards } from '../chosen.tsx'
+import { withNames } from '../command-args.ts'
 import { FormButton } from '../form.tsx'
+import { SelectionCards } from '../selection.tsx'
 import { text } from '../texts.ts'
-import { withNames } from '../words.ts'
 
 export const PG_RANGE = [1, 65_536] as const
 

@@ -4,9 +4,9 @@ import type { Picture, Pool } from '../../../contract/live.ts'
 import { RedundancyEditor } from '../../follow/mod.ts'
 import { Card, formatBytes, formatNumber, go, href, route, Table } from '../../kit/mod.ts'
 import { latest } from '../../live/store.ts'
+import { placeFlags, withNames } from '../command-args.ts'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
-import { placeFlags, withNames } from '../words.ts'
 import { PG_RANGE, PoolCards } from './pool.tsx'
 
 const protectionOf = ({ size, erasure }: Pool): string => (erasure ? text.shardsOf(erasure.k, erasure.m) : text.copiesOf(size))

@@ -1,8 +1,8 @@
 // The clients that have a key from the monitors, and what each may do.
 import { ask, Card, Loaded, Table, useFetched } from '../../kit/mod.ts'
+import { withNames } from '../command-args.ts'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
-import { withNames } from '../words.ts'
 import { Secret } from './secret.tsx'
 
 type Caps = Readonly<Record<string, string>>

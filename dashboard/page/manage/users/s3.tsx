@@ -1,7 +1,7 @@
 // The users of the S3 gateway, and their keys.
 import { ask, Card, CopyButton, Facts, go, href, Loaded, Notice, route, Table, useFetched } from '../../kit/mod.ts'
-import { SelectionCards } from '../chosen.tsx'
 import { FormButton } from '../form.tsx'
+import { SelectionCards } from '../selection.tsx'
 import { text } from '../texts.ts'
 import { Secret } from './secret.tsx'
 

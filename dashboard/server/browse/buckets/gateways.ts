@@ -5,10 +5,10 @@ import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import https from 'node:https'
 import { buffer } from 'node:stream/consumers'
 import { paths, type S3Access, s3Access } from '../../../../cluster/mod.ts'
-import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml.ts'
+import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml/mod.ts'
 import type { ClusterHost } from '../../host.ts'
 import { HttpError } from '../../http/route.ts'
-import { READ_MS, WRITE_MS, withTimeout } from '../../patience.ts'
+import { READ_MS, WRITE_MS, withTimeout } from '../../timeouts.ts'
 import { type S3Head, signed } from './signature.ts'
 
 type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop'>

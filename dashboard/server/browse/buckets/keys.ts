@@ -1,8 +1,8 @@
 // Objects of a bucket: their details and bytes, uploads, and the removal of a whole folder.
-import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml.ts'
+import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml/mod.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
-import { WRITE_MS } from '../../patience.ts'
+import { WRITE_MS } from '../../timeouts.ts'
 import type { Content } from '../download.ts'
 import type { Upload } from '../upload.ts'
 import { field, type SendS3 } from './gateways.ts'

@@ -1,7 +1,7 @@
 // Listings of S3: the buckets of all users, a folder of one, and the versions of a key.
 import type { Rados } from '../../../../src/librados/mod.ts'
 import { openStore } from '../../../../src/rgw/mod.ts'
-import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml.ts'
+import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml/mod.ts'
 import { type BucketEntry, type Entry, type KeyVersion, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
 import { field, type SendS3 } from './gateways.ts'
 

@@ -1,10 +1,10 @@
 // The routes of the browser of buckets.
-import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml.ts'
+import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml/mod.ts'
 import { LINK_SECONDS_MAX, type Pair, type PresignedLink } from '../../../contract/browse.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../../http/route.ts'
 import { count, nonEmpty, optional } from '../../parameters.ts'
-import { READ_MS, withTimeout } from '../../patience.ts'
+import { READ_MS, withTimeout } from '../../timeouts.ts'
 import { download } from '../download.ts'
 import { uploadOf } from '../upload.ts'
 import { field, Gateways, type S3Request } from './gateways.ts'

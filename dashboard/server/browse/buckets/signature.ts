@@ -9,7 +9,7 @@ import {
   signingKey,
   stringToSign,
   uriEncode,
-} from '../../../../src/rgw/sigv4/canonical.ts'
+} from '../../../../src/rgw/signatures/canonical.ts'
 
 const ALGORITHM = 'AWS4-HMAC-SHA256'
 const UNSIGNED = 'UNSIGNED-PAYLOAD'

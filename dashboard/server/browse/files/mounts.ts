@@ -8,7 +8,7 @@ import { currentFsMap, FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import type { ClusterHost } from '../../host.ts'
 import { HttpError } from '../../http/route.ts'
-import { READ_MS, withTimeout } from '../../patience.ts'
+import { READ_MS, withTimeout } from '../../timeouts.ts'
 
 const IDLE_MS = 5000
 const INODES_MAX = 4096

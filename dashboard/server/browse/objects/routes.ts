@@ -6,7 +6,7 @@ import { nameFromUrl, OBJECT_UPLOAD_BYTES_MAX, type PoolEntry } from '../../../c
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, type Routes } from '../../http/route.ts'
 import { count, nonEmpty, optional } from '../../parameters.ts'
-import { READ_MS, WRITE_MS, withTimeout } from '../../patience.ts'
+import { READ_MS, WRITE_MS, withTimeout } from '../../timeouts.ts'
 import { download } from '../download.ts'
 import { alreadyExists, uploadOf } from '../upload.ts'
 import { objectDetails, omapPage } from './details.ts'

@@ -1,7 +1,7 @@
 // Messages that an OSD sends to a client unasked: events of watches and notifies, and backoffs.
 import { bytes, list, s32, struct, u8, u32, u64, withDefault } from '../../encoding/mod.ts'
 import type { MessageKind } from '../../types.ts'
-import { objectPosition, shardedPg } from './places.ts'
+import { objectPosition, shardedPg } from './object-ids.ts'
 
 export const WATCH_EVENT: MessageKind = { type: 44, version: 3, compat: 1 }
 export const WatchEventKind = { notify: 1, complete: 2, disconnect: 3 } as const

@@ -19,7 +19,7 @@ import {
   u32,
   u64,
 } from '../../encoding/mod.ts'
-import { locator, objectPosition } from './places.ts'
+import { locator, objectPosition } from './object-ids.ts'
 
 export const scrubListRequest = section(1, 1, { interval: u32, ofSnapsets: u32, name: str, namespace: str, snap: s64, max: u64 })
 export const scrubListReply = section(1, 1, { interval: u32, items: list(bytes) })

@@ -2,7 +2,7 @@
 import { EMPTY_BYTES } from '../../../base/mod.ts'
 import { BadEncoding, Reader, type Time } from '../../encoding/mod.ts'
 import type { CephMessage, MessageKind } from '../../types.ts'
-import { type Locator, locator } from './places.ts'
+import { type Locator, locator } from './object-ids.ts'
 
 export const OSD_OP: MessageKind = { type: 42, version: 8, compat: 3 }
 

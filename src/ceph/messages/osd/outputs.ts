@@ -1,6 +1,6 @@
 // Outputs of steps that are more than plain bytes.
 import { addr, entity, list, map, s64, section, str, struct, u32, u64 } from '../../encoding/mod.ts'
-import { objectPosition } from './places.ts'
+import { objectPosition } from './object-ids.ts'
 
 /** obj_list_snap_response_t: clones and their snapshots oldest first, then the head. */
 export const snapList = section(2, 1, {

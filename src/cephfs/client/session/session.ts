@@ -9,11 +9,11 @@ import type { FSMap, MdsInfo } from '../../../maps/mod.ts'
 import type { Message, Messenger, Session } from '../../../msg/mod.ts'
 import type { ClusterPort } from '../cluster-port.ts'
 import { codeOf, Errno, throwIfAborted } from '../errors.ts'
+import { CapLease } from './cap-lease.ts'
 import { sendReconnect } from './reconnect.ts'
-import { CapLease } from './trust.ts'
 import type { Reply, Request, SessionHandlers } from './types.ts'
 import { UnsafeChanges, type Voucher } from './unsafe.ts'
-import { describeMdsWait, processMetadata, WaitReporter } from './waits.ts'
+import { describeMdsWait, processMetadata, WaitReporter } from './wait-reporter.ts'
 
 /** Requests sent and unanswered; more wait their turn. */
 const REQUESTS_IN_FLIGHT_MAX = 256

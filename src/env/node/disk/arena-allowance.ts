@@ -1,4 +1,4 @@
-// Allows arenas (src/base/arenas.ts) for as long as large data is read or written: a daemon that rests keeps none.
+// Allows arenas (src/base/memory/arenas.ts) for as long as large data is read or written: a daemon that rests keeps none.
 import { readFileSync } from 'node:fs'
 import nodeTimers from 'node:timers'
 import { allowArenas, forbidArenas } from '../../../base/mod.ts'

@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { allocateForDisk, chunksLength } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
 import { guard, systemError } from '../errors.ts'
-import { LatencyEstimator } from './quick.ts'
+import { LatencyEstimator } from './latency-estimator.ts'
 
 const fs = { close: promisify(close), fdatasync: promisify(fdatasync), fstat: promisify(fstat), ftruncate: promisify(ftruncate) }
 

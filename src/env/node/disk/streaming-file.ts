@@ -1,4 +1,4 @@
-// A file whose streams of bulk data go past the page cache (cache-choice.ts). One sync covers both ways: it is the file's, not a descriptor's.
+// A file whose streams of bulk data go past the page cache (cache-policy.ts). One sync covers both ways: it is the file's, not a descriptor's.
 //
 // Writes into the cache take turns with all that goes past it. Linux cannot drop a stale page that is dirty, and where it prevents that by a lock,
 // a small write would hold the event loop until the disk has done a large one.
@@ -17,10 +17,10 @@ import {
 } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
 import { arenaAllowance } from './arena-allowance.ts'
-import { CachePolicy, LARGE_BYTES } from './cache-choice.ts'
+import { CachePolicy, LARGE_BYTES } from './cache-policy.ts'
 import type { CachedFile } from './cached-file.ts'
 import { ALIGNED_BUFFERS, ALIGNED_BYTES, DIRECT_UNIT, type DirectFile, withAlignedBuffer } from './direct-file.ts'
-import { GroupLock } from './turns.ts'
+import { GroupLock } from './group-lock.ts'
 
 export class StreamingFile implements DiskFile {
   readonly #cached: CachedFile

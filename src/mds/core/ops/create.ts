@@ -2,14 +2,14 @@
 import { Buffer } from 'node:buffer'
 import { Cap, type pb } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
-import { FILE, WRITE } from '../caps.ts'
-import { MdsError } from '../errors.ts'
-import { ROOT_FRAG } from '../frag.ts'
-import { type Dentry, Inode } from '../inode.ts'
-import { type InodeData, type Layout, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG, S_ISGID, S_ISUID, ZERO_RSTAT } from '../records.ts'
-import { R_OK, type Request, W_OK } from '../request.ts'
-import { truncateFile } from '../truncate.ts'
-import type { Txn } from '../txn.ts'
+import { truncateFile } from '../background/truncate.ts'
+import { FILE, WRITE } from '../clients/caps.ts'
+import { ROOT_FRAG } from '../format/frag.ts'
+import { type InodeData, type Layout, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG, S_ISGID, S_ISUID, ZERO_RSTAT } from '../format/records.ts'
+import { MdsError } from '../metadata/errors.ts'
+import { type Dentry, Inode } from '../metadata/inode.ts'
+import type { Txn } from '../metadata/txn.ts'
+import { R_OK, type Request, W_OK } from './request.ts'
 
 /** Linux' numbers. */
 const O_ACCMODE = 3

@@ -1,8 +1,8 @@
 // The operations on file locks: getFileLock and setFileLock.
 import { LockType } from '../../../../proto/mod.ts'
-import { MdsError } from '../errors.ts'
-import { lockOf } from '../locks.ts'
-import type { Request } from '../request.ts'
+import { lockOf } from '../clients/locks.ts'
+import { MdsError } from '../metadata/errors.ts'
+import type { Request } from './request.ts'
 
 export function getFileLock(request: Request): void {
   const { core, msg, session } = request

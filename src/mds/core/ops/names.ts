@@ -1,15 +1,15 @@
 // Operations that take names away or move them: unlink, rmdir, link, rename.
 import { Cap, pb } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
-import { pathOf } from '../access.ts'
-import { MdsError } from '../errors.ts'
-import { ROOT_FRAG } from '../frag.ts'
-import type { Dentry, Inode } from '../inode.ts'
-import { noteOpenFile } from '../open-files.ts'
-import { S_ISVTX, seal, TABLES } from '../records.ts'
-import type { Request, Step } from '../request.ts'
-import type { Txn } from '../txn.ts'
+import { pathOf } from '../clients/access.ts'
+import { ROOT_FRAG } from '../format/frag.ts'
+import { S_ISVTX, seal, TABLES } from '../format/records.ts'
+import { MdsError } from '../metadata/errors.ts'
+import type { Dentry, Inode } from '../metadata/inode.ts'
+import { noteOpenFile } from '../metadata/open-files.ts'
+import type { Txn } from '../metadata/txn.ts'
 import { checkQuota, dirChanged, mayAdd } from './create.ts'
+import type { Request, Step } from './request.ts'
 
 /** Names of one inode. */
 const LINKS_MAX = 1000

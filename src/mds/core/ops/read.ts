@@ -1,13 +1,13 @@
 // Operations that change nothing: lookup, getattr, readdir, statfs.
 import { Cap, type pb } from '../../../../proto/mod.ts'
 import { compareUtf8, MdsMay } from '../../../base/mod.ts'
-import { PAGE_MAX } from '../cache.ts'
-import { WRITE } from '../caps.ts'
-import { MdsError } from '../errors.ts'
-import { fragContains, headKey, leavesWithin, nameHash, nextFrag } from '../frag.ts'
-import type { Dentry, Inode } from '../inode.ts'
-import type { RStat } from '../records.ts'
-import { R_OK, type Request } from '../request.ts'
+import { WRITE } from '../clients/caps.ts'
+import { fragContains, headKey, leavesWithin, nameHash, nextFrag } from '../format/frag.ts'
+import type { RStat } from '../format/records.ts'
+import { PAGE_MAX } from '../metadata/cache.ts'
+import { MdsError } from '../metadata/errors.ts'
+import type { Dentry, Inode } from '../metadata/inode.ts'
+import { R_OK, type Request } from './request.ts'
 
 /** Roughly the bytes of one entry with its inode; a page of a listing stays below a messenger frame by far. */
 const ENTRIES_MAX = PAGE_MAX

@@ -1,13 +1,13 @@
 // Operations on snapshots, and reads below `.snap`.
 import { MdsOp, type pb } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
-import { hasWriter, WRITE } from '../caps.ts'
-import { MdsError } from '../errors.ts'
-import type { Inode } from '../inode.ts'
-import { type InodeData, S_IFDIR, S_IFLNK, S_IFMT } from '../records.ts'
-import { checkName, R_OK, type Request, splitPath, W_OK, X_OK } from '../request.ts'
-import { listAt, lookupAt } from '../snap-view.ts'
-import { dataStat } from '../stat.ts'
+import { hasWriter, WRITE } from '../clients/caps.ts'
+import { dataStat } from '../clients/stat.ts'
+import { type InodeData, S_IFDIR, S_IFLNK, S_IFMT } from '../format/records.ts'
+import { MdsError } from '../metadata/errors.ts'
+import type { Inode } from '../metadata/inode.ts'
+import { checkName, R_OK, type Request, splitPath, W_OK, X_OK } from './request.ts'
+import { listAt, lookupAt } from './snap-view.ts'
 
 const SNAP_DIR = '.snap'
 const SNAPS_PER_DIRECTORY_MAX = 100

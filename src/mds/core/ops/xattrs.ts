@@ -2,12 +2,12 @@
 import { Buffer } from 'node:buffer'
 import { Cap } from '../../../../proto/mod.ts'
 import { fromUtf8, MdsMay, utf8 } from '../../../base/mod.ts'
-import { hasWriter, WRITE } from '../caps.ts'
-import { MdsError } from '../errors.ts'
-import type { Inode } from '../inode.ts'
-import type { Layout } from '../records.ts'
-import { R_OK, type Request, W_OK } from '../request.ts'
-import type { Txn } from '../txn.ts'
+import { hasWriter, WRITE } from '../clients/caps.ts'
+import type { Layout } from '../format/records.ts'
+import { MdsError } from '../metadata/errors.ts'
+import type { Inode } from '../metadata/inode.ts'
+import type { Txn } from '../metadata/txn.ts'
+import { R_OK, type Request, W_OK } from './request.ts'
 
 const NAME_BYTES_MAX = 255
 const PAIRS_BYTES_MAX = 64 << 10

@@ -11,7 +11,7 @@ import {
   textOf,
   utf8,
 } from '../../../base/mod.ts'
-import { answer, committed, failure, listArg, textArg, wantsJson } from '../common/answer.ts'
+import { answer, committed, failure, listArg, textArg, wantsJson } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import { monCapsProblem } from './caps.ts'
 

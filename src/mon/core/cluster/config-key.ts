@@ -1,7 +1,7 @@
 // `ceph config-key`: keys and values that programs and administrators keep with the monitors (Ceph's "Key/value store" of ceph(8)). What they
 // mean is their owners' business; options are in config.ts.
 import { fromUtf8, utf8 } from '../../../base/mod.ts'
-import { answer, committed, failure, textArg } from '../common/answer.ts'
+import { answer, committed, failure, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 
 const KEY_CHARACTERS_MAX = 1024

@@ -12,7 +12,7 @@ import {
   textOf,
   utf8,
 } from '../../../base/mod.ts'
-import { answer, committed, countArg, failure, table, textArg } from '../common/answer.ts'
+import { answer, committed, countArg, failure, table, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 
 const LOG_KEPT_MAX = 100

@@ -1,7 +1,7 @@
 // The cluster log (`ceph -w`, `ceph log last`): lines of monitors and daemons, in one order for all, the last ones kept in the store.
 import { pb } from '../../../../proto/mod.ts'
 import { fromUtf8, stamp, utf8 } from '../../../base/mod.ts'
-import { answer, committed, countArg, failure, listArg, textArg } from '../common/answer.ts'
+import { answer, committed, countArg, failure, listArg, textArg } from '../common/command-output.ts'
 import type {
   Command,
   CommandRequest,

@@ -1,11 +1,11 @@
 // Changes of who the monitors are: `mon add`, `mon remove`, and a new monitor's own request. One monitor at a time, and none after which
-// those that are in quorum now would be too few. The exception is a cluster's second monitor, which has to ask for itself (src/mon/members.ts).
+// those that are in quorum now would be too few. The exception is a cluster's second monitor, which has to ask for itself (src/mon/quorum/members.ts).
 import type { pb } from '../../../../proto/mod.ts'
 import { hostPort, parseMonHosts, SepiolaError } from '../../../base/mod.ts'
 import { majorityOf } from '../../../paxos/mod.ts'
-import { committed, textArg } from '../common/answer.ts'
+import { committed, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, DaemonReply, MonContext } from '../common/service.ts'
-import { entryOf, type MonMapRecord, type Seat } from './places.ts'
+import { entryOf, type MonMapRecord, type Seat } from './mon-addresses.ts'
 
 /** Ranks are the last two digits of proposal numbers, and every monitor talks to every other. */
 const MONITORS_MAX = 25

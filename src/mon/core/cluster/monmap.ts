@@ -1,10 +1,10 @@
 // The monmap service: the monitors' names and addresses, and the commands about them and their quorum.
 import { pb } from '../../../../proto/mod.ts'
 import { stamp, version } from '../../../base/mod.ts'
-import { answer } from '../common/answer.ts'
+import { answer } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import { handleJoin, type MonMapChanges, membershipCommands } from './membership.ts'
-import { entryOf, type MonMapRecord, type Seat, type SeatedPlace, withPlaces } from './places.ts'
+import { entryOf, type MonMapRecord, type Seat, type SeatedPlace, withPlaces } from './mon-addresses.ts'
 
 export interface MonMapService extends MonService {
   /** The committed map; before there is one, that of mkfs. */

@@ -2,7 +2,7 @@
 // quorum hears each beacon and keeps it in memory; a silent one is forgotten.
 import type { pb } from '../../../../proto/mod.ts'
 import { isDrawnGlobalId, stamp } from '../../../base/mod.ts'
-import { answer } from '../common/answer.ts'
+import { answer } from '../common/command-output.ts'
 import type { Command, DaemonMessage, MonContext, MonService } from '../common/service.ts'
 
 const GRACE_MS = 15_000

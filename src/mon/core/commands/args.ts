@@ -1,7 +1,7 @@
 // Arguments of osd and pg commands: ids, weights, ratios, names; each reader throws the sentence that the user sees.
 import { type PgId, parsePgId, SepiolaError } from '../../../base/mod.ts'
 import type { OSDMap, Pool } from '../../../maps/mod.ts'
-import { listArg, textArg } from '../common/answer.ts'
+import { listArg, textArg } from '../common/command-output.ts'
 import type { CommandRequest } from '../common/service.ts'
 import type { PendingMap } from '../osdmap/pending.ts'
 import type { OsdMapService } from '../osdmap/service.ts'

@@ -1,6 +1,6 @@
 // `ceph mon ok-to-stop`, `ceph mds ok-to-stop`: whether the others go on without these daemons. For OSDs: osd/safety.ts.
 import { SepiolaError } from '../../../base/mod.ts'
-import { answer, listArg } from '../common/answer.ts'
+import { answer, listArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import type { FsMapService } from '../fsmap/service.ts'
 import { invalid, missing } from './args.ts'

@@ -1,6 +1,6 @@
 // `ceph report`: everything the monitors know, as one JSON document to keep or to send to someone.
 import { crc32c, SepiolaError, stamp, utf8, version } from '../../../base/mod.ts'
-import { answer } from '../common/answer.ts'
+import { answer } from '../common/command-output.ts'
 import type { Command, CommandRequest, MonContext, MonService } from '../common/service.ts'
 
 /** Section -> the command whose JSON it is. */

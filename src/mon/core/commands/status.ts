@@ -2,7 +2,7 @@
 
 import type { OSDMap, Pool } from '../../../maps/mod.ts'
 import type { ServiceMapService } from '../cluster/servicemap.ts'
-import { answer, failure, textArg } from '../common/answer.ts'
+import { answer, failure, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import { ageText, bytesText, countText, percent, textTable } from '../common/text.ts'
 import { fsSummaryJson, fsSummaryText } from '../fsmap/dump.ts'

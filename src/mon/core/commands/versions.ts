@@ -2,7 +2,7 @@
 
 import type { Metadata, MonMetaService } from '../cluster/mon-metadata.ts'
 import type { ServiceMapService } from '../cluster/servicemap.ts'
-import { answer, textArg } from '../common/answer.ts'
+import { answer, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import type { FsMapService } from '../fsmap/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'

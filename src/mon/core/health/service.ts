@@ -1,6 +1,6 @@
 // The cluster's health: checks made anew from the maps, mutes kept in the store, and a line in the cluster log for each change.
 import { fromUtf8, stamp, utf8 } from '../../../base/mod.ts'
-import { answer, committed, durationMs, failure, textArg } from '../common/answer.ts'
+import { answer, committed, durationMs, failure, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import type { FsMapService } from '../fsmap/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'

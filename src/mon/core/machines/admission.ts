@@ -6,11 +6,11 @@
 import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, SepiolaError, utf8 } from '../../../base/mod.ts'
 import type { Entity } from '../auth/service.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
-import { committed } from '../common/answer.ts'
+import { committed } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
-import { type MachineDependencies, monHostsOf, run } from './parts.ts'
+import { type MachineDependencies, monHostsOf, run } from './dependencies.ts'
 import type { MachineRecord } from './records.ts'
-import { spreadReplicas } from './spread.ts'
+import { spreadReplicas } from './replica-placement.ts'
 import { kindsOf } from './tokens.ts'
 import {
   type Announcement,

@@ -1,8 +1,8 @@
 // `machine ls`: the machines of a cluster, their daemons, and what would stop or be lost without each.
 import { mapOf } from '../commands/args.ts'
-import { answer, table } from '../common/answer.ts'
+import { answer, table } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
-import type { MachineDependencies } from './parts.ts'
+import type { MachineDependencies } from './dependencies.ts'
 import type { MachineRecord } from './records.ts'
 import type { MachineRow } from './types.ts'
 

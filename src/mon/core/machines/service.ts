@@ -1,11 +1,11 @@
 // The machine service: which machines run the cluster's daemons, the tokens that let more of them in, and copies kept apart by host.
 import type { Command, CommandRequest, CommandResult, MonContext, MonService } from '../common/service.ts'
 import { announce, join, update } from './admission.ts'
-import { drain, forgetUnconfirmed, remove } from './departure.ts'
+import type { MachineDependencies } from './dependencies.ts'
 import { listMachines } from './overview.ts'
-import type { MachineDependencies } from './parts.ts'
 import { PREFIX, Records } from './records.ts'
-import { spreadReplicas } from './spread.ts'
+import { drain, forgetUnconfirmed, remove } from './removal.ts'
+import { spreadReplicas } from './replica-placement.ts'
 import { createToken, expireTokens, listTokens, revokeToken } from './tokens.ts'
 
 export interface MachineService extends MonService {

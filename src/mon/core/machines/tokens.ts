@@ -1,9 +1,9 @@
 // `machine token ...`: keys that may run `machine join` and nothing else, until they expire or are revoked.
 import { SepiolaError, stamp, utf8 } from '../../../base/mod.ts'
 import { invalid, missing, text } from '../commands/args.ts'
-import { answer, committed, durationMs, table, textArg } from '../common/answer.ts'
+import { answer, committed, durationMs, table, textArg } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
-import { type MachineDependencies, monHostsOf, run } from './parts.ts'
+import { type MachineDependencies, monHostsOf, run } from './dependencies.ts'
 import { formatToken, parseToken, tokenEntity } from './token-text.ts'
 import { DAEMON_KINDS, type DaemonKind } from './types.ts'
 

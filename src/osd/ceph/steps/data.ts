@@ -4,9 +4,9 @@ import { chunksLength, EMPTY_BYTES } from '../../../base/mod.ts'
 import { BadEncoding, timeOf, Writer } from '../../../ceph/encoding/mod.ts'
 import { StepCode } from '../../../ceph/mod.ts'
 import { type Pool, PoolFlag, PoolType } from '../../../maps/mod.ts'
+import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type OpResultData, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { OpContext } from '../../ops/running.ts'
 import { type Op, output, performAndTouch, type StepKind, type StepKinds, type StepReturn, SUCCESS, withOutput } from './types.ts'
 
 const EXTENT_BYTES = 16

@@ -5,9 +5,9 @@ import { BadEncoding, Reader, Writer } from '../../../ceph/encoding/mod.ts'
 import { StepCode } from '../../../ceph/mod.ts'
 import { maxAttrValueBytes } from '../../../store/mod.ts'
 import { omapPage } from '../../ops/omap.ts'
+import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { OpContext } from '../../ops/running.ts'
 import { type Op, output, performAndTouch, type StepKinds, type StepReturn, withOutput } from './types.ts'
 
 /** Ceph's osd_max_attr_name_len and osd_max_omap_entries_per_request, on which its clients count. */

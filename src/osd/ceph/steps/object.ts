@@ -4,9 +4,9 @@ import { decodeName, EMPTY_BYTES, type Intervals } from '../../../base/mod.ts'
 import { encode, Reader, SNAP_HEAD } from '../../../ceph/encoding/mod.ts'
 import { locator, type OsdStep, StepCode, snapList } from '../../../ceph/mod.ts'
 import { NO_SNAPSHOTS } from '../../core/mod.ts'
+import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { OpContext } from '../../ops/running.ts'
 import { type Op, output, performAndTouch, type StepKinds } from './types.ts'
 
 export const rangesOf = (flat: Intervals): [offset: number, length: number][] =>

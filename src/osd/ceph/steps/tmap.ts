@@ -4,9 +4,9 @@ import { compareUtf8 } from '../../../base/mod.ts'
 import { BadEncoding, bytes, decode, encode, map, Reader, str, struct } from '../../../ceph/encoding/mod.ts'
 import { StepCode } from '../../../ceph/mod.ts'
 import { bytesOf } from '../../ops/data.ts'
+import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { OpContext } from '../../ops/running.ts'
 import type { Op, StepKinds } from './types.ts'
 
 const tmap = struct({ header: bytes, pairs: map(str, bytes) })

@@ -4,9 +4,9 @@ import { whenReady } from '../../../base/mod.ts'
 import type { Reader } from '../../../ceph/encoding/mod.ts'
 import type { OsdStep } from '../../../ceph/mod.ts'
 import type { Pool } from '../../../maps/mod.ts'
+import type { OpContext } from '../../ops/op-context.ts'
 import type { OpResultData, StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { OpContext } from '../../ops/running.ts'
 
 export type Op = pb.Op.$Properties
 export type StepReturn = StepResult | Promise<StepResult>

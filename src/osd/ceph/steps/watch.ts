@@ -4,8 +4,8 @@ import { EMPTY_BYTES } from '../../../base/mod.ts'
 import { AddrKind, BadEncoding, encode, Reader } from '../../../ceph/encoding/mod.ts'
 import { type OsdStep, StepCode, WatchStep, watcherList } from '../../../ceph/mod.ts'
 import { cephInstanceOf } from '../../ops/classes/encodings.ts'
+import type { OpContext } from '../../ops/op-context.ts'
 import type { StepResult } from '../../ops/result.ts'
-import type { OpContext } from '../../ops/running.ts'
 import { type Op, output, type StepKind, type StepKinds } from './types.ts'
 
 const WATCH_OPS: Readonly<Record<number, number>> = {

@@ -1,8 +1,8 @@
 // `ceph tell osd.N bench [COUNT [SIZE]]`: measures how fast this OSD's store writes, without clients, network and copies.
 import { SepiolaError } from '../../../base/mod.ts'
+import type { CommandArgs } from '../../common/pg-command.ts'
 import type { ObjectKey } from '../../core/mod.ts'
 import type { PgHost } from '../../pg/host.ts'
-import type { CommandArgs } from '../../work/pg-command.ts'
 
 /** Holds the written objects, and nothing when no bench runs: what a crash leaves of it goes at the next start. */
 export const BENCH = 'bench'

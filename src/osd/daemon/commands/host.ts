@@ -1,7 +1,7 @@
 // Interface between commands and the OSD that they are given to.
 import type { ClientHost } from '../../clients/accept.ts'
 import type { OpHistory } from '../../clients/op-history.ts'
-import type { Stopwatch } from '../../work/stopwatch.ts'
+import type { Stopwatch } from '../../stats/stopwatch.ts'
 import type { LostRecords } from '../pgs/lost-records.ts'
 
 export interface CommandHost extends ClientHost {

@@ -1,6 +1,6 @@
 // `ceph tell osd.N injectdataerr POOL OBJNAME`: makes this OSD's copy of an object unreadable, as a bad sector would.
 import { SepiolaError } from '../../../base/mod.ts'
-import type { CommandArgs } from '../../work/pg-command.ts'
+import type { CommandArgs } from '../../common/pg-command.ts'
 import type { CommandHost } from './host.ts'
 
 /** @returns what was done, in words. @throws SepiolaError EINVAL, ENOENT. */

@@ -1,4 +1,4 @@
-// Read leases on the wire: one message per peer for all PGs that two OSDs share. The meaning of a lease is in core/copies.ts.
+// Read leases on the wire: one message per peer for all PGs that two OSDs share. The meaning of a lease is in core/pg-state.ts.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
 import { type Options, pgIdString } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'

@@ -19,7 +19,7 @@ export class Outbox {
   readonly #host: OutboxHost
   readonly #sessionTo: (osd: number) => Session | undefined
   readonly #deliver: (message: Message) => void
-  /** By OSD. Replaced, never cleared: src/base/passing.ts says why. */
+  /** By OSD. Replaced, never cleared: src/base/collections/churn-map.ts says why. */
   #replies = new Map<number, Reply[]>()
 
   /** @param deliver takes what one shard of a PG sends to another that this OSD has too. */

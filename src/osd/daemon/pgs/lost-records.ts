@@ -7,7 +7,7 @@ import { isLostCollection } from '../../../store/mod.ts'
 import type { ObjectStore } from '../../../store/types.ts'
 import { blankInfo, CopyDoubt, emptyInfo, lastCompleteOf, loggedObjects, type ObjectKey, type PgInfo } from '../../core/mod.ts'
 import type { Pg } from '../../pg/pg.ts'
-import { isDamage } from '../../scrub/mend.ts'
+import { isDamage } from '../../scrub/read-repair.ts'
 
 const KEY = 'lost_records'
 interface LossRecord {

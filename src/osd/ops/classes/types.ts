@@ -3,8 +3,8 @@
 import { OpCode, type pb } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES, SepiolaError } from '../../../base/mod.ts'
 import type { ObjectContext, WatchRecord } from '../../core/mod.ts'
+import type { OpOrigin } from '../op-context.ts'
 import { fail, type StepResult } from '../result.ts'
-import type { OpOrigin } from '../running.ts'
 
 /** What a write gives one of Ceph's clients that asks for it (RETURNVEC): the log then keeps it. A negative `rval` fails the step. */
 export class MethodResult {

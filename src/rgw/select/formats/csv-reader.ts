@@ -1,6 +1,6 @@
 // Reads CSV. It passes over a byte order mark, empty lines, comments, and the CR before a record delimiter that is LF.
 // With that delimiter, an object may end its lines with CR alone, as older spreadsheets on a Mac do.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { RECORD_MAX_BYTES, type ReportMemory, recordTooLarge } from '../limits.ts'
 import { Struct } from '../values/value.ts'
 import type { CsvInput, RecordReader } from './types.ts'

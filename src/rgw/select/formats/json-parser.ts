@@ -1,6 +1,6 @@
 // Parses a series of JSON values as their bytes come, and tells a listener of each piece. `JSON.parse` would need the whole document in
 // memory, round long numbers, and reorder members whose names are digits.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { DEPTH_MAX, excerpt, RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
 import { parseNumber } from '../values/numbers.ts'
 import type { Value } from '../values/value.ts'

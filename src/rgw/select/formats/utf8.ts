@@ -1,6 +1,6 @@
 // Decodes the text of an object, which must be UTF-8.
 import { isUtf8 } from 'node:buffer'
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 
 export const BYTE_ORDER_MARK = '\ufeff'
 

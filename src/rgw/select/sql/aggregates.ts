@@ -1,5 +1,5 @@
 // The functions that fold all records into one value. They are given no NULL and no MISSING.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { compare } from '../values/compare.ts'
 import { asNumber } from '../values/convert.ts'
 import { Decimal } from '../values/decimal.ts'

@@ -1,5 +1,5 @@
 // Turns the expressions of one clause into functions of a record, and notes the aggregates and fields that they use.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { DEPTH_MAX, excerpt, nestedTooDeeply } from '../limits.ts'
 import { equals } from '../values/compare.ts'
 import { asTruth } from '../values/convert.ts'

@@ -1,5 +1,5 @@
 // Parses an expression. The methods stand in the order of their operators, from the one that binds least.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { DEPTH_MAX, nestedTooDeeply } from '../limits.ts'
 import type { TypeName } from '../values/convert.ts'
 import { parseNumber } from '../values/numbers.ts'

@@ -1,5 +1,5 @@
 // Binds the names in a query to the fields of records: columns of CSV by header or position, members of JSON by path.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { type Budget, excerpt } from '../limits.ts'
 import { follow, Name, type Step, type WildStep } from '../values/path.ts'
 import type { Struct } from '../values/value.ts'

@@ -1,5 +1,5 @@
 // The operators and functions that work on one record, by name.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { type Budget, excerpt } from '../limits.ts'
 import { compare, equals, isSame } from '../values/compare.ts'
 import { asNumber, asText, asTimestamp, asTruth, casts, type TypeName } from '../values/convert.ts'

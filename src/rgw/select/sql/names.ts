@@ -1,5 +1,5 @@
 // Parses names and the paths behind them, and knows the words that cannot be names.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { DEPTH_MAX, nestedTooDeeply } from '../limits.ts'
 import { Name, type WildStep } from '../values/path.ts'
 import type { Tokens } from './tokens.ts'

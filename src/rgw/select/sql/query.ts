@@ -1,5 +1,5 @@
 // One run of a statement: takes the records of the input one by one, and gives the rows of the result.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { Budget } from '../limits.ts'
 import { asTruth } from '../values/convert.ts'
 import { Name } from '../values/path.ts'

@@ -1,5 +1,5 @@
 // Parses the one statement of S3 Select: SELECT, FROM, WHERE and LIMIT.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import type { ReportMemory } from '../limits.ts'
 import type { Name } from '../values/path.ts'
 import { parseExpression } from './expression.ts'

@@ -1,5 +1,5 @@
 // Cuts SQL into tokens, which the parser takes one at a time.
-import { type S3Code, S3Error } from '../../errors.ts'
+import { type S3Code, S3Error } from '../../common/errors.ts'
 import { excerpt } from '../limits.ts'
 
 export interface Token {

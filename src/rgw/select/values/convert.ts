@@ -1,5 +1,5 @@
 // Conversions between types: by CAST, and unasked where text stands in the place of another type, as every field of CSV does.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { excerpt, SCALAR_MAX_LENGTH } from '../limits.ts'
 import { Decimal } from './decimal.ts'
 import { compareNumbers, finite, isNumeric, type Numeric, parseNumber, toDecimal, toFloat, toInt } from './numbers.ts'

@@ -1,6 +1,6 @@
 // DECIMAL: numbers in base ten with 38 significant digits, so that sums of prices are exact.
 import { trimTrailing } from '../../../base/mod.ts'
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 
 const PRECISION = 38
 /** Wide enough for every FLOAT. */

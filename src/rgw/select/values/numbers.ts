@@ -1,5 +1,5 @@
 // Arithmetic on INT (bigint), DECIMAL and FLOAT (number). Of two types the result has the later one in this list.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { SCALAR_MAX_LENGTH } from '../limits.ts'
 import { Decimal } from './decimal.ts'
 

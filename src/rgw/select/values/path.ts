@@ -1,5 +1,5 @@
 // Paths into records, such as `.books[0].title`, and how their names find members.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { type Budget, excerpt } from '../limits.ts'
 import { Struct, type Value } from './value.ts'
 

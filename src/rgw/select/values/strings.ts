@@ -1,5 +1,5 @@
 // SQL's operations on strings. They count characters, not the halves of surrogate pairs.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { type Budget, excerpt } from '../limits.ts'
 
 const widthAt = (text: string, at: number): number => ((text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1)

@@ -1,5 +1,5 @@
 // Writes a timestamp by a pattern of TO_STRING, such as `MMMM d, y`.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { excerpt, SCALAR_MAX_LENGTH } from '../limits.ts'
 import { offsetText, padded, type Timestamp } from './timestamp.ts'
 

@@ -1,5 +1,5 @@
 // TIMESTAMP: a moment in the years 1 to 9999 that remembers its offset from UTC and how precisely it was written.
-import { S3Error } from '../../errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import { SCALAR_MAX_LENGTH } from '../limits.ts'
 
 export const UNITS = ['YEAR', 'MONTH', 'DAY', 'HOUR', 'MINUTE', 'SECOND'] as const

@@ -3,7 +3,7 @@
 import { SepiolaError, xxh32 } from '../../../base/mod.ts'
 import type { Disk } from '../../../env/mod.ts'
 import { blockRuns, checkpointOp, deleteRanges, kvOp } from '../checkpoint.ts'
-import type { DeferredBlock } from '../deferred.ts'
+import type { DeferredBlock } from '../deferred-blocks.ts'
 import type { StoreFiles } from '../files.ts'
 import { type Frame, findFrames, type Sequence, sequenceOf } from '../frame.ts'
 import { type BinaryKey, fromKeyBytes } from '../keys.ts'

@@ -1,7 +1,7 @@
 // Sums of 4 KiB pieces: the same however the data is cut, and taken from what is noted only where the pieces are the same.
 import { expect, test } from 'vitest'
 import { hashPieces, noteSums, PIECE_BYTES, pieceSums, xxh32 } from '../../../../src/base/mod.ts'
-import { seededRandom } from '../../msg/wires.ts'
+import { seededRandom } from '../../msg/memory-network.ts'
 
 const plain = (data: Uint8Array): number[] => {
   const sums: number[] = []

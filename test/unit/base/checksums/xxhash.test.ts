@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import reference from 'xxhash-wasm'
 import { createXxh64, xxh64 } from '../../../../src/base/mod.ts'
-import { seededRandom } from '../../msg/wires.ts'
+import { seededRandom } from '../../msg/memory-network.ts'
 
 test('large data has the same sum at once and in chunks as the package gives it', async () => {
   const { h64Raw } = await reference()

@@ -8,7 +8,7 @@ import { CrcMode } from '../../../../src/ceph/messenger/crc-mode.ts'
 import { type Frame, Tag } from '../../../../src/ceph/messenger/frames.ts'
 import { SecureMode } from '../../../../src/ceph/messenger/secure-mode.ts'
 import { parseKey } from '../../../../src/msg/mod.ts'
-import { seededRandom } from '../../msg/wires.ts'
+import { seededRandom } from '../../msg/memory-network.ts'
 import { fromHex, headOf, hex, readFrames, recording, said, sessions, writeFrames } from './recorded.ts'
 
 const tables = new Map<number, Codec<unknown>>(Object.entries(control).map(([name, table]) => [Tag[name as keyof typeof Tag], table]))

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { mkfsIfNew, requestMkfs } from '../../../../cluster/daemons/mkfs.ts'
-import { type ClusterLayout, parseDaemonId, paths } from '../../../../cluster/directory/layout.ts'
+import { type ClusterLayout, parseDaemonId, paths } from '../../../../src/datadir/layout.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 
 const env = createNodeEnv()

@@ -1,9 +1,9 @@
 // The checks of `sepiola thrash` on stores that lie: each must be found out.
 import { expect, test } from 'vitest'
-import { RunStats } from '../../../../cluster/thrash/account.ts'
 import { SharedObjects } from '../../../../cluster/thrash/many-writers.ts'
 import { fixedContent, readFixed, snapshotter } from '../../../../cluster/thrash/one-writer.ts'
 import { SeededRandom } from '../../../../cluster/thrash/random.ts'
+import { RunStats } from '../../../../cluster/thrash/run-stats.ts'
 import { type IoCtx, RadosError } from '../../../../src/librados/mod.ts'
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)

@@ -15,9 +15,9 @@ import {
   snapKey,
   sortFrags,
   splitFrag,
-} from '../../../../src/mds/core/frag.ts'
-import { decodeFrame, encodeFrame } from '../../../../src/mds/core/journal.ts'
-import { type CorruptRecord, seal, unseal } from '../../../../src/mds/core/records.ts'
+} from '../../../../src/mds/core/format/frag.ts'
+import { decodeFrame, encodeFrame } from '../../../../src/mds/core/format/journal.ts'
+import { type CorruptRecord, seal, unseal } from '../../../../src/mds/core/format/records.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { Cap, MdsOp, type MessageBody, type pb, ROOT_INO, SetattrMask } from '../../../../proto/mod.ts'
 import { errno, fromUtf8, utf8 } from '../../../../src/base/mod.ts'
-import { hasWriter } from '../../../../src/mds/core/caps.ts'
+import { hasWriter } from '../../../../src/mds/core/clients/caps.ts'
 import type { Message, Session } from '../../../../src/msg/mod.ts'
 import { MdsHarness } from '../../../support/mds-harness.ts'
 

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { sizeOfIntervals, ZERO_VERSION } from '../../../../src/base/mod.ts'
+import { planTrim, planWrite, type WritePlan } from '../../../../src/osd/common/write-plan.ts'
 import { decodeObjectInfo, encodeObjectInfo, OBJECT_INFO_ATTR, type ObjectInfo } from '../../../../src/osd/core/object-info.ts'
 import {
   atSnapshot,
@@ -14,7 +15,6 @@ import {
   withoutSnaps,
 } from '../../../../src/osd/core/snapset.ts'
 import type { OpOutcome } from '../../../../src/osd/ops/mod.ts'
-import { planTrim, planWrite, type WritePlan } from '../../../../src/osd/work/write-plan.ts'
 import { type Change, changesFromPb, changesToPb, toStoreOps } from '../../../../src/store/mod.ts'
 
 const clone = (id: number, snaps: number[], size = 10, overlap: number[] = [0, size]): Clone => ({ id, snaps, size, overlap })

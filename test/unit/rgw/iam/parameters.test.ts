@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
-import type { Shape } from '../../../../src/rgw/identity/shape.ts'
+import type { Shape } from '../../../../src/rgw/iam/shape.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import {
   ADMINISTRATOR,

@@ -89,7 +89,7 @@ test.each(guarded)('$service $name needs its actions on its resource, and nothin
 })
 
 test('the gateway serves exactly the operations that policies are checked against', async () => {
-  const { servedOperations } = await import('../../../../src/rgw/identity/service.ts')
+  const { servedOperations } = await import('../../../../src/rgw/iam/mod.ts')
   const served = [...servedOperations].map(([name, { service }]) => `${service}:${name}`)
   // GetTopic is Ceph's.
   expect(served.sort()).toEqual([...operations.map(({ service, name }) => `${service}:${name}`), 'sns:GetTopic'].sort())

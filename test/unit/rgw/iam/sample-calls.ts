@@ -1,6 +1,6 @@
 // One valid call of every operation of IAM, STS and SNS, and the users, roles, provider and topics that these calls act on.
-import { serviceModels } from '../../../../src/rgw/identity/service-models.ts'
-import type { Shape } from '../../../../src/rgw/identity/shape.ts'
+import { serviceModels } from '../../../../src/rgw/iam/service-models.ts'
+import type { Shape } from '../../../../src/rgw/iam/shape.ts'
 import type { Fixture } from '../harness.ts'
 import { ADMINISTRATOR, allow, call, type IdentityProvider, must, type Params, policy, tagParams, trusting } from './harness.ts'
 

@@ -1,6 +1,6 @@
 // `ceph osd crush class ...`: device classes of OSDs (hdd, ssd, nvme), by which rules choose among them.
 import { type CrushMap, removeDeviceClass, setDeviceClass } from '../../../../maps/mod.ts'
-import { answer, committed } from '../../common/answer.ts'
+import { answer, committed } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { mapOf, missing, osdIds, text } from '../args.ts'

@@ -11,7 +11,7 @@ import {
   reweightAll,
   toFixedWeight,
 } from '../../../../maps/mod.ts'
-import { committed, listArg, textArg } from '../../common/answer.ts'
+import { committed, listArg, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { floatArg, locationArg, missing, osdIdOf, text } from '../args.ts'

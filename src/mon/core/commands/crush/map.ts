@@ -8,7 +8,7 @@ import {
   encodeCrushMap,
   looksLikeCrushMap,
 } from '../../../../maps/mod.ts'
-import { answer, committed, textArg } from '../../common/answer.ts'
+import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import { textTable, weightText } from '../../common/text.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'

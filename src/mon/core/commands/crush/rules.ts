@@ -1,7 +1,7 @@
 // `ceph osd crush rule ...`: the steps by which CRUSH finds places for a pool's PGs.
 import { SepiolaError } from '../../../../base/mod.ts'
 import { addSimpleRule, type CrushMap, type Rule, RuleOp, removeRule, renameRule } from '../../../../maps/mod.ts'
-import { answer, committed, textArg } from '../../common/answer.ts'
+import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { invalid, missing, text } from '../args.ts'

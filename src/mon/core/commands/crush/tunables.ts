@@ -1,6 +1,6 @@
 // `ceph osd crush tunables` and its like: how CRUSH goes on after a bad draw, set one by one or by a profile named after a release of Ceph.
 import { type CrushMap, legacyTunables, optimalTunables, type Tunables, tunableNames } from '../../../../maps/mod.ts'
-import { answer, committed } from '../../common/answer.ts'
+import { answer, committed } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { floatArg, invalid, text } from '../args.ts'

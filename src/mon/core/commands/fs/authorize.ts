@@ -1,7 +1,7 @@
 // `ceph fs authorize FS ENTITY PATH RIGHTS [root_squash] ...`: a key for parts of a file system, with the capabilities that Ceph writes for it.
 
 import type { AuthService } from '../../auth/service.ts'
-import { listArg, textArg } from '../../common/answer.ts'
+import { listArg, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import type { FsMapService } from '../../fsmap/service.ts'
 import { invalid } from '../args.ts'

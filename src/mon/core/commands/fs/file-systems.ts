@@ -1,7 +1,7 @@
 // `ceph fs ...`: file systems made, shown, changed and removed.
 import { SepiolaError } from '../../../../base/mod.ts'
 import { type FSMap, type MdsMap, PoolType } from '../../../../maps/mod.ts'
-import { answer, committed, failure, textArg } from '../../common/answer.ts'
+import { answer, committed, failure, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { bytesText, textTable } from '../../common/text.ts'
 import { fsJson, fsMapJson, fsMapText, fsText } from '../../fsmap/dump.ts'

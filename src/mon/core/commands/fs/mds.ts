@@ -1,6 +1,6 @@
 // `ceph mds ...`: the MDS daemons shown, failed and repaired.
 import type { FSMap, MdsInfo, MdsMap } from '../../../../maps/mod.ts'
-import { answer, committed, textArg } from '../../common/answer.ts'
+import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { fsMapJson, fsMapText, fsSummaryText } from '../../fsmap/dump.ts'
 import type { FsMapService } from '../../fsmap/service.ts'

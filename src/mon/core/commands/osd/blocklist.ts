@@ -1,7 +1,7 @@
 // `ceph osd blocklist ...`: clients, whole hosts and networks that OSDs no longer serve.
 import { isAddress, parseNetwork, SepiolaError, stamp } from '../../../../base/mod.ts'
 import { instanceString, isFenceable, parseInstance, rangeString } from '../../../../maps/mod.ts'
-import { answer, committed, textArg } from '../../common/answer.ts'
+import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { floatArg, invalid, mapOf, text } from '../args.ts'

@@ -2,7 +2,7 @@
 
 import { SepiolaError } from '../../../../base/mod.ts'
 import { MapFlag, type MapFlagName, OsdState } from '../../../../maps/mod.ts'
-import { committed } from '../../common/answer.ts'
+import { committed } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdFlag, PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'

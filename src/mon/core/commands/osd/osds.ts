@@ -1,14 +1,14 @@
 // `ceph osd ls|dump|map|out|in|down|new|purge|...`: OSDs as the map has them, and an administrator's changes to them.
 import { pgIdString, SepiolaError } from '../../../../base/mod.ts'
 import { LUMINOUS, OSD_IN, type OSDMap, OsdState, removeItem } from '../../../../maps/mod.ts'
-import { answer, committed, textArg } from '../../common/answer.ts'
+import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { ageText, setText, textTable } from '../../common/text.ts'
 import { addrString } from '../../osdmap/address.ts'
 import { mapJson, mapText, osdText, RELEASES, requiredClient } from '../../osdmap/dump.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
+import { pgDistribution } from '../../pgmap/distribution.ts'
 import { type PgMapService, perfJson } from '../../pgmap/service.ts'
-import { pgDistribution } from '../../pgmap/spread.ts'
 import { floatArg, integerArg, invalid, isConfirmed, mapOf, missing, optionalIntegerArg, osdIdOf, osdIds, pgArg, text } from '../args.ts'
 import { remappedCount } from '../status.ts'
 

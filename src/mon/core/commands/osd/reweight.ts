@@ -1,11 +1,11 @@
 // `ceph osd reweight-by-utilization`, `reweight-by-pg` and their `test-` forms: OSDs that are fuller than the others get a lower override weight, a
 // few and a little at a time; those that have less than their share get some of it back.
 import type { OSDMap } from '../../../../maps/mod.ts'
-import { answer, textArg } from '../../common/answer.ts'
+import { answer, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
+import { pgDistribution } from '../../pgmap/distribution.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
-import { pgDistribution } from '../../pgmap/spread.ts'
 import { floatArg, invalid, isSet, mapOf, missing, optionalIntegerArg } from '../args.ts'
 
 const FULL_WEIGHT = 0x10000

@@ -1,6 +1,6 @@
 // `ceph osd ok-to-stop` and `safe-to-destroy`: whether data stays available without some OSDs, and whether any would be lost with them.
 import { SepiolaError } from '../../../../base/mod.ts'
-import { answer } from '../../common/answer.ts'
+import { answer } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'

@@ -2,7 +2,7 @@
 
 import type { OSDMap } from '../../../../maps/mod.ts'
 import { ITEM_NONE, OsdState } from '../../../../maps/mod.ts'
-import { answer, listArg, textArg } from '../../common/answer.ts'
+import { answer, listArg, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import { bytesText, textTable, weightText } from '../../common/text.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'

@@ -1,7 +1,7 @@
 // `ceph pg ...`: PGs as they were last reported, and as the map has them now.
 import { eversionString, pgIdString, stamp } from '../../../../base/mod.ts'
 import type { OSDMap } from '../../../../maps/mod.ts'
-import { answer, listArg, textArg } from '../../common/answer.ts'
+import { answer, listArg, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { bytesText, percent, setText, textTable } from '../../common/text.ts'
 import { intervalsJson } from '../../osdmap/dump.ts'

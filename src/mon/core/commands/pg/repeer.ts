@@ -1,6 +1,6 @@
 // `ceph pg repeer PGID`: a PG peers anew, because another member leads it for one epoch.
 import { pgIdString, SepiolaError } from '../../../../base/mod.ts'
-import { committed } from '../../common/answer.ts'
+import { committed } from '../../common/command-output.ts'
 import type { Command } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { mapOf, pgArg } from '../args.ts'

@@ -1,6 +1,6 @@
 // `ceph pg scrub PGID`, `ceph osd deep-scrub N`, `ceph osd pool repair POOL` and the like: passed on to the primaries of the PGs they name.
 import { type EntityName, type PgId, pgIdString } from '../../../../base/mod.ts'
-import { listArg } from '../../common/answer.ts'
+import { listArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, DaemonReply } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { invalid, mapOf, missing, osdIds, pgArg, poolNamed } from '../args.ts'

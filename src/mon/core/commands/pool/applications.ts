@@ -1,7 +1,7 @@
 // `ceph osd pool application ...`: the applications that use a pool, and the keys and values that they note there. Capabilities name these as `tag
 // APPLICATION KEY=VALUE`.
 import { applicationMetadata, SepiolaError } from '../../../../base/mod.ts'
-import { answer, committed, textArg } from '../../common/answer.ts'
+import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import { applicationsJson } from '../../osdmap/dump.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'

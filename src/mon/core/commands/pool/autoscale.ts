@@ -1,5 +1,5 @@
 // `ceph osd pool autoscale-status`: the PGs that each pool has beside those that the autoscaler would give it.
-import { answer } from '../../common/answer.ts'
+import { answer } from '../../common/command-output.ts'
 import type { Command } from '../../common/service.ts'
 import { bytesText, textTable } from '../../common/text.ts'
 import { autoscaleMode, poolTarget } from '../../osdmap/autoscale.ts'

@@ -2,7 +2,7 @@
 // rules that place the shards.
 import { SepiolaError } from '../../../../base/mod.ts'
 import { addSimpleRule, CrushError, type Pool, PoolType } from '../../../../maps/mod.ts'
-import { answer, committed, listArg, textArg } from '../../common/answer.ts'
+import { answer, committed, listArg, textArg } from '../../common/command-output.ts'
 import type { Command, MonContext } from '../../common/service.ts'
 import type { PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'

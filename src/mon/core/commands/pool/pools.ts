@@ -1,7 +1,7 @@
 // `ceph osd pool ...`: pools made, listed, changed and removed.
 import { misspelledKey, SepiolaError } from '../../../../base/mod.ts'
 import { type Pool, PoolFlag, PoolType } from '../../../../maps/mod.ts'
-import { answer, committed, failure, textArg } from '../../common/answer.ts'
+import { answer, committed, failure, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { percent } from '../../common/text.ts'
 import { autoscaleMode, autoscaleModes } from '../../osdmap/autoscale.ts'

@@ -1,5 +1,5 @@
 // `ceph osd pool get-quota` and `set-quota`: the bytes and objects that a pool may hold.
-import { answer, committed } from '../../common/answer.ts'
+import { answer, committed } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import { bytesText, countText } from '../../common/text.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'

@@ -3,7 +3,7 @@
 // or self-managed: which objects those cover, their users say with their writes. The first that is made decides for good.
 import { sizeOfIntervals, unionOf } from '../../../../base/mod.ts'
 import { type Pool, PoolFlag } from '../../../../maps/mod.ts'
-import { answer } from '../../common/answer.ts'
+import { answer } from '../../common/command-output.ts'
 import type { Command, CommandRequest } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { checkPoolId, integerArg, invalid, missing, pendingPoolNamed, text } from '../args.ts'

@@ -1,0 +1,23 @@
+// The daemons' part in a move of the clock.
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { DaemonKind } from '../../src/datadir/layout.ts'
+import { isInlineRunner } from '../daemons/inline-runner.ts'
+import { isFullyRunning, type Runner } from '../daemons/runner.ts'
+import type { Lane } from './clock.ts'
+
+export const LANES: Readonly<Record<DaemonKind, Lane>> = { mon: 'monitor', osd: 'daemon', mds: 'daemon', rgw: 'client' }
+
+const WORK_MS_MAX = 60_000
+/** Where daemons are missing, the work may wait for them. */
+const DEGRADED_WORK_MS_MAX = 1000
+
+/** Resolves when the gateways have carried out the lifecycle rules that have become due. */
+export async function dueWork(runner: Runner): Promise<void> {
+  if (!isInlineRunner(runner)) return
+  const runs = [...runner.insides().values()].flatMap(({ rgw }) => rgw?.store.lifecycle.running ?? [])
+  if (runs.length === 0) return
+  const over = new AbortController()
+  const late = sleep(isFullyRunning(runner) ? WORK_MS_MAX : DEGRADED_WORK_MS_MAX, undefined, { signal: over.signal })
+  await Promise.race([Promise.all(runs), late])
+  over.abort()
+}

@@ -1,0 +1,125 @@
+// Finds free TCP ports on loopback, and says which are taken.
+import { randomInt } from 'node:crypto'
+import { createServer, type Server } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { SepiolaError } from '../../src/base/mod.ts'
+import type { ClusterLayout } from '../../src/datadir/layout.ts'
+import { ownAddressesText } from './addresses.ts'
+
+function tryListen(host: string, port: number): Promise<Server | undefined> {
+  return new Promise((resolve, reject) => {
+    const server = createServer()
+    server.once('error', (error: NodeJS.ErrnoException) => {
+      if (error.code === 'EADDRINUSE') resolve(undefined)
+      else if (error.code === 'EADDRNOTAVAIL')
+        reject(
+          new SepiolaError('EINVAL', `cannot listen on ${host}: that is no address of this machine (${ownAddressesText()})`, {
+            cause: error,
+          }),
+        )
+      else
+        reject(
+          new SepiolaError(error.code === 'EACCES' ? 'EACCES' : 'EINVAL', `cannot listen on ${host}:${port}: ${error.message}`, {
+            cause: error,
+          }),
+        )
+    })
+    server.listen({ host, port, exclusive: true }, () => resolve(server))
+  })
+}
+const close = (server: Server): Promise<void> => new Promise((resolve) => server.close(() => resolve()))
+
+export async function isFree(host: string, port: number): Promise<boolean> {
+  const server = await tryListen(host, port)
+  if (server) await close(server)
+  return server !== undefined
+}
+
+/**
+ * By default below the range that systems give to outgoing connections, so that a daemon finds its port free again when it restarts.
+ * @throws SepiolaError EINVAL.
+ */
+export function freeRange(text = process.env['SEPIOLA_FREE_PORTS'] || '10000-31999'): readonly [first: number, last: number] {
+  const [first = 0, last = 0] = /^\s*(\d+)-(\d+)\s*$/.exec(text)?.slice(1).map(Number) ?? []
+  if (first >= 1 && first <= last && last <= 65_535) return [first, last]
+  throw new SepiolaError('EINVAL', `SEPIOLA_FREE_PORTS is a range of ports such as 20000-20999, not ${JSON.stringify(text)}`)
+}
+
+/** That many different free ports, none of those `taken`. */
+export async function freePorts(host: string, count: number, taken: readonly number[] = []): Promise<number[]> {
+  const found = new Map<number, Server>()
+  const [first, last] = freeRange()
+  for (let tries = 0; found.size < count; tries++) {
+    if (tries > 20 * count + 100) {
+      await Promise.all([...found.values()].map(close))
+      throw new SepiolaError('EBUSY', `cannot find ${count} free ports on ${host} from ${first} to ${last}`)
+    }
+    const port = randomInt(first, last + 1)
+    const server = found.has(port) || taken.includes(port) ? undefined : await tryListen(host, port)
+    if (server) found.set(port, server)
+  }
+  await Promise.all([...found.values()].map(close))
+  return [...found.keys()]
+}
+
+/** Free ports that follow one on their host, or any where those are `taken` or in use. */
+export async function portsAfter(host: string, port: number, count: number, taken: readonly number[]): Promise<number[]> {
+  const next = Array.from({ length: count }, (_, i) => port + 1 + i)
+  const servers = await Promise.all(next.map((one) => (one > 65_535 || taken.includes(one) ? undefined : tryListen(host, one))))
+  await Promise.all(servers.map((server) => server && close(server)))
+  return servers.every(Boolean) ? next : freePorts(host, count, taken)
+}
+
+/** Whether a daemon has found its port taken. Of one in another process only the words come. */
+export const isPortTaken = (error: unknown): boolean => /EADDRINUSE|port \d+ on \S+ is in use/.test(String(error))
+
+/** The first port of each kind of daemon, from that of the monitors. 0: any free ones. */
+export const portSeries = (base: number): Record<'mon' | 'grpc' | 'osd' | 'mds', number> =>
+  base === 0 ? { mon: 0, grpc: 0, osd: 0, mds: 0 } : { mon: base, grpc: base + 100, osd: base + 200, mds: base + 300 }
+
+interface PortRequirement {
+  readonly host: string
+  readonly port: number
+  readonly what: string
+  readonly flag: '--port-base' | '--s3-port'
+}
+const requiredPorts = (layout: ClusterLayout): PortRequirement[] => [
+  ...layout.mons.flatMap(({ id, host, port, grpcPort }): PortRequirement[] => [
+    { host, port, what: `mon.${id}`, flag: '--port-base' },
+    { host, port: grpcPort, what: `mon.${id}'s gRPC`, flag: '--port-base' },
+  ]),
+  ...layout.osds.map(({ id, host, port }): PortRequirement => ({ host, port, what: `osd.${id}`, flag: '--port-base' })),
+  ...layout.mdss.map(({ id, host, port }): PortRequirement => ({ host, port, what: `mds.${id}`, flag: '--port-base' })),
+  ...layout.rgws.map(({ host, port }): PortRequirement => ({ host, port, what: 'the S3 endpoint', flag: '--s3-port' })),
+]
+export const portsOf = (layout: ClusterLayout): number[] => requiredPorts(layout).map(({ port }) => port)
+
+/** Whether all daemons of a cluster could listen. @throws SepiolaError EINVAL, EBUSY naming a port that is taken and what wanted it. */
+export async function assertPorts(layout: ClusterLayout): Promise<void> {
+  const takers = new Map<string, PortRequirement>()
+  for (const wanted of requiredPorts(layout)) {
+    const { host, port, what, flag } = wanted
+    if (port < 1 || port > 65_535)
+      throw new SepiolaError('EINVAL', `port ${port}, for ${what}, is out of range: choose a lower one with ${flag}`)
+    const other = takers.get(`${host}:${port}`)
+    if (other) throw new SepiolaError('EINVAL', `port ${port} is wanted for ${other.what} and for ${what}: choose another with ${flag}`)
+    takers.set(`${host}:${port}`, wanted)
+  }
+  await Promise.all(
+    [...takers.values()].map(async ({ host, port, what, flag }) => {
+      let server = await tryListen(host, port)
+      // Whoever looks for free ports has one for a moment.
+      for (let tries = 0; !server && tries < 5; tries++) {
+        await sleep(100)
+        server = await tryListen(host, port)
+      }
+      if (!server) {
+        throw new SepiolaError(
+          'EBUSY',
+          `port ${port} on ${host}, wanted for ${what}, is in use by another program: choose another with ${flag}`,
+        )
+      }
+      await close(server)
+    }),
+  )
+}

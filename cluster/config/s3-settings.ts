@@ -1,0 +1,150 @@
+// The settings of a cluster's S3 endpoint: checked, put together with the earlier ones, and its certificate made or taken over.
+import { randomBytes, X509Certificate } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { isIP } from 'node:net'
+import { hostname, networkInterfaces } from 'node:os'
+import { makeFolderDurably, writeFileDurably } from '../../src/datadir/files.ts'
+import { type ClusterLayout, paths, type S3Settings, type S3UserRecord, writeLayout } from '../../src/datadir/layout.ts'
+import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
+import { removeFile } from '../../src/env/node/mod.ts'
+import { isAnyAddress, isHostName, isLoopback } from './addresses.ts'
+import { type ClusterOptions, invalid, type S3TlsChoice } from './options.ts'
+
+/** Without keys it gets some. */
+export interface S3User {
+  readonly uid: string
+  readonly accessKey?: string | undefined
+  readonly secretKey?: string | undefined
+}
+
+const randomText = (alphabet: string, length: number): string =>
+  Array.from(randomBytes(length), (byte) => alphabet[byte % alphabet.length] as string).join('')
+export const newAccessKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZ234567', 20)
+export const newSecretKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-', 40)
+
+/** @throws SepiolaError EINVAL: the gateways would not take it. */
+export async function checkS3(asked: ClusterOptions): Promise<void> {
+  const { accessKey, secretKey, s3Region, s3Host, s3Domains = [], buckets = [], users = [] } = asked
+  const keys = [{ accessKey, secretKey }, ...users]
+  if (keys.some((one) => (one.accessKey === undefined) !== (one.secretKey === undefined)))
+    throw invalid('an access key and its secret key are given together or not at all')
+  if (s3Region !== undefined && !/^[a-z0-9][a-z0-9-]{0,62}$/.test(s3Region))
+    throw invalid(`'${s3Region}' is no S3 region: letters a-z, digits and '-', such as eu-west-1`)
+  if (s3Host !== undefined && isIP(s3Host) === 0 && !isHostName(s3Host.toLowerCase()))
+    throw invalid(`the S3 endpoint cannot be at '${s3Host}': an address is wanted, or a host's name, without port and brackets`)
+  for (const name of s3Domains) {
+    if (!isHostName(name.toLowerCase())) throw invalid(`'${name}' is no domain for S3: a host's name is wanted, without port and '*'`)
+  }
+  if (typeof asked.s3Tls === 'object') await readFiles(asked.s3Tls)
+  const named = typeof asked.s3Anonymous === 'object' ? [...buckets, ...asked.s3Anonymous] : buckets
+  if (!accessKey && named.length === 0 && users.length === 0) return
+  const { checkKey, checkUid, isBucketName } = await import('../../src/rgw/mod.ts')
+  for (const one of keys) {
+    if (one.accessKey !== undefined && one.secretKey !== undefined) checkKey({ accessKey: one.accessKey, secretKey: one.secretKey })
+  }
+  for (const { uid } of users) {
+    checkUid(uid)
+    if (uid === 'admin') throw invalid("the user 'admin' is the first one: --access-key and --secret-key are for its keys")
+  }
+  for (const name of named) {
+    if (!isBucketName(name)) throw invalid(`'${name}' is no name for a bucket: 3 to 63 of a-z, 0-9, '.' and '-', as S3 has it`)
+  }
+  const twice = keys.find(({ accessKey: key }, i) => key !== undefined && keys.findIndex((other) => other.accessKey === key) !== i)
+  if (twice) throw invalid(`the access key ${twice.accessKey} is given to two users`)
+}
+
+async function readFiles({ cert, key, ca = cert }: Exclude<S3TlsChoice, boolean>) {
+  const { readTlsFiles } = await import('./tls-settings.ts')
+  return readTlsFiles({ cert, key, ca })
+}
+
+function userRecord({ uid, accessKey, secretKey }: S3User, before: readonly S3UserRecord[]): S3UserRecord {
+  const known = before.find((one) => one.uid === uid)
+  return {
+    uid,
+    accessKeyId: accessKey ?? known?.accessKeyId ?? newAccessKey(),
+    secretAccessKey: secretKey ?? known?.secretAccessKey ?? newSecretKey(),
+  }
+}
+
+/** @param before of a cluster that there is: what is not asked for stays. */
+export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Settings {
+  const { accessKey, secretKey, s3Region, s3Domains, s3Anonymous, buckets, users } = asked
+  return {
+    ...before,
+    region: s3Region ?? before?.region ?? 'us-east-1',
+    accessKeyId: accessKey ?? before?.accessKeyId ?? newAccessKey(),
+    secretAccessKey: secretKey ?? before?.secretAccessKey ?? newSecretKey(),
+    ...(s3Domains ? { domains: s3Domains.map((name) => name.toLowerCase()) } : {}),
+    ...(s3Anonymous === undefined ? {} : { anonymous: s3Anonymous }),
+    ...(buckets ? { buckets: [...new Set(buckets)] } : {}),
+    ...(users ? { users: users.map((user) => userRecord(user, before?.users ?? [])) } : {}),
+  }
+}
+
+/** What whoever starts the cluster should know of its endpoint. */
+export function s3Notes({ s3, rgws }: ClusterLayout): string[] {
+  const open = s3.anonymous ? rgws.find(({ host }) => !isLoopback(host)) : undefined
+  if (!open) return []
+  return [
+    `whoever reaches ${open.host} over the network may read, change and delete everything in ${s3.anonymous === true ? 'S3' : s3.anonymous}: requests need no signature`,
+  ]
+}
+
+/** Those under which every gateway of a cluster is called. */
+export const sharedNames = ({ domains = [] }: S3Settings): string[] => [
+  ...['localhost', '127.0.0.1', '::1'],
+  ...domains,
+  ...domains.map((name) => `*.${name}`),
+  ...['localhost', ...domains].map((name) => `*.s3-website.${name}`),
+]
+function namesOf({ rgws, s3, machine }: ClusterLayout): string[] {
+  const hosts = [...rgws, ...(machine ? [machine] : [])].map(({ host }) => host)
+  const own = hosts.some(isAnyAddress)
+    ? Object.values(networkInterfaces()).flatMap((addresses) => (addresses ?? []).map(({ address }) => address.replace(/%.*/, '')))
+    : []
+  return [...new Set([...hosts.filter((host) => !isAnyAddress(host)), hostname(), ...own, ...sharedNames(s3)])]
+}
+function covers(pem: string, names: readonly string[]): boolean {
+  const certificate = new X509Certificate(pem)
+  if (Date.parse(certificate.validTo) < Date.now()) return false
+  const named = certificate.subjectAltName?.split(', ') ?? []
+  return names.every((name) => (isIP(name) ? certificate.checkIP(name) !== undefined : named.includes(`DNS:${name}`)))
+}
+
+const isSelfSigned = (pem: string): boolean => {
+  const certificate = new X509Certificate(pem)
+  return certificate.checkIssued(certificate)
+}
+
+/**
+ * Gives a stopped cluster's S3 endpoint the certificate that it is to have. One of the cluster's own is made anew where the endpoint has got other names.
+ * @throws SepiolaError ENOENT, EINVAL (files).
+ */
+export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3TlsChoice | undefined): Promise<ClusterLayout> {
+  const { tls, ...s3 } = layout.s3
+  if (choice === false || (choice === undefined && tls === undefined)) {
+    if (tls === undefined) return layout
+    const plain = { ...layout, s3 }
+    writeLayout(dir, plain)
+    return plain
+  }
+  const files = typeof choice === 'object' ? choice : undefined
+  if (!files && tls === 'given') return layout
+  const names = namesOf(layout)
+  // Clients trust the gateways of all machines by one file.
+  const authority = layout.machine && layout.tls ? ownAuthority(dir) : undefined
+  const isGood = (): boolean =>
+    covers(s3Tls(dir, layout)?.cert ?? '', names) && (!authority || authority.ca === readFileSync(paths.s3TlsFile(dir, 'ca'), 'utf8'))
+  if (!files && tls === 'own' && isGood()) return layout
+  const { issue, makeAuthority } = await import('../../src/datadir/certificates.ts')
+  const made = files ? await readFiles(files) : issue(authority ?? makeAuthority(`${layout.fsid} S3`), names)
+  makeFolderDurably(paths.tls(dir), 0o700)
+  for (const name of ['cert', 'key'] as const) writeFileDurably(paths.s3TlsFile(dir, name), made[name])
+  // Clients know by themselves whom else to trust.
+  if (!files || files.ca !== undefined || isSelfSigned(made.cert)) writeFileDurably(paths.s3TlsFile(dir, 'ca'), made.ca)
+  else removeFile(paths.s3TlsFile(dir, 'ca'))
+  const next = { ...layout, s3: { ...s3, tls: files ? ('given' as const) : ('own' as const) } }
+  writeLayout(dir, next)
+  return next
+}

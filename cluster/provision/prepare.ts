@@ -1,0 +1,171 @@
+// Prepares the cluster of a directory for its start: makes it, or reads it and compares it with the options. Everything is checked before anything is
+// written.
+
+import { existsSync } from 'node:fs'
+import { SepiolaError } from '../../src/base/mod.ts'
+import { cephNotes } from '../../src/datadir/ceph-files.ts'
+import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
+import { assertReplaceable, assertSpareFoldersReplaceable } from '../../src/datadir/folder-ownership.ts'
+import {
+  type ClusterLayout,
+  DASHBOARD,
+  daemonsOf,
+  hasCluster,
+  hasJoined,
+  hostOf,
+  isAmongOthers,
+  type JoinedLayout,
+  paths,
+  readLayout,
+  writeLayout,
+} from '../../src/datadir/layout.ts'
+import { finishRestore } from '../../src/datadir/restore-staging.ts'
+import { clientTls, noteAuthority, writeTlsFiles } from '../../src/datadir/tls.ts'
+import type { Env } from '../../src/env/mod.ts'
+import { assertRunsDaemons, commandWord } from '../../src/env/node/mod.ts'
+import { checkHostText } from '../config/addresses.ts'
+import { asMachine, checkJoined, checkMachineName, checkMultiHostChanges, withMachineDefaults } from '../config/machine-settings.ts'
+import { type ClusterOptions, checkChoices, daemonOptions, invalid } from '../config/options.ts'
+import { assertPorts } from '../config/ports.ts'
+import { checkS3, s3Notes, s3SettingsOf, useS3Tls } from '../config/s3-settings.ts'
+import { placeByTopology } from '../config/topology.ts'
+import { endAbandoned } from '../daemons/process-runner.ts'
+import { stopDaemon } from '../daemons/processes.ts'
+import { nextOsdNames } from './osds.ts'
+import { type Changes, planChanges, withNewAddresses } from './plan-changes.ts'
+import { provision } from './provision.ts'
+import { MEMORY_STORE_NOTE } from './recreate-file-systems.ts'
+
+export interface PreparedCluster extends Omit<Changes, 'layout'> {
+  readonly layout: ClusterLayout
+  /** As it was before; undefined: it is new. */
+  readonly before: ClusterLayout | undefined
+  /** OSDs in memory begin with the data of a state. */
+  readonly isRestored?: boolean
+}
+
+/** Checks the spelling of hosts and names, which needs no file and no network. @throws SepiolaError EINVAL. */
+export async function checkWords(asked: ClusterOptions): Promise<void> {
+  if (asked.machine && asked.host !== undefined) checkHostText(asked.host)
+  if (typeof asked.machine === 'string') checkMachineName(asked.machine)
+  const { s3Host, s3Region, s3Domains } = asked
+  await checkS3({ s3Host, s3Region, s3Domains })
+}
+
+/** In a directory that has been claimed. @throws SepiolaError EINVAL (options), ENOENT (files that they name), EBUSY (a port, or the cluster runs). */
+export async function prepare(env: Env, dir: string, given: ClusterOptions): Promise<PreparedCluster> {
+  checkChoices(given)
+  if (given.mode === 'processes') assertRunsDaemons()
+  const options = daemonOptions(given)
+  await checkS3(given)
+  finishRestore(dir)
+  const before = hasCluster(dir) ? readLayout(dir) : undefined
+  const asked = await withMachineDefaults(given, before)
+  const withTls = await checkTls(dir, asked, before)
+  if (!before) {
+    asked.onProgress?.('creating the cluster')
+    const layout = await withTls(await make(env, dir, asked, options))
+    return { layout, before, newOsds: [], gone: [], options: {}, notes: [...s3Notes(layout), ...cephNotes(layout)] }
+  }
+  asked.onProgress?.('reading the cluster directory')
+  await assertStopped(dir, before)
+  const changes = hasJoined(before) ? compareJoined(before, asked, options) : await planChanges(before, asked, options)
+  const next = asMachine(changes.layout, asked, false)
+  if (isAmongOthers(dir, before)) checkMultiHostChanges(before, next, asked)
+  assertFoldersUsable(dir, before, { ...changes, layout: next })
+  await assertPorts(next)
+  if (JSON.stringify(next) !== JSON.stringify(before)) writeLayout(dir, next)
+  const isRestored = asked.from !== undefined || before.osds.some(({ id }) => existsSync(paths.memory(dir, `osd.${id}`)))
+  const notes = [...changes.notes.filter((note) => !isRestored || note !== MEMORY_STORE_NOTE), ...s3Notes(next), ...cephNotes(next)]
+  return { ...changes, notes, layout: await withTls(next), before, isRestored }
+}
+
+/** Checks the folders of the daemons that a start adds or removes. @throws SepiolaError EEXIST. */
+function assertFoldersUsable(dir: string, before: ClusterLayout, { layout, gone, newOsds, leastMons = 0 }: Changes): void {
+  const names = (one: ClusterLayout): string[] => daemonsOf(one).map(({ name }) => name)
+  const added = names(layout).filter((name) => !names(before).includes(name))
+  const ids = before.osds.map(({ id }) => id)
+  // With other machines, only the monitors know which ids are free.
+  const osds = isAmongOthers(dir, before) ? [] : nextOsdNames(ids, newOsds.length)
+  assertReplaceable(dir, [...added, ...osds, ...gone])
+  if (leastMons > before.mons.length) assertSpareFoldersReplaceable(dir, before, 'mon')
+}
+
+/** @returns what gives a layout its certificates, once all else has been checked too. @throws SepiolaError ENOENT, EINVAL (files). */
+async function checkTls(dir: string, asked: ClusterOptions, before: ClusterLayout | undefined) {
+  const { machine, host } = asked
+  // The certificate of a machine follows its host.
+  const tls = asked.tls ?? (machine && before?.tls ? true : undefined)
+  const module = tls ? await import('../config/tls-settings.ts') : undefined
+  if (typeof tls === 'object') module?.readTlsFiles(tls)
+  if (tls && machine && host !== undefined) module?.assertCertificateFor(dir, host, before, tls)
+  const ca = before && hasJoined(before) ? clientTls(dir, before)?.ca : undefined
+  const brought = typeof tls === 'object' && ca !== undefined ? module?.readSignedBy(ca, tls) : undefined
+  return async (layout: ClusterLayout): Promise<ClusterLayout> => {
+    // Its CA is the cluster's, and the monitors sign unless it brings a certificate.
+    if (hasJoined(layout)) {
+      if (brought) writeTlsFiles(dir, brought)
+      return layout
+    }
+    let next = tls && module ? module.useTls(dir, layout, tls, before && hostOf(before)) : layout
+    if (tls === false && layout.tls) {
+      next = { ...layout, tls: false }
+      writeLayout(dir, next)
+    }
+    noteAuthority(dir, next)
+    return useS3Tls(dir, next, asked.s3Tls)
+  }
+}
+
+/** How many daemons it has is settled with the monitors (machines/membership.ts). @throws SepiolaError EINVAL. */
+function compareJoined(before: JoinedLayout, asked: ClusterOptions, given: Changes['options']): Changes {
+  checkJoined(asked)
+  if (asked.mons !== undefined && asked.mons !== before.mons.length)
+    throw invalid(
+      `this machine has ${before.mons.length} of the cluster's monitors: 'sepiola join --mons N' adds some, 'mon remove' takes one away`,
+    )
+  const { machine, ...rest } = withNewAddresses(before, { ...asked, machine: true })
+  const bringsCertificate = machine.joined.bringsCertificate || typeof asked.tls === 'object'
+  const joined = { ...machine.joined, options: { ...machine.joined.options, ...given }, bringsCertificate }
+  const layout = { ...before, ...rest, options: { ...before.options, ...given }, machine: { ...machine, joined } }
+  return { layout, newOsds: [], gone: [], options: {}, notes: [] }
+}
+
+async function make(env: Env, dir: string, asked: ClusterOptions, options: Changes['options']): Promise<ClusterLayout> {
+  const { mode = 'inline' } = asked
+  const placement = asked.topology && placeByTopology(asked.topology)
+  const osds = placement?.osds.length ?? asked.osds ?? 3
+  const size = asked.size ?? Math.min(3, placement?.domains ?? osds)
+  const sizeGrows = size < 3 && asked.size === undefined && options['osd_pool_default_size'] === undefined
+  return provision(env, dir, {
+    mons: placement?.mons ?? asked.mons ?? (mode === 'inline' ? 1 : 3),
+    osds,
+    mds: placement?.mds ?? asked.mds ?? 0,
+    rgw: placement?.rgw ?? asked.rgw ?? 1,
+    size,
+    finish: (layout) => asMachine(sizeGrows ? { ...layout, sizeGrows } : layout, asked, true),
+    ...(placement ? { placement } : {}),
+    store: asked.store ?? (mode === 'inline' ? 'memory' : 'block'),
+    temporary: asked.dir === undefined,
+    host: asked.host ?? '127.0.0.1',
+    portBase: asked.portBase ?? 0,
+    s3Port: asked.s3Port ?? 0,
+    ...(asked.s3Host === undefined ? {} : { s3Host: asked.s3Host }),
+    s3: s3SettingsOf(asked),
+    options,
+  })
+}
+
+/** @throws SepiolaError EBUSY. */
+async function assertStopped(dir: string, layout: ClusterLayout): Promise<void> {
+  await endAbandoned(dir, layout)
+  const running = daemonsOf(layout).filter(({ name }) => isAlive(daemonState(dir, name)))
+  if (running.length > 0) {
+    throw new SepiolaError(
+      'EBUSY',
+      `the cluster in ${dir} is already running (${running.map((d) => d.name).join(', ')}): stop it with 'sepiola down --dir ${commandWord(dir)}' first`,
+    )
+  }
+  // It outlives daemons that were all killed.
+  await stopDaemon(dir, DASHBOARD)
+}

@@ -1,0 +1,144 @@
+// Makes a new cluster's directory: identity, keys and ports. The daemons make their stores themselves (mkfs.ts).
+
+import { randomUUID } from 'node:crypto'
+import { dirname, join } from 'node:path'
+import { hostPort } from '../../src/base/mod.ts'
+import { beginCreation } from '../../src/datadir/creation.ts'
+import { replaceFile, syncAll, syncFolder } from '../../src/datadir/files.ts'
+import { ensureDaemonFolder } from '../../src/datadir/folder-ownership.ts'
+import { entityOf, makeKeys } from '../../src/datadir/keys.ts'
+import { type ClusterLayout, daemonsOf, finishCreation, paths } from '../../src/datadir/layout.ts'
+import type { Env } from '../../src/env/mod.ts'
+import type { MonMapSeed } from '../../src/mon/mod.ts'
+import { formatKeyring, type KeyringEntry } from '../../src/msg/mod.ts'
+import { checkRange, type DaemonOptions, invalid } from '../config/options.ts'
+import { assertPorts, freePorts, portSeries } from '../config/ports.ts'
+import type { Placement } from '../config/topology.ts'
+import { requestMkfs } from '../daemons/mkfs.ts'
+
+export interface ProvisionOptions {
+  readonly mons: number
+  readonly osds: number
+  readonly mds: number
+  readonly rgw: number
+  readonly size: number
+  readonly store: 'block' | 'memory'
+  /** The directory is of no use to anybody after a power failure. */
+  readonly temporary?: boolean
+  readonly host: string
+  /** First monitor port; the others follow, their gRPC ports 100, the OSDs' 200 and the MDSs' 300 above. 0: any free ports. */
+  readonly portBase: number
+  /** First gateway's port; the others follow. 0: any free ports. */
+  readonly s3Port: number
+  /** Where the gateways listen; default: `host`. */
+  readonly s3Host?: string
+  readonly s3: ClusterLayout['s3']
+  readonly options: DaemonOptions
+  /** Says how many OSDs there are, and where. */
+  readonly placement?: Placement
+  /** Last changes of the layout, before anything is written. */
+  readonly finish?: (layout: ClusterLayout) => ClusterLayout
+}
+
+const letters = 'abcdefghijklmnopqrstuvwxyz'
+
+/** @throws SepiolaError EINVAL. */
+function check(options: ProvisionOptions): void {
+  checkRange('the number of monitors', options.mons, 1, 25)
+  checkRange('the number of OSDs', options.osds, 1, 100)
+  checkRange('the number of metadata servers', options.mds, 0, 16)
+  checkRange('the number of gateways', options.rgw, 0, 16)
+  checkRange('the pool size', options.size, 1, 10)
+  const size = Number(options.options['osd_pool_default_size'] ?? options.size)
+  if (size > options.osds) {
+    throw invalid(`pools of size ${size} need at least ${size} OSDs, not ${options.osds}: use --osds ${size} or --size ${options.osds}`)
+  }
+  const apart = Number(options.options['osd_crush_chooseleaf_type'] ?? 0) > 0
+  const domains = options.placement?.domains ?? (apart ? 1 : options.osds)
+  if (size > domains) {
+    const where = options.placement ? `the topology has ${domains} with OSDs` : 'all OSDs are on one host'
+    throw invalid(`pools of size ${size} need as many failure domains, and ${where}: use --size ${domains}`)
+  }
+  const least = Number(options.options['osd_pool_default_min_size'] ?? 0)
+  if (least > size) throw invalid(`osd_pool_default_min_size ${least} is more than the ${size} copies that there are`)
+}
+
+/** Where the daemons are to listen. */
+async function choosePorts({ mons, osds, mds, rgw, portBase, s3Port, host, s3Host = host }: ProvisionOptions) {
+  const series = (count: number, base: number): number[] => Array.from({ length: count }, (_, i) => base + i)
+  const givenForS3 = s3Port === 0 ? undefined : series(rgw, s3Port)
+  const free = await freePorts(host, portBase === 0 ? mons * 2 + osds + mds : 0, givenForS3)
+  const take = (count: number, base: number): number[] => (base === 0 ? free.splice(0, count) : series(count, base))
+  const at = portSeries(portBase)
+  const ports = { mon: take(mons, at.mon), grpc: take(mons, at.grpc), osd: take(osds, at.osd), mds: take(mds, at.mds) }
+  return { ...ports, s3: givenForS3 ?? (await freePorts(s3Host, rgw, Object.values(ports).flat())) }
+}
+
+/** In a directory that has been claimed. @throws SepiolaError EINVAL (arguments), EBUSY (a port), ENOSPC. */
+export async function provision(env: Env, dir: string, options: ProvisionOptions): Promise<ClusterLayout> {
+  check(options)
+  const ports = await choosePorts(options)
+  const { host } = options
+  const plain: ClusterLayout = {
+    formatVersion: 1,
+    fsid: randomUUID(),
+    createdAt: new Date().toISOString(),
+    monHosts: ports.mon.map((port) => hostPort({ host, port })),
+    mons: ports.mon.map((port, i) => ({ id: letters[i] as string, host, port, grpcPort: ports.grpc[i] as number })),
+    osds: Array.from({ length: options.osds }, (_, id) => ({
+      id,
+      uuid: randomUUID(),
+      host,
+      port: ports.osd[id] as number,
+      ...(options.placement ? { location: options.placement.osds[id] as Placement['osds'][number] } : {}),
+    })),
+    mdss: ports.mds.map((port, i) => ({ id: letters[i] as string, host, port })),
+    rgws: ports.s3.map((port, i) => ({ id: letters[i] as string, host: options.s3Host ?? host, port })),
+    sharesImages: true,
+    store: options.store,
+    size: options.size,
+    s3: options.s3,
+    options: {
+      osd_pool_default_size: options.size,
+      ...(options.placement ? { osd_crush_chooseleaf_type: options.placement.chooseleafType } : {}),
+      ...options.options,
+    },
+  }
+  const layout = options.finish?.(plain) ?? plain
+  await assertPorts(layout)
+  const written = [paths.run(dir), join(dir, 'log')]
+  const write = (path: string, text: string): void => {
+    replaceFile(path, text)
+    written.push(path)
+  }
+  beginCreation(dir, write)
+  const keys = makeKeys(env, layout)
+  const keyringOf = (name: string): string => formatKeyring(new Map([[name, keys.get(name) as KeyringEntry]]))
+  write(paths.keyring(dir), keyringOf('client.admin'))
+  const monmap = firstMonMap(layout, env.clock.now())
+  for (const { name, kind } of daemonsOf(layout)) {
+    ensureDaemonFolder(dir, name, write)
+    written.push(paths.data(dir, name))
+    write(paths.daemonKeyring(dir, name), keyringOf(entityOf(name)))
+    if (kind === 'mon') requestMkfs(dir, name, write, { monmap, keyring: formatKeyring(keys) })
+    if (kind === 'osd') requestMkfs(dir, name, write)
+  }
+  // The names in `dir` before that of cluster.json, with which it counts as whole; and its own name: whoever made it may have left that to us.
+  if (!options.temporary) await syncAll([...written, dir])
+  finishCreation(dir, layout, !options.temporary)
+  if (!options.temporary) syncFolder(dirname(dir))
+  return layout
+}
+
+export const firstMonMap = ({ fsid, mons }: ClusterLayout, nowMs: number): MonMapSeed => ({
+  fsid,
+  epoch: 1,
+  createdMs: nowMs,
+  modifiedMs: nowMs,
+  mons: mons.map(({ id, host, port, grpcPort }, rank) => ({
+    name: id,
+    rank,
+    addr: { host, port, nonce: 0 },
+    grpcAddr: { host, port: grpcPort, nonce: 0 },
+  })),
+})

@@ -1,0 +1,36 @@
+// Makes the file systems anew of a cluster whose OSDs kept data in memory, which ended with them. Monitors keep theirs on disk, so that pools, keys and
+// settings are as they were.
+import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
+
+export const MEMORY_STORE_NOTE = 'the OSDs of this cluster keep data in memory: it is empty again, with the pools and settings that it had'
+
+interface FileSystems {
+  readonly filesystems: readonly {
+    readonly mdsmap: {
+      readonly fs_name: string
+      readonly metadata_pool: number
+      readonly data_pools: readonly number[]
+      readonly flags_state: { readonly joinable: boolean }
+      readonly max_file_size: number
+      readonly session_timeout: number
+      readonly session_autoclose: number
+      readonly standby_count_wanted: number
+    }
+  }[]
+}
+
+/** Before metadata servers start. */
+export async function recreateFileSystems(command: AdminCommand): Promise<void> {
+  const { filesystems } = await askMonitors<FileSystems>(command, { prefix: 'fs dump' })
+  for (const { mdsmap } of filesystems) {
+    const { fs_name, metadata_pool, data_pools, flags_state, max_file_size, session_timeout, session_autoclose, standby_count_wanted } =
+      mdsmap
+    const [first, ...more] = data_pools
+    await command({ prefix: 'fs fail', fs_name })
+    await command({ prefix: 'fs rm', fs_name, sure: '--yes-i-really-mean-it' })
+    await command({ prefix: 'fs new', fs_name, metadata: String(metadata_pool), data: String(first), force: true })
+    for (const pool of more) await command({ prefix: 'fs add_data_pool', fs_name, pool: String(pool) })
+    const settings = { max_file_size, session_timeout, session_autoclose, standby_count_wanted, joinable: flags_state.joinable }
+    for (const [name, val] of Object.entries(settings)) await command({ prefix: 'fs set', fs_name, var: name, val: String(val) })
+  }
+}

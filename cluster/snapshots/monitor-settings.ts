@@ -1,0 +1,67 @@
+// The settings of a cluster: all that its monitors hold that a test can have changed, without what changes by itself.
+import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
+
+export interface MonitorSettings {
+  /** By id. */
+  readonly pools: ReadonlyMap<number, { readonly name: string; readonly text: string }>
+  readonly metadataPools: readonly number[]
+  /** By file system. The monitors raise it from 0 to 1 by themselves if `hasStandby`. */
+  readonly standbysWanted: readonly number[]
+  readonly hasStandby: boolean
+  /** Of all but pools. */
+  readonly text: string
+}
+
+interface OsdDump {
+  readonly pools: readonly { readonly pool: number; readonly pool_name: string }[]
+  readonly blocklist: Readonly<Record<string, string>>
+}
+interface FsDump {
+  readonly filesystems: readonly { readonly mdsmap: { readonly metadata_pool: number; readonly standby_count_wanted: number } }[]
+  readonly standbys: readonly unknown[]
+}
+
+/** Epochs, stamps, and which life of a daemon is where. What is not named here counts as a setting, which costs time at worst. */
+const VOLATILE_KEYS = new Set([
+  ...['epoch', 'modified', 'last_up_change', 'last_in_change', 'pool_max', 'crush_version', 'osd_xinfo', 'blocklist'],
+  ...['up_from', 'up_thru', 'down_at', 'last_clean_begin', 'last_clean_end', 'nonce'],
+  ...['public_addr', 'cluster_addr', 'heartbeat_back_addr', 'heartbeat_front_addr'],
+  ...['standbys', 'info', 'last_failure', 'last_failure_osd_epoch', 'standby_count_wanted'],
+])
+/** Users choose the keys below these, so nothing there is left out. */
+const NAMED_BY_USERS = new Set(['application_metadata', 'erasure_code_profiles'])
+
+function settingIn(key: string, value: unknown): unknown {
+  if (NAMED_BY_USERS.has(key)) return JSON.stringify(value)
+  // `up` as an object says which MDS has which rank.
+  return VOLATILE_KEYS.has(key) || (key === 'up' && typeof value === 'object') ? undefined : value
+}
+const textOf = (value: unknown): string => JSON.stringify(value, settingIn)
+
+/** @param ownServers addresses of metadata servers of this cluster. The monitors blocklist each after it has been replaced, which affects no other client. */
+export async function settingsOf(command: AdminCommand, ownServers: ReadonlySet<string>): Promise<MonitorSettings> {
+  const [{ pools, ...map }, files, { mutes }, { mons }, ...others] = await Promise.all([
+    askMonitors<OsdDump>(command, { prefix: 'osd dump' }),
+    askMonitors<FsDump>(command, { prefix: 'fs dump' }),
+    askMonitors<{ mutes: unknown }>(command, { prefix: 'health' }),
+    askMonitors<{ mons: unknown }>(command, { prefix: 'mon dump' }),
+    ...['osd crush dump', 'auth ls', 'config dump', 'config-key dump'].map((prefix) => askMonitors(command, { prefix })),
+  ])
+  const blocked = Object.entries(map.blocklist).filter(([addr]) => !ownServers.has(addr))
+  return {
+    pools: new Map(pools.map((pool) => [pool.pool, { name: pool.pool_name, text: textOf(pool) }])),
+    metadataPools: files.filesystems.map(({ mdsmap }) => mdsmap.metadata_pool),
+    standbysWanted: files.filesystems.map(({ mdsmap }) => mdsmap.standby_count_wanted),
+    hasStandby: files.standbys.length > 0,
+    text: JSON.stringify([textOf([map, files]), blocked, mutes, mons, others]),
+  }
+}
+
+/** The pools that have been made since; undefined: more than that has changed. */
+export function poolsAdded(then: MonitorSettings, now: MonitorSettings): string[] | undefined {
+  if (then.text !== now.text || [...then.pools].some(([id, { text }]) => now.pools.get(id)?.text !== text)) return undefined
+  const isAsWanted = (wanted: number, n: number): boolean =>
+    wanted === then.standbysWanted[n] || (now.hasStandby && wanted === 1 && then.standbysWanted[n] === 0)
+  if (!now.standbysWanted.every(isAsWanted)) return undefined
+  return [...now.pools].filter(([id]) => !then.pools.has(id)).map(([, { name }]) => name)
+}

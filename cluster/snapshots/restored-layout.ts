@@ -1,0 +1,62 @@
+// The layout of a cluster that is restored: daemons, keys and options are the state's; addresses, certificates and the kind of store are this machine's.
+import { performance } from 'node:perf_hooks'
+import { hostPort } from '../../src/base/mod.ts'
+import type { ClusterLayout } from '../../src/datadir/layout.ts'
+import { freePorts, portsOf } from '../config/ports.ts'
+
+type Mark = 'mon_restored_ms' | 'mds_restored_ms'
+
+/** Tells daemons that what they find of clients is from before a restore. Marks only grow, also where clocks differ or are faked. */
+export function withRestoreMarks(layout: ClusterLayout, marks: readonly Mark[], before = layout): ClusterLayout {
+  const last = [layout, before].flatMap(({ options }) => ALL_MARKS.map((mark) => Number(options[mark] ?? 0)))
+  const next = Math.max(...last.map((ms) => ms + 1), Math.round(performance.timeOrigin + performance.now()))
+  return { ...layout, options: { ...layout.options, ...Object.fromEntries(marks.map((mark) => [mark, next])) } }
+}
+const ALL_MARKS: readonly Mark[] = ['mon_restored_ms', 'mds_restored_ms']
+
+/** A directory that has no cluster yet. */
+export function emptyLayout(state: ClusterLayout, store: ClusterLayout['store']): ClusterLayout {
+  const { tls: _, ...s3 } = state.s3
+  return { ...state, machine: undefined, mons: [], osds: [], mdss: [], rgws: [], tls: false, store, s3 }
+}
+
+/** @param own the cluster whose place it takes: a daemon that this has too stays at its address. */
+export async function restoredLayout(state: ClusterLayout, own: ClusterLayout): Promise<ClusterLayout> {
+  const host = own.mons[0]?.host ?? '127.0.0.1'
+  const taken = portsOf(own)
+  const freePort = async (at = host): Promise<number> => {
+    const [port = 0] = await freePorts(at, 1, taken)
+    taken.push(port)
+    return port
+  }
+  const placed = async <T extends { readonly id: string | number; readonly host: string; readonly port: number }>(
+    daemons: readonly T[],
+    here: readonly T[],
+  ): Promise<T[]> => {
+    const all: T[] = []
+    for (const daemon of daemons) {
+      const same = here.find(({ id }) => id === daemon.id)
+      const at = same?.host ?? here[0]?.host ?? host
+      const grpc = 'grpcPort' in daemon && { grpcPort: same && 'grpcPort' in same ? same.grpcPort : await freePort(at) }
+      all.push({ ...daemon, host: at, port: same?.port ?? (await freePort(at)), ...grpc })
+    }
+    return all
+  }
+  const mons = await placed(state.mons, own.mons)
+  const { osd_class_modules: classes } = own.options
+  const layout: ClusterLayout = {
+    ...own,
+    fsid: state.fsid,
+    createdAt: state.createdAt,
+    mons,
+    monHosts: mons.map(hostPort),
+    osds: await placed(state.osds, own.osds),
+    mdss: await placed(state.mdss, own.mdss),
+    // Gateways keep nothing, and programs have their endpoint.
+    rgws: own.mons.length > 0 && own.fsid !== state.fsid ? own.rgws : await placed(state.rgws, own.rgws),
+    sharesImages: state.sharesImages ?? false,
+    size: state.size,
+    options: { ...state.options, ...(classes === undefined ? {} : { osd_class_modules: classes }) },
+  }
+  return withRestoreMarks(layout, ALL_MARKS, own)
+}

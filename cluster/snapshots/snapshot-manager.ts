@@ -1,0 +1,228 @@
+// Takes states of a cluster and brings them back: in place where that can be done (in-place.ts), else with its daemons ended (offline.ts).
+
+import { SepiolaError } from '../../src/base/mod.ts'
+import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
+import { isAlive } from '../../src/datadir/daemon-state.ts'
+import { lockDirectory } from '../../src/datadir/directory-lock.ts'
+import { replaceFile } from '../../src/datadir/files.ts'
+import { assertStoresClosed } from '../../src/datadir/in-use.ts'
+import { type ClusterLayout, daemonsOf, isAmongOthers, paths } from '../../src/datadir/layout.ts'
+import { commitRestore, discardRestore } from '../../src/datadir/restore-staging.ts'
+import { noteAuthority } from '../../src/datadir/tls.ts'
+import type { Env } from '../../src/env/mod.ts'
+import { removeFile } from '../../src/env/node/mod.ts'
+import type { MovableClock } from '../clock/clock.ts'
+import type { Connections } from '../connections.ts'
+import { type InlineRunner, isInlineRunner } from '../daemons/inline-runner.ts'
+import { type Runner, stopDaemons } from '../daemons/runner.ts'
+import { startCluster } from '../startup/startup.ts'
+import { upgradeClusterImages } from '../startup/upgrade-images.ts'
+import { CapturedState, ClusterState, contentsOf } from '../state-file/cluster-state.ts'
+import { assertMayHoldState, checkFile, writeRecords } from '../state-file/file.ts'
+import { allRecords, headOf, openFile, type StateSource } from '../state-file/head.ts'
+import { InPlaceSnapshots } from './in-place.ts'
+import { readStoreRecords, type StagingContext, stageNew, stageState } from './offline.ts'
+import { restoredLayout } from './restored-layout.ts'
+
+export interface SnapshotHost {
+  readonly env: Env
+  readonly dir: string
+  /** The directory is of no use to anybody after a power failure. */
+  readonly isTemporary: boolean
+  readonly runner: Runner
+  readonly connections: Connections
+  readonly clock?: MovableClock | undefined
+  readonly signal?: AbortSignal | undefined
+  layout(): ClusterLayout
+}
+
+/** For somebody else who starts or changes the cluster. */
+const LOCK_TIMEOUT_MS = 30_000
+
+/** @param inMemory for OSDs in memory inside this process, which take their data from there. @throws SepiolaError EINVAL, and as `ClusterState.load`. */
+export async function sourceOf(state: ClusterState | string, inMemory: boolean): Promise<StateSource> {
+  if (typeof state === 'string' && !inMemory) return checkFile(state).then(() => openFile(state))
+  const captured = contentsOf(typeof state === 'string' ? await ClusterState.load(state) : state)
+  if (!captured)
+    throw new SepiolaError('EINVAL', 'a state is what `await cluster.snapshot()` gives, or the name of a file that one was saved to')
+  return captured
+}
+
+/** @returns the state, if its OSDs' data is not staged but to be handed to their runner. */
+export async function stageSource(staging: StagingContext, source: StateSource, isInline: boolean): Promise<CapturedState | undefined> {
+  const kept = isInline && staging.layout.store === 'memory' && source instanceof CapturedState ? source : undefined
+  await stageState(staging, source.head, kept ? kept.recordsOfMonitors() : source.records())
+  return kept
+}
+
+export class SnapshotManager {
+  readonly #host: SnapshotHost
+  readonly #inPlace: InPlaceSnapshots | undefined
+  /** `reset` goes back to this. Undefined: to stores that are made anew. */
+  #first: StateSource | undefined
+  /** The daemons and options that such a reset goes back to. */
+  #firstLayout: ClusterLayout | undefined
+  #last: Promise<unknown> = Promise.resolve()
+
+  constructor(host: SnapshotHost) {
+    this.#host = host
+    const { env, dir, runner, connections, layout } = host
+    if (!isInlineRunner(runner) || layout().store !== 'memory' || isAmongOthers(dir, layout())) return
+    const [followMaps, dropCaches] = [() => connections.followMaps(), () => connections.dropCaches()]
+    this.#inPlace = new InPlaceSnapshots({ env, dir, runner, layout, command: connections.command, followMaps, dropCaches })
+  }
+
+  /** The cluster has started, from this state or from none. */
+  async started(from: StateSource | undefined, isHealthy: boolean): Promise<void> {
+    this.#firstLayout = this.#host.layout()
+    this.#first = this.#inPlace ? await this.#inPlace.take(this.#host.clock?.offsetMs ?? 0, isHealthy) : from
+  }
+  /** Resolves when nothing is being taken or restored. */
+  get idle(): Promise<unknown> {
+    return this.#last
+  }
+
+  #serialized<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#last.then(async () => {
+      if (this.#host.signal?.aborted) throw new SepiolaError('ESHUTDOWN', 'the cluster has been stopped')
+      if (isAmongOthers(this.#host.dir, this.#host.layout()))
+        throw new SepiolaError('EINVAL', 'this cluster has daemons on other machines: a state is of a cluster on one')
+      await this.#host.clock?.moving
+      return work()
+    })
+    this.#last = done.catch(() => {})
+    return done
+  }
+
+  snapshot(): Promise<ClusterState> {
+    return this.#serialized(async () => {
+      const { clock, connections } = this.#host
+      const take = (): Promise<CapturedState> =>
+        this.#inPlace?.take(clock?.offsetMs ?? 0) ?? this.#withDaemonsStopped((source) => CapturedState.of(source))
+      return new ClusterState(await connections.withCachesFlushed(take))
+    })
+  }
+  /** Not through memory: the state may be larger. */
+  save(file: string): Promise<void> {
+    return this.#serialized(async () => {
+      await assertMayHoldState(file)
+      await this.#withDaemonsStopped((source) => writeRecords(file, allRecords(source), this.#host.signal))
+    })
+  }
+
+  /** @param start false: the cluster is left stopped. */
+  restore(state: ClusterState | string, start = true): Promise<void> {
+    return this.#serialized(async () => this.#restore(await sourceOf(state, this.#inPlace !== undefined), start))
+  }
+  reset(): Promise<void> {
+    return this.#serialized(() => this.#restore(this.#first, true))
+  }
+
+  async #restore(source: StateSource | undefined, start: boolean): Promise<void> {
+    const { clock } = this.#host
+    const offsetBefore = clock?.offsetMs ?? 0
+    if (clock) clock.offsetMs = source?.head.clockOffsetMs ?? 0
+    let isCommitted = false
+    // Monitors refuse to remove some pools.
+    const byRestart = (error: Error): false => {
+      this.#host.env.log.debug({ err: error.message }, 'a restore in place failed: the daemons restart')
+      return false
+    }
+    if (source instanceof CapturedState && (await this.#inPlace?.restore(source).catch(byRestart))) return
+    await this.#withDirectoryLock(async () => {
+      const { env, dir, runner, connections, isTemporary, signal } = this.#host
+      const own = this.#host.layout()
+      const layout = await restoredLayout(source?.head.layout ?? this.#firstLayout ?? own, own)
+      await assertStoresClosed(
+        dir,
+        [own, layout].flatMap(daemonsOf).map(({ name }) => name),
+      )
+      const staging = { env, dir, layout, durably: !isTemporary }
+      const kept = source ? await stageSource(staging, source, runner.isInline) : await stageNew(staging)
+      if (signal?.aborted) {
+        discardRestore(dir)
+        throw new SepiolaError('ECANCELED', 'interrupted before anything was changed')
+      }
+      isCommitted = true
+      await connections.closeAdmin()
+      connections.dropCaches()
+      await this.#killAll()
+      commitRestore(dir, staging.durably)
+      noteAuthority(dir, layout)
+      connections.useKey()
+      if (kept) (runner as InlineRunner).startFrom(kept.osds)
+      this.#inPlace?.restarted()
+      if (start) await this.#bringUp(source === undefined)
+    }).finally(() => {
+      if (clock && !isCommitted) clock.offsetMs = offsetBefore
+    })
+  }
+
+  async #killAll(): Promise<void> {
+    const { runner } = this.#host
+    // Each is dead before any of them could tell of another's end.
+    await Promise.all(runner.states().map((daemon) => (isAlive(daemon) ? runner.kill(daemon.name) : undefined)))
+    await Promise.all(runner.states().map(({ name }) => runner.stop(name)))
+    for (const name of Object.keys(runner.faults())) await runner.inject(name, {})
+    if (runner.partitioned().length > 0) await runner.partition([])
+  }
+
+  async #bringUp(isNew: boolean): Promise<void> {
+    const { dir, runner, connections, layout, signal } = this.#host
+    const rising = {
+      dir,
+      isInline: runner.isInline,
+      get layout() {
+        return layout()
+      },
+      start: (name: string) => runner.start(name, signal),
+      states: () => runner.states(),
+      status: () => connections.status(),
+      command: connections.command,
+    }
+    const prepared = {
+      layout: layout(),
+      before: isNew ? undefined : layout(),
+      isRestored: true,
+      newOsds: [],
+      gone: [],
+      options: {},
+      notes: [],
+    }
+    await startCluster(rising, prepared, signal ? { signal } : {}, () => {})
+    await upgradeClusterImages(dir, layout(), (warning) => this.#host.env.log.warn({}, warning))
+    writeCephFiles(dir, layout())
+    await connections.followMaps()
+  }
+
+  async #withDirectoryLock<T>(work: () => Promise<T>): Promise<T> {
+    const { env, dir } = this.#host
+    const claim = await lockDirectory(env.disk, dir, LOCK_TIMEOUT_MS)
+    try {
+      return await work()
+    } finally {
+      await claim.release()
+    }
+  }
+
+  /** Stops the daemons in order, reads their stores, and starts those that ran, whatever has happened. */
+  #withDaemonsStopped<T>(read: (source: StateSource) => Promise<T>): Promise<T> {
+    return this.#withDirectoryLock(async () => {
+      const { env, dir, runner, connections, clock } = this.#host
+      const layout = this.#host.layout()
+      const running = runner.states().filter(isAlive)
+      const keeping = layout.store === 'memory' ? running.filter(({ name }) => name.startsWith('osd.')) : []
+      await connections.closeAdmin()
+      for (const { name } of keeping) replaceFile(paths.keepMemory(dir, name), '')
+      await stopDaemons(layout, runner).finally(() => {
+        for (const { name } of keeping) removeFile(paths.keepMemory(dir, name))
+      })
+      try {
+        return await read({ head: headOf(dir, layout, clock?.offsetMs), records: () => readStoreRecords(env, dir, layout) })
+      } finally {
+        if (running.length === daemonsOf(layout).length && !this.#host.signal?.aborted) await this.#bringUp(false)
+        else await Promise.all(running.map(({ name }) => runner.start(name)))
+      }
+    })
+  }
+}

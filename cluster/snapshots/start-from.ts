@@ -1,0 +1,35 @@
+// Makes the directory of a new cluster from a state.
+import { SepiolaError } from '../../src/base/mod.ts'
+import { beginCreation } from '../../src/datadir/creation.ts'
+import { replaceFile, writeFileDurably } from '../../src/datadir/files.ts'
+import { hasCluster, paths } from '../../src/datadir/layout.ts'
+import { commitRestore } from '../../src/datadir/restore-staging.ts'
+import type { Env } from '../../src/env/mod.ts'
+import { removeFile } from '../../src/env/node/mod.ts'
+import { type ClusterOptions, checkChoices } from '../config/options.ts'
+import type { CapturedState, ClusterState } from '../state-file/cluster-state.ts'
+import type { StateSource } from '../state-file/head.ts'
+import { emptyLayout, restoredLayout } from './restored-layout.ts'
+import { sourceOf, stageSource } from './snapshot-manager.ts'
+
+export interface Origin {
+  readonly source: StateSource
+  /** The data of OSDs in memory inside this process, which is not in the directory. */
+  readonly osds: CapturedState['osds'] | undefined
+}
+
+/** In a directory that has been claimed. @throws SepiolaError EEXIST (it has a cluster), and as `ClusterState.load`. */
+export async function makeFromState(env: Env, dir: string, state: ClusterState | string, asked: ClusterOptions): Promise<Origin> {
+  checkChoices(asked)
+  if (hasCluster(dir)) throw new SepiolaError('EEXIST', `${dir} has a cluster already: restore the state in it, or name a new directory`)
+  const isInline = asked.mode !== 'processes'
+  const { store = isInline ? 'memory' : 'block' } = asked
+  const source = await sourceOf(state, isInline && store === 'memory')
+  const layout = await restoredLayout(source.head.layout, emptyLayout(source.head.layout, store))
+  const durably = asked.dir !== undefined
+  beginCreation(dir, durably ? writeFileDurably : replaceFile)
+  const kept = await stageSource({ env, dir, layout, durably }, source, isInline)
+  commitRestore(dir, durably)
+  removeFile(paths.provisioning(dir))
+  return { source, osds: kept?.osds }
+}

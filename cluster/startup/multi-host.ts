@@ -1,0 +1,182 @@
+// Starts the daemons of a machine that is not the only one of its cluster. The others may all be down, and come in any order: what cannot be had yet is
+// no failure. Daemons wait for it by themselves, for as long as it takes.
+import { existsSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { SepiolaError } from '../../src/base/mod.ts'
+import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
+import { daemonsOf, hasJoined, parseDaemonId, paths } from '../../src/datadir/layout.ts'
+import type { MachineRow } from '../../src/mon/types.ts'
+import { announce } from '../machines/announce.ts'
+import { type DaemonRequest, updateMembership } from '../machines/membership.ts'
+import { probeMonitors } from '../machines/reachability.ts'
+import { openSession, ownCaller, type Session } from '../machines/session.ts'
+import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors.ts'
+import { makeOsd } from '../provision/osds.ts'
+import type { PreparedCluster } from '../provision/prepare.ts'
+import { applyChanges, makeFileSystem } from './apply-changes.ts'
+import { cannotServe, type MissingDaemon, missingFor } from './missing-daemons.ts'
+import type { StartingCluster, StartupOptions, StartupResult } from './startup.ts'
+import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
+
+const POLL_MS = 100
+/** How long a quorum is waited for where it is likely or needed; otherwise for one turn. */
+const QUORUM_MS = 20_000
+const ATTEMPT_MS = 2000
+/** Once this machine's daemons have their places: for so long nothing may change, or for so long at most things may. */
+const SETTLED_MS = 2000
+const CHANGING_MS = 20_000
+/** How long a monitor may take to hear that it has been removed meanwhile. */
+const REMOVED_MS = 5000
+
+export class MultiHostStartup {
+  readonly #cluster: StartingCluster
+  readonly #prepared: PreparedCluster
+  readonly #options: StartupOptions & DaemonRequest
+  readonly #deadline: number
+  readonly #missing = new Map<string, MissingDaemon>()
+  readonly #tried = new Set<string>()
+
+  constructor(rising: StartingCluster, prepared: PreparedCluster, given: StartupOptions & DaemonRequest) {
+    this.#cluster = rising
+    this.#prepared = prepared
+    this.#options = given
+    this.#deadline = performance.now() + (given.timeoutMs ?? 60_000)
+  }
+
+  async run(ran: () => void): Promise<StartupResult> {
+    try {
+      return await this.#work(ran)
+    } catch (error) {
+      throw this.#options.signal?.aborted ? new SepiolaError('ECANCELED', 'interrupted while the daemons started') : error
+    }
+  }
+
+  async #work(ran: () => void): Promise<StartupResult> {
+    const rising = this.#cluster
+    const named = (...kinds: string[]): string[] =>
+      daemonsOf(rising.layout).flatMap(({ name, kind }) => (kinds.includes(kind) ? [name] : []))
+    this.#options.onProgress?.('starting daemons')
+    await Promise.all(named('mon').map((name) => this.#start(name)))
+    if (rising.layout.mons.length === rising.layout.monHosts.length && this.#missing.size * 2 >= rising.layout.mons.length)
+      throw cannotServe(rising, [...this.#missing.values()], 'the monitors have no quorum')
+    const found = await this.#findQuorum()
+    await using session = typeof found === 'string' ? undefined : found
+    if (session) await this.#syncWithMonitors(session)
+    ran()
+    this.#options.signal?.throwIfAborted()
+    // A gateway is ready only once the monitors have answered.
+    for (const name of named('rgw')) void this.#start(name)
+    await Promise.all(named('osd', 'mds').map((name) => this.#start(name)))
+    if (!session) return { status: undefined, missing: [...this.#missing.values()], waiting: found as string }
+    for (const place of this.#prepared.newOsds) await this.#start((await makeOsd(rising.dir, place, session.command)).name)
+    return { status: await this.#settle(session), missing: [...this.#missing.values()] }
+  }
+
+  async #start(name: string): Promise<void> {
+    try {
+      await this.#cluster.start(name)
+    } catch (error) {
+      this.#missing.set(name, missingFor(this.#cluster.dir, name, error as Error))
+    }
+    this.#tried.add(name)
+  }
+
+  /** Whether the monitors have to hear of something before the daemons start. */
+  get #hasChanges(): boolean {
+    const { layout, before, newOsds, leastMons = 0 } = this.#prepared
+    const { osds = 0, mds = layout.mdss.length, rgw = layout.rgws.length } = this.#options
+    const wantsOthers = hasJoined(layout) && (osds > layout.osds.length || mds !== layout.mdss.length || rgw !== layout.rgws.length)
+    return wantsOthers || leastMons > layout.mons.length || newOsds.length > 0 || JSON.stringify(layout) !== JSON.stringify(before)
+  }
+
+  /** @returns a session, or a sentence on why there is none yet. */
+  async #findQuorum(): Promise<Session | string> {
+    const { dir, layout } = this.#cluster
+    const { signal, onProgress } = this.#options
+    onProgress?.('looking for the monitors')
+    const began = performance.now()
+    let failures: readonly string[]
+    // In turns, for monitors come and go meanwhile: a key counts as refused only when all that are asked have refused it.
+    for (let waitMs = 0; ; await sleep(POLL_MS, undefined, { signal })) {
+      const { monHosts, failures: unreached } = await probeMonitors(layout.monHosts, signal)
+      failures = unreached
+      try {
+        if (monHosts.length > 0) return await openSession(monHosts, ownCaller(dir, layout), ATTEMPT_MS, signal)
+      } catch (error) {
+        if ((error as SepiolaError).code !== 'ETIMEDOUT') throw error
+      }
+      if (monHosts.length > failures.length || this.#hasChanges) waitMs = QUORUM_MS
+      if (performance.now() >= Math.min(began + waitMs, this.#deadline)) break
+    }
+    const why = `the monitors have no quorum${failures.length > 0 ? ` (${failures.join('; ')})` : ''}`
+    if (!this.#hasChanges) return why
+    throw new SepiolaError(
+      'ETIMEDOUT',
+      `${why}, and have to agree to what the flags change: start this machine as it was, or the others first`,
+    )
+  }
+
+  async #syncWithMonitors(session: Session): Promise<void> {
+    const rising = this.#cluster
+    const { dir } = rising
+    const { command } = session
+    await settleMonitors(dir, command, REMOVED_MS)
+    for (const name of this.#missing.keys()) if (!daemonsOf(rising.layout).some((one) => one.name === name)) this.#missing.delete(name)
+    const { layout } = rising
+    if (hasJoined(layout)) await updateMembership(dir, layout, this.#options, session)
+    else {
+      while (rising.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
+        const name = await makeMonitor(dir, command)
+        await this.#start(name)
+        await awaitMonitor(command, parseDaemonId(name).id)
+      }
+      await applyChanges(rising, this.#prepared, command)
+      await Promise.all([makeFileSystem(rising.layout, command), announce(dir, rising.layout, command)])
+      for (const { name, kind } of daemonsOf(rising.layout)) {
+        if (kind !== 'mon' && (kind !== 'osd' || existsSync(paths.data(dir, name)))) await ensureKey(dir, name, command)
+      }
+    }
+  }
+
+  /** Resolves when this machine's daemons have their places, and the cluster is well or as well as it gets soon: data may move for hours. */
+  async #settle(session: Session): Promise<ClusterStatus> {
+    const { signal, onProgress } = this.#options
+    let placedAt: number | undefined
+    let held = { text: '', since: 0 }
+    for (; ; await sleep(POLL_MS, undefined, { signal })) {
+      const late = placedAt === undefined ? await this.#pendingDaemons(session) : []
+      if (placedAt === undefined && late.length === 0) {
+        placedAt = performance.now()
+        const { dir, layout } = this.#cluster
+        // With its OSDs in the map, copies are spread over it at once.
+        if (hasJoined(layout) && layout.osds.length > 0) await updateMembership(dir, layout, {}, session)
+        continue
+      }
+      const status = await askMonitors<ClusterStatus>(session.command, { prefix: 'status' })
+      const now = performance.now()
+      const text = describe(status)
+      if (text !== held.text) held = { text, since: now }
+      onProgress?.(text)
+      if (placedAt === undefined) {
+        if (now > this.#deadline) throw new SepiolaError('ETIMEDOUT', `${late.join(', ')} did not take part in time: ${text}`)
+        continue
+      }
+      if (status.health.status === 'HEALTH_OK' && allClean(status)) return status
+      // With OSDs down elsewhere, waiting mends nothing.
+      const mayStay = status.osdmap.num_up_osds < status.osdmap.num_osds || allActive(status)
+      if ((mayStay && now - held.since > SETTLED_MS) || now - placedAt > CHANGING_MS) return status
+    }
+  }
+
+  /** Daemons of this machine that run, and are not ready, up or in the quorum yet. */
+  async #pendingDaemons({ command }: Session): Promise<string[]> {
+    const rows = await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' })
+    const down = rows.flatMap((row) => row.down)
+    for (const { name, pid, ended } of this.#cluster.states()) {
+      if (pid === undefined && this.#tried.has(name) && !this.#missing.has(name))
+        this.#missing.set(name, missingFor(this.#cluster.dir, name, new Error(ended ?? 'was stopped while the cluster started')))
+    }
+    const names = daemonsOf(this.#cluster.layout).map(({ name }) => name)
+    return names.filter((name) => !this.#missing.has(name) && (!this.#tried.has(name) || down.includes(name)))
+  }
+}

@@ -1,0 +1,154 @@
+// The file of a state (proto/FORMATS.md, "States"). It is written whole or not at all, and read as a stream: its size is not bounded by memory.
+import { randomUUID } from 'node:crypto'
+import { createReadStream, createWriteStream, statSync } from 'node:fs'
+import { open } from 'node:fs/promises'
+import { dirname, resolve } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { createGunzip, createGzip } from 'node:zlib'
+import { pb } from '../../proto/mod.ts'
+import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
+import { makeFolderDurably, syncAll, syncFolder } from '../../src/datadir/files.ts'
+import { renameOverSync, replaceablePath, unlinkFile } from '../../src/env/node/mod.ts'
+import { type Records, record } from './records.ts'
+
+const VERSION = 1
+const FIRST_LINE = /^sepiola state (\d{1,4})(\r?)\n/
+/** Above the largest value that an OSD takes. */
+const RECORD_BYTES_MAX = 512 << 20
+const CHUNK_BYTES = 256 << 10
+
+const reasons: Readonly<Record<string, readonly [ErrorCode, string]>> = {
+  ENOENT: ['ENOENT', 'there is no such file'],
+  EISDIR: ['EISDIR', 'it is a folder'],
+  ENOTDIR: ['ENOTDIR', 'a part of its path is a file'],
+  EACCES: ['EACCES', 'permission denied'],
+  EROFS: ['EROFS', 'its file system is read-only'],
+  ENOSPC: ['ENOSPC', 'its file system is full'],
+  Z_BUF_ERROR: ['EIO', 'it is cut short'],
+  Z_DATA_ERROR: ['EIO', 'it is damaged'],
+}
+function failure(what: string, cause: unknown): unknown {
+  if (cause instanceof SepiolaError || (cause as Error).name === 'AbortError') return cause
+  const [code, why] = reasons[String((cause as { code?: unknown }).code)] ?? ['EIO', (cause as Error).message]
+  return new SepiolaError(code, `${what}: ${why}`, { cause })
+}
+
+async function* framesOf(records: Records): AsyncGenerator<Buffer> {
+  let parts: Uint8Array[] = []
+  let bytes = 0
+  const add = (body: Uint8Array): void => {
+    const length = Buffer.alloc(4)
+    length.writeUInt32LE(body.length)
+    parts.push(length, body)
+    bytes += 4 + body.length
+  }
+  for await (const one of records) {
+    add(pb.StateRecord.encode(one))
+    if (bytes < CHUNK_BYTES) continue
+    yield Buffer.concat(parts)
+    parts = []
+    bytes = 0
+  }
+  add(pb.StateRecord.encode(record({ end: true })))
+  yield Buffer.concat(parts)
+}
+
+/** A state replaces only an earlier state, or an empty file. @throws SepiolaError EEXIST, EISDIR. */
+export async function assertMayHoldState(file: string): Promise<void> {
+  try {
+    const found = statSync(file, { throwIfNoEntry: false })
+    if (!found?.isDirectory()) replaceablePath(file)
+    if (!found || (found.isFile() && found.size === 0) || /^(sepiola state \d|version https:\/\/git-lfs)/.test(await firstBytes(file)))
+      return
+    throw new SepiolaError(
+      'EEXIST',
+      `${file} exists and is not a saved state, so it is not overwritten. Name another file, or delete it first.`,
+    )
+  } catch (cause) {
+    throw failure(`the state cannot be saved to ${file}`, cause)
+  }
+}
+
+/** For its owner alone: it has the cluster's keys. @throws SepiolaError; a file that was there stays. */
+export async function writeRecords(file: string, records: Records, signal?: AbortSignal): Promise<void> {
+  await assertMayHoldState(file)
+  const path = replaceablePath(resolve(file))
+  const temporary = `${path}.${randomUUID()}`
+  try {
+    makeFolderDurably(dirname(path))
+    const out = createWriteStream(temporary, { flags: 'wx', mode: 0o600 })
+    out.write(`sepiola state ${VERSION}\n`)
+    await pipeline(framesOf(records), createGzip({ level: 1, chunkSize: CHUNK_BYTES }), out, signal ? { signal } : {})
+    await syncAll([temporary])
+    renameOverSync(temporary, path)
+    syncFolder(dirname(path))
+  } catch (cause) {
+    await unlinkFile(temporary).catch(() => {})
+    throw failure(`the state cannot be saved to ${file}`, cause)
+  }
+}
+
+async function firstBytes(file: string): Promise<string> {
+  const handle = await open(file)
+  const { buffer } = await handle.read(Buffer.alloc(48), 0, 48, 0).finally(() => handle.close())
+  return buffer.toString('latin1')
+}
+
+/** @returns where the records begin. */
+async function checkFirstLine(file: string): Promise<number> {
+  const text = await firstBytes(file)
+  const [line, version, carriageReturn] = FIRST_LINE.exec(text) ?? []
+  if (text.startsWith('version https://git-lfs'))
+    throw new SepiolaError('EINVAL', `${file} is a pointer of Git LFS: 'git lfs pull' fetches the state`)
+  if (!line)
+    throw new SepiolaError('EINVAL', `${file} is no state of a cluster: 'sepiola cluster snapshot FILE' or state.save(FILE) makes one`)
+  if (carriageReturn) throw new SepiolaError('EIO', `${file} is damaged: its line ends were changed as those of a text; mark it as binary`)
+  if (Number(version) > VERSION)
+    throw new SepiolaError('EINVAL', `${file} is a state of format ${version}, and this release reads up to ${VERSION}`)
+  return line.length
+}
+
+/** @throws SepiolaError ENOENT, EINVAL (it is something else), EIO (damaged: at the latest with its last record). */
+export async function* readRecords(file: string): Records {
+  const damaged = new SepiolaError('EIO', `the state ${file} cannot be read: it is damaged`)
+  try {
+    const start = await checkFirstLine(file)
+    const bytes = createGunzip({ chunkSize: CHUNK_BYTES })
+    pipeline(createReadStream(file, { start }), bytes).catch(() => {}) // whoever reads `bytes` hears of it
+    let parts: Buffer[] = []
+    let [held, needed, hasEnded] = [0, 4, false]
+    for await (const chunk of bytes as AsyncIterable<Buffer>) {
+      parts.push(chunk)
+      held += chunk.length
+      if (held < needed) continue
+      let rest = Buffer.concat(parts)
+      for (; ; rest = rest.subarray(needed)) {
+        needed = rest.length < 4 ? 4 : 4 + rest.readUInt32LE()
+        if (needed > RECORD_BYTES_MAX) throw damaged
+        if (rest.length < needed) break
+        const one = decoded(rest.subarray(4, needed))
+        if (!one || hasEnded) throw damaged
+        hasEnded = one.end
+        if (!hasEnded) yield one
+      }
+      parts = [rest]
+      held = rest.length
+    }
+    if (!hasEnded || held > 0) throw damaged
+  } catch (cause) {
+    throw failure(`the state ${file} cannot be read`, cause)
+  }
+}
+
+function decoded(bytes: Uint8Array): pb.StateRecord | undefined {
+  try {
+    return pb.StateRecord.decode(bytes)
+  } catch {
+    return undefined
+  }
+}
+
+/** Reads it to its end: the checksum is there, and before it damage may look like anything. @throws as `readRecords`. */
+export async function checkFile(file: string): Promise<void> {
+  for await (const _ of readRecords(file));
+}

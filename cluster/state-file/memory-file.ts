@@ -1,0 +1,23 @@
+// The file by which an OSD that keeps its data in memory hands it to a state, and gets it from one. It is there only between two lives of the OSD.
+
+import { paths } from '../../src/datadir/layout.ts'
+import { removeFile } from '../../src/env/node/mod.ts'
+import { type DiskImage, MemoryDisk, MemoryStore } from '../../src/store/mod.ts'
+import { readRecords, writeRecords } from './file.ts'
+import { type Filler, fill, OsdFiller, osdRecords, type Records } from './records.ts'
+
+const storeOn = (disk: MemoryDisk): MemoryStore => new MemoryStore({ disk, totalBytes: Number.POSITIVE_INFINITY })
+export const diskFiller = (disk: MemoryDisk): Filler => new OsdFiller(storeOn(disk))
+export const imageRecords = (osd: string, image: DiskImage): Records => osdRecords(osd, storeOn(MemoryDisk.from(image)))
+
+/** @throws SepiolaError EIO. */
+export async function takeMemoryFile(dir: string, osd: string): Promise<MemoryDisk> {
+  const disk = new MemoryDisk()
+  await fill(readRecords(paths.memory(dir, osd)), async () => diskFiller(disk))
+  removeFile(paths.memory(dir, osd))
+  return disk
+}
+
+/** Once the OSD has stopped. */
+export const leaveMemoryFile = (dir: string, osd: string, disk: MemoryDisk): Promise<void> =>
+  writeRecords(paths.memory(dir, osd), imageRecords(osd, disk.image()))

@@ -1,0 +1,92 @@
+// Settles a cluster after the faults: waits until every PG is clean, has every copy read and compared (deep scrub), repairs damage, and looks again.
+import { type Rados, RadosError } from '../../src/librados/mod.ts'
+import { type RunStats, sleep } from './run-stats.ts'
+
+const POLL_MS = 500
+
+interface PgRow {
+  readonly pgid: string
+  readonly state: string
+  readonly last_deep_scrub_stamp: string
+  readonly stat_sum: { readonly num_scrub_errors: number; readonly num_objects_repaired: number }
+}
+
+async function ask(rados: Rados, args: Readonly<Record<string, unknown>>): Promise<unknown> {
+  const { rc, outs, out } = await rados.monCommand({ format: 'json', ...args })
+  if (rc < 0) throw RadosError.of(rc, outs)
+  const answer = new TextDecoder().decode(out)
+  return answer === '' ? undefined : JSON.parse(answer)
+}
+async function pgsOf(rados: Rados): Promise<readonly PgRow[]> {
+  const dump = (await ask(rados, { prefix: 'pg dump' })) as { pg_map?: { pg_stats: PgRow[] }; pg_stats?: PgRow[] }
+  return dump.pg_map?.pg_stats ?? dump.pg_stats ?? []
+}
+const isClean = ({ state }: PgRow): boolean => /(^|\+)active\+clean(\+|$)/.test(state)
+
+/** @returns after how many seconds; undefined: not in time, which is a violation. */
+export async function waitForClean(account: RunStats, rados: Rados, osds: number, timeoutMs: number): Promise<number | undefined> {
+  const begun = performance.now()
+  let last = ''
+  while (performance.now() - begun < timeoutMs) {
+    try {
+      const status = (await ask(rados, { prefix: 'status' })) as { osdmap: { num_up_osds: number; num_in_osds: number } }
+      const pgs = await pgsOf(rados)
+      const dirty = pgs.filter((pg) => !isClean(pg))
+      last = `${status.osdmap.num_up_osds} of ${osds} OSDs up; ${dirty.length} of ${pgs.length} PGs: ${[...new Set(dirty.map(({ state }) => state))].join(', ')}`
+      if (status.osdmap.num_up_osds === osds && status.osdmap.num_in_osds === osds && pgs.length > 0 && dirty.length === 0)
+        return Number(((performance.now() - begun) / 1000).toFixed(1))
+    } catch (error) {
+      if (!(error instanceof RadosError)) throw error
+      last = error.message
+    }
+    await sleep(POLL_MS)
+  }
+  account.violation(`not clean after ${timeoutMs / 1000} s: ${last}`)
+  return undefined
+}
+
+/** Has every PG deep-scrubbed after this call. @returns the PGs with errors; undefined: not all in time. */
+async function deepScrub(account: RunStats, rados: Rados, timeoutMs: number): Promise<readonly PgRow[] | undefined> {
+  const before = new Map((await pgsOf(rados)).map((pg) => [pg.pgid, pg.last_deep_scrub_stamp]))
+  const begun = performance.now()
+  for (let asked = Number.NEGATIVE_INFINITY; performance.now() - begun < timeoutMs; await sleep(POLL_MS)) {
+    const pgs = await pgsOf(rados)
+    const waiting = pgs.filter((pg) => before.get(pg.pgid) === pg.last_deep_scrub_stamp || /scrubbing|repair/.test(pg.state))
+    if (waiting.length === 0) return pgs.filter((pg) => pg.stat_sum.num_scrub_errors > 0)
+    // A request is lost where its primary changes.
+    if (performance.now() - asked < 15_000) continue
+    asked = performance.now()
+    for (const { pgid } of waiting) await rados.monCommand({ prefix: 'pg deep-scrub', pgid })
+  }
+  account.violation(`not every PG was deep-scrubbed within ${timeoutMs / 1000} s`)
+  return undefined
+}
+
+export interface ScrubVerdict {
+  readonly pgs: number
+  /** PGs that the first deep scrub found errors in, and after repair. */
+  readonly inconsistent: number
+  readonly inconsistentAfterRepair: number
+}
+/** @param damaged blocks that were damaged on purpose: without any, an error is a violation; with some, what repair leaves is. */
+export async function scrubAll(account: RunStats, rados: Rados, damaged: number, timeoutMs: number): Promise<ScrubVerdict | undefined> {
+  const { length: pgs } = await pgsOf(rados)
+  const found = await deepScrub(account, rados, timeoutMs)
+  if (!found) return undefined
+  if (found.length > 0 && damaged === 0)
+    account.violation(
+      `deep scrub finds errors, though no disk was damaged: ${found.map((pg) => `${pg.pgid} ${pg.stat_sum.num_scrub_errors}`).join(', ')}`,
+    )
+  if (found.length === 0) return { pgs, inconsistent: 0, inconsistentAfterRepair: 0 }
+  for (const { pgid } of found) await rados.monCommand({ prefix: 'pg repair', pgid })
+  const begun = performance.now()
+  let left: readonly PgRow[] = found
+  while (left.length > 0 && performance.now() - begun < timeoutMs) {
+    await sleep(POLL_MS)
+    const names = new Set(found.map(({ pgid }) => pgid))
+    left = (await pgsOf(rados)).filter((pg) => names.has(pg.pgid) && (pg.stat_sum.num_scrub_errors > 0 || !isClean(pg)))
+  }
+  const again = await deepScrub(account, rados, timeoutMs)
+  for (const pg of again ?? []) account.violation(`${pg.pgid} is inconsistent after repair: ${pg.stat_sum.num_scrub_errors} errors`)
+  return { pgs, inconsistent: found.length, inconsistentAfterRepair: again?.length ?? found.length }
+}

@@ -1,0 +1,22 @@
+// Place: the parameters of #/objects, with names as a URL carries them, and the `rados` commands for it.
+import { nameFromUrl } from '../../../contract/browse.ts'
+import { operands, option } from '../item.ts'
+
+export type ObjectLocation = {
+  readonly pool: string
+  /** The one namespace that is listed; absent: all. */
+  readonly only?: string
+  readonly object?: string
+  readonly namespace?: string
+  readonly locator?: string
+  readonly snap?: string
+}
+
+export const rados = ({ pool, namespace = '', locator = '' }: ObjectLocation, verb: string, ...words: string[]): string[] => [
+  'rados',
+  verb,
+  ...option('pool', pool),
+  ...option('namespace', nameFromUrl(namespace)),
+  ...option('object-locator', nameFromUrl(locator)),
+  ...operands(...words),
+]

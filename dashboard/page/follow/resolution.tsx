@@ -1,0 +1,81 @@
+// The first two stations: the records that a door reads, and the objects that they lead to. Each of either can be chosen and followed.
+import type { DataObject, DataPath, ObjectPosition } from '../../contract/follow.ts'
+import { Badge, CommandLine, formatBytes, formatDuration, href } from '../kit/mod.ts'
+import { PathSection } from './section.tsx'
+import { text } from './texts/resolution.ts'
+
+interface Choice {
+  readonly way: DataPath
+  readonly chosen: ObjectPosition | undefined
+  onChoose(spot: ObjectPosition): void
+}
+const isSame = (a: ObjectPosition, b: ObjectPosition | undefined): boolean =>
+  a.oid === b?.oid && a.pool === b.pool && a.namespace === b.namespace
+
+function locateWords({ door, name, byte, objects }: DataPath): string[] {
+  if (door !== 'rados') return ['locate', byte > 0 ? `${name}+${byte}` : name, '--trace']
+  const namespace = objects[0]?.spot.namespace
+  return ['locate', name, ...(namespace ? [`--namespace=${namespace}`] : []), '--trace']
+}
+
+export const LookupSteps = ({ way, chosen, onChoose }: Choice) => (
+  <PathSection id="door" title={text.doorTitle[way.door]} why={text.doorWhy[way.door]}>
+    <ol class="follow-steps">
+      {way.steps.map(({ what, details, spot, ms }, i) => (
+        <li key={i}>
+          <h3>
+            {text.stepNames[what]} {ms !== undefined && <small>{formatDuration(ms)}</small>}
+          </h3>
+          <p class="name">{text.steps[what](details)}</p>
+          {spot && (
+            <button type="button" class="follow-object" aria-pressed={isSame(spot, chosen)} onClick={() => onChoose(spot)}>
+              <code class="name">{spot.oid}</code>
+              <small class="name">{spot.pool}</small>
+            </button>
+          )}
+        </li>
+      ))}
+    </ol>
+    <CommandLine words={locateWords(way)} />
+  </PathSection>
+)
+
+function absence(object: DataObject, { door, objects }: DataPath): string {
+  if (door === 'rados') return text.notThere
+  const next = objects[objects.indexOf(object) + 1]
+  return next?.parent && next.parent !== object.parent ? text.askParent : text.hole
+}
+
+export function Objects({ way, chosen, onChoose }: Choice) {
+  const { name, size, byte, objects, count, earlier, later } = way
+  const holder = objects.find(({ hasByte, isAbsent }) => hasByte && !isAbsent)
+  const where = holder ? text.byteIsAt(byte, holder.spot.offset) : text.byteInHole(byte)
+  return (
+    <PathSection id="objects" title={text.objectsTitle} why={text.objectsWhy[way.door]}>
+      <p>{size === 0 || count === 0 ? text.noBytes : `${text.cutInto(formatBytes(size), count)} ${where}`}</p>
+      <div class="follow-objects">
+        {objects.map((object) => (
+          <button
+            key={`${object.spot.pool}/${object.spot.oid}`}
+            type="button"
+            class={`follow-object ${object.isAbsent ? 'follow-absent' : ''}`}
+            aria-pressed={isSame(object.spot, chosen)}
+            onClick={() => onChoose(object.spot)}
+          >
+            <span>{text.range(formatBytes(object.bytes), formatBytes(object.at))}</span>
+            <code class="name">{object.spot.oid}</code>
+            {object.parent && <small class="name">{text.ofParent(object.parent)}</small>}
+            {object.isAbsent && <small>{absence(object, way)}</small>}
+            {object.hasByte && <Badge tone="info">▲ {text.theByte(byte)}</Badge>}
+          </button>
+        ))}
+      </div>
+      {(earlier ?? later) !== undefined && (
+        <div class="row">
+          {earlier !== undefined && <a href={href('follow', { name, byte: earlier })}>← {text.earlier}</a>}
+          {later !== undefined && <a href={href('follow', { name, byte: later })}>{text.later} →</a>}
+        </div>
+      )}
+    </PathSection>
+  )
+}

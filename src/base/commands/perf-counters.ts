@@ -1,0 +1,93 @@
+// Counters of daemons as `perf dump` shows them, by Ceph's names. They rise from the start of the daemon on.
+import { SepiolaError } from '../errors.ts'
+
+/** Durations in seconds: how many, their sum and their mean. */
+export interface PerfLatency {
+  readonly avgcount: number
+  readonly sum: number
+  readonly avgtime: number
+}
+export const perfLatency = (count: number, sumMs: number): PerfLatency => ({
+  avgcount: count,
+  sum: sumMs / 1000,
+  avgtime: count > 0 ? sumMs / count / 1000 : 0,
+})
+
+/** Clients' reads and writes that an OSD has answered as a primary. */
+export interface PerfOps {
+  readonly op_r: number
+  readonly op_r_out_bytes: number
+  readonly op_r_latency: PerfLatency
+  readonly op_w: number
+  readonly op_w_in_bytes: number
+  readonly op_w_latency: PerfLatency
+}
+/** With the objects that it has recovered or backfilled as a primary. */
+export interface PerfWork extends PerfOps {
+  readonly recovery_ops: number
+  readonly recovery_bytes: number
+}
+
+export interface OsdPerfDump {
+  readonly osd: PerfWork & {
+    readonly op: number
+    readonly op_in_bytes: number
+    readonly op_out_bytes: number
+    readonly op_latency: PerfLatency
+    readonly op_wip: number
+    /** Of these, how many are older than osd_op_complaint_time_ms. */
+    readonly op_slow: number
+    readonly numpg: number
+    readonly numpg_primary: number
+    readonly numpg_replica: number
+    readonly numpg_stray: number
+    readonly stat_bytes: number
+    readonly stat_bytes_used: number
+    readonly stat_bytes_avail: number
+  }
+  readonly objectstore: { readonly commit_lat: Pick<PerfLatency, 'avgtime'> }
+  /** By pool id. A pool for which the OSD has done nothing is absent. */
+  readonly pools: Readonly<Record<string, PerfWork>>
+  /** Of the data objects of RBD images, by "POOL_ID/NAMESPACE/IMAGE_ID". The pool is that of the image's header. */
+  readonly images: Readonly<Record<string, PerfOps>>
+  /** What recovery and backfill have brought here, by the id of the OSD that sent it. */
+  readonly recovery_from: Readonly<Record<string, { readonly objects: number; readonly bytes: number }>>
+}
+
+export interface MdsPerfDump {
+  readonly mds: { readonly inodes: number }
+  readonly mds_server: { readonly handle_client_request: number }
+  readonly mds_sessions: { readonly session_count: number }
+  readonly objecter: { readonly op_r: number; readonly op_w: number; readonly op_active: number }
+}
+
+/** Seconds. */
+export const RGW_LATENCY_BOUNDS: readonly number[] = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30]
+export interface RgwOperationCounters {
+  /** Requests by the HTTP status of their answers. */
+  readonly statuses: Readonly<Record<string, number>>
+  readonly latency: PerfLatency
+  /** For each of RGW_LATENCY_BOUNDS, the requests that took no longer. */
+  readonly within: readonly number[]
+  /** Of bodies. */
+  readonly received_bytes: number
+  readonly sent_bytes: number
+}
+/** A gateway reports these to the monitors: `service perf`. */
+export interface RgwPerfDump {
+  /** Requests under way. */
+  readonly qactive: number
+  /** By AWS's name of the operation. */
+  readonly operations: Readonly<Record<string, RgwOperationCounters>>
+}
+
+/** All, or the group that the command names, or one counter of it. @throws SepiolaError ENOENT. */
+export function perfSelection(all: object, { logger, counter }: Readonly<Record<string, unknown>>): object {
+  if (logger === undefined) return all
+  const group: object | undefined = new Map(Object.entries(all)).get(String(logger))
+  if (!group) throw new SepiolaError('ENOENT', `there are no counters '${logger}', only ${Object.keys(all).join(', ')}`)
+  if (counter === undefined) return { [String(logger)]: group }
+  const value: unknown = new Map(Object.entries(group)).get(String(counter))
+  if (value === undefined) throw new SepiolaError('ENOENT', `${logger} has no counter '${counter}'`)
+  return { [String(logger)]: { [String(counter)]: value } }
+}

@@ -1,0 +1,280 @@
+// `sepiola cluster ...`: the daemons of a local cluster as processes, and faults on purpose.
+
+import { addAbortListener } from 'node:events'
+import { resolve } from 'node:path'
+import { addedButStopped, assertNotInUseElsewhere, assertStatesKnown } from '../../../cluster/internal.ts'
+import {
+  addOsd,
+  addServer,
+  awaitMonitor,
+  checkS3Faults,
+  daemonsOf,
+  endAbandoned,
+  type Faults,
+  faultAdvice,
+  faultNames,
+  faultTexts,
+  hasCluster,
+  parseDaemonId,
+  processRunner,
+  type Runner,
+  readLayout,
+  rebuildMonitor,
+  rotateAdminKey,
+  rotateKey,
+  type S3Fault,
+  withAdvice,
+  withFault,
+  withoutFault,
+} from '../../../cluster/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
+import { Rados, RadosError } from '../../librados/mod.ts'
+import { connector } from '../common/connect.ts'
+import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
+import { type CliIo, UsageError } from '../common/io.ts'
+import { unknownCommand } from '../common/tool.ts'
+import { runState } from './snapshot.ts'
+import { clusterTool } from './usage.ts'
+
+const ELSEWHERE = 'in another container or on another machine'
+const signalPattern = /^(?:SIG)?(KILL|TERM|INT|HUP|QUIT|ABRT|SEGV|STOP|CONT)$/
+
+/** A command to the monitors; resolves with its output. */
+const commandOf =
+  (rados: Rados) =>
+  async (args: Readonly<Record<string, unknown>>): Promise<Uint8Array> => {
+    const { rc, outs, out } = await rados.monCommand(args)
+    if (rc < 0) throw RadosError.of(rc, outs)
+    return out
+  }
+
+export async function runCluster(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
+  const [verb = '', ...rest] = argv
+  const dir = resolve(globals.dir)
+  const known = (text: string): string => {
+    let name: string
+    try {
+      name = parseDaemonId(text).name
+    } catch (error) {
+      throw new UsageError((error as Error).message)
+    }
+    const all = daemonsOf(readLayout(dir)).map((d) => d.name)
+    if (!all.includes(name)) throw new SepiolaError('ENOENT', `this cluster has no ${name}: it has ${all.join(', ')}`)
+    return name
+  }
+  const oneDaemon = (): string =>
+    known(parseFlags(rest, {}, { min: 1, max: 1, usage: `sepiola cluster ${verb} ID` }).positionals[0] as string)
+  const runner = () => io.runner ?? processRunner(dir, () => readLayout(dir))
+  const add = async (make: (rados: Rados) => Promise<string>, ready?: (rados: Rados, name: string) => Promise<void>): Promise<number> => {
+    const { connect, close } = connector(globals, io.signal)
+    using _cutOff = io.cutOff && addAbortListener(io.cutOff, close)
+    const start = async (rados: Rados): Promise<string> => {
+      const made = await make(rados)
+      await runner()
+        .start(made, io.cutOff)
+        .catch((error: Error) => {
+          throw addedButStopped({ dir, isInline: runner().isInline }, made, error)
+        })
+      await ready?.(rados, made)
+      return made
+    }
+    const name = await connect().then(start).finally(close)
+    io.out(globals.format === 'plain' ? `${name}\n` : `${JSON.stringify({ id: name })}\n`)
+    io.err(`started ${name}`)
+    return 0
+  }
+  if (!io.runner && hasCluster(dir)) {
+    const onlyLists = verb === 'ls' || (verb === 'inject' && rest[0] === 'ls')
+    await (onlyLists ? assertStatesKnown : assertNotInUseElsewhere)(dir, readLayout(dir))
+  }
+  switch (verb) {
+    case 'ls': {
+      parseFlags(rest, {}, { min: 0, max: 0, usage: 'sepiola cluster ls' })
+      const states = runner().states()
+      if (globals.format !== 'plain') {
+        const rows = states.map(({ name, pid, state, ended, isElsewhere }) => ({
+          id: name,
+          pid: pid ?? null,
+          state,
+          ended,
+          elsewhere: isElsewhere,
+        }))
+        io.out(`${JSON.stringify(rows, undefined, globals.format === 'json-pretty' ? 2 : 0)}\n`)
+      } else {
+        const width = Math.max(8, ...states.map(({ name }) => name.length))
+        const row = (id: string, pid: string, state: string, ended = ''): string =>
+          `${id.padEnd(width)} ${pid.padEnd(8)} ${state.padEnd(9)}${ended}`.trimEnd()
+        io.out(
+          `${[row('ID', 'PID', 'STATE'), ...states.map((d) => row(d.name, String(d.pid ?? '-'), d.state, d.isElsewhere ? ELSEWHERE : d.ended))].join('\n')}\n`,
+        )
+      }
+      return 0
+    }
+    case 'kill': {
+      const usage = 'sepiola cluster kill ID [--signal KILL]'
+      const { values, positionals } = parseFlags(rest, { signal: { type: 'string', short: 's' } }, { min: 1, max: 1, usage })
+      const signal = signalPattern.exec(values.signal ?? 'KILL')
+      if (!signal) throw new UsageError(`--signal: '${values.signal}' is no signal that can be sent; usage: ${usage}`)
+      const name = known(positionals[0] as string)
+      await runner().kill(name, `SIG${signal[1]}` as NodeJS.Signals)
+      io.err(`sent SIG${signal[1]} to ${name}`)
+      return 0
+    }
+    case 'start': {
+      const name = oneDaemon()
+      await endAbandoned(dir, readLayout(dir))
+      await runner()
+        .start(name, io.cutOff)
+        .catch((error: Error) => {
+          throw withAdvice({ dir, isInline: runner().isInline }, name, error, faultAdvice(dir, runner(), name))
+        })
+      io.err(`started ${name}`)
+      return 0
+    }
+    case 'pause':
+    case 'resume': {
+      const name = oneDaemon()
+      await runner()[verb](name)
+      io.err(`${verb}d ${name}`)
+      return 0
+    }
+    case 'add-osd': {
+      const { values } = parseFlags(
+        rest,
+        { host: { type: 'string' }, rack: { type: 'string' } },
+        { min: 0, max: 0, usage: 'sepiola cluster add-osd [--host H] [--rack R]' },
+      )
+      return add(async (rados) => (await addOsd(dir, values, commandOf(rados))).name)
+    }
+    case 'add-mon': {
+      const [id] = parseFlags(rest, {}, { min: 0, max: 1, usage: 'sepiola cluster add-mon [NAME]' }).positionals
+      if (id !== undefined && !/^(mon\.)?[\w-]{1,64}$/.test(id))
+        throw new UsageError("a monitor's name has 1 to 64 letters, digits, '-' and '_'")
+      return add(
+        (rados) => addServer(dir, 'mon', commandOf(rados), id?.replace(/^mon\./, '')),
+        (rados, name) => awaitMonitor(commandOf(rados), parseDaemonId(name).id),
+      )
+    }
+    case 'add-mds':
+    case 'add-rgw':
+      parseFlags(rest, {}, { min: 0, max: 0, usage: `sepiola cluster ${verb}` })
+      return add((rados) => addServer(dir, verb === 'add-mds' ? 'mds' : 'rgw', commandOf(rados)))
+    case 'snapshot':
+    case 'restore':
+      return runState(verb, rest, dir, io)
+    case 'rebuild': {
+      const name = oneDaemon()
+      const { connect, close } = connector(globals, io.signal)
+      try {
+        await rebuildMonitor(dir, name, commandOf(await connect()))
+      } finally {
+        await close()
+      }
+      await runner().start(name)
+      io.err(`${name} has been made anew and started`)
+      return 0
+    }
+    case 'rotate-key': {
+      const isAdmin = rest.length === 1 && rest[0] === 'client.admin'
+      const name = isAdmin ? 'client.admin' : oneDaemon()
+      const { connect, close } = connector(globals, io.signal)
+      try {
+        const rados = await connect()
+        const command = commandOf(rados)
+        if (isAdmin) {
+          await rotateAdminKey(dir, command, () => Rados.connect({ dir }))
+          io.err(`client.admin has a new key, in ${dir}/keyring`)
+        } else {
+          const used = await rotateKey(dir, name, command)
+          io.err(used ? `${name} uses its new key` : `${name} will use its new key when it starts`)
+        }
+      } finally {
+        await close()
+      }
+      return 0
+    }
+    case 'partition': {
+      const { positionals } = parseFlags(rest, {}, { min: 2, max: 64, usage: 'sepiola cluster partition A,B C,D' })
+      const groups = positionals.map((group) => group.split(',').filter(Boolean).map(known))
+      const all = groups.flat()
+      if (new Set(all).size !== all.length) throw new UsageError('a daemon can be in one group only')
+      await runner().partition(groups)
+      io.err(`separated ${groups.map((g) => g.join('+')).join(' | ')}`)
+      return 0
+    }
+    case 'inject':
+      return runInject(rest, globals, io, runner(), known)
+    case 'heal':
+      parseFlags(rest, {}, { min: 0, max: 0, usage: 'sepiola cluster heal' })
+      await runner().partition([])
+      io.err('the network is whole again')
+      return 0
+    default:
+      throw unknownCommand(clusterTool, argv)
+  }
+}
+
+const s3FaultFlags = {
+  status: { type: 'string' },
+  code: { type: 'string' },
+  cut: { type: 'boolean' },
+  half: { type: 'boolean' },
+  after: { type: 'boolean' },
+  delay: { type: 'string' },
+  times: { type: 'string' },
+} as const
+
+/** @throws UsageError. */
+function s3FaultOf(on: string | undefined, values: { [Flag in keyof typeof s3FaultFlags]?: string | boolean }): S3Fault {
+  const number = (flag: 'status' | 'delay' | 'times'): number | undefined =>
+    values[flag] === undefined ? undefined : wholeNumber(`--${flag}`, String(values[flag]), 0, 1, 1_000_000)
+  const { code, cut, half, after } = values
+  return {
+    on: on ?? '',
+    status: number('status'),
+    code: code === undefined ? undefined : String(code),
+    cut: cut === true,
+    half: half === true,
+    after: after === true,
+    delayMs: number('delay'),
+    times: number('times'),
+  }
+}
+
+async function runInject(
+  argv: readonly string[],
+  globals: Globals,
+  io: CliIo,
+  runner: Runner,
+  known: (text: string) => string,
+): Promise<number> {
+  const usage = `sepiola cluster inject ID ${faultNames.join('|')}|clear [MS], sepiola cluster inject rgw.ID s3 'OPERATION BUCKET/KEY' HOW, or sepiola cluster inject ls`
+  const { positionals, values } = parseFlags(argv, s3FaultFlags, { min: 1, max: 3, usage })
+  const [id = '', fault, value] = positionals
+  if (fault !== 's3' && Object.keys(values).length > 0)
+    throw new UsageError(`--${Object.keys(values)[0]} is for faults of S3; usage: ${usage}`)
+  if (id === 'ls' && fault === undefined) {
+    const all = Object.entries(runner.faults()).map(([daemon, faults]) => ({ id: daemon, faults: faultTexts(faults) }))
+    if (globals.format !== 'plain') io.out(`${JSON.stringify(all, undefined, globals.format === 'json-pretty' ? 2 : 0)}\n`)
+    else
+      io.out(
+        all.length === 0 ? 'no faults are injected\n' : `${all.map((row) => `${row.id.padEnd(8)} ${row.faults.join(', ')}`).join('\n')}\n`,
+      )
+    return 0
+  }
+  const name = known(id)
+  if (fault === undefined) throw new UsageError(`which fault? usage: ${usage}`)
+  let faults: Faults
+  try {
+    const before = runner.faults()[name] ?? {}
+    if (fault === 's3') faults = { ...before, s3: [...(before.s3 ?? []), s3FaultOf(value, values)] }
+    else if (fault === 'clear' || fault === 'none') faults = value === undefined ? {} : withoutFault(before, value)
+    else faults = withFault(before, fault, value)
+    await checkS3Faults(name, faults)
+  } catch (error) {
+    throw new UsageError(`${(error as Error).message}; usage: ${usage}`)
+  }
+  await runner.inject(name, faults)
+  io.err(faultTexts(faults).length === 0 ? `${name} has no faults any more` : `${name} has ${faultTexts(faults).join(', ')}`)
+  return 0
+}

@@ -1,0 +1,420 @@
+// `sepiola up` and `sepiola down`: start a cluster of processes, and stop it.
+
+import { resolve } from 'node:path'
+import { assertNotInUseElsewhere, assertRunFilesKept } from '../../../cluster/internal.ts'
+import {
+  Cluster,
+  type ClusterOptions,
+  cephTakesPath,
+  checkWords,
+  type DaemonKind,
+  daemonState,
+  daemonsOf,
+  faultAdvice,
+  hasAdminKey,
+  hasCluster,
+  hasJoined,
+  isAlive,
+  isAmongOthers,
+  isBeforeMds,
+  processRunner,
+  readLayout,
+  readTopology,
+  type S3Access,
+  speaksCeph,
+  stopAll,
+} from '../../../cluster/mod.ts'
+import { hostPort } from '../../base/mod.ts'
+import { commandWord, setVariables } from '../../env/node/mod.ts'
+import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
+import { type CliIo, UsageError } from '../common/io.ts'
+import { dashboardFlags, dashboardFlagsHelp, dashboardLines, dashboardOptions } from './dashboard.ts'
+import { assertMayHoldToken, inspectMachines, type JoinToken } from './machines.ts'
+
+const upUsage =
+  'sepiola up [--dir D] [--host ADDRESS [--machine NAME] [--token-file F]] [--mons 3] [--osds 3 | --topology FILE] [--mds 1] [--rgw 1] [--size 3] [--port-base 6789] [--s3-port 9000] [--access-key A --secret-key S] [S3-ENDPOINT] [DASHBOARD | --no-dashboard] [--store block|memory] [--tls | --no-tls | --tls-cert F --tls-key F --tls-ca F] [--no-ceph-protocol] [--option NAME=VALUE]... [--restart] [--detach]'
+
+export const upHelp = `${upUsage}
+The defaults are those of a new cluster. One that there is starts as it was, with what the flags change: more OSDs, other numbers of metadata servers and
+gateways, ports, S3 keys, options, TLS. What cannot change (monitors, the store, the size of pools) is refused.
+--host ADDRESS is where the daemons listen and other machines find them (127.0.0.1); it prints the line with which one joins, or writes its token to
+--token-file. Beyond loopback the defaults are TLS, HTTPS for S3, and one monitor, for the next machines bring theirs. --machine names it in the CRUSH map.
+S3-ENDPOINT, kept over restarts as the rest is:
+  --s3-host ADDRESS          where the gateways listen (--host; ::1, or 0.0.0.0 for the network)
+  --s3-domain NAME,...       names of that host: each bucket is also at BUCKET.NAME, as it is at BUCKET.localhost
+  --s3-region REGION         what the gateways call their region (us-east-1); clients may name any
+  --s3-tls, --no-s3-tls      HTTPS with a certificate of the cluster's own, whose CA is printed; HTTP again
+  --s3-tls-cert F --s3-tls-key F [--s3-tls-ca F]   HTTPS with a certificate of yours; the CA is for clients
+  --bucket NAME,...          buckets that exist whenever the cluster has started; the first user's
+  --s3-user UID[,ACCESS,SECRET]   a user beside the first who exists then, too; may be repeated
+  --s3-anonymous, --no-s3-anonymous   requests without a signature are the first user's: WHOEVER REACHES THE PORT MAY READ, CHANGE AND DELETE EVERYTHING.
+                             Pages from elsewhere in a browser may not, unless a bucket's CORS rules name their origin.
+  --s3-anonymous BUCKET,...  the same for the objects of these buckets alone, which are made if need be
+${dashboardFlagsHelp}
+Ceph's own programs connect with DIR/ceph.conf. --no-ceph-protocol shuts them out, until --ceph-protocol lets them in again.
+Without --detach the daemons end with this command, whatever ends it; --restart starts those again that die.
+A daemon of a cluster that there is may fail to start: the others serve without it, and stderr says why and what to do. The exit code is 0 then, and --format
+json tells 'health' and the daemons that are 'down'; it is 1, and nothing is left running, where no data could be served.
+A machine among others does not wait for those that are down: without a quorum its daemons run and wait, 'health' is NO_QUORUM, and the exit code is 0.`
+
+/** Those that `join` has too. */
+export const machineFlags = {
+  mons: { type: 'string' },
+  osds: { type: 'string' },
+  mds: { type: 'string' },
+  rgw: { type: 'string' },
+  host: { type: 'string' },
+  machine: { type: 'string' },
+  'port-base': { type: 'string' },
+  's3-port': { type: 'string' },
+  's3-host': { type: 'string' },
+  tls: { type: 'boolean' },
+  'no-tls': { type: 'boolean' },
+  'tls-cert': { type: 'string' },
+  'tls-key': { type: 'string' },
+  option: { type: 'string', multiple: true },
+  restart: { type: 'boolean' },
+  detach: { type: 'boolean' },
+} as const
+type MachineFlags = ReturnType<typeof parseFlags<typeof machineFlags>>['values']
+
+const flags = {
+  ...machineFlags,
+  size: { type: 'string' },
+  topology: { type: 'string' },
+  'token-file': { type: 'string' },
+  's3-domain': { type: 'string', multiple: true },
+  's3-region': { type: 'string' },
+  's3-tls': { type: 'boolean' },
+  'no-s3-tls': { type: 'boolean' },
+  's3-tls-cert': { type: 'string' },
+  's3-tls-key': { type: 'string' },
+  's3-tls-ca': { type: 'string' },
+  's3-anonymous': { type: 'string' },
+  'no-s3-anonymous': { type: 'boolean' },
+  's3-user': { type: 'string', multiple: true },
+  bucket: { type: 'string', multiple: true },
+  'access-key': { type: 'string' },
+  'secret-key': { type: 'string' },
+  store: { type: 'string' },
+  'ceph-protocol': { type: 'boolean' },
+  'no-ceph-protocol': { type: 'boolean' },
+  ...dashboardFlags,
+  'no-dashboard': { type: 'boolean' },
+} as const
+
+/** The value of --s3-anonymous may be left out. */
+export const withAnonymousValue = (argv: readonly string[]): string[] =>
+  argv.map((arg, n) => (arg === '--s3-anonymous' && (argv[n + 1] ?? '-').startsWith('-') ? `${arg}=*` : arg))
+
+export async function runUp(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
+  const { values } = parseFlags(withAnonymousValue(argv), flags, { min: 0, max: 0, usage: upUsage })
+  const { store } = values
+  if (store !== undefined && store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
+  if (values.topology !== undefined && values.osds !== undefined)
+    throw new UsageError('--topology says how many OSDs there are: leave out --osds')
+  const dashboard = dashboardOptions(values)
+  if (dashboard && values['no-dashboard']) throw new UsageError('--no-dashboard takes no settings of a dashboard')
+  const dir = resolve(globals.dir)
+  const isJoined = hasCluster(dir) && hasJoined(readLayout(dir))
+  const given: ClusterOptions = {
+    ...machineOptions(values, isJoined ? 0 : 1),
+    size: values.size === undefined ? undefined : wholeNumber('--size', values.size, 0, 1, 10),
+    topology: values.topology === undefined ? undefined : readTopology(values.topology),
+    store,
+    accessKey: values['access-key'],
+    secretKey: values['secret-key'],
+    ...s3Options(values),
+    dashboard: dashboard ?? !(values['no-dashboard'] || isJoined),
+    cephProtocol: toggleFlag(values, 'ceph-protocol'),
+    tls: tlsChoice(values, globals.tlsCa),
+  }
+  await checkUsage(given)
+  const start: StartFunction = (more) => Cluster.start({ ...withDefaults(dir, given), mode: 'processes', ...more })
+  return serve(start, { ...values, invites: values.host !== undefined && !isJoined, tokenFile: values['token-file'] }, globals, io)
+}
+
+/** @param least how few monitors and OSDs there may be. @throws UsageError. */
+export function machineOptions(values: MachineFlags, least: 0 | 1): ClusterOptions {
+  if (values.detach && values.restart) throw new UsageError('--restart needs somebody to watch: leave out --detach')
+  const options: Record<string, string> = {}
+  for (const pair of values.option ?? []) {
+    const at = pair.indexOf('=')
+    if (at < 1) throw new UsageError(`--option takes NAME=VALUE, not '${pair}'`)
+    options[pair.slice(0, at)] = pair.slice(at + 1)
+  }
+  const number = (name: 'mons' | 'osds' | 'mds' | 'rgw' | 'port-base' | 's3-port', min: number, max: number): number | undefined =>
+    values[name] === undefined ? undefined : wholeNumber(`--${name}`, values[name], 0, min, max)
+  return {
+    mons: number('mons', least, least === 0 ? 16 : 25),
+    osds: number('osds', least, 100),
+    mds: number('mds', 0, 16),
+    rgw: number('rgw', 0, 16),
+    host: values.host,
+    machine: values.machine ?? (values.host === undefined ? undefined : true),
+    portBase: number('port-base', 0, 65_000),
+    s3Port: number('s3-port', 0, 65_535),
+    s3Host: values['s3-host'],
+    options,
+  }
+}
+
+/** @throws UsageError in place of what the check throws. */
+export async function asUsage(check: () => unknown): Promise<void> {
+  try {
+    await check()
+  } catch (error) {
+    throw new UsageError((error as Error).message)
+  }
+}
+/** Values that are wrong whatever the machine and its files are. @throws UsageError. */
+export const checkUsage = (given: ClusterOptions): Promise<void> => asUsage(() => checkWords(given))
+
+type StartFunction = (more: Pick<ClusterOptions, 'onProgress' | 'onWarning' | 'signal'> & { readonly dir: string }) => Promise<Cluster>
+interface ServeOptions extends Pick<MachineFlags, 'detach' | 'restart'> {
+  /** With the line by which another machine joins. */
+  readonly invites?: boolean
+  readonly tokenFile?: string | undefined
+}
+
+/** Starts the daemons, says how they are reached, and stays with them unless it is to detach. */
+export async function serve(start: StartFunction, values: ServeOptions, globals: Globals, io: CliIo): Promise<number> {
+  const dir = resolve(globals.dir)
+  if (values.tokenFile !== undefined) assertMayHoldToken(values.tokenFile)
+  reportFaults(dir, io)
+  const progress = progressLine(io)
+  const warnings: string[] = []
+  const onWarning = (text: string): void => void warnings.push(text)
+  const cluster = await start({ dir, onProgress: progress.show, onWarning, signal: io.signal }).finally(progress.clear)
+  const { invitation, notes } = await inspectMachines(cluster, values.invites === true, values.tokenFile)
+  printReady(cluster, invitation, globals, io)
+  for (const note of [...cluster.notes, ...notes]) io.err(`note: ${note}`)
+  for (const warning of warnings) io.err(warning)
+  if (values.detach) {
+    await cluster.disconnect()
+    return 0
+  }
+  io.err(`running; Ctrl-C stops ${isAmongOthers(dir, cluster.layout) ? "this machine's daemons" : 'the cluster'}`)
+  await runUntilSignal(cluster, io, values.restart === true)
+  return 0
+}
+
+/** Faults on purpose last from one `up` to the next, and may hold that up for a minute. */
+function reportFaults(dir: string, io: CliIo): void {
+  const runner = processRunner(dir, () => readLayout(dir))
+  for (const line of faultAdvice(dir, runner)) io.err(`note: ${line}`)
+}
+
+/** A new cluster has what is usual; one that there is has what it has, but for what is given. */
+function withDefaults(dir: string, given: ClusterOptions): ClusterOptions {
+  if (hasCluster(dir)) return { ...given, mds: given.mds ?? (isBeforeMds(dir) ? 1 : undefined) }
+  return { ...given, mds: given.mds ?? 1, portBase: given.portBase ?? 6789, s3Port: given.s3Port ?? 9000 }
+}
+
+function tlsChoice(values: MachineFlags, ca: string | undefined): ClusterOptions['tls'] {
+  const { 'tls-cert': cert, 'tls-key': key } = values
+  const isTls = toggleFlag(values, 'tls')
+  if (cert === undefined && key === undefined && ca === undefined) return isTls
+  if (isTls === false) throw new UsageError('--no-tls takes no certificate')
+  if (cert === undefined || key === undefined || ca === undefined)
+    throw new UsageError('--tls-cert, --tls-key and --tls-ca are given together')
+  return { cert, key, ca }
+}
+
+interface S3Flags {
+  's3-domain'?: string[]
+  's3-region'?: string
+  's3-tls'?: boolean
+  'no-s3-tls'?: boolean
+  's3-tls-cert'?: string
+  's3-tls-key'?: string
+  's3-tls-ca'?: string
+  's3-anonymous'?: string
+  'no-s3-anonymous'?: boolean
+  's3-user'?: string[]
+  bucket?: string[]
+}
+/** `a,b` and repeated flags alike; '' for none. */
+const listOf = (values: readonly string[] | undefined): string[] | undefined =>
+  values?.flatMap((value) => value.split(',')).filter((value) => value !== '')
+
+/** Of a flag and its --no- form; undefined: neither is given. @throws UsageError. */
+export function toggleFlag<F extends string>(values: NoInfer<{ [K in F | `no-${F}`]?: string | boolean }>, flag: F): boolean | undefined {
+  if (values[flag] && values[`no-${flag}`]) throw new UsageError(`--${flag} or --no-${flag}, not both`)
+  return values[flag] === undefined && !values[`no-${flag}`] ? undefined : Boolean(values[flag])
+}
+
+/** @throws UsageError. */
+export function s3Options(values: S3Flags): Partial<ClusterOptions> {
+  const { 's3-tls-cert': cert, 's3-tls-key': key, 's3-tls-ca': ca, 's3-anonymous': open = '' } = values
+  const isTls = toggleFlag(values, 's3-tls')
+  const hasFiles = cert !== undefined || key !== undefined || ca !== undefined
+  if (hasFiles && (cert === undefined || key === undefined)) throw new UsageError('--s3-tls-cert and --s3-tls-key are given together')
+  if (hasFiles && isTls === false) throw new UsageError('--no-s3-tls takes no certificate')
+  return {
+    s3Region: values['s3-region'],
+    s3Domains: listOf(values['s3-domain']),
+    s3Tls: cert !== undefined && key !== undefined ? { cert, key, ca } : isTls,
+    s3Anonymous: toggleFlag(values, 's3-anonymous') && (open === '*' || listOf([open])),
+    buckets: listOf(values.bucket),
+    users: values['s3-user']?.map((text) => {
+      const [uid = '', accessKey, ...secret] = text.split(',')
+      if (accessKey !== undefined && secret.length === 0) throw new UsageError(`--s3-user takes UID or UID,ACCESS,SECRET, not '${text}'`)
+      return { uid, accessKey, secretKey: accessKey === undefined ? undefined : secret.join(',') }
+    }),
+  }
+}
+
+export function progressLine(io: CliIo): { show(text: string): void; clear(): void } {
+  let last = ''
+  return {
+    show(text): void {
+      if (!io.interactive || text === last) return
+      last = text
+      io.progress(text)
+    },
+    clear(): void {
+      if (io.interactive) io.progress('')
+    },
+  }
+}
+
+/** With these on three machines, any one of them may fail. The line has no npx, which would fetch a package of that name and hand it the token. */
+const SUGGESTED_JOIN_FLAGS = '--mons 1 --osds 3 --mds 1 --rgw 1'
+
+function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals: Globals, io: CliIo): void {
+  const { layout, startedInMs, startedHealth } = cluster
+  const down = cluster.daemons().filter((daemon) => !isAlive(daemon))
+  const count = (kind: DaemonKind, what: string): string => {
+    const all = daemonsOf(layout).filter((daemon) => daemon.kind === kind)
+    const missing = all.filter(({ name }) => down.some((daemon) => daemon.name === name)).length
+    return `${missing > 0 ? `${all.length - missing} of ` : ''}${all.length} ${what}${all.length === 1 ? '' : 's'}`
+  }
+  const serves = (kind: DaemonKind): boolean =>
+    daemonsOf(layout).some((daemon) => daemon.kind === kind && !down.some(({ name }) => name === daemon.name))
+  const isAdmin = hasAdminKey(cluster.dir, layout)
+  const ceph = speaksCeph(layout) && isAdmin ? cluster.ceph : undefined
+  const dashboard = cluster.hasDashboard ? cluster.dashboard : undefined
+  if (globals.format !== 'plain') {
+    const { endpoint, region, accessKeyId, secretAccessKey, caFile } = layout.rgws.length > 0 ? cluster.s3 : ({} as Partial<S3Access>)
+    const s3 = endpoint === undefined ? undefined : { endpoint, region, accessKeyId, secretAccessKey, caFile }
+    const indent = globals.format === 'json-pretty' ? 2 : 0
+    const ready = {
+      fsid: layout.fsid,
+      dir: cluster.dir,
+      machine: layout.machine && { name: layout.machine.name, host: layout.machine.host },
+      join: invitation,
+      mon_hosts: layout.monHosts,
+      s3,
+      ceph: ceph && { conf: ceph.conf, keyring: ceph.keyring },
+      dashboard,
+      seconds: startedInMs / 1000,
+      health: startedHealth,
+      down: down.map(({ name, ended }) => ({ id: name, ended })),
+    }
+    io.out(`${JSON.stringify(ready, undefined, indent)}\n`)
+    return
+  }
+  const where = globals.dir === './sepiola-data' ? '' : ` --dir ${commandWord(cluster.dir)}`
+  const lines = [
+    `${startedHealth} in ${(startedInMs / 1000).toFixed(1)} s: ${count('mon', 'monitor')}, ${count('osd', 'OSD')}, ${count('mds', 'metadata server')}, ${count('rgw', 'S3 gateway')} in ${cluster.dir}`,
+    '',
+    ...(dashboard ? dashboardLines(dashboard).map((line) => `  ${line}`) : []),
+    ...(layout.machine ? [`  machine     ${layout.machine.name} at ${layout.machine.host}`] : []),
+    `  monitors    ${layout.monHosts.join(' ')}`,
+    ...(layout.mons.length > 0
+      ? [`  gRPC        ${layout.mons.map(({ host, grpcPort: port }) => hostPort({ host, port })).join(' ')}`]
+      : []),
+    ...(isAdmin ? [`  keyring     ${cluster.dir}/keyring`] : []),
+    ...(layout.tls ? [`  TLS         ${cluster.dir}/tls/ca.pem`] : []),
+  ]
+  if (serves('rgw')) {
+    const { endpoint, accessKeyId, secretAccessKey, region, caFile } = cluster.s3
+    const { users = [], buckets = [], anonymous } = layout.s3
+    const [bucket = 'hello'] = buckets
+    const variables = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_DEFAULT_REGION: region }
+    lines.push(
+      `  S3          ${endpoint}${anonymous ? ` (requests without a signature may do everything${anonymous === true ? '' : ` with the objects of ${anonymous}`})` : ''}`,
+      ...(caFile ? [`  S3 CA       ${caFile}`] : []),
+      `  access key  ${accessKeyId}`,
+      `  secret key  ${secretAccessKey}`,
+      ...users.map((user) => `  S3 user     ${user.uid}: ${user.accessKeyId} ${user.secretAccessKey}`),
+      ...(buckets.length > 0 ? [`  buckets     ${buckets.join(' ')}`] : []),
+      '',
+      'Try:',
+      ...setVariables({ ...variables, ...(caFile ? { AWS_CA_BUNDLE: caFile } : {}) }).map((line) => `  ${line}`),
+      ...(buckets.length > 0 ? [] : [`  aws --endpoint-url ${endpoint} s3 mb s3://${bucket}`]),
+      `  aws --endpoint-url ${endpoint} s3 cp package.json s3://${bucket}/`,
+      `  aws --endpoint-url ${endpoint} s3 ls s3://${bucket}`,
+    )
+  } else lines.push('', 'Try:')
+  if (hasJoined(layout)) {
+    io.out([...lines, ...['status', 'machine ls', 'down'].map((words) => `  npx sepiola${where} ${words}`), ''].join('\n'))
+    return
+  }
+  if (serves('mds')) {
+    lines.push(
+      `  echo hello | npx sepiola${where} fs put - /hello.txt`,
+      `  npx sepiola${where} fs cat /hello.txt`,
+      `  npx sepiola${where} fs serve --sftp`,
+    )
+  }
+  lines.push(
+    `  npx sepiola${where} osd pool create rbd 8 && npx sepiola${where} rbd create disk --size 1G && npx sepiola${where} rbd serve rbd/disk`,
+    `  npx sepiola${where} status`,
+    ...(ceph
+      ? [cephTakesPath(ceph.conf) ? `  ceph -c ${commandWord(ceph.conf)} -s` : `  (cd ${commandWord(cluster.dir)} && ceph -c ceph.conf -s)`]
+      : []),
+    `  npx sepiola${where} osd tree`,
+    `  npx sepiola${where} cluster kill osd.1`,
+    `  npx sepiola${where} cluster start osd.1`,
+    `  npx sepiola${where} down`,
+    '',
+    ...(invitation
+      ? [
+          `On each further machine that has Sepiola, until ${invitation.expires}:`,
+          `  sepiola join --token ${invitation.token} ${SUGGESTED_JOIN_FLAGS}`,
+          '',
+        ]
+      : []),
+  )
+  io.out(lines.join('\n'))
+}
+
+/** Foreground: waits for Ctrl-C, SIGTERM or the end of the terminal; tells of daemons that end, and starts them again only if asked to. */
+async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Promise<void> {
+  const allStopped = await cluster.watch(io.signal, async ({ name, state, ended }) => {
+    if (state !== 'dead') return io.err(`${name} is ${state}`)
+    const what = `${name} ${ended ?? 'has died'}`
+    io.err(restart ? `${what}; starting it again` : `${what}; 'sepiola cluster start ${name}' brings it back`)
+    cluster.log(what).catch(() => {}) // without a quorum there is no log
+    if (restart) await cluster.start(name).catch((error: Error) => io.err(error.message))
+  })
+  if (allStopped) {
+    const isThere = hasCluster(cluster.dir)
+    return io.err(
+      isThere
+        ? 'all daemons have been stopped'
+        : `${cluster.dir} was moved or removed while the cluster ran: its daemons end by themselves`,
+    )
+  }
+  io.err('stopping')
+  await cluster.stop()
+  reportFaults(cluster.dir, io)
+}
+
+export async function runDown(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
+  parseFlags(argv, {}, { min: 0, max: 0, usage: 'sepiola down [--dir D]' })
+  const dir = resolve(globals.dir)
+  const layout = readLayout(dir)
+  await assertNotInUseElsewhere(dir, layout)
+  await assertRunFilesKept(dir, layout)
+  const alive = daemonsOf(layout).filter(({ name }) => isAlive(daemonState(dir, name)))
+  await stopAll(
+    layout,
+    processRunner(dir, () => layout),
+  )
+  io.err(alive.length > 0 ? `stopped ${alive.map((d) => d.name).join(', ')}` : 'nothing was running')
+  reportFaults(dir, io)
+  return 0
+}

@@ -1,0 +1,68 @@
+// Every name that Sepiola creates in a cluster's directory (layout.ts describes them). A name that is not listed here is never removed.
+import { KV_FILE } from '../env/mod.ts'
+import type { FolderContents } from '../env/node/mod.ts'
+import type { DaemonKind } from './layout.ts'
+
+/** The ownership mark of a directory and of the folders in it (folder-ownership.ts). */
+export const MARK = 'directory.id'
+/** In a daemon's folder that is or contains a symbolic link: the directory that uses it (linked-folders.ts). */
+export const HOME = 'directory.path'
+export const DAEMON_FOLDER = /^(mon|osd|mds|rgw)\.[\w-]{1,64}$/
+
+/** A file is first written under its name with a UUID appended (files.ts). */
+const TEMPORARY_SUFFIX = /\.[0-9a-f]{8}-[0-9a-f-]{27}$/
+function named(...names: (string | RegExp)[]): FolderContents['files'] {
+  return {
+    test(name) {
+      const bare = name.replace(TEMPORARY_SUFFIX, '')
+      return names.some((one) => (typeof one === 'string' ? one === bare : one.test(bare)))
+    },
+  }
+}
+
+const orderedStore: FolderContents = { files: KV_FILE, mayBeLinked: true }
+const OF_EVERY_DAEMON = [MARK, HOME, 'keyring']
+
+export const daemonContents: Readonly<Record<DaemonKind, FolderContents>> = {
+  mon: { files: named(...OF_EVERY_DAEMON, 'mkfs.json', 'reserve'), folders: [[/^store\.db$/, orderedStore]] },
+  osd: {
+    // Stores of the first format have their write-ahead log in the file `log`.
+    files: named(...OF_EVERY_DAEMON, 'mkfs.json', 'osd.json', 'block', 'block.new', 'lock', 'log', 'memory.state', 'reserve'),
+    folders: [[/^db$/, orderedStore]],
+  },
+  mds: { files: named(...OF_EVERY_DAEMON) },
+  rgw: { files: named(...OF_EVERY_DAEMON) },
+}
+
+/** A state that is being restored (restore-staging.ts). */
+export const stagingContents: FolderContents = {
+  files: named(MARK, 'cluster.json', 'keyring', /^(mon|osd|mds|rgw)\.[\w-]{1,64}~apart$/),
+  folders: Object.entries(daemonContents).map(([kind, contents]) => [
+    { test: (name) => name.startsWith(`${kind}.`) && DAEMON_FOLDER.test(name.replace(/~moving$/, '')) },
+    contents,
+  ]),
+}
+
+const runFiles = named(
+  /^((mon|osd|mds|rgw)\.[\w-]{1,64}|dashboard)\.(json|json\.lock|json\.stopped|json\.SIG[A-Z0-9]{1,8}|ended|paused|fault-uses|keep-memory)$/,
+  /^(owner|partition|faults)\.json$/,
+  'inline.lock',
+)
+
+/** The directory itself, without the folders that have an ownership mark. */
+export const directoryContents: FolderContents = {
+  files: named(
+    MARK,
+    /^(cluster|joining|others|dashboard)\.json$/,
+    /^(machine\.|ceph\.client\.admin\.)?keyring$/,
+    'ceph.conf',
+    'provisioning',
+    'starting',
+  ),
+  folders: [
+    [/^run$/, { files: runFiles }],
+    [/^log$/, { files: /^((mon|osd|mds|rgw)\.[\w-]{1,64}|dashboard)\.log$/ }],
+    [/^tls$/, { files: named(/^(s3-)?(ca|ca-key|cert|key)\.pem$/) }],
+    [/^sftp$/, { files: named('host_ed25519', 'password') }],
+  ],
+}

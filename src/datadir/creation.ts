@@ -1,0 +1,88 @@
+// The beginning and the end of a cluster's directory: which folder may become one, and what is removed after a failed creation, when a machine
+// leaves, and when a temporary cluster stops. Only Sepiola's own files are removed (contents.ts, folder-ownership.ts).
+import { basename, join } from 'node:path'
+import { SepiolaError } from '../base/mod.ts'
+import { entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
+import { hasUserSettings } from './ceph-files.ts'
+import { DAEMON_FOLDER, directoryContents, MARK } from './contents.ts'
+import { makePrivateFolder, replaceFile, syncFolder, writeFileDurably } from './files.ts'
+import {
+  assertReplaceable,
+  daemonFoldersIn,
+  ensureDirectoryId,
+  isUnfinished,
+  listOf,
+  removeDaemonFolder,
+  whyNoFolder,
+} from './folder-ownership.ts'
+import { isLock, paths } from './layout.ts'
+import { discardRestore, stagingFoldersIn } from './restore-staging.ts'
+
+const isLockFile = (path: string): boolean => isLock(basename(path)) && mayBeLockFile(path)
+
+/**
+ * Checks a directory that has no cluster. It may hold empty disks for daemons and logs, and the remains of a creation that did not finish.
+ * @throws SepiolaError EEXIST with the names of everything else.
+ */
+export function assertMayCreateIn(dir: string): void {
+  const { files, foreign } = surveyFolder(dir, directoryContents)
+  const remains = isUnfinished(dir) ? [...files, ...stagingFoldersIn(dir)] : []
+  const daemons = daemonFoldersIn(dir)
+  const isLinkForLogs = (path: string): boolean =>
+    path === join(dir, 'log') && whyNoFolder(path) === undefined && (remains.length > 0 || entriesOf(path).length === 0)
+  const isDaemon = (path: string): boolean => DAEMON_FOLDER.test(basename(path)) && path === join(dir, basename(path))
+  const others = [...files, ...foreign].filter(
+    (path) => !remains.includes(path) && !isDaemon(path) && !isLinkForLogs(path) && !isLockFile(path),
+  )
+  if (others.length > 0)
+    throw new SepiolaError(
+      'EEXIST',
+      `${dir} is not empty and holds no Sepiola cluster: it contains ${listOf(dir, others)}. Name an empty or new directory with --dir.`,
+    )
+  assertReplaceable(dir, daemons)
+}
+
+/** @param kept paths of files that stay. */
+function removeClusterFiles(dir: string, kept: readonly string[]): void {
+  discardRestore(dir)
+  for (const name of daemonFoldersIn(dir)) removeDaemonFolder(dir, name)
+  const locks = entriesOf(dir).flatMap(({ name }) => (isLock(name) ? [join(dir, name)] : []))
+  const edited = hasUserSettings(dir) ? [paths.cephConf(dir)] : []
+  removeContents(dir, directoryContents, [join(dir, MARK), paths.provisioning(dir), ...locks, ...edited, ...kept])
+}
+
+/**
+ * Begins a creation in a directory that has been claimed, in place of any earlier creation that did not finish.
+ * @param write a writer that does not sync leaves that to the caller. @param kept paths of files of the earlier creation that stay.
+ */
+export function beginCreation(dir: string, write: (path: string, text: string) => void = replaceFile, kept: readonly string[] = []): void {
+  if (isUnfinished(dir)) removeClusterFiles(dir, kept)
+  write(paths.provisioning(dir), '')
+  ensureDirectoryId(dir, write)
+  for (const folder of [paths.run(dir), join(dir, 'log')]) makePrivateFolder(folder)
+}
+
+/** Forgets a cluster that has never run: the next cluster is created in its place. Its logs stay until then. */
+export function abandonCreation(dir: string): void {
+  writeFileDurably(paths.provisioning(dir), '')
+  removeFile(paths.layout(dir))
+  syncFolder(dir)
+}
+
+/** Removes all of Sepiola's files from a directory whose creation has been abandoned. @param kept paths of files that stay. */
+export function clearDirectory(dir: string, kept: readonly string[] = []): void {
+  removeClusterFiles(dir, kept)
+  removeFile(join(dir, MARK))
+  removeFile(paths.provisioning(dir))
+}
+
+/** Removes the directory of a temporary cluster. If it holds anything else, that stays, with the folders above it. */
+export function removeTemporaryCluster(dir: string): void {
+  try {
+    clearDirectory(dir)
+    removeFile(paths.lock(dir))
+    removeEmptyFolder(dir)
+  } catch {
+    // Another daemon is removing it too, or Windows keeps the files that this process has open.
+  }
+}

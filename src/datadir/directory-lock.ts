@@ -1,0 +1,92 @@
+// Takes a cluster's directory: one program at a time starts or changes the cluster in it.
+
+import { lstatSync } from 'node:fs'
+import { join } from 'node:path'
+import { performance } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { SepiolaError } from '../base/mod.ts'
+import type { Disk } from '../env/mod.ts'
+import { removeEmptyFolder } from '../env/node/mod.ts'
+import { assertMayCreateIn } from './creation.ts'
+import { isStarting } from './daemon-state.ts'
+import { makeFolderDurably, makePrivateFolder, unwritable } from './files.ts'
+import { makeContentsPrivate, markExistingFolders } from './folder-ownership.ts'
+import { assertNotInUseElsewhere } from './in-use.ts'
+import { hasCluster, paths, readLayout } from './layout.ts'
+import { assertLinksNotShared } from './linked-folders.ts'
+import { finishRestore } from './restore-staging.ts'
+
+export interface DirectoryLock {
+  /** Lets others have the directory; one that has been made for nothing goes. */
+  release(): Promise<void>
+}
+
+/** Before the lock file is created: a foreign directory is not written to at all. */
+function assertMayLock(dir: string): void {
+  try {
+    if (!hasCluster(dir)) assertMayCreateIn(dir)
+  } catch (error) {
+    // Another program may be creating a cluster at this moment.
+    if (!isStarting(dir) && !hasCluster(dir)) throw error
+  }
+}
+
+/** What a start of any daemon needs, also of a directory that has been copied or taken from a backup. @throws SepiolaError EEXIST. */
+export function prepareForDaemons(dir: string): void {
+  if (!hasCluster(dir)) return
+  assertLinksNotShared(dir)
+  // Backups often leave these folders out, and users delete them to free space.
+  for (const folder of [paths.run(dir), join(dir, 'log')]) if (!lstatSync(folder, { throwIfNoEntry: false })) makePrivateFolder(folder)
+}
+
+/** Under the lock: finishes what a crash has interrupted, and brings a directory of an older release up to date. */
+async function takeOver(dir: string): Promise<void> {
+  if (!hasCluster(dir)) return assertMayCreateIn(dir)
+  await assertNotInUseElsewhere(dir, readLayout(dir))
+  prepareForDaemons(dir)
+  finishRestore(dir)
+  try {
+    markExistingFolders(dir, readLayout(dir))
+  } catch {
+    // A disk is full or fails. The cluster can start without the marks, and the next claim writes them.
+  }
+  makeContentsPrivate(dir)
+}
+
+/** @param patienceMs how long to wait for somebody else. @throws SepiolaError EBUSY (another program has it, or the cluster runs in another container), EEXIST (it holds something else), EACCES, EROFS and the like (it cannot be written to). */
+export async function lockDirectory(disk: Disk, dir: string, patienceMs = 0): Promise<DirectoryLock> {
+  let made: string[]
+  let lock: { release(): Promise<void> }
+  try {
+    made = makeFolderDurably(dir, 0o700)
+    assertMayLock(dir)
+  } catch (cause) {
+    throw unwritable(dir, cause)
+  }
+  const until = performance.now() + patienceMs
+  for (;;) {
+    try {
+      lock = await disk.lock(paths.lock(dir))
+      break
+    } catch (cause) {
+      if ((cause as { code?: unknown }).code !== 'EBUSY') throw unwritable(dir, cause)
+      if (performance.now() >= until) {
+        const who = /by (.*)/.exec((cause as Error).message)?.[1] ?? 'another process'
+        const text = `${who} is starting or changing the cluster in ${dir} at this moment: let it finish, or end it`
+        throw new SepiolaError('EBUSY', text, { cause })
+      }
+      await sleep(100)
+    }
+  }
+  const release = async (): Promise<void> => {
+    await lock.release()
+    for (const folder of made) removeEmptyFolder(folder)
+  }
+  try {
+    await takeOver(dir)
+  } catch (error) {
+    await release()
+    throw error
+  }
+  return { release }
+}

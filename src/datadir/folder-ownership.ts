@@ -1,0 +1,204 @@
+// Decides whether a daemon's folder belongs to a cluster's directory, and creates, empties and removes such folders.
+//
+// - A directory has a random id in `directory.id`. Each folder that Sepiola fills gets a file of that name first, with the id and the folder's name.
+// - Files are removed only from a folder with this mark, and only if contents.ts lists their names.
+// - A folder is used in place. A link or a mount point is never replaced.
+import { randomUUID } from 'node:crypto'
+import { existsSync, lstatSync, readFileSync, readlinkSync, statSync } from 'node:fs'
+import { basename, dirname, join, relative, sep } from 'node:path'
+import { SepiolaError } from '../base/mod.ts'
+import { entriesOf, type FolderSurvey, makePrivate, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
+import { DAEMON_FOLDER, daemonContents, directoryContents, HOME, MARK } from './contents.ts'
+import { makeFolderDurably, makePrivateFolder, replaceFile, writeFileDurably } from './files.ts'
+import { type ClusterLayout, type DaemonKind, daemonsOf, hasCluster, parseDaemonId, paths, readLayout } from './layout.ts'
+
+const NAMES_SHOWN = 5
+const WELL_FORMED_MARK = /^[0-9a-f-]{36}( [\w.-]{1,68})?$/
+
+/** '' if the folder has no mark, or a power failure or a failing disk has damaged it. */
+export function readMark(folder: string): string {
+  try {
+    const mark = readFileSync(join(folder, MARK), 'utf8').trim()
+    return WELL_FORMED_MARK.test(mark) ? mark : ''
+  } catch {
+    return ''
+  }
+}
+const markFor = (dir: string, name: string): string => `${readMark(dir)} ${name}`
+export const hasMark = (dir: string, folder: string, name = basename(folder)): boolean => readMark(folder) === markFor(dir, name)
+
+export function writeMark(dir: string, folder: string, name: string, write: Writer): void {
+  ensureDirectoryId(dir, write)
+  write(join(folder, MARK), `${markFor(dir, name)}\n`)
+}
+type Writer = (path: string, text: string) => void
+
+export function ensureDirectoryId(dir: string, write: Writer, id: string = randomUUID()): void {
+  if (readMark(dir) === '') write(join(dir, MARK), `${id}\n`)
+}
+
+/** A link, or the mount point of another file system. */
+export function isOnOwnDisk(folder: string): boolean {
+  const found = lstatSync(folder, { throwIfNoEntry: false })
+  return found !== undefined && (found.isSymbolicLink() || found.dev !== statSync(dirname(folder)).dev)
+}
+
+/** The empty file `provisioning` says that a creation has begun and has not finished. */
+export function isUnfinished(dir: string): boolean {
+  const found = lstatSync(paths.provisioning(dir), { throwIfNoEntry: false })
+  return found?.isFile() === true && found.size === 0
+}
+
+function osdIdentity(folder: string): { whoami?: unknown; ceph_fsid?: unknown } | undefined {
+  try {
+    return JSON.parse(readFileSync(join(folder, 'osd.json'), 'utf8')) as object
+  } catch {
+    return undefined
+  }
+}
+
+/** Whether the files of Sepiola in a daemon's folder are this directory's. */
+export function isOwned(dir: string, name: string): boolean {
+  const folder = paths.data(dir, name)
+  if (readMark(folder) !== '') return hasMark(dir, folder)
+  const identity = osdIdentity(folder)
+  if (!hasCluster(dir)) {
+    const isMarkLost = existsSync(join(folder, MARK)) && !identity
+    const isOfOlderRelease = readMark(dir) === '' && !isOnOwnDisk(folder)
+    return isUnfinished(dir) && (isMarkLost || isOfOlderRelease)
+  }
+  // Older releases wrote no marks.
+  const layout = readLayout(dir)
+  if (identity) return identity.ceph_fsid === layout.fsid && `osd.${String(identity.whoami)}` === name
+  const isListed = daemonsOf(layout).some((daemon) => daemon.name === name)
+  const hasOwnFiles = existsSync(paths.daemonKeyring(dir, name)) || existsSync(join(folder, MARK))
+  return isListed && (hasOwnFiles || survey(dir, name).foreign.length === 0)
+}
+
+const contentsOf = (name: string) => daemonContents[parseDaemonId(name).kind]
+
+function survey(dir: string, name: string): FolderSurvey {
+  const folder = paths.data(dir, name)
+  const found = surveyFolder(folder, contentsOf(name))
+  const staging = paths.restoring(folder)
+  const isStaging = (path: string): boolean => path === staging && (hasMark(dir, staging) || entriesOf(staging).length === 0)
+  return { ...found, foreign: found.foreign.filter((path) => !isStaging(path)) }
+}
+
+/** "a, b and 3 more", relative to the folder. */
+export function listOf(folder: string, all: readonly string[]): string {
+  const names = all.map((path) => relative(folder, path)).sort()
+  const more = names.length > NAMES_SHOWN ? [`${names.length - NAMES_SHOWN} more`] : []
+  return new Intl.ListFormat('en').format([...names.slice(0, NAMES_SHOWN), ...more])
+}
+
+/** Why the path is not usable as a folder. undefined: it is a folder, a link to a folder, or absent. */
+export function whyNoFolder(path: string): string | undefined {
+  const found = lstatSync(path, { throwIfNoEntry: false })
+  if (!found || found.isDirectory()) return undefined
+  if (found.isSymbolicLink() && !existsSync(path))
+    return `${path} is a symbolic link to ${readlinkSync(path)}, which does not exist. Mount the disk or remove the link, then try again.`
+  return statSync(path).isDirectory() ? undefined : `${path} is not a folder. Move it away, then try again.`
+}
+
+function whyNotReplaceable(dir: string, name: string): string | undefined {
+  const folder = paths.data(dir, name)
+  const problem = whyNoFolder(folder)
+  if (problem !== undefined) return problem
+  const { files, foreign } = survey(dir, name)
+  if (foreign.length > 0)
+    return `${folder} contains files that Sepiola did not create: ${listOf(folder, foreign)}. Move them away, then try again.`
+  // A crash can leave the first version of the mark under its temporary name.
+  if (files.every((path) => path.startsWith(join(folder, `${MARK}.`))) || isOwned(dir, name)) return undefined
+  const top = new Set(files.map((path) => join(folder, relative(folder, path).split(sep)[0] as string)))
+  return `${folder} contains data of another cluster or daemon: ${listOf(folder, [...top])}. Move it away, or delete it if it is no longer needed, then try again.`
+}
+
+/** Checks that each daemon's folder is absent, is empty, or holds only what this directory has put there. @throws SepiolaError EEXIST. */
+export function assertReplaceable(dir: string, names: Iterable<string>): void {
+  const problems = [...new Set(names)].flatMap((name) => whyNotReplaceable(dir, name) ?? [])
+  if (problems.length > 0) throw new SepiolaError('EEXIST', problems.join('\n'))
+}
+
+/** The names in a directory that are those of daemons. */
+export const daemonFoldersIn = (dir: string): string[] => entriesOf(dir).flatMap(({ name }) => (DAEMON_FOLDER.test(name) ? [name] : []))
+
+/** As `assertReplaceable`, for every folder that a new daemon of this kind could get when its id is not known yet. */
+export function assertSpareFoldersReplaceable(dir: string, layout: ClusterLayout, kind: DaemonKind): void {
+  const used = daemonsOf(layout).map(({ name }) => name)
+  const isSpare = (name: string): boolean => name.startsWith(`${kind}.`) && !used.includes(name) && !/^osd\.\d*\D/.test(name)
+  assertReplaceable(dir, daemonFoldersIn(dir).filter(isSpare))
+}
+
+/** Creates a daemon's folder, or marks an existing folder that is empty. @param write a writer other than the default must sync. @throws SepiolaError EEXIST. */
+export function ensureDaemonFolder(dir: string, name: string, write: Writer = writeFileDurably): void {
+  const folder = paths.data(dir, name)
+  if (hasMark(dir, folder)) return
+  assertReplaceable(dir, [name])
+  if (write === writeFileDurably) makeFolderDurably(folder, 0o700)
+  makePrivateFolder(folder)
+  writeMark(dir, folder, name, write)
+}
+
+/** @throws SepiolaError EEXIST if the folder is not this directory's. */
+export function writeDaemonKeyring(dir: string, name: string, keyring: string): void {
+  ensureDaemonFolder(dir, name)
+  writeFileDurably(paths.daemonKeyring(dir, name), keyring)
+}
+
+/** Removes a daemon's files and keeps its folder. @param kept paths that stay. @throws SepiolaError EEXIST if the folder is not this directory's. */
+export function emptyDaemonFolder(dir: string, name: string, kept: readonly string[] = [], write: Writer = writeFileDurably): void {
+  const folder = paths.data(dir, name)
+  ensureDaemonFolder(dir, name, write)
+  removeContents(folder, contentsOf(name), [join(folder, MARK), join(folder, HOME), ...kept])
+}
+
+/** Removes a daemon's files if they are this directory's, and then its folder if that is empty and is neither a link nor a mount point. */
+export function removeDaemonFolder(dir: string, name: string): void {
+  const folder = paths.data(dir, name)
+  if (whyNoFolder(folder) !== undefined || !isOwned(dir, name)) return
+  if (!hasMark(dir, folder) && survey(dir, name).foreign.length > 0) return
+  removeContents(folder, contentsOf(name), [join(folder, MARK)])
+  removeFile(join(folder, MARK))
+  removeEmptyFolder(folder)
+}
+
+/** The folders of a cluster's daemons that hold its data. A mount point whose disk is missing is not among them. */
+const foldersInUse = (dir: string, layout: ClusterLayout): string[] =>
+  daemonsOf(layout).flatMap(({ name }) => (existsSync(paths.daemonKeyring(dir, name)) ? [name] : []))
+
+/** Gives a cluster of an older release its id and marks. For the holder of the directory's lock. */
+export function markExistingFolders(dir: string, layout: ClusterLayout): void {
+  const names = foldersInUse(dir, layout)
+  // A directory that was copied without its id gets it back from its folders.
+  const [known, ...others] = new Set(names.flatMap((name) => readMark(paths.data(dir, name)).split(' ')[0] || []))
+  ensureDirectoryId(dir, writeFileDurably, others.length === 0 ? known : undefined)
+  // Purged OSDs too: their data is this cluster's, although cluster.json no longer lists them.
+  for (const name of daemonFoldersIn(dir).filter((one) => existsSync(paths.daemonKeyring(dir, one)))) {
+    const folder = paths.data(dir, name)
+    if (readMark(folder) === '' && isOwned(dir, name)) writeMark(dir, folder, name, replaceFile)
+  }
+}
+
+/** Removes the access of other users to everything that Sepiola has created in a directory. Older releases created stores with the umask. */
+export function makeContentsPrivate(dir: string): void {
+  const restrict = ({ files, folders }: FolderSurvey): void => {
+    for (const path of [...folders, ...files]) makePrivate(path)
+  }
+  restrict(surveyFolder(dir, directoryContents))
+  for (const name of daemonFoldersIn(dir)) {
+    const folder = paths.data(dir, name)
+    try {
+      if (whyNoFolder(folder) !== undefined) continue
+      const found = survey(dir, name)
+      // The folder of a monitor that an older release has removed has no mark, and still holds all keys.
+      if (found.files.length === 0 || !(isOwned(dir, name) || (readMark(folder) === '' && holdsMonitorStore(folder, found)))) continue
+      makePrivate(folder)
+      restrict(found)
+    } catch {
+      // The disk fails, which the daemon reports when it starts. The other daemons can start without it.
+    }
+  }
+}
+const holdsMonitorStore = (folder: string, { folders, foreign }: FolderSurvey): boolean =>
+  foreign.length === 0 && folders.includes(join(folder, 'store.db'))

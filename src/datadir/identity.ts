@@ -1,0 +1,48 @@
+// The identity of a daemon or client: its key, read from a keyring file, and this machine as its place in CRUSH.
+
+import { existsSync, readFileSync } from 'node:fs'
+import { hostname } from 'node:os'
+import { entity, machineEntity, SepiolaError, textOf } from '../base/mod.ts'
+import { parseKeyring } from '../msg/mod.ts'
+import { type ClusterLayout, hasJoined, paths } from './layout.ts'
+
+/** The secret of an entity from a keyring file. @throws SepiolaError ENOENT, EACCES, EINVAL with the file's name. */
+export function readKey(path: string, name: string): Uint8Array {
+  let text: string
+  try {
+    text = textOf(readFileSync(path))
+  } catch (cause) {
+    const code = (cause as NodeJS.ErrnoException).code === 'EACCES' ? 'EACCES' : 'ENOENT'
+    throw new SepiolaError(code, `cannot read keyring ${path}: ${(cause as Error).message}`, { cause })
+  }
+  const entry = entriesOf(path, text).get(entity(name))
+  if (!entry) throw new SepiolaError('ENOENT', `keyring ${path} holds no key for ${name}`)
+  return entry.key
+}
+
+interface Credentials {
+  readonly name: string
+  readonly key: Uint8Array
+}
+const credentialsIn = (path: string, name: string): Credentials => ({ name, key: readKey(path, name) })
+
+/** With which a directory's machine itself asks the monitors. */
+export const ownCredentials = (dir: string, layout: ClusterLayout): Credentials =>
+  hasJoined(layout)
+    ? credentialsIn(paths.machineKeyring(dir), machineEntity(layout.machine.name))
+    : credentialsIn(paths.keyring(dir), 'client.admin')
+/** A machine that has joined with a token has no such key, unless somebody has put it there. */
+export const hasAdminKey = (dir: string, layout: ClusterLayout): boolean => !hasJoined(layout) || existsSync(paths.keyring(dir))
+/** For whoever names a directory and nobody in particular: client.admin's, else the machine's, which may look and no more. */
+export const clientCredentials = (dir: string, layout: ClusterLayout): Credentials =>
+  hasAdminKey(dir, layout) ? credentialsIn(paths.keyring(dir), 'client.admin') : ownCredentials(dir, layout)
+
+function entriesOf(path: string, text: string): ReturnType<typeof parseKeyring> {
+  try {
+    return parseKeyring(text)
+  } catch (cause) {
+    throw cause instanceof SepiolaError ? new SepiolaError(cause.code, `${path}: ${cause.message}`, { cause }) : cause
+  }
+}
+
+export const crushLocation = (): Record<string, string> => ({ root: 'default', host: hostname().split('.')[0] || 'localhost' })

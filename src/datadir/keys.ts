@@ -1,0 +1,47 @@
+// The keys of a cluster's daemons: their capabilities and keyring files.
+import { DAEMON_CAPS } from '../base/mod.ts'
+import type { Env } from '../env/mod.ts'
+import { cephKeyOf, generateKey, type KeyringEntry } from '../msg/mod.ts'
+import { writeFileDurably } from './files.ts'
+import { ensureDaemonFolder } from './folder-ownership.ts'
+import { readKey } from './identity.ts'
+import { type ClusterLayout, daemonsOf, parseDaemonId, paths } from './layout.ts'
+
+export type AdminCommand = (args: Readonly<Record<string, unknown>>, data?: Uint8Array) => Promise<Uint8Array>
+/** What the monitors answer in JSON. */
+export const askMonitors = async <T>(command: AdminCommand, args: Readonly<Record<string, unknown>>): Promise<T> =>
+  JSON.parse(new TextDecoder().decode(await command({ ...args, format: 'json' }))) as T
+
+/** Whose key a daemon has; the monitors share one. */
+export function entityOf(daemon: string): string {
+  const { kind, id } = parseDaemonId(daemon)
+  return kind === 'mon' ? 'mon.' : kind === 'rgw' ? `client.rgw.${id}` : daemon
+}
+
+/** Keys a cluster is born with: every daemon's and client.admin's. */
+export function makeKeys(env: Env, layout: ClusterLayout): Map<string, KeyringEntry> {
+  const keys = new Map<string, KeyringEntry>()
+  const add = (name: string, caps: Readonly<Record<string, string>>): void => void keys.set(name, { key: generateKey(env.random), caps })
+  add('mon.', DAEMON_CAPS.mon)
+  const caps = { mon: 'allow *', osd: 'allow *', mds: 'allow *', mgr: 'allow *' }
+  keys.set('client.admin', { key: cephKeyOf(generateKey(env.random)), caps })
+  for (const { name, kind } of daemonsOf(layout)) if (kind !== 'mon') add(entityOf(name), DAEMON_CAPS[kind])
+  return keys
+}
+
+/** A daemon's keyring from the monitors, who make its key if there is none yet. */
+export async function requestKey(daemon: string, command: AdminCommand): Promise<string> {
+  const caps = Object.entries(DAEMON_CAPS[parseDaemonId(daemon).kind]).flat()
+  return new TextDecoder().decode(await command({ prefix: 'auth get-or-create', entity: entityOf(daemon), caps }))
+}
+
+/** Gives a daemon its folder and its key, unless it has them: it came after the cluster, or its keyring has been lost or damaged. */
+export async function ensureKey(dir: string, daemon: string, command: AdminCommand): Promise<void> {
+  const path = paths.daemonKeyring(dir, daemon)
+  try {
+    readKey(path, entityOf(daemon))
+  } catch {
+    ensureDaemonFolder(dir, daemon)
+    writeFileDurably(path, await requestKey(daemon, command))
+  }
+}

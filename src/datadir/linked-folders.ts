@@ -1,0 +1,61 @@
+// A copy of a directory has the same id and the same symbolic links as the original, so both would take linked data for their own. A daemon's folder
+// that is a link, or whose store or block file is, therefore records the directory from which the daemon last started. Another directory may use the
+// data once that one no longer links to it.
+import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { SepiolaError } from '../base/mod.ts'
+import { HOME } from './contents.ts'
+import { replaceFile } from './files.ts'
+import { daemonFoldersIn, hasMark, whyNoFolder } from './folder-ownership.ts'
+import { hasCluster, paths } from './layout.ts'
+
+const isLink = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
+
+/** The paths of a daemon's data that are symbolic links, relative to the directory. */
+function linksOf(dir: string, name: string): string[] {
+  const folder = paths.data(dir, name)
+  if (whyNoFolder(folder) !== undefined) return []
+  return [folder, paths.orderedStore(dir, name), join(folder, 'block')].flatMap((path) =>
+    path && isLink(path) ? [relative(dir, path)] : [],
+  )
+}
+
+function readHome(folder: string): string {
+  try {
+    return readFileSync(join(folder, HOME), 'utf8').replace(/\n$/, '')
+  } catch {
+    return ''
+  }
+}
+
+/** By device and inode, because a directory can be mounted at several paths. */
+function isSameFile(a: string, b: string): boolean {
+  if (!existsSync(a) || !existsSync(b)) return false
+  const [first, second] = [statSync(a, { bigint: true }), statSync(b, { bigint: true })]
+  return first.dev === second.dev && first.ino === second.ino
+}
+
+export function recordHome(dir: string, name: string): void {
+  const folder = paths.data(dir, name)
+  try {
+    if (linksOf(dir, name).length === 0 || !hasMark(dir, folder) || readHome(folder) === realpathSync(dir)) return
+    replaceFile(join(folder, HOME), `${realpathSync(dir)}\n`)
+  } catch {
+    // The disk is full or fails. The daemon can start without the record, and its next start writes it.
+  }
+}
+
+/** @throws SepiolaError EEXIST if linked data belongs to another directory that still links to it. */
+export function assertLinksNotShared(dir: string): void {
+  for (const name of daemonFoldersIn(dir)) {
+    const home = readHome(paths.data(dir, name))
+    if (home === '' || !hasCluster(home) || isSameFile(home, dir)) continue
+    const shared = linksOf(dir, name).find((link) => isSameFile(join(home, link), join(dir, link)))
+    if (shared === undefined) continue
+    const link = join(dir, shared)
+    throw new SepiolaError(
+      'EEXIST',
+      `${link} is a link to ${realpathSync(link)}, which holds data of the cluster in ${home}. Replace the link with a copy of its target. If the cluster has moved here, remove the link ${join(home, shared)}.`,
+    )
+  }
+}

@@ -1,0 +1,33 @@
+// Checks what a client's key allows on an inode, by where it is in the tree.
+import { type MdsCaller, MdsMay, type MdsNewOwner } from '../../../base/mod.ts'
+import { STRAY_INO } from '../format/records.ts'
+import type { Inode } from '../metadata/inode.ts'
+import { WRITE } from './caps.ts'
+import type { Session } from './session.ts'
+
+/** Names from the root on; of what has no name any more, those that it had. Undefined: that was in a predecessor's time. */
+export function pathOf(inode: Inode): readonly string[] | undefined {
+  const names: string[] = []
+  for (let at: Inode | undefined = inode; at?.dentry; at = at.parent) {
+    if (at.lastPath) return [...at.lastPath, ...names]
+    if (at.parent?.ino === STRAY_INO) return undefined
+    names.unshift(at.dentry.name)
+  }
+  // The first is the root's own.
+  return names.slice(1)
+}
+
+export function isAllowed(session: Session, inode: Inode, want: number, caller: MdsCaller, newOwner?: MdsNewOwner): boolean {
+  const { access } = session
+  if (access.isFree(want)) return true
+  const path = pathOf(inode)
+  if (!path && !session.caps.has(inode.ino)) return false
+  const { uid, gid, mode } = inode.data
+  return access.allows(want, { path, uid, gid, mode }, caller, newOwner)
+}
+
+/** The caps that a client asks for or claims, without those to write where no user of it may write. */
+export function allowedCaps(session: Session, inode: Inode, caps: number): number {
+  if ((caps & WRITE) === 0 || session.access.isFree(MdsMay.write)) return caps
+  return session.access.mayEver(MdsMay.write, pathOf(inode)) ? caps : caps & ~WRITE
+}

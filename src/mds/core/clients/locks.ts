@@ -1,0 +1,197 @@
+// flock and byte-range locks (fcntl). They are kept in memory, and clients claim them again after a take-over. As on Linux, only a lock
+// that is held blocks a request. Waiting requests are retried in order of arrival whenever the held locks change.
+import { LockRule, LockType, pb } from '../../../../proto/mod.ts'
+import { withoutRange, withRange } from '../../../base/mod.ts'
+import type { Purge } from '../background/purge.ts'
+import { MdsError } from '../metadata/errors.ts'
+import type { Inode } from '../metadata/inode.ts'
+import type { Request } from '../ops/request.ts'
+import type { PartHost } from '../runtime/part-host.ts'
+import type { Session } from './session.ts'
+
+/** Locks held and waited for on one inode. A waiting request may exceed it by the one range that it splits off. */
+const LOCKS_MAX = 4096
+const WHOLE = Number.MAX_SAFE_INTEGER
+
+export interface Lock {
+  readonly client: number
+  readonly owner: number
+  readonly pid: number
+  readonly rule: number
+  readonly type: number
+  readonly start: number
+  /** Exclusive. */
+  readonly end: number
+}
+interface LockWaiter {
+  readonly lock: Lock
+  readonly request: Request
+}
+interface State {
+  held: Lock[]
+  waiting: LockWaiter[]
+}
+
+/** @throws MdsError EINVAL. */
+export function lockOf(session: Session, lock: pb.FileLock.$Properties | null | undefined): Lock {
+  const { rule, type, start, length, owner, pid } = new pb.FileLock(lock ?? {})
+  if ((rule !== LockRule.fcntl && rule !== LockRule.flock) || type < LockType.shared || type > LockType.unlock)
+    throw new MdsError('EINVAL', 'not a lock')
+  const end = rule === LockRule.flock || length === 0 ? WHOLE : start + length
+  if (!Number.isSafeInteger(end) || (rule === LockRule.fcntl && start >= end)) throw new MdsError('EINVAL', 'the range is too large')
+  return { client: session.id, owner, pid, rule, type, start: rule === LockRule.flock ? 0 : start, end }
+}
+const isSameOwner = (a: Lock, b: Lock): boolean => a.client === b.client && a.owner === b.owner && a.rule === b.rule
+const overlap = (a: Lock, b: Lock): boolean => a.rule === b.rule && a.start < b.end && b.start < a.end
+const conflict = (a: Lock, b: Lock): boolean =>
+  overlap(a, b) && !isSameOwner(a, b) && (a.type === LockType.exclusive || b.type === LockType.exclusive)
+const toFileLock = (inode: Inode, lock: Lock): pb.FileLock.$Properties => ({
+  ino: inode.ino,
+  rule: lock.rule,
+  type: lock.type,
+  start: lock.start,
+  length: lock.end === WHOLE ? 0 : lock.end - lock.start,
+  owner: lock.owner,
+  pid: lock.pid,
+  clientId: lock.client,
+})
+
+/** The locks that are held once a request is carried out. */
+function heldAfter(held: readonly Lock[], lock: Lock): Lock[] {
+  const own = held.filter((other) => isSameOwner(other, lock))
+  const changed = lock.type === LockType.unlock ? withoutRange(own, lock) : withRange(own, lock)
+  return [...held.filter((other) => !isSameOwner(other, lock)), ...changed]
+}
+const isBlocked = ({ held }: State, lock: Lock): boolean => lock.type !== LockType.unlock && held.some((other) => conflict(other, lock))
+
+export interface LocksHost extends PartHost {
+  readonly purge: Pick<Purge, 'consider'>
+}
+
+export class Locks {
+  readonly #core: LocksHost
+  readonly #states = new Map<Inode, State>()
+
+  constructor(core: LocksHost) {
+    this.#core = core
+  }
+  #state(inode: Inode): State {
+    let state = this.#states.get(inode)
+    if (!state) {
+      state = { held: [], waiting: [] }
+      this.#states.set(inode, state)
+      inode.pins++
+    }
+    return state
+  }
+  #tidy(inode: Inode, state: State): void {
+    if (state.held.length + state.waiting.length > 0 || this.#states.get(inode) !== state) return
+    this.#states.delete(inode)
+    inode.pins--
+    this.#core.purge.consider(inode)
+  }
+
+  *all(): Generator<{ inode: Inode; lock: pb.FileLock.$Properties; isHeld: boolean }> {
+    for (const [inode, { held, waiting }] of this.#states) {
+      for (const lock of held) yield { inode, lock: toFileLock(inode, lock), isHeld: true }
+      for (const { lock } of waiting) yield { inode, lock: toFileLock(inode, lock), isHeld: false }
+    }
+  }
+
+  /** What stands in the way of a lock, or the lock as type unlock. */
+  test(inode: Inode, lock: Lock): pb.FileLock.$Properties {
+    const blocking = this.#states.get(inode)?.held.find((held) => conflict(held, lock))
+    return toFileLock(inode, blocking ?? { ...lock, type: LockType.unlock })
+  }
+
+  /** Answers the request now, or when the lock is granted. @throws MdsError EAGAIN, ENOMEM. */
+  set(request: Request, inode: Inode, lock: Lock, wait: boolean): void {
+    const state = this.#state(inode)
+    const mustWait = isBlocked(state, lock)
+    if (mustWait && !wait) throw new MdsError('EAGAIN')
+    const held = mustWait ? state.held : heldAfter(state.held, lock)
+    // An unlock can add a lock too, by splitting a range.
+    const added = mustWait ? 1 : held.length - state.held.length
+    if (added > 0 && state.held.length + state.waiting.length + added > LOCKS_MAX) throw new MdsError('ENOMEM')
+    if (lock.type !== LockType.unlock) request.session.locked.add(inode)
+    if (mustWait) {
+      state.waiting.push({ lock, request })
+      return
+    }
+    state.held = held
+    // Earlier clients give up a wait by unlocking its range.
+    if (lock.type === LockType.unlock)
+      this.#interrupt(state, (w) => !w.request.msg.lock?.waitId && isSameOwner(w.lock, lock) && overlap(w.lock, lock))
+    request.reply({ lock: toFileLock(inode, lock) })
+    this.#serve(inode, state)
+  }
+  /** Ends a request that still waits. The locks that its owner holds do not change. */
+  cancel(session: Session, inode: Inode, { owner }: Lock, waitId: number): void {
+    const isMeant = ({ msg: { lock } }: Request): boolean => lock?.wait === true && lock.waitId === waitId && lock.owner === owner
+    const state = this.#states.get(inode)
+    if (state) this.#interrupt(state, ({ request }) => request.session === session && isMeant(request))
+    // After a take-over, the request may still be waiting for its inode to load.
+    for (const request of session.requests.values())
+      if (request.msg.ino === inode.ino && isMeant(request)) request.fail(new MdsError('EINTR'))
+  }
+  #interrupt(state: State, isMeant: (waiting: LockWaiter) => boolean): void {
+    const meant = state.waiting.filter(isMeant)
+    state.waiting = state.waiting.filter((waiting) => !meant.includes(waiting))
+    for (const { request } of meant) request.fail(new MdsError('EINTR'))
+  }
+  /** A lock that was held before a take-over. */
+  restore(session: Session, inode: Inode, lock: Lock): void {
+    if (lock.type === LockType.unlock) return
+    const state = this.#state(inode)
+    state.held = heldAfter(state.held, lock)
+    session.locked.add(inode)
+    this.#serve(inode, state)
+  }
+  #serve(inode: Inode, state: State): void {
+    // A granted request may downgrade its owner's lock, and so unblock a request that was passed over.
+    for (let isChanged = true; isChanged; ) {
+      isChanged = false
+      for (const waiting of [...state.waiting]) {
+        if (isBlocked(state, waiting.lock)) continue
+        state.waiting.splice(state.waiting.indexOf(waiting), 1)
+        state.held = heldAfter(state.held, waiting.lock)
+        waiting.request.reply({ lock: toFileLock(inode, waiting.lock) })
+        isChanged = true
+      }
+    }
+    this.#tidy(inode, state)
+  }
+
+  get isAwaited(): boolean {
+    for (const { waiting } of this.#states.values()) if (waiting.length > 0) return true
+    return false
+  }
+  /** Requests that wait for a lock, each with a client that holds what stands in its way. */
+  *waits(): Iterable<{ request: Request; inode: Inode; client: number }> {
+    for (const [inode, { held, waiting }] of this.#states) {
+      for (const { lock, request } of waiting) {
+        const blocking = held.find((one) => conflict(one, lock))
+        if (blocking) yield { request, inode, client: blocking.client }
+      }
+    }
+  }
+
+  dropSession(session: Session): void {
+    for (const inode of session.locked) {
+      const state = this.#states.get(inode)
+      if (!state) continue
+      state.held = state.held.filter(({ client }) => client !== session.id)
+      state.waiting = state.waiting.filter(({ lock }) => lock.client !== session.id)
+      this.#serve(inode, state)
+    }
+    session.locked.clear()
+  }
+  /** The inode is gone, and its locks with it. */
+  forget(inode: Inode): void {
+    const state = this.#states.get(inode)
+    if (!state) return
+    this.#states.delete(inode)
+    inode.pins--
+    for (const { request } of state.waiting) request.fail(new MdsError('ENOENT'))
+  }
+}

@@ -1,0 +1,430 @@
+// The sessions of all clients: opened, renewed, taken up again after a take-over, and ended. An unresponsive client is shut out from the OSDs before what it held is
+// given to others. A client is its messenger name and nonce, which it has proved; what it sends is checked before it is believed.
+import { CapOp, pb, SessionOp } from '../../../../proto/mod.ts'
+import { mdsAccess } from '../../../base/mod.ts'
+import { seal, TABLES, unseal } from '../format/records.ts'
+import type { Cache } from '../metadata/cache.ts'
+import { MalformedMessage } from '../metadata/errors.ts'
+import type { Inode } from '../metadata/inode.ts'
+import type { Txn } from '../metadata/txn.ts'
+import type { CoreOptions } from '../runtime/core-options.ts'
+import type { ClientMessage, Connection } from '../runtime/effects.ts'
+import type { Jobs } from '../runtime/jobs.ts'
+import type { PartHost } from '../runtime/part-host.ts'
+import type { ClientReplay } from '../startup/client-replay.ts'
+import type { Startup } from '../startup/startup.ts'
+import type { CapMessages } from './cap-messages.ts'
+import { type Caps, WRITE } from './caps.ts'
+import type { FileSizes } from './file-sizes.ts'
+import type { Liveness } from './liveness.ts'
+import type { Locks } from './locks.ts'
+import type { Outgoing } from './outgoing.ts'
+import { COMPLETED_MAX, completedKey, REQUESTS_MAX, Session, sessionKey, sessionRecordKey } from './session.ts'
+import type { WaitReports } from './wait-reports.ts'
+
+const METADATA_MAX = 64
+const CLOSED = 'closed by the client'
+const SESSIONS_MAX = 4096
+const RECALL_EVERY_MS = 5000
+/** `HOST:PORT/NONCE` */
+const ADDRESS = /^[0-9A-Za-z_.:[\]-]{1,255}:\d{1,5}\/\d{1,10}$/
+
+export interface SessionsHost extends PartHost {
+  readonly cache: Pick<Cache, 'size'>
+  readonly capMessages: Pick<CapMessages, 'release' | 'update'>
+  readonly caps: Pick<Caps, 'drop' | 'revoking'>
+  readonly jobs: Pick<Jobs, 'start'>
+  readonly locks: Pick<Locks, 'dropSession'>
+  readonly options: Pick<
+    CoreOptions,
+    'cacheMax' | 'capsPerClientMax' | 'fsName' | 'osdEpoch' | 'restoredMs' | 'isRestoredWhole' | 'sessionAutocloseMs' | 'sessionTimeoutMs'
+  >
+  readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
+  readonly presence: Pick<Liveness, 'ended' | 'check'>
+  readonly replay: Pick<ClientReplay, 'hasLostClient'>
+  request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void
+  readonly sizes: Pick<FileSizes, 'recover'>
+  readonly startup: Pick<Startup, 'considerReconnected' | 'isReconnecting' | 'keep' | 'reconnected'>
+  readonly waits: Pick<WaitReports, 'isGone'>
+}
+
+export class Sessions {
+  readonly #core: SessionsHost
+  readonly #byId = new Map<number, Session>()
+  readonly #byKey = new Map<string, Session>()
+  readonly #byConnection = new Map<number, Session>()
+  #nextId = 1
+
+  /** The OSDMap in which everybody evicted so far is fenced off. */
+  #barrier: number
+
+  constructor(core: SessionsHost) {
+    this.#core = core
+    this.#barrier = core.options.osdEpoch
+  }
+  byId(id: number): Session | undefined {
+    return this.#byId.get(id)
+  }
+  get all(): Iterable<Session> {
+    return this.#byId.values()
+  }
+  get count(): number {
+    return this.#byId.size
+  }
+
+  // --- from the table ---
+  /** What the predecessor knew. */
+  load(records: Iterable<readonly [string, Uint8Array]>): void {
+    for (const [key, value] of records) {
+      if (key === 'next') this.#nextId = unseal(pb.MdsCounter, value, TABLES.sessions, key).value
+      if (!key.startsWith('s')) continue
+      const r = unseal(pb.MdsSessionRecord, value, TABLES.sessions, key)
+      const { clientId: id, peer, nonce, radosAddr, process } = r
+      const session = new Session({ id, peer, nonce, radosAddr, metadata: { ...r.metadata }, process })
+      session.state = 'reconnecting'
+      this.#byId.set(session.id, session)
+      this.#byKey.set(session.key, session)
+    }
+    for (const [key, value] of records) {
+      const m = /^c([0-9a-f]{13})\.([0-9a-f]{14})$/.exec(key)
+      const session = m && this.#byId.get(Number.parseInt(m[1] as string, 16))
+      if (!session) continue
+      const { result, ino, created, snapid } = unseal(pb.MdsCompleted, value, TABLES.sessions, key)
+      session.completed.set(Number.parseInt(m?.[2] as string, 16), { result, ino, created, snapid })
+    }
+  }
+
+  // --- messages ---
+  message(connection: Connection, message: Exclude<ClientMessage, { type: 'MdsCommand' }>): void {
+    try {
+      this.#message(connection, message)
+    } catch (thrown) {
+      if (!(thrown instanceof MalformedMessage)) throw thrown
+      this.#core.log('warn', `${connection.peer} sent a bad ${message.type}: ${thrown.why}`)
+      const session = this.#byConnection.get(connection.id)
+      if (session) this.evict(session, `a bad ${message.type}`)
+      this.#core.emit({ type: 'close', connection: connection.id })
+    }
+  }
+  #message(connection: Connection, message: Exclude<ClientMessage, { type: 'MdsCommand' }>): void {
+    if (message.type === 'ClientSession' && message.body.op === SessionOp.requestOpen) {
+      this.#open(connection, message.body)
+      return
+    }
+    if (message.type === 'ClientReconnect') {
+      this.#reconnect(connection, message.body)
+      return
+    }
+    const session = this.#byConnection.get(connection.id)
+    if (!session || session.state === 'closed') {
+      // Late words of a session that has ended.
+      this.#core.emit({ type: 'send', connection: connection.id, message: { type: 'ClientSession', body: { op: SessionOp.close } } })
+      return
+    }
+    session.isConnected = true
+    if (session.state === 'evicting') return
+    switch (message.type) {
+      case 'ClientSession':
+        this.#sessionOp(session, message.body)
+        return
+      case 'ClientRequest':
+        this.request(session, message.body)
+        return
+      case 'ClientCaps':
+        this.#core.capMessages.update(session, message.body)
+        return
+      case 'ClientCapRelease':
+        for (const release of message.body.caps) this.#core.capMessages.release(session, new pb.CapRelease(release))
+        return
+      case 'ClientSnapAck':
+        return
+    }
+  }
+
+  #refuse(connection: Connection, error: string): void {
+    this.#core.emit({ type: 'send', connection: connection.id, message: { type: 'ClientSession', body: { op: SessionOp.reject, error } } })
+  }
+  #open(connection: Connection, body: pb.ClientSession): void {
+    const core = this.#core
+    if (core.state !== 'active') {
+      this.#refuse(connection, `EAGAIN: this MDS is ${core.state}`)
+      return
+    }
+    if (!connection.peer.startsWith('client.') && !connection.peer.startsWith('mds.')) throw new MalformedMessage('not a client')
+    const access = mdsAccess(connection.caps, core.options.fsName, connection.host)
+    if (!access) {
+      this.#refuse(connection, `EACCES: the mds caps of ${connection.peer} do not allow this file system`)
+      return
+    }
+    if (body.fs !== '' && body.fs !== core.options.fsName) {
+      this.#refuse(connection, `ENOENT: this MDS serves ${core.options.fsName}, not ${body.fs}`)
+      return
+    }
+    if (!ADDRESS.test(body.radosAddr)) throw new MalformedMessage('no rados_addr')
+    if (Object.keys(body.metadata).length > METADATA_MAX || JSON.stringify(body.metadata).length > 16_384)
+      throw new MalformedMessage('too much metadata')
+    const earlier = this.#byKey.get(sessionKey(connection.peer, connection.nonce))
+    if (earlier) this.#end(earlier, 'begun anew')
+    if (this.#byId.size >= SESSIONS_MAX) {
+      this.#refuse(connection, 'ENOMEM: too many sessions')
+      return
+    }
+    const { peer, nonce, process } = connection
+    const { restoredMs } = core.options
+    const metadata = { ...body.metadata, ...(restoredMs ? { restored_ms: String(restoredMs) } : {}) }
+    const session = new Session({ id: this.#nextId++, peer, nonce, radosAddr: body.radosAddr, metadata, process })
+    session.access = access
+    this.#byId.set(session.id, session)
+    this.#byKey.set(session.key, session)
+    this.#attach(session, connection)
+    const seq = this.#persist(session)
+    this.#sendSession(session, { op: SessionOp.open, seq: body.seq }, seq)
+  }
+  #persist(session: Session): number {
+    let seq = 0
+    this.#core.change('session', (txn) => {
+      seq = txn.seq
+      const { id, peer, nonce, radosAddr, metadata, process } = session
+      txn.put(TABLES.sessions, sessionRecordKey(id), seal(pb.MdsSessionRecord, { clientId: id, peer, nonce, radosAddr, metadata, process }))
+      txn.put(TABLES.sessions, 'next', seal(pb.MdsCounter, { value: this.#nextId }))
+    })
+    return seq
+  }
+  #sendSession(session: Session, body: pb.ClientSession.$Properties, gate = 0): void {
+    const { sessionTimeoutMs, sessionAutocloseMs, capsPerClientMax } = this.#core.options
+    const full = {
+      clientId: session.id,
+      timeoutMs: sessionTimeoutMs,
+      autocloseMs: sessionAutocloseMs,
+      maxCaps: capsPerClientMax,
+      osdEpoch: this.#barrier,
+      ...body,
+    }
+    this.#core.outgoing.send(session, { type: 'ClientSession', body: full }, gate)
+  }
+  #attach(session: Session, connection: Connection): void {
+    if (session.connection !== 0 && session.connection !== connection.id) {
+      this.#byConnection.delete(session.connection)
+      this.#core.emit({ type: 'close', connection: session.connection })
+    }
+    session.connection = connection.id
+    session.isConnected = true
+    session.renewedAt = this.#core.monoMs
+    this.#byConnection.set(connection.id, session)
+  }
+
+  #sessionOp(session: Session, body: pb.ClientSession): void {
+    switch (body.op) {
+      case SessionOp.renewCaps:
+        session.renewedAt = this.#core.monoMs
+        this.#sendSession(session, { op: SessionOp.renewed, seq: body.seq })
+        return
+      case SessionOp.requestClose:
+        this.#end(session, CLOSED, body.seq)
+        return
+      case SessionOp.requestSafe:
+        this.sendSafe(session, body.seq)
+        return
+      case SessionOp.flushMsgAck:
+        return
+      case SessionOp.gone:
+        this.#core.waits.isGone(session, body.process)
+        return
+      default:
+        throw new MalformedMessage(`session op ${body.op}`)
+    }
+  }
+
+  sendWait(session: Session, wait: pb.ClientSession.$Properties): void {
+    this.#sendSession(session, { op: SessionOp.waits, ...wait })
+  }
+  /** Says that an event is in the journal as soon as it is. */
+  sendSafe(session: Session, event: number): void {
+    const core = this.#core
+    const seq = Math.min(event, core.seq)
+    core.outgoing.acknowledge(session, { type: 'ClientSession', body: { op: SessionOp.safe, seq } }, seq, true)
+  }
+
+  /** A client's connection has ended for good; it may come back with another until the session times out. */
+  disconnected(connection: number, isLast: boolean): void {
+    const session = this.#byConnection.get(connection)
+    if (!session) return
+    this.#byConnection.delete(connection)
+    session.connection = 0
+    session.isConnected = false
+    // What was queued for that connection is lost, and with it what the client knows: it has to begin anew.
+    session.discard()
+    if (isLast) this.#core.presence.ended(session)
+    else this.#core.presence.check(session)
+  }
+  interrupted(connection: number): void {
+    const session = this.#byConnection.get(connection)
+    if (!session) return
+    session.isConnected = false
+    this.#core.presence.check(session)
+  }
+
+  // --- requests ---
+  request(session: Session, msg: pb.ClientRequest): void {
+    const core = this.#core
+    if (msg.tid === 0) throw new MalformedMessage('a request without tid')
+    for (const release of msg.releases) this.#core.capMessages.release(session, new pb.CapRelease(release))
+    if (msg.oldestTid > session.settled) session.settled = msg.oldestTid
+    if (session.requests.has(msg.tid)) return
+    const done = session.completed.get(msg.tid)
+    if (done && done.result < 0) {
+      core.outgoing.send(session, { type: 'ClientReply', body: { tid: msg.tid, result: done.result } }, core.seq)
+      return
+    }
+    if (msg.tid < session.settled) throw new MalformedMessage('a request of before what is settled')
+    if (session.requests.size >= REQUESTS_MAX) throw new MalformedMessage('too many requests under way')
+    if (session.state === 'reconnecting') throw new MalformedMessage('a request before it has reconnected')
+    if (core.state !== 'active') {
+      if (!core.startup.keep(session, msg)) throw new MalformedMessage('too many requests before the MDS is active')
+      return
+    }
+    core.request(session, msg)
+  }
+  /** Forgets what the client has settled, in a change that is under way. */
+  settle(session: Session, txn: Txn): void {
+    const { completed } = session
+    for (const tid of completed.keys()) {
+      if (tid >= session.settled && completed.size <= COMPLETED_MAX) break
+      completed.delete(tid)
+      txn.put(TABLES.sessions, completedKey(session.id, tid), undefined)
+    }
+  }
+
+  // --- after a take-over ---
+  #reconnect(connection: Connection, body: pb.ClientReconnect): void {
+    const core = this.#core
+    const session = this.#byKey.get(sessionKey(connection.peer, connection.nonce))
+    const mayReturn = session && (session.state === 'reconnecting' || session.connection === connection.id) && core.startup.isReconnecting
+    if (!session || !mayReturn) {
+      core.emit({
+        type: 'send',
+        connection: connection.id,
+        message: { type: 'ClientSession', body: { op: SessionOp.close, error: 'ESTALE: no such session' } },
+      })
+      return
+    }
+    const access = mdsAccess(connection.caps, core.options.fsName, connection.host)
+    if (!access) throw new MalformedMessage('its key allows it no more')
+    session.access = access
+    this.#attach(session, connection)
+    core.startup.reconnected(session, body)
+  }
+  /** Ends the sessions that came with a restored state. Nobody is fenced off: their clients have mounted anew, or were never in this cluster. */
+  endRestored(): void {
+    const { options, replay } = this.#core
+    const { restoredMs = 0, isRestoredWhole } = options
+    const { hasLostClient: someoneIsLost } = replay
+    for (const session of [...this.#byId.values()]) {
+      if (Number(session.metadata['restored_ms'] ?? 0) < restoredMs) this.#end(session, 'the cluster has been restored')
+    }
+    // To look for what they may have made beside the journal takes a thousand reads.
+    if (isRestoredWhole) replay.hasLostClient = someoneIsLost
+  }
+  /** The client's state is whole again. */
+  reopen(session: Session): void {
+    session.state = 'open'
+    session.renewedAt = this.#core.monoMs
+    this.#sendSession(session, { op: SessionOp.open })
+  }
+
+  // --- the end ---
+  /** Ends a session that has been given up in order: what it held is free. */
+  #end(session: Session, why: string, seq = 0): void {
+    const core = this.#core
+    if (session.state === 'closed') return
+    session.state = 'closed'
+    if (core.state !== 'active') core.replay.hasLostClient = true
+    core.log('info', `session ${session.id} of ${session.peer} ends: ${why}`)
+    for (const request of [...session.requests.values()]) request.settle()
+    core.locks.dropSession(session)
+    for (const cap of [...session.caps.values()]) {
+      const { inode } = cap
+      // An end without a flush: only the objects know how far it wrote.
+      if ((cap.issued & WRITE) !== 0 && why !== CLOSED) core.sizes.recover(inode)
+      core.caps.drop(cap)
+    }
+    let gate = 0
+    core.change('session ends', (txn) => {
+      gate = txn.seq
+      txn.put(TABLES.sessions, sessionRecordKey(session.id), undefined)
+      for (const tid of session.completed.keys()) txn.put(TABLES.sessions, completedKey(session.id, tid), undefined)
+    })
+    this.#byId.delete(session.id)
+    if (this.#byKey.get(session.key) === session) this.#byKey.delete(session.key)
+    if (session.connection !== 0) {
+      this.#byConnection.delete(session.connection)
+      session.discard()
+      this.#sendSession(session, { op: SessionOp.close, seq }, gate)
+    }
+  }
+  /** Ends a session against its will: OSDs refuse its client before anybody else gets what it held. */
+  evict(session: Session, why: string): void {
+    const core = this.#core
+    if (session.state === 'evicting' || session.state === 'closed') return
+    core.log('warn', `evicting session ${session.id} of ${session.peer} (${session.radosAddr}): ${why}`)
+    session.state = 'evicting'
+    core.jobs.start({ kind: 'blocklist', addr: session.radosAddr }, 0, (epoch, error) => {
+      if (session.state !== 'evicting') return
+      if (error !== undefined) {
+        core.log('warn', `${session.radosAddr} could not be blocklisted: ${error}`)
+        session.state = 'open'
+        session.renewedAt = Math.min(session.renewedAt, core.monoMs - core.options.sessionAutocloseMs - 1)
+        return
+      }
+      // OSDs that do not have that map yet get it from whoever uses what the client held.
+      this.#barrier = Math.max(this.#barrier, epoch)
+      for (const other of this.#byId.values())
+        if (other !== session && other.state === 'open') this.#sendSession(other, { op: SessionOp.barrier })
+      this.#end(session, why)
+      core.startup.considerReconnected()
+    })
+  }
+
+  tick(): void {
+    const core = this.#core
+    const { sessionTimeoutMs, sessionAutocloseMs, capsPerClientMax } = core.options
+    // Before it is active, changes that are done again may wait for what a client holds.
+    if (core.state !== 'active' && core.state !== 'clientreplay') return
+    for (const session of [...this.#byId.values()]) {
+      if (session.state !== 'open') continue
+      const silentMs = core.monoMs - session.renewedAt
+      if (silentMs > sessionAutocloseMs) this.evict(session, `silent for ${Math.round(silentMs / 1000)} s`)
+      else if (silentMs > sessionTimeoutMs && this.#isBlockingOthers(session))
+        this.evict(session, 'silent, and others wait for what it holds')
+    }
+    for (const cap of core.caps.revoking) {
+      const session = this.#byId.get(cap.client)
+      if (session?.state === 'open' && core.monoMs - cap.revokedAt > sessionAutocloseMs)
+        this.evict(session, 'it does not give back what it was asked for')
+    }
+    const crowded = core.cache.size > core.options.cacheMax
+    for (const session of this.#byId.values()) {
+      const max = crowded ? Math.min(capsPerClientMax, Math.floor(session.caps.size * 0.7)) : capsPerClientMax
+      if (session.caps.size <= max || session.caps.size < 100 || core.monoMs - session.recalledAt < RECALL_EVERY_MS) continue
+      session.recalledAt = core.monoMs
+      this.#sendSession(session, { op: SessionOp.recallState, maxCaps: Math.floor(max * 0.9) })
+    }
+  }
+  #isBlockingOthers(session: Session): boolean {
+    for (const cap of this.#core.caps.revoking) if (cap.client === session.id) return true
+    return false
+  }
+  /** Tells holders that an inode is gone. */
+  dropHolders(inode: Inode): void {
+    for (const cap of [...inode.caps.values()]) {
+      const session = this.#byId.get(cap.client)
+      const body = { op: CapOp.drop, ino: inode.ino, capId: cap.id, seq: cap.seq }
+      if (session) this.#core.outgoing.send(session, { type: 'ClientCaps', body }, 0, true)
+      this.#core.caps.drop(cap)
+    }
+  }
+  shutDown(): void {
+    for (const session of this.#byId.values())
+      if (session.connection !== 0) this.#core.emit({ type: 'close', connection: session.connection })
+  }
+}

@@ -1,0 +1,270 @@
+// One client request: run, perhaps several times, until it is answered once.
+
+import { Buffer } from 'node:buffer'
+import type { pb } from '../../../../proto/mod.ts'
+import { MdsMay, type MdsNewOwner, negativeErrno } from '../../../base/mod.ts'
+import { isAllowed } from '../clients/access.ts'
+import type { Session } from '../clients/session.ts'
+import { minimalStat } from '../clients/stat.ts'
+import { type InodeData, S_IFDIR, S_IFMT, timeFrom } from '../format/records.ts'
+import { MdsError, WaitNeeded } from '../metadata/errors.ts'
+import { awaitedBy, type ChangeStamp, type Dentry, type Inode, isNull } from '../metadata/inode.ts'
+import type { OmapRead } from '../metadata/overlay.ts'
+import type { Task } from '../runtime/tasks.ts'
+import { isReplayable } from '../startup/client-replay.ts'
+import { perform } from './dispatch.ts'
+import type { ReplyHost, RequestHost } from './request-host.ts'
+
+const NAME_BYTES_MAX = 255
+const PATH_DEPTH_MAX = 1024
+
+export const R_OK = 4
+export const W_OK = 2
+export const X_OK = 1
+
+export interface Step {
+  readonly name: string
+  readonly dentry: Dentry
+  /** Undefined: the name is not there. */
+  readonly inode: Inode | undefined
+}
+export interface Walk {
+  readonly base: Inode
+  readonly trace: readonly Step[]
+  /** The directory of the last name, and that name; undefined for an empty path. */
+  readonly last: Step | undefined
+  readonly parent: Inode | undefined
+  readonly inode: Inode | undefined
+}
+
+export class Request implements Task {
+  /** For operations. */
+  readonly core: RequestHost
+  readonly #core: ReplyHost
+  readonly session: Session
+  readonly msg: pb.ClientRequest
+  readonly ticket: number
+  readonly sinceMs: number
+  settled = false
+  /** Pages that this request has read. */
+  readonly stash = new Map<string, OmapRead>()
+  /** Kept between runs by operations of several stages. */
+  stage = 0
+  /** The id that a new snapshot has got. */
+  snapid = 0
+  /** Inodes on which it has asked others to give way. */
+  readonly #demanded = new Set<Inode>()
+  /** The newest event that must be durable before it is answered: of those that the answer tells of, the client's own aside. */
+  gate = 0
+  /** What it has changed, where the client keeps it until that is durable. */
+  #event = 0
+  /** It was answered by a predecessor whose journal may have lost it; called when it is done. */
+  readonly #replayed: (() => void) | undefined
+  /** Goes with an error that says where a path ended. */
+  extra: Partial<pb.ClientReply.$Properties> = {}
+
+  constructor(core: RequestHost & ReplyHost, session: Session, msg: pb.ClientRequest, replayed?: () => void) {
+    this.core = core
+    this.#core = core
+    this.#replayed = replayed
+    this.session = session
+    this.msg = msg
+    this.ticket = core.tasks.ticket()
+    this.sinceMs = core.monoMs
+  }
+
+  run(): void {
+    this.gate = 0
+    this.extra = {}
+    if (this.isReplay) this.#core.at(timeFrom(this.msg.stamp), () => perform(this))
+    else perform(this)
+  }
+  get isReplay(): boolean {
+    return this.#replayed !== undefined
+  }
+  /** Whose change this is: see `Txn.by`. */
+  get by(): number {
+    return isReplayable(this.msg.op) ? this.session.id : 0
+  }
+  /** It has made this change, and is about to be answered. */
+  changed(seq: number): void {
+    if (this.by === 0) this.gate = seq
+    else this.#event = seq
+  }
+  fail(error: MdsError): void {
+    this.reply({ ...this.extra, result: negativeErrno(error.code) })
+  }
+  /** The answer; `extra` names what it tells. */
+  reply(body: pb.ClientReply.$Properties): void {
+    if (this.settled) return
+    this.settle()
+    const { session, msg } = this
+    const core = this.#core
+    const { tid } = msg
+    if (this.isReplay) {
+      const result = body.result ?? 0
+      if (result < 0) core.log('warn', `${session.peer} was told of a change that cannot be made again: operation ${msg.op}, ${result}`)
+      core.outgoing.acknowledge(session, { type: 'ClientReply', body: { tid, result } }, core.seq, true)
+      return
+    }
+    const event = this.#event
+    core.outgoing.send(session, { type: 'ClientReply', body: event === 0 ? { ...body, tid } : { ...body, tid, event } }, this.gate)
+    if (event > 0 && (msg.sync || (msg.vouch && !body.voucher))) core.sessions.sendSafe(session, event)
+  }
+  /** What the client wants and did not get with the answer comes with a grant, when the others have given way. */
+  askRest(inode: Inode): void {
+    const cap = inode.caps.get(this.session.id)
+    if (cap && cap.wanted & ~cap.pending) this.#core.caps.ask(cap, cap.wanted, this.#core.tasks.ticket())
+  }
+  /** Over, answered or not. */
+  settle(): void {
+    this.settled = true
+    this.session.requests.delete(this.msg.tid)
+    for (const inode of this.#demanded) this.#core.caps.release(inode, this.ticket)
+    this.#demanded.clear()
+    this.#replayed?.()
+  }
+
+  // --- who asks ---
+  isOwner(inode: Inode): boolean {
+    return this.msg.uid === 0 || this.msg.uid === inode.data.uid
+  }
+  inGroup(gid: number): boolean {
+    return this.msg.gid === gid || this.msg.gids.includes(gid)
+  }
+  /** @throws MdsError EACCES. */
+  access(inode: Inode, mask: number): void {
+    this.accessData(inode.data, mask)
+  }
+  accessData({ mode, uid: owner, gid }: InodeData, mask: number): void {
+    const { uid } = this.msg
+    if (uid === 0) {
+      if (mask & X_OK && (mode & S_IFMT) !== S_IFDIR && (mode & 0o111) === 0) throw new MdsError('EACCES')
+      return
+    }
+    const shift = uid === owner ? 6 : this.inGroup(gid) ? 3 : 0
+    if (((mode >> shift) & mask) !== mask) throw new MdsError('EACCES')
+  }
+
+  // --- what it looks at ---
+  see(inode: Inode): Inode {
+    this.saw(inode)
+    if (inode.dentry) this.saw(inode.dentry)
+    return inode
+  }
+  saw(what: ChangeStamp): void {
+    this.gate = Math.max(this.gate, awaitedBy(what, this.session.id))
+  }
+  lookup(dir: Inode, name: string): Step {
+    const dentry = this.#core.cache.lookup(dir, name)
+    this.saw(dentry)
+    if (isNull(dentry)) {
+      this.saw(dir)
+      return { name, dentry, inode: undefined }
+    }
+    return { name, dentry, inode: this.see(dentry.inode ?? this.#core.cache.byIno(dentry.remoteIno)) }
+  }
+  /** Follows a path of names; only the last may be missing. @throws Need, Wait; MdsError ESTALE, ENOENT, ENOTDIR, EACCES, ELOOP, ENAMETOOLONG, EINVAL. */
+  walk(ino: number, path: string): Walk {
+    const base = this.see(this.#core.cache.byIno(ino))
+    this.#core.mustBeOfClients(base)
+    const names = splitPath(path)
+    const trace: Step[] = []
+    let at = base
+    let parent: Inode | undefined
+    for (const [i, name] of names.entries()) {
+      if (at.isSymlink) {
+        this.extra = { target: this.stat(at), stoppedAt: names.slice(i).join('/') }
+        throw new MdsError('ELOOP')
+      }
+      if (!at.isDir) throw new MdsError('ENOTDIR')
+      this.access(at, X_OK)
+      const step = this.lookup(at, name)
+      trace.push(step)
+      parent = at
+      if (!step.inode) {
+        if (i < names.length - 1) {
+          this.extra = this.trace({ base, trace, last: step, parent, inode: undefined })
+          throw new MdsError('ENOENT')
+        }
+        return { base, trace, last: step, parent, inode: undefined }
+      }
+      at = step.inode
+    }
+    return { base, trace, last: trace.at(-1), parent, inode: at }
+  }
+  /** A path whose last name must be there. */
+  target(ino: number, path: string): Walk & { inode: Inode } {
+    const walk = this.walk(ino, path)
+    if (!walk.inode) {
+      this.extra = this.trace(walk)
+      throw new MdsError('ENOENT')
+    }
+    this.may(walk.inode, MdsMay.read)
+    return { ...walk, inode: walk.inode }
+  }
+  /** The last name of a path. @throws MdsError EINVAL, EACCES. */
+  entry(ino: number, path: string): Walk & { last: Step; parent: Inode } {
+    const walk = this.walk(ino, path)
+    const { last, parent } = walk
+    if (!last || !parent) throw new MdsError('EINVAL', 'a name is needed')
+    return { ...walk, last, parent }
+  }
+  mayChange(dir: Inode): void {
+    this.may(dir, MdsMay.write)
+    this.access(dir, W_OK | X_OK)
+  }
+  /** What its client's key must allow, whatever the modes say. @throws MdsError EACCES. */
+  may(inode: Inode, want: number, newOwner?: MdsNewOwner): void {
+    if (!isAllowed(this.session, inode, want, this.msg, newOwner)) throw new MdsError('EACCES')
+  }
+  /** What takes room for good; what makes some goes on in a full pool. @throws MdsError ENOSPC. */
+  mayGrow(): void {
+    if (this.#core.full && !this.isReplay && !this.session.access.isFree(MdsMay.full)) throw new MdsError('ENOSPC')
+  }
+
+  // --- what it tells ---
+  stat(inode: Inode, wanted = 0): pb.InodeStat.$Properties {
+    // What its client holds it has told us.
+    if (this.isReplay) return {}
+    if (!isAllowed(this.session, inode, MdsMay.read, this.msg)) return minimalStat(inode)
+    const stat = this.#core.stat(inode, this.session, wanted, this.ticket)
+    this.see(inode)
+    return stat
+  }
+  trace(walk: Walk): { base: pb.InodeStat.$Properties; trace: pb.DentryStat.$Properties[] } {
+    return {
+      base: this.stat(walk.base),
+      trace: walk.trace.map(({ name, inode }) => (inode ? { name, inode: this.stat(inode) } : { name })),
+    }
+  }
+
+  // --- giving way ---
+  /** Others must hold none of the bits on any of these inodes. `own`: this client neither. @throws Wait. */
+  demand(wants: readonly (readonly [inode: Inode, deny: number, own?: boolean])[]): void {
+    const waiting: Inode[] = []
+    for (const [inode, deny, own] of wants) {
+      const free = this.#core.caps.demand(inode, deny, own ? 0 : this.session.id, this.ticket)
+      if (!free) {
+        this.#demanded.add(inode)
+        waiting.push(inode)
+      }
+    }
+    if (waiting.length > 0) throw new WaitNeeded(waiting)
+  }
+}
+
+/** @throws MdsError. */
+export function splitPath(path: string): string[] {
+  if (path === '') return []
+  const names = path.split('/').filter((name) => name !== '' && name !== '.')
+  if (names.length > PATH_DEPTH_MAX) throw new MdsError('ENAMETOOLONG')
+  for (const name of names) if (name !== '.snap') checkName(name)
+  return names
+}
+export function checkName(name: string): void {
+  if (!name.isWellFormed()) throw new MdsError('EILSEQ')
+  if (name.length > NAME_BYTES_MAX || Buffer.byteLength(name) > NAME_BYTES_MAX) throw new MdsError('ENAMETOOLONG')
+  if (name === '' || name === '.' || name === '..' || name === '.snap' || name.includes('/') || name.includes('\u0000'))
+    throw new MdsError('EINVAL', 'not a name')
+}

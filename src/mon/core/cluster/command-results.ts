@@ -1,0 +1,134 @@
+// The results of commands that change something. Each result is committed with its change, so a command that is sent again, to any
+// monitor and under any leader, returns its first result and does not run twice. Failures are kept too: a delayed copy of a command
+// must not succeed after the client has been told that the command failed.
+//
+// Sepiola's clients say which of their commands are still unanswered, and the results of earlier commands are dropped. Ceph's clients
+// do not, so each of them has a limit of its own. Beyond the overall limits, the oldest result is dropped.
+//   answers/N  pb.StoredAnswer, N in 16 digits          answers/last  the newest N
+import { pb } from '../../../../proto/mod.ts'
+import { EMPTY_BYTES, errno, fromUtf8, utf8 } from '../../../base/mod.ts'
+import { failure } from '../common/command-output.ts'
+import type { CommandResult, MonService, StoreReader, StoreWrite } from '../common/service.ts'
+
+export const resultLimits = { count: 10_000, bytes: 16 << 20, countPerCephClient: 1000, bytesPerAnswer: 1 << 20 } as const
+
+const LAST = 'last'
+const keyOf = (number: number): string => String(number).padStart(16, '0')
+
+export interface CommandId {
+  /** Names the command among those of all clients. */
+  readonly request: string
+  /** Names one run of the client's program. */
+  readonly client: string
+  readonly tid: number
+  /** The client waits for no command with a lower tid. 0: the client does not say. */
+  readonly oldestTid: number
+}
+
+interface StoredResult extends CommandId {
+  readonly number: number
+  readonly bytes: number
+  readonly result: CommandResult
+}
+interface Client {
+  oldestTid: number
+  /** Oldest first. */
+  readonly kept: Set<StoredResult>
+}
+
+export class CommandResultService implements MonService {
+  readonly name = 'answers'
+  /** By request, oldest first. */
+  readonly #kept = new Map<string, StoredResult>()
+  readonly #clients = new Map<string, Client>()
+  #bytes = 0
+  /** Numbers of records that are dropped but still stored. The next proposal with an answer erases them. */
+  #dropped: number[] = []
+  readonly #pending = new Map<string, CommandId & { readonly result: CommandResult }>()
+  #last = 0
+
+  /** Runs a command unless it has run before. Leader only, between two rounds. */
+  once(id: CommandId, run: () => CommandResult): CommandResult {
+    const known = this.#kept.get(id.request) ?? this.#pending.get(id.request)
+    if (known) return known.result
+    if (id.oldestTid > 0 && id.tid < (this.#clients.get(id.client)?.oldestTid ?? 0))
+      return failure('ECANCELED', 'the client no longer waits for this command')
+    const { rc, outs, out } = run()
+    // This result tells the client to send the same request again.
+    if (rc === -errno.EAGAIN && outs === '') return { rc, outs, out }
+    // Even a failure may depend on a change that is still pending.
+    const result = { rc, outs, out, afterCommit: true }
+    this.#pending.set(id.request, { ...id, result })
+    return result
+  }
+
+  refresh(store: StoreReader): void {
+    const last = Number(fromUtf8(store.get(this.name, LAST) ?? EMPTY_BYTES))
+    if (last === this.#last) return
+    const isStored = (number: number): boolean => store.get(this.name, keyOf(number)) !== undefined
+    const isNear = last > this.#last && last - this.#last <= resultLimits.count
+    let numbers = isNear ? Array.from({ length: last - this.#last }, (_, n) => this.#last + 1 + n) : []
+    // A missing record may have dropped others that are still in memory.
+    if (!isNear || !numbers.every(isStored)) {
+      this.#kept.clear()
+      this.#clients.clear()
+      this.#bytes = 0
+      this.#dropped = []
+      numbers = store.keys(this.name).flatMap((key) => (key === LAST ? [] : Number(key)))
+    }
+    for (const number of numbers) this.#add(number, store.get(this.name, keyOf(number)) as Uint8Array)
+    this.#dropped = this.#dropped.filter(isStored)
+    this.#last = last
+  }
+
+  #add(number: number, record: Uint8Array): void {
+    const { request, client: name, tid, oldestTid, rc, outs, out } = pb.StoredAnswer.decode(record)
+    const earlier = this.#kept.get(request)
+    if (earlier) this.#drop(earlier)
+    const kept: StoredResult = { request, client: name, tid, oldestTid, number, bytes: record.length, result: { rc, outs, out } }
+    const client = this.#clients.get(name) ?? { oldestTid: 0, kept: new Set() }
+    this.#clients.set(name, client)
+    this.#kept.set(request, kept)
+    client.kept.add(kept)
+    this.#bytes += kept.bytes
+    if (oldestTid > client.oldestTid) {
+      client.oldestTid = oldestTid
+      for (const other of client.kept) if (other.tid < oldestTid) this.#drop(other)
+    }
+    if (client.oldestTid === 0 && client.kept.size > resultLimits.countPerCephClient)
+      this.#drop(client.kept.values().next().value as StoredResult)
+    while (this.#kept.size > resultLimits.count || this.#bytes > resultLimits.bytes)
+      this.#drop(this.#kept.values().next().value as StoredResult)
+  }
+
+  #drop(kept: StoredResult): void {
+    const client = this.#clients.get(kept.client) as Client
+    client.kept.delete(kept)
+    if (client.kept.size === 0) this.#clients.delete(kept.client)
+    this.#kept.delete(kept.request)
+    this.#bytes -= kept.bytes
+    this.#dropped.push(kept.number)
+  }
+
+  onDeposed(): void {
+    this.#pending.clear()
+  }
+  hasPending(): boolean {
+    return this.#pending.size > 0
+  }
+  takePending(): StoreWrite[] {
+    const prefix = this.name
+    const writes = this.#dropped.map((number): StoreWrite => ({ op: 'erase', prefix, key: keyOf(number) }))
+    let last = this.#last
+    for (const { result, ...id } of this.#pending.values())
+      writes.push({ op: 'put', prefix, key: keyOf(++last), value: pb.StoredAnswer.encode({ ...id, ...storedForm(result) }) })
+    this.#pending.clear()
+    return [...writes, { op: 'put', prefix, key: LAST, value: utf8(String(last)) }]
+  }
+}
+
+function storedForm({ rc, outs, out }: CommandResult): { rc: number; outs: string; out: Uint8Array } {
+  const bytes = typeof out === 'string' ? utf8(out) : out
+  if (outs.length + bytes.length <= resultLimits.bytesPerAnswer) return { rc, outs, out: bytes }
+  return { rc, outs: 'the command has already run, and its output was too large to keep', out: EMPTY_BYTES }
+}

@@ -1,0 +1,67 @@
+// Requests that come over no session: commands that this process is given, and what the monitor has seen for itself.
+import { pb } from '../../../proto/mod.ts'
+import { EMPTY_BYTES, entity } from '../../base/mod.ts'
+import type { Request, Requester } from './dispatch.ts'
+import { decodeMessage, encodeMessage } from './nested-messages.ts'
+
+export interface Reply {
+  readonly rc: number
+  readonly outs: string
+  readonly out: Uint8Array
+}
+
+/** Commands that arrive without a session. They are numbered as a client's are, so that a change of leader does not run them twice. */
+export class LocalCommands {
+  readonly #session: string
+  readonly #unanswered = new Set<number>()
+  #lastTid = 0
+
+  /** @param session names this run of the monitor. */
+  constructor(session: string) {
+    this.#session = session
+  }
+
+  request(from: Pick<Requester, 'name' | 'caps' | 'host'>, args: object, data: Uint8Array, settle: (reply: Reply) => void): Request {
+    const cmd = JSON.stringify(args)
+    const tid = ++this.#lastTid
+    const [oldestTid = tid] = this.#unanswered.add(tid)
+    const requester: Requester = {
+      ...from,
+      nonce: 0,
+      secret: undefined,
+      isLocal: true,
+      closed: false,
+      send: (type, body, bytes = EMPTY_BYTES) => {
+        if (type !== 'MonCommandReply') return
+        const { rc = 0, outs = '' } = body as { rc?: number; outs?: string }
+        settle({ rc, outs, out: bytes })
+      },
+      done: () => void this.#unanswered.delete(tid),
+    }
+    const header = pb.MonCommand.encode({ tid, cmd, session: this.#session, oldestTid })
+    return { requester, message: { type: 'MonCommand', body: pb.MonCommand.decode(header), header, data } }
+  }
+}
+
+/** What a monitor has seen for itself or asks for, as any report. undefined: a message that does not decode. */
+export function reportRequest(
+  mon: string,
+  type: 'MdsFailure' | 'MonJoin',
+  body: object,
+  send: Requester['send'] = () => {},
+): Request | undefined {
+  const encoded = encodeMessage(type, body)
+  const message = decodeMessage(encoded.type, encoded.body, EMPTY_BYTES)
+  const requester: Requester = {
+    name: entity(`mon.${mon}`),
+    caps: { mon: 'allow *' },
+    nonce: 0,
+    secret: undefined,
+    host: undefined,
+    isLocal: true,
+    closed: false,
+    send,
+    done: () => {},
+  }
+  return message && { requester, message }
+}

@@ -1,0 +1,54 @@
+// `ceph tell mon.X ...`: commands that one monitor answers for itself, about its own options and its view of the quorum, whether it is in one or not.
+import { configCommands, injectArgs, SepiolaError } from '../../base/mod.ts'
+import type { Command, CommandRequest, CommandResult, MonService } from '../core/common/service.ts'
+
+/** Of the monitors' commands, those that need no quorum: each tells of the monitor that is asked. */
+const NO_QUORUM_COMMANDS: ReadonlySet<string> = new Set(['mon_status', 'quorum_status', 'version'])
+
+const json = (value: unknown): CommandResult => ({ rc: 0, outs: '', out: JSON.stringify(value) })
+
+export function tellCommands(services: readonly MonService[], sessions: () => object[]): Command[] {
+  const shared = services.flatMap(({ commands = [] }) => commands.filter(({ prefix }) => NO_QUORUM_COMMANDS.has(prefix)))
+  const own: Command[] = [
+    ...shared.map((command) => ({
+      ...command,
+      run: (request: CommandRequest, context: Parameters<Command['run']>[1]) =>
+        command.run({ ...request, args: { ...request.args, format: 'json' } }, context),
+    })),
+    ...Object.entries(configCommands).map(
+      ([prefix, { permission, args, run }]): Command => ({
+        prefix,
+        permission,
+        args,
+        description: `${prefix}, of this monitor alone`,
+        run: (request, { options }) => {
+          for (const name of args)
+            if (request.args[name] === undefined) throw new SepiolaError('EINVAL', `${prefix} takes ${args.join(' ')}`)
+          return json(run(options, request.args))
+        },
+      }),
+    ),
+  ]
+  own.push({
+    prefix: 'injectargs',
+    permission: 'rw',
+    args: ['injected_args*'],
+    description: 'set options of this monitor alone: --OPTION VALUE ...',
+    run: (request, { options }) => ({ ...json({}), outs: injectArgs(options, request.args['injected_args']) }),
+  })
+  own.push({
+    prefix: 'sessions',
+    permission: 'r',
+    args: [],
+    description: 'list the clients and daemons that are connected to this monitor',
+    run: () => json(sessions()),
+  })
+  const help: Command = {
+    prefix: 'help',
+    permission: 'r',
+    args: [],
+    description: 'list the commands that a monitor answers by itself',
+    run: () => json([...own, help].map(({ prefix }) => prefix).sort()),
+  }
+  return [...own, help]
+}

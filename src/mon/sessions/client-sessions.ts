@@ -1,0 +1,148 @@
+// The sessions of clients and daemons with this monitor, each as a Requester, which is what a request is answered to.
+import type { pb } from '../../../proto/mod.ts'
+import { EMPTY_BYTES, type EntityName, SepiolaError } from '../../base/mod.ts'
+import type { Timers } from '../../env/mod.ts'
+import { ANY_HOST, instanceString } from '../../maps/mod.ts'
+import type { AuthServer, Message } from '../../msg/mod.ts'
+import { mayRead, parseMonCaps, topicService } from '../core/auth/caps.ts'
+import type { MonContext } from '../core/common/service.ts'
+import type { Request, Requester } from '../requests/dispatch.ts'
+import { decodeMessage } from '../requests/nested-messages.ts'
+import { AuthSessions } from './auth-sessions.ts'
+import type { ClientSession } from './client-session.ts'
+import type { Subscriptions } from './subscriptions.ts'
+
+const CLIENT_SESSIONS_MAX = 10_000
+
+export interface ClientSessionsHost extends Pick<AuthServer, 'lookupKey'> {
+  readonly timers: Timers
+  readonly subscriptions: Subscriptions
+  /** An entity has shown its pending key. */
+  keyUsed(name: EntityName): void
+  dispatch(request: Request): void
+  /** undefined: it is the one that the cluster was made with. */
+  changedMonMap(): pb.MonMap.$Properties | undefined
+  /** undefined while this monitor may not answer reads. */
+  readable(): MonContext | undefined
+}
+
+export class ClientSessions {
+  readonly #host: ClientSessionsHost
+  readonly #keys: AuthSessions
+  readonly #requesters = new Map<ClientSession, Requester>()
+  /** Who has been given tickets stays, and is told of other monitors without having asked. */
+  readonly #ticketHolders = new Set<ClientSession>()
+
+  constructor(host: ClientSessionsHost) {
+    this.#host = host
+    this.#keys = new AuthSessions(host.timers, host.lookupKey, host.keyUsed, (session) => this.#close(session))
+  }
+
+  opened(session: ClientSession): void {
+    this.#keys.opened(session)
+  }
+  isKeyValid(session: ClientSession): boolean {
+    return !this.#keys.isEnding(session)
+  }
+  /** Keys may have changed. */
+  checkKeys(): void {
+    this.#keys.refresh()
+  }
+
+  /** @throws SepiolaError for what no client may send. */
+  handle(session: ClientSession, message: Message): void {
+    if (!this.isKeyValid(session)) return
+    const requester = this.#requester(session)
+    if (message.type === 'OsdFailure') this.#host.subscriptions.markWaiting(session)
+    if (message.type === 'MonSubscribe') this.#onSubscribe(session, message.body)
+    else this.#host.dispatch({ requester, message })
+  }
+
+  mayRead(session: ClientSession, service: string): boolean {
+    const requester = this.#requester(session)
+    const caps = parseMonCaps(requester.caps['mon'])
+    return caps !== undefined && mayRead(caps, requester, service)
+  }
+
+  #onSubscribe(session: ClientSession, body: pb.MonSubscribe): void {
+    for (const { what, start, onetime } of body.what.slice(0, 16)) {
+      // As Ceph's, in silence: who asks for versions is told. Where monitors are and what options say is for all who are let in.
+      if (what !== 'monmap' && what !== 'config' && !this.mayRead(session, topicService(what ?? ''))) continue
+      this.#host.subscriptions.subscribe(session, what ?? '', start ?? 0, onetime ?? false)
+    }
+    const context = this.#host.readable()
+    if (context) this.#host.subscriptions.pushTo(session, context)
+  }
+
+  /** @throws SepiolaError EBUSY. */
+  #requester(session: ClientSession): Requester {
+    const known = this.#requesters.get(session)
+    if (known) return known
+    if (this.#requesters.size >= CLIENT_SESSIONS_MAX) throw new SepiolaError('EBUSY', 'too many sessions')
+    const { lookupKey } = this.#host
+    const requester: Requester = {
+      name: session.peer,
+      get caps() {
+        return session.grantedCaps ?? lookupKey(session.peer)?.caps ?? {}
+      },
+      nonce: session.peerNonce,
+      secret: session.peerSecret,
+      host: session.peerAddr?.host,
+      isLocal: true,
+      get closed() {
+        return session.closed
+      },
+      send: (type, body, data = EMPTY_BYTES) => {
+        session.send(type, body, data.length > 0 ? [data] : undefined)
+        if (type !== 'AuthTickets' || this.#ticketHolders.has(session) || session.closed) return
+        this.#ticketHolders.add(session)
+        this.sendMonMap([session])
+      },
+      done: () => {},
+    }
+    this.#requesters.set(session, requester)
+    return requester
+  }
+
+  sendMonMap(sessions: Iterable<ClientSession> = this.#ticketHolders): void {
+    const map = this.#host.changedMonMap()
+    if (map) for (const session of sessions) session.send('MonMaps', { map })
+  }
+
+  /** To the sessions that an entity has here. @returns whether it has any. */
+  deliver(to: EntityName, typeId: number, body: Uint8Array, data: Uint8Array): boolean {
+    const message = decodeMessage(typeId, body, data)
+    let found = false
+    if (!message) return false
+    for (const session of this.#requesters.keys()) {
+      if (session.peer !== to || session.closed) continue
+      session.send(message.type, message.body, data.length > 0 ? [data] : undefined)
+      found = true
+    }
+    return found
+  }
+
+  /** As `tell mon.X sessions` shows them. One that has subscribed to nothing has come for a single command, such as this. */
+  list(): object[] {
+    return [...this.#requesters].map(([session, { name, host = ANY_HOST, nonce }]) => ({
+      entity_name: name,
+      addr: instanceString({ host, port: 0, nonce }),
+      subscriptions: this.#host.subscriptions.topicsOf(session),
+    }))
+  }
+
+  ended(session: ClientSession): void {
+    this.#requesters.delete(session)
+    this.#ticketHolders.delete(session)
+    this.#keys.closed(session)
+    this.#host.subscriptions.drop(session)
+  }
+  #close(session: ClientSession): void {
+    session.close()
+    this.ended(session)
+  }
+  /** So that they find another monitor. */
+  closeAll(): void {
+    for (const session of [...this.#requesters.keys()]) this.#close(session)
+  }
+}

@@ -1,0 +1,54 @@
+// Issues tickets (after cephx): an entity shows one to OSDs and MDSs instead of its key. They are sealed under the service's rotating secret.
+import { pb } from '../../../proto/mod.ts'
+import { type EntityName, globalIdOf, type Options, parseEntity } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import { generateKey, sealFor, sealTicket } from '../../msg/mod.ts'
+import { mayReport, parseMonCaps } from '../core/auth/caps.ts'
+import { type AuthService, TICKET_SERVICES } from '../core/auth/service.ts'
+
+/** The reply to AuthGetTickets; undefined: there are no secrets yet. */
+export function issueTickets(
+  env: Env,
+  auth: AuthService,
+  who: { name: EntityName; nonce: number; host: string | undefined; secret: Uint8Array | undefined },
+  request: { tid: number; services: readonly string[] },
+  options: Options,
+): object | undefined {
+  const ttlMs = options.get('auth_service_ticket_ttl_ms')
+  const entity = auth.entity(who.name)
+  if (!entity) return { tid: request.tid, rc: -13, tickets: [], globalId: 0 }
+  const globalId = globalIdOf(who.name, who.nonce)
+  const expiresMs = env.clock.now() + ttlMs
+  const key = who.secret ?? entity.key // the one that it has shown: the next one may not be in use yet
+  const tickets: object[] = []
+  for (const service of TICKET_SERVICES) {
+    if (!request.services.includes(service) || entity.caps[service] === undefined) continue
+    const secrets = auth.secrets(service)
+    const current = secrets.at(-2)
+    if (!current) return undefined
+    const sessionKey = generateKey(env.random)
+    const contents = { name: who.name, globalId, caps: entity.caps, sessionKey, expiresMs }
+    tickets.push({
+      service,
+      secretId: current.id,
+      blob: sealTicket(current, contents, env.random),
+      sessionKeySealed: sealFor(key, sessionKey, env.random),
+      expiresMs,
+      validForMs: ttlMs,
+    })
+  }
+  const type = parseEntity(who.name)?.type ?? 'client'
+  const caps = parseMonCaps(entity.caps['mon'])
+  let serviceSecretsSealed = new Uint8Array(0)
+  if ((TICKET_SERVICES as readonly string[]).includes(type) && caps && mayReport(caps, type, who)) {
+    const own = auth.secrets(type)
+    if (own.length === 0) return undefined
+    // By its place alone, whatever the clock here says: a daemon that hears of no new list goes by this one for no longer.
+    const secrets = own.map((s, i) => {
+      const validForMs = (i + 4 - own.length) * ttlMs
+      return { service: s.service, secretId: s.id, secret: s.secret, expiresMs: s.expiresMs, validForMs }
+    })
+    serviceSecretsSealed = new Uint8Array(sealFor(key, pb.ServiceSecrets.encode({ secrets }), env.random))
+  }
+  return { tid: request.tid, rc: 0, tickets, globalId, serviceSecretsSealed, restoredMs: options.get('mon_restored_ms') }
+}

@@ -1,0 +1,167 @@
+// Makes a monitor's data directory (mkfs), and opens it at every start.
+import { pb } from '../../../proto/mod.ts'
+import { assert, checkOptions, fromUtf8, type Logger, type Options, SepiolaError, utf8 } from '../../base/mod.ts'
+import { shellWord } from '../../base/text/shell-word.ts'
+import type { Env } from '../../env/mod.ts'
+import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseKeyring } from '../../msg/mod.ts'
+import { openWithReserve } from '../../store/mod.ts'
+import { newSeat } from '../core/cluster/membership.ts'
+import { applicablePlaces, type MonPlace } from '../core/cluster/mon-addresses.ts'
+import type { Certify } from '../core/machines/types.ts'
+import { createServices, type Services } from '../core/services.ts'
+import { lostPromisesEntry, MON_PREFIX, MonStore, seatEntry, storePath } from './store.ts'
+import { MonVolume } from './volume.ts'
+
+const IDENTITY_VERSION = 1
+
+export interface MonMapSeed {
+  readonly fsid: string
+  readonly epoch?: number
+  readonly createdMs?: number
+  readonly modifiedMs?: number
+  /** The last epoch that added or removed a monitor. */
+  readonly membersEpoch?: number
+  /** Rank is the place in this list. */
+  readonly mons: readonly {
+    readonly name: string
+    readonly rank?: number
+    /** Tells it from others that have had its name. */
+    readonly seat?: string
+    readonly addr: { readonly host: string; readonly port: number; readonly nonce?: number }
+    readonly grpcAddr?: { readonly host: string; readonly port: number; readonly nonce?: number }
+  }[]
+}
+export interface MkfsMonitorOptions {
+  readonly env: Env
+  readonly dataDir: string
+  readonly name: string
+  /** Without `name` in it, the monitor joins those that are: it takes a copy of their store and asks to be added. */
+  readonly monmap: MonMapSeed
+  /** `mon.` (the monitors' shared key) and the entities the cluster is born with, client.admin at least. */
+  readonly keyring: ReadonlyMap<string, KeyringEntry>
+  /** Options for the `global` section of the central configuration. */
+  readonly initialConfig?: Readonly<Record<string, string | number | boolean>>
+  /** It takes the place of a monitor that may have voted: it takes part only once it has taken a copy of what a quorum of the others knows. */
+  readonly hasForgotten?: boolean | undefined
+}
+
+/** Makes an empty monitor store. All monitors of a cluster get the same monmap and keyring. @throws SepiolaError EEXIST, EINVAL. */
+export async function mkfsMonitor(options: MkfsMonitorOptions): Promise<void> {
+  checkOptions(options, {
+    env: 'object',
+    dataDir: 'string',
+    name: 'string',
+    monmap: 'object',
+    keyring: 'object',
+    initialConfig: 'object',
+    hasForgotten: 'boolean',
+  })
+  const { env, dataDir, name, monmap, keyring, initialConfig = {}, hasForgotten } = options
+  if (monmap.mons.length === 0) throw new SepiolaError('EINVAL', 'the monmap has no monitor')
+  if (new Set(monmap.mons.map((m) => m.name)).size !== monmap.mons.length) throw new SepiolaError('EINVAL', 'two monitors have one name')
+  if (!keyring.has(MON_KEY)) throw new SepiolaError('EINVAL', "the keyring lacks [mon.], the monitors' key")
+  await env.disk.mkdir(dataDir)
+  let failed: Error | undefined
+  const store = await MonStore.open(env, storePath(dataDir), (error) => (failed = error))
+  try {
+    if (store.get(MON_PREFIX, 'identity')) throw new SepiolaError('EEXIST', `${dataDir} already holds a monitor's store`)
+    const now = env.clock.now()
+    const map = {
+      fsid: monmap.fsid,
+      epoch: monmap.epoch ?? 1,
+      createdMs: monmap.createdMs ?? now,
+      modifiedMs: monmap.modifiedMs ?? now,
+      membersEpoch: monmap.membersEpoch || undefined,
+      mons: monmap.mons.map((m, rank) => ({
+        name: m.name,
+        rank,
+        seat: m.seat || undefined,
+        addr: { nonce: 0, ...m.addr },
+        grpcAddr: m.grpcAddr && { nonce: 0, ...m.grpcAddr },
+      })),
+    }
+    const identity = pb.MonIdentity.encode({ version: IDENTITY_VERSION, fsid: monmap.fsid, name, createdMs: now })
+    const own = monmap.mons.find((m) => m.name === name)
+    const seat = own ? own.seat : newSeat((length) => env.random.bytes(length))
+    await store.seed([
+      { prefix: MON_PREFIX, key: 'identity', value: identity },
+      { prefix: MON_PREFIX, key: 'monmap', value: pb.MonMap.encode(map) },
+      { prefix: MON_PREFIX, key: 'keyring', value: utf8(formatKeyring(keyring)) },
+      { prefix: MON_PREFIX, key: 'config', value: utf8(JSON.stringify(initialConfig)) },
+      ...(seat ? [seatEntry(seat)] : []),
+      ...(hasForgotten ? [lostPromisesEntry] : []),
+    ])
+    if (failed) throw failed
+  } finally {
+    await store.close()
+  }
+}
+
+export interface OpenedStore {
+  readonly store: MonStore
+  readonly services: Services
+  readonly monSecret: Uint8Array
+  readonly seat: string
+  /** Where this monitor has been told to listen. */
+  readonly place: MonPlace | undefined
+}
+
+/** @throws SepiolaError ENOENT (no mkfs), EINVAL (another monitor's), EIO (damaged), EBUSY (in use). */
+export async function openMonitorStore(
+  options: {
+    env: Env
+    dataDir: string
+    name: string
+    log: Logger
+    options: Options
+    places?: readonly MonPlace[] | undefined
+    certify?: Certify | undefined
+  },
+  onFatal: (error: Error) => void,
+): Promise<OpenedStore> {
+  const { env, dataDir, name } = options
+  if (!(await env.disk.stat(dataDir))) throw new SepiolaError('ENOENT', `there is no monitor in ${dataDir}`)
+  const store = await openWithReserve(env.disk, dataDir, () => MonStore.open(env, storePath(dataDir), onFatal)).catch((error) => {
+    if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
+    const way = `'sepiola objectstore fsck ${shellWord(dataDir)} --repair' lets it go on with what is left and what other monitors know`
+    throw new SepiolaError('EIO', `${error.message}; ${way}`, { cause: error, retriable: false })
+  })
+  store.surviveFullDisk(new MonVolume(env, dataDir, storePath(dataDir), options.log))
+  try {
+    const read = (key: string): Uint8Array => {
+      const bytes = store.get(MON_PREFIX, key)
+      if (!bytes) throw new SepiolaError(key === 'identity' ? 'ENOENT' : 'EIO', `the monitor store in ${dataDir} has no ${key}`)
+      return bytes
+    }
+    const decoded = <T>(what: string, decode: () => T): T => {
+      try {
+        return decode()
+      } catch (cause) {
+        if (cause instanceof SepiolaError && cause.code === 'ENOENT') throw cause
+        throw new SepiolaError('EIO', `the monitor store in ${dataDir} is damaged: its ${what} cannot be read`, { cause })
+      }
+    }
+    const identity = decoded('identity', () => pb.MonIdentity.decode(read('identity')))
+    if (identity.version !== IDENTITY_VERSION) throw new SepiolaError('EINVAL', `the monitor store in ${dataDir} has an unknown version`)
+    if (identity.name !== name) throw new SepiolaError('EINVAL', `${dataDir} belongs to mon.${identity.name}, not to mon.${name}`)
+    const monmap = decoded('monmap', () => pb.MonMap.decode(read('monmap')))
+    const keyring = decoded('keyring', () => parseKeyring(fromUtf8(read('keyring'))))
+    const config = decoded('configuration', () => JSON.parse(fromUtf8(read('config'))) as Record<string, string | number | boolean>)
+    const monKey = keyring.get(MON_KEY)
+    assert(monKey, 'mkfs wants the key of the monitors')
+    const seat = fromUtf8(store.get(MON_PREFIX, 'seat') ?? new Uint8Array(0))
+    const newest = decoded('monmap', () => pb.MonMap.decode(store.newestMonMap() as Uint8Array))
+    const services = createServices({
+      monmap,
+      places: applicablePlaces(newest, options.places ?? [], { name, seat }),
+      certify: options.certify,
+      keyring,
+      config,
+      codec: { parse: parseKeyring, format: formatKeyring, formatKey, cephKeyOf },
+    })
+    return { store, services, monSecret: monKey.key, seat, place: options.places?.find((one) => one.name === name) }
+  } catch (error) {
+    await store.close()
+    throw error
+  }
+}

@@ -1,0 +1,71 @@
+// The file system under a monitor's store. Keeps a reserve file on it, and opens LevelDB again after a write has found the file system full.
+import type { Logger } from '../../base/mod.ts'
+import type { Env, Kv, TimerHandle } from '../../env/mod.ts'
+import { isOutOfSpace, MON_RESERVE_BYTES, openWithReserve, releaseReserve, SpaceReserve } from '../../store/mod.ts'
+
+const RELEASE_BYTES = 256 << 10
+const ADJUST_INTERVAL_MS = 2000
+const RETRY_MS = 250
+
+export class MonVolume {
+  readonly #env: Env
+  readonly #directory: string
+  readonly #storePath: string
+  readonly #log: Logger
+  readonly #reserve: SpaceReserve
+  readonly #timer: TimerHandle
+  #endPause: (() => void) | undefined
+  #isClosed = false
+  #freeBytes = Number.POSITIVE_INFINITY
+
+  constructor(env: Env, directory: string, storePath: string, log: Logger) {
+    this.#env = env
+    this.#directory = directory
+    this.#storePath = storePath
+    this.#log = log
+    this.#reserve = new SpaceReserve(env, directory)
+    // A failing disk shows in the store's next write.
+    const adjust = (): void =>
+      void this.#reserve.adjust(MON_RESERVE_BYTES).then(
+        ({ freeBytes }) => (this.#freeBytes = freeBytes),
+        () => {},
+      )
+    this.#timer = env.timers.every(ADJUST_INTERVAL_MS, adjust)
+    adjust()
+  }
+
+  /** As last measured. */
+  get freeBytes(): number {
+    return this.#freeBytes
+  }
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
+  /** Opens LevelDB as soon as there is space. @throws `cause` if the volume is closed first. */
+  async reopen(cause: unknown): Promise<Kv> {
+    const { disk, kv, timers } = this.#env
+    this.#log.warn({ path: this.#storePath }, 'the file system of the monitor store is full: changes wait until there is space')
+    for (let mustPause = (await releaseReserve(disk, this.#directory, RELEASE_BYTES)) === 0; ; mustPause = true) {
+      if (mustPause && !this.#isClosed) {
+        await new Promise<void>((resolve) => {
+          this.#endPause = resolve
+          timers.after(RETRY_MS, resolve)
+        })
+      }
+      if (this.#isClosed) throw cause
+      try {
+        return await openWithReserve(disk, this.#directory, () => kv.open(this.#storePath))
+      } catch (error) {
+        if (!isOutOfSpace(error)) throw error
+      }
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#timer.cancel()
+    this.#endPause?.()
+    await this.#reserve.close()
+  }
+}

@@ -1,0 +1,45 @@
+// Counts the copies of a PG's objects that are not where they should be, by Ceph's rules: degraded where there are too few, misplaced where
+// there are enough, but elsewhere.
+import type { PgState } from './pg-state.ts'
+
+export interface CopyCounts {
+  readonly degraded: number
+  readonly misplaced: number
+  /** That there should be. */
+  readonly copies: number
+}
+
+/**
+ * Every place of the up set, filled up to the pool's size, lacks some objects. What acting members outside the up set have stands in for
+ * that: so many are misplaced, the others degraded.
+ */
+export function countCopies(core: PgState): CopyCounts {
+  const { objects } = core.info
+  const { up, acting } = core.now
+  const places = Math.max(core.poolSize, up.length)
+  const copies = objects * core.poolSize
+  if (core.phase !== 'active' && core.phase !== 'activating') {
+    return { degraded: objects * Math.max(0, core.poolSize - acting.length), misplaced: 0, copies }
+  }
+  const lacked = up.map((osd) => Math.min(objects, lackedBy(core, osd)))
+  while (lacked.length < places) lacked.push(objects)
+  lacked.sort((a, b) => b - a)
+  const standIns = acting.filter((osd) => !up.includes(osd)).map((osd) => Math.max(0, objects - lackedBy(core, osd)))
+  standIns.sort((a, b) => b - a)
+  let degraded = 0
+  let misplaced = 0
+  for (const [i, lacks] of lacked.entries()) {
+    const elsewhere = Math.min(lacks, standIns[i] ?? 0)
+    misplaced += elsewhere
+    degraded += lacks - elsewhere
+  }
+  return { degraded, misplaced, copies }
+}
+
+function lackedBy(core: PgState, osd: number): number {
+  if (osd === core.whoami) return core.missing.size
+  if (!core.actingBackfill.includes(osd)) return core.info.objects
+  const missing = core.peerMissing.get(osd)?.size ?? 0
+  if (!core.backfillTargets.has(osd)) return missing
+  return missing + Math.max(0, core.info.objects - (core.peerInfo.get(osd)?.backfilledObjects ?? 0))
+}

@@ -1,0 +1,60 @@
+// Settles the objects that a repair was left in doubt about, by the PG's counts: each is looked at again while it is held, and dealt with as
+// it is by then.
+import { type ObjectVerdict, resolveByCounts } from '../core/mod.ts'
+import { assumed, membersOf } from './chunk.ts'
+import { compareObject } from './compare-object.ts'
+import { SharedLocks } from './gate.ts'
+import type { RepairHost } from './host.ts'
+import { repairReplicas } from './repair.ts'
+
+export interface Resolution {
+  /** Those that are whole by now, or gone. */
+  readonly settled: ReadonlySet<ObjectVerdict>
+  /** What they add to what was counted; undefined: clients have changed some, and nobody can tell. */
+  readonly counts: { readonly objects: number; readonly bytes: number } | undefined
+}
+const sizeOf = ({ info }: ObjectVerdict): number => info?.size ?? 0
+
+/** `left`: what the PG counts beyond what the scrub is certain of. */
+export async function resolveAmbiguous(
+  pg: RepairHost,
+  doubts: readonly ObjectVerdict[],
+  left: { objects: number; bytes: number },
+): Promise<Resolution> {
+  const { interval } = pg
+  const answer = resolveByCounts(
+    doubts.map((verdict) => {
+      const without = verdict.shards.filter(({ copy }) => !copy).length
+      return { oid: verdict.oid, bytes: sizeOf(verdict), mostLackIt: without * 2 > verdict.shards.length }
+    }),
+    left,
+  )
+  const settled = new Set<ObjectVerdict>()
+  let untouched = answer !== undefined
+  for (const doubt of answer ? doubts : []) {
+    const { oid } = doubt
+    const locks = new SharedLocks([pg.objects.get(oid)])
+    try {
+      await locks.held
+      const look = async (): Promise<ObjectVerdict | undefined> => {
+        const told = await pg.scrubber.exchange.ask({ range: { after: undefined, until: undefined }, objects: [oid], deep: true })
+        const copies = told?.copies.values().next().value ?? new Map()
+        const logged = told?.logged.values().next().value
+        if (logged) untouched = false
+        return compareObject(pg, oid, membersOf(pg), copies, logged ?? assumed(oid, copies.values(), answer === 'removed'))
+      }
+      const verdict = await look()
+      if (interval !== pg.interval) break
+      if (verdict) {
+        await repairReplicas(pg, [verdict])
+        if (interval !== pg.interval || (await look())) continue
+      }
+      settled.add(doubt)
+    } finally {
+      if (interval === pg.interval) locks.release()
+    }
+  }
+  const there = answer === 'there' ? [...settled] : []
+  const counts = { objects: there.length, bytes: there.reduce((sum, verdict) => sum + sizeOf(verdict), 0) }
+  return { settled, counts: untouched && settled.size === doubts.length ? counts : undefined }
+}

@@ -1,0 +1,101 @@
+// Subusers and capabilities of users, as radosgw-admin gives and takes them.
+import { checkOptions, SepiolaError } from '../../base/mod.ts'
+import { managedPolicy, subuserPermissions } from '../access/identity.ts'
+import type { AccessKey, NameValue, User } from '../identity/users.ts'
+import type { Store } from '../store.ts'
+
+const invalid = (message: string): SepiolaError => new SepiolaError('EINVAL', message)
+
+const capTypes =
+  'users buckets metadata usage zone info bilog mdlog datalog roles user-policy oidc-provider amz-cache user-info-without-keys accounts'.split(
+    ' ',
+  )
+
+/** `users=read, write; roles=*` */
+function parseCaps(text: string): NameValue[] {
+  return text
+    .split(';')
+    .filter((part) => part.trim() !== '')
+    .map((part) => {
+      const [name = '', given = '*'] = part.split('=').map((one) => one.trim())
+      const all = given.split(/[\s,]+/).filter((one) => one !== '')
+      if (!capTypes.includes(name)) throw invalid(`'${name}' is no capability: ${capTypes.join(', ')}`)
+      if (all.length === 0 || all.some((one) => !['*', 'read', 'write'].includes(one)))
+        throw invalid(`${name}=${given}: it is read, write or *`)
+      return { name, value: all.includes('*') || new Set(all).size === 2 ? '*' : (all[0] as string) }
+    })
+}
+const bits = (value: string | undefined): number => (value === '*' ? 3 : value === 'read' ? 1 : value === 'write' ? 2 : 0)
+const capOf = (sum: number): string => ['', 'read', 'write', '*'][sum] as string
+
+/** @throws SepiolaError ENOENT, EINVAL. */
+export function changeCaps(store: Store, uid: string, text: string, add: boolean): Promise<User> {
+  const given = parseCaps(text)
+  return store.users.update(uid, (user) => {
+    const sums = new Map(user.caps.map(({ name, value }) => [name, bits(value)]))
+    for (const { name, value } of given) {
+      const before = sums.get(name) ?? 0
+      sums.set(name, add ? before | bits(value) : before & ~bits(value))
+    }
+    const caps = [...sums].filter(([, sum]) => sum > 0).map(([name, sum]) => ({ name, value: capOf(sum) }))
+    return { ...user, caps: caps.sort((a, b) => (a.name < b.name ? -1 : 1)) }
+  })
+}
+
+/** `alice:reader`, or `reader` beside the user's id. */
+export function subuserNames(uid: string | undefined, text: string): { uid: string; name: string } {
+  const at = text.indexOf(':')
+  const [owner, name] = at < 0 ? [uid, text] : [text.slice(0, at), text.slice(at + 1)]
+  if (!owner || (uid !== undefined && uid !== owner)) throw invalid(`'${text}' is no subuser: UID:NAME`)
+  if (!/^[\w.-]{1,64}$/.test(name)) throw invalid(`'${name}' is no name for a subuser: 1 to 64 letters, digits and . _ -`)
+  return { uid: owner, name }
+}
+
+export interface SubuserChange {
+  /** read, write, readwrite or full; undefined leaves it, or gives none. */
+  readonly access?: string | undefined
+  readonly key?: Pick<Partial<AccessKey>, 'accessKey' | 'secretKey'> | undefined
+  readonly swiftKey?: Pick<Partial<AccessKey>, 'secretKey'> | undefined
+}
+/** Makes a subuser, or changes it. @throws SepiolaError ENOENT, EINVAL. */
+export async function setSubuser(store: Store, uid: string, name: string, options: SubuserChange, mustBeThere = false): Promise<User> {
+  checkOptions(options, { access: 'string', key: 'object', swiftKey: 'object' })
+  const { access, key, swiftKey } = options
+  if (access !== undefined && !subuserPermissions.includes(access)) throw invalid(`--access is ${subuserPermissions.join(', ')}`)
+  const user = await store.users.update(uid, (current) => {
+    const before = current.subusers.find((one) => one.name === name)
+    if (mustBeThere && !before) throw new SepiolaError('ENOENT', `user '${uid}' has no subuser '${name}'`)
+    const others = current.subusers.filter((one) => one.name !== name)
+    return { ...current, subusers: [...others, { name, value: access ?? before?.value ?? '' }] }
+  })
+  if (swiftKey) return store.users.setSwiftKey(uid, name, swiftKey.secretKey)
+  return key ? store.users.addKey(uid, { ...key, subuser: name }) : user
+}
+/** With its keys. @throws SepiolaError ENOENT. */
+export async function removeSubuser(store: Store, uid: string, name: string): Promise<User> {
+  const { keys, subusers } = await store.users.info(uid)
+  if (!subusers.some((one) => one.name === name)) throw new SepiolaError('ENOENT', `user '${uid}' has no subuser '${name}'`)
+  for (const key of keys.filter((one) => one.subuser === name)) await store.users.removeKey(uid, key.accessKey)
+  return store.users.update(uid, (user) => ({ ...user, subusers: without(user.subusers, name), swiftKeys: without(user.swiftKeys, name) }))
+}
+/** @throws SepiolaError ENOENT. */
+export function removeSwiftKey(store: Store, uid: string, name: string): Promise<User> {
+  return store.users.update(uid, (user) => {
+    if (!user.swiftKeys.some((one) => one.name === name)) throw new SepiolaError('ENOENT', `'${uid}:${name}' has no Swift key`)
+    return { ...user, swiftKeys: without(user.swiftKeys, name) }
+  })
+}
+const without = (list: readonly NameValue[], name: string): NameValue[] => list.filter((one) => one.name !== name)
+
+interface AttachedPolicyHolder {
+  readonly attached: readonly string[]
+}
+/** The holder with one of AWS's own policies more, or less. @throws SepiolaError ENOENT. */
+export function attach<T extends AttachedPolicyHolder>(holder: T, arn: string, add: boolean): T {
+  if (add ? managedPolicy(arn) === undefined : !holder.attached.includes(arn)) throw new SepiolaError('ENOENT', `there is no policy ${arn}`)
+  const others = holder.attached.filter((one) => one !== arn)
+  return { ...holder, attached: add ? [...others, arn] : others }
+}
+export const attachedJson = ({ attached }: AttachedPolicyHolder): object => ({
+  AttachedPolicies: attached.map((arn) => ({ PolicyName: arn.split('/').at(-1), PolicyArn: arn })),
+})

@@ -1,0 +1,110 @@
+// Identifies the sender of a request: by its signature, in any of its forms, or as anonymous.
+import type { Policy } from '../access/policy.ts'
+import type { Requester } from '../access/principals.ts'
+import type { Bucket } from '../bucket/layout.ts'
+import { S3Error } from '../common/errors.ts'
+import { anonymous, requesterOf } from '../identity/users.ts'
+import { bucketOfHost, isContainerName, type ParsedRequest } from '../request/request.ts'
+import { corsHeaders } from '../s3/cors.ts'
+import type { S3Call } from '../s3/operation.ts'
+import { checkSingleValues, headersOfSignedUrl } from '../signatures/signed-query.ts'
+import { parseClaimV2, verifySignatureV2 } from '../signatures/version-2.ts'
+import { parseClaim, SigningKeys, unsigned, verifySignature, withoutPayload } from '../signatures/version-4.ts'
+import type { Store } from '../store.ts'
+import { formClaim } from './form-signature.ts'
+import { holderOf, type KeyHolder, tokenOf } from './key-holder.ts'
+import { boundTo, isCrossSiteRequest } from './unsigned-requests.ts'
+
+export interface AuthenticatorOptions {
+  readonly store: Store
+  /** Host names below which a first label is a bucket. */
+  readonly domains: readonly string[]
+  /** The access key of whoever requests without a signature are taken for; undefined: they are nobody's. */
+  readonly unsigned?: string | undefined
+  /** Set: that holds in these buckets alone. */
+  readonly unsignedIn?: readonly string[] | undefined
+}
+
+export type Sender = Pick<S3Call, 'user' | 'verified' | 'headers'> & { readonly requester: Requester }
+
+const anonymousHolder: KeyHolder = { user: anonymous, requester: requesterOf(anonymous), secret: '' }
+
+/** Undefined where it is not there, or has no right name: such a request has an answer too. */
+export const bucketOf = async ({ buckets }: Store, { bucket }: ParsedRequest): Promise<Bucket | undefined> =>
+  isContainerName(bucket) ? buckets.find(bucket) : undefined
+
+/** Each method throws S3Error for a signature that does not hold. */
+export class Authenticator {
+  readonly #options: AuthenticatorOptions
+  readonly #unsignedBound: Policy | undefined
+  readonly #signingKeys = new SigningKeys()
+
+  constructor(options: AuthenticatorOptions) {
+    this.#options = options
+    this.#unsignedBound = options.unsignedIn?.length ? boundTo(options.unsignedIn) : undefined
+  }
+
+  /** Undefined: S3's. A client cannot know the time of a clock that a test has moved. */
+  get #skewMaxMs(): number | undefined {
+    return this.#options.store.context.env.clock.isMoved ? Number.POSITIVE_INFINITY : undefined
+  }
+
+  async ofRequest(request: ParsedRequest): Promise<Sender> {
+    const { store } = this.#options
+    const nowMs = request.signersNowMs ?? store.context.env.clock.now()
+    const old = parseClaimV2(request, nowMs, this.#skewMaxMs)
+    if (old) {
+      const { user, requester, secret } = await holderOf(store, old.accessKey, tokenOf(request))
+      checkSingleValues(request)
+      // A version 2 signature covers x-amz-* parameters as if they were headers.
+      const headers = old.presigned ? headersOfSignedUrl(request, 2) : request.headers
+      const hosted = bucketOfHost(headers.get('host') ?? '', this.#options.domains) !== undefined
+      verifySignatureV2({ ...request, headers }, old, secret, hosted)
+      return { user, requester, verified: withoutPayload(old), headers }
+    }
+    const claim = parseClaim(request, nowMs, undefined, this.#skewMaxMs)
+    if (!claim) {
+      const { user, requester } = await this.#unsigned(request)
+      const verified = unsigned('', request.headers.get('x-amz-content-sha256'))
+      return { user, requester, verified, headers: request.headers }
+    }
+    const { user, requester, secret } = await holderOf(store, claim.accessKey, tokenOf(request))
+    const verified = verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, secret, claim.scope))
+    checkSingleValues(request)
+    return { user, requester, verified, headers: claim.presigned ? headersOfSignedUrl(request, 4) : request.headers }
+  }
+
+  /** A browser's form brings its own signature. */
+  async ofForm(request: ParsedRequest, fields: ReadonlyMap<string, string>): Promise<Omit<Sender, 'headers'>> {
+    const claim = formClaim(fields)
+    const signer = claim && (await holderOf(this.#options.store, claim.accessKey, fields.get('x-amz-security-token')))
+    const { user, requester, secret } = signer ?? (await this.#unsigned(request))
+    claim?.verify(secret, this.#signingKeys)
+    return { user, requester, verified: claim ? withoutPayload(claim) : unsigned('') }
+  }
+
+  /** Of a call of IAM, STS or SNS. @param hash of its body. */
+  async ofServiceCall(request: ParsedRequest, hash: string): Promise<KeyHolder & { readonly region?: string }> {
+    const { store } = this.#options
+    const claim = parseClaim(request, request.signersNowMs ?? store.context.env.clock.now(), hash, this.#skewMaxMs)
+    if (!claim) return anonymousHolder
+    const holder = await holderOf(store, claim.accessKey, tokenOf(request))
+    verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, holder.secret, claim.scope))
+    if (claim.payloadHash !== hash) throw new S3Error('XAmzContentSHA256Mismatch')
+    return { ...holder, region: claim.scope.region }
+  }
+
+  async #unsigned(request: ParsedRequest): Promise<KeyHolder> {
+    const { store, unsigned, unsignedIn, domains } = this.#options
+    if (unsigned === undefined || unsignedIn?.includes(request.bucket) === false) return anonymousHolder
+    const { headers } = request
+    // Rules count for the request's own method alone, not for one that it asks about.
+    const rules =
+      headers.has('origin') && !headers.has('access-control-request-method')
+        ? corsHeaders({ ...request, bucket: await bucketOf(store, request), openToAll: false })
+        : {}
+    if (isCrossSiteRequest(headers, domains, (rules['access-control-allow-origin'] ?? '*') !== '*')) return anonymousHolder
+    const holder = await holderOf(store, unsigned, undefined)
+    return this.#unsignedBound ? { ...holder, requester: { ...holder.requester, sessionPolicies: [this.#unsignedBound] } } : holder
+  }
+}

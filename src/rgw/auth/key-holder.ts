@@ -1,0 +1,74 @@
+// Whose an access key is: a user's, one of its subusers', or a session's.
+import { claimKeys } from '../access/condition-keys.ts'
+import { subuserBound } from '../access/identity.ts'
+import { parseStoredPolicy } from '../access/parse-policy.ts'
+import { PROVIDER_ARN, type Requester, type TokenInfo } from '../access/principals.ts'
+import { S3Error } from '../common/errors.ts'
+import type { IssuedSession } from '../identity/sessions.ts'
+import { anonymous, requesterOf, type User, uniqueIdOf } from '../identity/users.ts'
+import type { SignedHead } from '../signatures/canonical.ts'
+import type { Store } from '../store.ts'
+
+export interface KeyHolder {
+  readonly user: User
+  readonly secret: string
+  readonly requester: Requester
+}
+
+/** Before the id of somebody whom a provider of web identities vouches for: no user's id has a '$'. */
+export const WEB_IDENTITY = 'oidc$'
+
+const TOKEN = 'x-amz-security-token'
+/** The session token that comes with a signature, if any. */
+export const tokenOf = ({ headers, query }: Pick<SignedHead, 'headers' | 'query'>): string | undefined =>
+  headers.get(TOKEN) ?? query.find(([name]) => name.toLowerCase() === TOKEN)?.[1]
+
+const unknown = (accessKey: string): S3Error => new S3Error('InvalidAccessKeyId', undefined, { AWSAccessKeyId: accessKey })
+
+/** @throws S3Error InvalidAccessKeyId, InvalidToken, ExpiredToken, AccessDenied for one who is suspended. */
+export async function holderOf(store: Store, accessKey: string, token: string | undefined): Promise<KeyHolder> {
+  // Test setups leave a made-up token beside a user's own key.
+  const holder =
+    token === undefined || (await store.users.byAccessKey(accessKey))
+      ? await ofUser(store, accessKey)
+      : await ofSession(store, accessKey, token)
+  if (holder.user.suspended) throw new S3Error('AccessDenied', 'This user is suspended.')
+  return holder
+}
+
+async function ofUser({ users }: Store, accessKey: string): Promise<KeyHolder> {
+  const user = await users.byAccessKey(accessKey)
+  const key = user?.keys.find((one) => one.accessKey === accessKey)
+  if (!user || !key || key.inactive) throw unknown(accessKey)
+  const { subuser } = key
+  const requester = subuser === undefined ? requesterOf(user) : { ...subuserRequester(user, subuser), subuserKey: accessKey }
+  return { user, secret: key.secretKey, requester }
+}
+
+/** A subuser may do what its user may, as far as its permission goes. */
+export function subuserRequester(user: User, subuser: string): Requester {
+  const permission = user.subusers.find(({ name }) => name === subuser)?.value ?? ''
+  return { ...requesterOf(user), subuser, sessionPolicies: [subuserBound(permission)] }
+}
+
+function factsOf({ issuedMs, provider, claims = {} }: IssuedSession): TokenInfo {
+  return provider === undefined ? { issuedMs } : { issuedMs, provider: `${PROVIDER_ARN}${provider}`, claims: claimKeys(provider, claims) }
+}
+
+async function ofSession({ users, roles, sessions }: Store, accessKey: string, text: string): Promise<KeyHolder> {
+  const { session, secretKey: secret } = await sessions.open(text, accessKey)
+  const { uid, userId, subuser, role: roleName, roleId, name = '' } = session
+  const user = uid.startsWith(WEB_IDENTITY)
+    ? { ...anonymous, uid, displayName: uid.slice(WEB_IDENTITY.length), maxBuckets: 1000 }
+    : await users.byUid(uid)
+  if (!user || (userId !== undefined && userId !== uniqueIdOf(user))) throw unknown(accessKey)
+  if (subuser !== undefined && !user.keys.some((key) => key.subuser === subuser && key.accessKey === session.subuserKey))
+    throw new S3Error('AccessDenied', 'The subuser key that opened this session was removed.')
+  const token = factsOf(session)
+  if (roleName === undefined)
+    return { user, secret, requester: { ...(subuser === undefined ? requesterOf(user) : subuserRequester(user, subuser)), token } }
+  const role = await roles.brief(roleName)
+  if (!role || (roleId !== undefined && roleId !== role.id)) throw new S3Error('AccessDenied', 'The role of this session was deleted.')
+  const sessionPolicies = session.policies?.map((policy) => parseStoredPolicy(policy, 'identity', 'the policy of the session'))
+  return { user, secret, requester: { ...roles.requesterOf(role, uid, name), token, sessionPolicies } }
+}

@@ -1,0 +1,63 @@
+// Turns the records of buckets and objects into the terms in which access is decided. A bucket's policy is read once per record, not per request.
+import type { pb } from '../../../proto/mod.ts'
+import type { Grant, Group, Permission } from '../access/acl.ts'
+import type { BucketAccess, Ownership } from '../access/decide.ts'
+import { parseStoredPolicy } from '../access/parse-policy.ts'
+import type { Policy } from '../access/policy.ts'
+import { isPublicPolicy } from '../access/public.ts'
+import { parseTrustedXml } from '../xml/mod.ts'
+import type { Bucket } from './layout.ts'
+import { settingOf } from './settings.ts'
+
+export const grantsOf = (acl: pb.RgwAcl.$Properties | null | undefined): Grant[] | undefined =>
+  acl?.grants?.map(({ id, group, permission }) => ({
+    id: id || undefined,
+    group: (group || undefined) as Group | undefined,
+    permission: permission as Permission,
+  })) ?? (acl ? [] : undefined)
+
+export const aclRecord = (grants: readonly Grant[]): pb.RgwAcl.$Properties => ({
+  grants: grants.map(({ id, group, permission }) => ({ id, group, permission })),
+})
+
+function policyOf(bucket: Bucket): Policy | undefined {
+  const document = settingOf(bucket, 'policy')
+  return document && parseStoredPolicy(new TextDecoder().decode(document), 'bucket', "the bucket's policy")
+}
+
+/** A setting beside the policy: it came with x-amz-confirm-remove-self-bucket-access. */
+export const BINDS_OWNER = 'policy-binds-owner'
+
+export const blocks = ['BlockPublicAcls', 'IgnorePublicAcls', 'BlockPublicPolicy', 'RestrictPublicBuckets'] as const
+export function isBlocked(bucket: Bucket, name: (typeof blocks)[number]): boolean {
+  const document = settingOf(bucket, 'publicAccessBlock')
+  return (
+    document !== undefined && parseTrustedXml(document, 'PublicAccessBlockConfiguration').one(name)?.text.trim().toLowerCase() === 'true'
+  )
+}
+
+function ownershipOf(bucket: Bucket): Ownership {
+  const document = settingOf(bucket, 'ownershipControls')
+  if (!document) return 'ObjectWriter'
+  return parseTrustedXml(document, 'OwnershipControls').must('Rule').must('ObjectOwnership').text.trim() as Ownership
+}
+
+const known = new WeakMap<Bucket, BucketAccess>()
+
+export function accessOf(bucket: Bucket): BucketAccess {
+  const found = known.get(bucket)
+  if (found) return found
+  const policy = policyOf(bucket)
+  const access: BucketAccess = {
+    owner: bucket.owner,
+    policy,
+    isPolicyPublic: policy !== undefined && isPublicPolicy(policy),
+    bindsOwner: settingOf(bucket, BINDS_OWNER) !== undefined,
+    acl: grantsOf(bucket.acl),
+    ownership: ownershipOf(bucket),
+    ignorePublicAcls: isBlocked(bucket, 'IgnorePublicAcls'),
+    restrictPublicBuckets: isBlocked(bucket, 'RestrictPublicBuckets'),
+  }
+  known.set(bucket, access)
+  return access
+}

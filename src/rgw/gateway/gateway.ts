@@ -1,0 +1,274 @@
+// One request from its head to its answer, without sockets: who sent it, what it asks for, the answer or the error document.
+
+import type { Options } from '../../base/mod.ts'
+import { Authenticator, type AuthenticatorOptions, bucketOf, type Sender } from '../auth/authenticator.ts'
+import type { KeyHolder } from '../auth/key-holder.ts'
+import { S3Error, s3ErrorOf } from '../common/errors.ts'
+import { errorOf, isServiceCall, paramsOf, readParams } from '../iam/call.ts'
+import { STS, serveCall } from '../iam/mod.ts'
+import type { FetchJson } from '../identity/provider-keys.ts'
+import type { MasterKeys } from '../kms/master-keys.ts'
+import type { LogBatcher } from '../logs/batcher.ts'
+import { readForm } from '../post/form.ts'
+import { formUpload, isForm } from '../post/upload.ts'
+import {
+  bucketOfHost,
+  claimsSignature,
+  isBucketName,
+  KEY_MAX_BYTES,
+  type ParsedRequest,
+  type Peer,
+  parseRequest,
+  Query,
+  type WireRequest,
+} from '../request/request.ts'
+import type { CallAccess } from '../s3/authorize.ts'
+import { corsHeaders, preflight } from '../s3/cors.ts'
+import { logCall } from '../s3/log-record.ts'
+import { type Route, route } from '../s3/mod.ts'
+import { type Operation, protocolOf, type S3Call, type S3Response } from '../s3/operation.ts'
+import { operationName } from '../s3/operation-names.ts'
+import { isCharged } from '../s3/request-payment.ts'
+import { serveWebsite, siteBucketOf } from '../s3/website-endpoint.ts'
+import { isForSwift, mayBeForSwift } from '../swift/paths.ts'
+import { xmlDocument } from '../xml/mod.ts'
+import type { FaultPoint } from './faults.ts'
+
+export interface GatewayOptions extends AuthenticatorOptions {
+  readonly keys: MasterKeys
+  readonly logs: LogBatcher
+  readonly region: string
+  readonly options: Options
+  /** Reads what providers of web identities say of themselves. */
+  readonly fetchJson: FetchJson
+  readonly faults: FaultPoint
+}
+
+export interface PendingResponse {
+  readonly response: Promise<S3Response>
+  /** The shell may keep the client's patience up meanwhile. */
+  readonly slow: boolean
+}
+
+/** What a request asks for, and who asks. */
+type RoutedRequest = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'>
+
+/** What the HTTP shell talks to. */
+export interface Handler {
+  handle(wire: WireRequest): Promise<PendingResponse>
+}
+
+/** The memory that is reserved while a page of a listing is made: 1,000 of the longest keys, as records and as text. */
+const LISTING_BYTES = 4 << 20
+const isListing = (operation: string): boolean => operation.startsWith('List')
+
+export class Gateway implements Handler {
+  readonly #options: GatewayOptions
+  readonly #authenticator: Authenticator
+
+  constructor(options: GatewayOptions) {
+    this.#options = options
+    this.#authenticator = new Authenticator(options)
+  }
+
+  /** @throws S3Error before an operation was chosen; afterwards `response` rejects. */
+  async handle(wire: WireRequest): Promise<PendingResponse> {
+    const { store, keys, logs, region, domains, options } = this.#options
+    const parsed = parseRequest(wire, domains)
+    const site = siteOf(parsed, domains)
+    const request = site === undefined ? parsed : { ...parsed, bucket: site }
+    if (mayBeForSwift(request) && (await isForSwift(request, domains, store))) {
+      wire.notes.operation = 'Swift'
+      const { serveSwift } = await import('../swift/mod.ts')
+      return { response: serveSwift(this.#options, request, { ...wire, peer: peerOf(wire, request, options) }), slow: false }
+    }
+    note(wire, request, site)
+    if (request.headers.has('origin') || wire.method === 'OPTIONS') {
+      const call = { ...request, bucket: await bucketOf(store, request), openToAll: this.#allowsAnyOrigin(request) }
+      if (wire.method === 'OPTIONS') return { response: Promise.resolve(preflight(call)), slow: false }
+      wire.addHeaders(corsHeaders(call))
+    }
+    if (isServiceCall(request)) return { response: this.#serveCall(request, wire), slow: false }
+    const { bucket } = request
+    const asked = await (site !== undefined
+      ? this.#readWebsiteRequest(request, wire)
+      : isForm(request)
+        ? this.#readForm(request, wire)
+        : this.#readRequest(request, wire))
+    // Swift makes buckets with names that S3 would refuse.
+    if (bucket !== '' && !isBucketName(bucket) && !(await bucketOf(store, request)))
+      throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
+    const keyBytes = Buffer.byteLength(asked.key)
+    if (keyBytes > KEY_MAX_BYTES) {
+      throw new S3Error('KeyTooLongError', undefined, { Size: String(keyBytes), MaxSizeAllowed: String(KEY_MAX_BYTES) })
+    }
+    const { id, method, signal, memory } = wire
+    const { rawPath } = request
+    const access: CallAccess = {
+      requester: asked.requester,
+      action: asked.action,
+      peer: peerOf(wire, request, options),
+      decided: false,
+      bucket: undefined,
+    }
+    const { user, verified, headers, key, query, body } = asked
+    const call = {
+      id,
+      method,
+      rawPath,
+      bucket,
+      key,
+      query,
+      headers,
+      body,
+      user,
+      verified,
+      access,
+      signal,
+      memory,
+      store,
+      keys,
+      logs,
+      region,
+      options,
+    }
+    const response = this.#perform(asked.operation, call, wire, site === undefined ? 'REST' : 'WEBSITE')
+    response.catch(() => {})
+    return { response, slow: asked.slow }
+  }
+
+  async #perform(operation: Operation, call: S3Call, wire: WireRequest, door: string): Promise<S3Response> {
+    const { store, faults } = this.#options
+    const { access } = call
+    const startedMs = store.context.env.clock.now()
+    const work = (): Promise<S3Response> =>
+      operation(call).then((answer) => {
+        if (!access.decided) throw new Error(`nobody has decided on ${access.action}`)
+        return answer
+      })
+    try {
+      if (isListing(wire.notes.operation)) await call.memory.reserve(LISTING_BYTES)
+      const answer = await (faults.isIdle ? work() : faults.answer({ ...call, operation: operationName(call) }, work))
+      if (isListing(wire.notes.operation)) call.memory.release(LISTING_BYTES)
+      if (access.bucket && isCharged(call, access.bucket)) wire.addHeaders({ 'x-amz-request-charged': 'requester' })
+      logCall(call, door, startedMs, answer)
+      return answer
+    } catch (error) {
+      // Its index is gone: what was remembered of the bucket is no longer so.
+      if (error instanceof S3Error && error.code === 'NoSuchBucket') store.buckets.forget(call.bucket)
+      logCall(call, door, startedMs, s3ErrorOf(error))
+      throw error
+    }
+  }
+
+  async #readRequest(request: ParsedRequest, { method, body }: WireRequest): Promise<RoutedRequest> {
+    const { bucket, key } = request
+    const query = new Query(request.query)
+    const { user, requester, verified, headers } = await this.#authenticator.ofRequest(request)
+    const { operation, action, slow } = route(method, bucket, key, query, headers)
+    return { user, requester, verified, headers, key, query, body, operation, action, slow }
+  }
+
+  async #readWebsiteRequest(request: ParsedRequest, { body }: WireRequest): Promise<RoutedRequest> {
+    const visitor = await this.#authenticator.ofRequest(request)
+    return {
+      ...visitor,
+      key: request.key,
+      query: new Query(request.query),
+      body,
+      operation: serveWebsite,
+      action: 's3:GetObject',
+      slow: false,
+    }
+  }
+
+  /** A browser's upload: the form brings its own signature, and is a PUT from there on. */
+  async #readForm(request: ParsedRequest, wire: WireRequest): Promise<RoutedRequest> {
+    const form = await readForm(wire.body, request.headers.get('content-type') ?? '')
+    const { store } = this.#options
+    const sender = await this.#authenticator.ofForm(request, form.fields)
+    const { key, headers, body, withTags, answer } = formUpload(
+      request,
+      form,
+      store.context.env.clock.now(),
+      protocolOf(request.headers, wire.peer),
+    )
+    const query = new Query([])
+    const { operation, ...how } = route('PUT', request.bucket, key, query, headers)
+    return { ...how, ...sender, headers, key, query, body, operation: async (call) => answer(await operation(await withTags(call))) }
+  }
+
+  /**
+   * Whether a bucket without CORS rules answers a page from anywhere. It does for what is signed, and for forms, which any page can send anyway: else every web
+   * site could read what is public on its visitor's machine. Where requests need no signature it never does.
+   */
+  #allowsAnyOrigin(request: ParsedRequest): boolean {
+    const { bucket, headers, method } = request
+    const isPost = (method === 'OPTIONS' ? headers.get('access-control-request-method') : method) === 'POST' && request.query.length === 0
+    const willSign = method === 'OPTIONS' && /\bauthorization\b/i.test(headers.get('access-control-request-headers') ?? '')
+    if (!isPost && !willSign && !claimsSignature(request)) return false
+    const { options, unsigned, unsignedIn } = this.#options
+    return options.get('rgw_cors_any_origin') && (unsigned === undefined || unsignedIn?.includes(bucket) === false)
+  }
+
+  /** A call of IAM or STS. */
+  async #serveCall(request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
+    const { store, fetchJson, region, options } = this.#options
+    const { id } = wire
+    let sender: KeyHolder & { readonly region?: string }
+    let form: string
+    try {
+      const { text, hash } = await readParams(wire.body)
+      form = text
+      sender = await this.#authenticator.ofServiceCall(request, hash)
+    } catch (error) {
+      return errorOf(error, STS, id)
+    }
+    const context = { peer: peerOf(wire, request, options), headers: request.headers, region: sender.region || region }
+    return serveCall({ id, params: paramsOf(request, form), store, fetchJson, user: sender.user, requester: sender.requester, ...context })
+  }
+}
+
+/** Before the sender is known: a request that is refused counts under its operation too. */
+function note({ notes }: WireRequest, request: ParsedRequest, site: string | undefined): void {
+  const { method, bucket, key, headers } = request
+  notes.bucket = bucket
+  notes.key = key
+  if (method === 'OPTIONS') notes.operation = 'Preflight'
+  else if (isServiceCall(request)) notes.operation = 'ServiceCall'
+  else notes.operation = site === undefined ? operationName({ method, bucket, key, headers, query: new Query(request.query) }) : 'Website'
+}
+
+/** The bucket whose website a request visits. Who signs means a bucket that has all those labels in its name. */
+function siteOf(request: ParsedRequest, domains: readonly string[]): string | undefined {
+  if (claimsSignature(request) || bucketOfHost(request.headers.get('host') ?? '', domains) === undefined) return undefined
+  return siteBucketOf(request.bucket)
+}
+
+/** A header of a proxy counts where the options say so: anybody can send one. */
+function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Options): Peer {
+  const forwarded = options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR' ? headers.get('x-forwarded-for') : undefined
+  const https = headers.get('x-forwarded-proto') === 'https' || /(^|[;,]\s*)proto="?https\b/i.test(headers.get('forwarded') ?? '')
+  return {
+    address: forwarded?.split(',')[0]?.trim() || peer.address,
+    secure: peer.secure || (https && options.get('rgw_trust_forwarded_https')),
+    tlsVersion: peer.tlsVersion,
+  }
+}
+
+/** The error document; a HEAD gets its status alone. */
+export function errorResponse(error: unknown, wire: Pick<WireRequest, 'id' | 'method' | 'url'>): S3Response {
+  const { code, status, message, fields, headers } = s3ErrorOf(error)
+  if (wire.method === 'HEAD' || status === 304) return { status, headers }
+  const resource = wire.url.split('?')[0] ?? ''
+  const body = xmlDocument(
+    'Error',
+    { Code: code, Message: message, ...fields, Resource: resource, RequestId: wire.id, HostId: wire.id },
+    '',
+  )
+  return {
+    status,
+    body,
+    headers: code === 'InvalidRange' ? { 'content-range': `bytes */${fields['ActualObjectSize'] ?? '*'}` } : headers,
+  }
+}

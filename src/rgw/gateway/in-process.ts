@@ -1,0 +1,81 @@
+// A request and its answer, each in one piece: the gateway without HTTP, for a simulation, where there are no sockets.
+import { isBytes } from '../../base/mod.ts'
+import type { Random } from '../../env/mod.ts'
+import { headerValue, isHeaderName } from '../common/header-text.ts'
+import type { MemoryBudget } from '../common/memory-budget.ts'
+import { newRequestId, type WireRequest } from '../request/request.ts'
+import type { S3Response } from '../s3/operation.ts'
+import { errorResponse, type Handler } from './gateway.ts'
+
+/** A body is handed in by such pieces, as from a socket. */
+const PIECE_BYTES = 64 << 10
+
+export interface InProcessRequest extends Pick<WireRequest, 'method' | 'url' | 'signal' | 'signersNowMs'> {
+  /** Names in lower case. */
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: Uint8Array
+}
+export interface InProcessResponse {
+  readonly status: number
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: Uint8Array
+  /** The connection ends before the answer, or behind `body`, which is then a part. */
+  readonly cut?: 'whole' | 'half' | undefined
+}
+
+export async function serveInProcess(
+  gateway: Handler,
+  random: Random,
+  budget: MemoryBudget,
+  request: InProcessRequest,
+): Promise<InProcessResponse> {
+  using memory = budget.open()
+  const id = newRequestId(random)
+  const headers: Record<string, string> = { 'x-amz-request-id': id, 'x-amz-id-2': id, server: 'Sepiola' }
+  const addHeaders = (more: S3Response['headers'] = {}): void => {
+    for (const [name, value] of Object.entries(more))
+      if (value !== undefined && isHeaderName(name)) headers[name.toLowerCase()] = headerValue(value)
+  }
+  let at = 0
+  const next = async (): Promise<Uint8Array | undefined> => {
+    if (at >= request.body.length) return undefined
+    at += PIECE_BYTES
+    return request.body.subarray(at - PIECE_BYTES, at)
+  }
+  const wire: WireRequest = {
+    ...request,
+    id,
+    rawHeaders: Object.entries(request.headers).flat(),
+    body: { next, memory },
+    memory,
+    addHeaders,
+    peer: { address: '127.0.0.1', secure: false },
+    notes: { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0 },
+  }
+  let answer: S3Response
+  try {
+    answer = await (await gateway.handle(wire)).response
+  } catch (error) {
+    answer = errorResponse(error, wire)
+  }
+  const { status, length, cut } = answer
+  addHeaders(answer.headers)
+  if (typeof answer.body === 'string') headers['content-type'] ??= 'application/xml'
+  const { body, isWhole } = await gather(answer)
+  const isHead = request.method === 'HEAD'
+  if (status !== 204 && status !== 304 && (!isHead || length !== undefined)) addHeaders({ 'content-length': length ?? body.length })
+  if (isHead) return { status, headers, body: body.subarray(0, 0), cut }
+  return { status, headers, body: cut ? body.subarray(0, body.length >> 1) : body, cut: cut ?? (isWhole ? undefined : 'half') }
+}
+
+async function gather({ body = '' }: S3Response): Promise<{ body: Uint8Array; isWhole: boolean }> {
+  if (typeof body === 'string' || isBytes(body)) return { body: Buffer.from(body), isWhole: true }
+  const chunks: Uint8Array[] = []
+  let isWhole = true
+  try {
+    for await (const chunk of body) chunks.push(chunk)
+  } catch {
+    isWhole = false // over HTTP the status would have gone out, and the connection would end
+  }
+  return { body: Buffer.concat(chunks), isWhole }
+}

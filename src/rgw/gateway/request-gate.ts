@@ -1,0 +1,38 @@
+// The door between the HTTP shell and the gateway: requests wait here until the cluster has answered, and while its pools are put back to a state.
+import { S3Error } from '../common/errors.ts'
+import type { WireRequest } from '../request/request.ts'
+import type { Handler, PendingResponse } from './gateway.ts'
+
+export class RequestGate implements Handler {
+  /** Requests that came while it was closed. */
+  waiting = 0
+  readonly #before: (() => Promise<void> | undefined) | undefined
+  #gateway: Promise<Handler> | undefined
+  #closed: PromiseWithResolvers<void> | undefined
+
+  constructor(before: (() => Promise<void> | undefined) | undefined) {
+    this.#before = before
+  }
+
+  close(): void {
+    this.#closed ??= Promise.withResolvers()
+  }
+  open(gateway: Promise<Handler>): void {
+    this.#gateway = gateway
+    this.#closed?.resolve()
+    this.#closed = undefined
+    this.waiting = 0
+  }
+
+  async handle(wire: WireRequest): Promise<PendingResponse> {
+    const before = this.#before?.()
+    if (before) await before
+    if (this.#closed) {
+      this.waiting++
+      await this.#closed.promise
+    }
+    const gateway = await this.#gateway
+    if (!gateway) throw new S3Error('ServiceUnavailable', 'The gateway is starting.')
+    return gateway.handle(wire)
+  }
+}

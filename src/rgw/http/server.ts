@@ -1,0 +1,295 @@
+// The gateway's HTTP/1.1 server: its port, how many requests it takes at a time, and the way of each from its connection to its answer. What a request
+// means is decided in gateway.ts.
+//
+// It reads sockets by itself. Node's server makes two streams for each request, a third of what a small one costs, and a buffer for each 64 KiB of a body.
+
+import { createServer, type OnReadOpts, type Server, Socket } from 'node:net'
+import { createServer as createTlsServer } from 'node:tls'
+import { EMPTY_BYTES, isBytes, isError, type Logger, releaseBuffer, SepiolaError, utf8 } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import { admitClient } from '../../env/node/descriptors.ts'
+import { S3Error, s3ErrorOf } from '../common/errors.ts'
+import { type MemoryAccount, type MemoryBudget, MINIMUM_BYTES } from '../common/memory-budget.ts'
+import { errorResponse, type Handler } from '../gateway/gateway.ts'
+import type { RequestNotes, WireRequest } from '../request/request.ts'
+import type { S3Response } from '../s3/operation.ts'
+import { type ConnectionHost, type Exchange, HttpConnection } from './connection.ts'
+import { Download } from './download.ts'
+import type { HttpLimits } from './limits.ts'
+import { Observation, type Observers } from './observation.ts'
+
+/** Bodies are read ahead of the gateway: together by this part of the memory budget, and each by at most so many bytes. */
+const AHEAD_SHARE = 1 / 4
+const AHEAD_MAX_BYTES = 1 << 20
+const XML = { 'content-type': 'application/xml' }
+
+export interface HttpServerOptions extends Observers {
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground'>
+  readonly gateway: Handler
+  readonly host: string
+  readonly port: number
+  /** PEM. HTTPS instead of HTTP. */
+  readonly tls?: { readonly cert: string; readonly key: string } | undefined
+  readonly log: Logger
+  readonly limits: HttpLimits
+  readonly memory: MemoryBudget
+}
+
+export class HttpServer implements ConnectionHost {
+  readonly env: HttpServerOptions['env']
+  readonly limits: HttpLimits
+  readonly memory: MemoryBudget
+  readonly places: MemoryAccount
+  readonly #options: HttpServerOptions
+  readonly #server: Server
+  /** All that are open, also those that have yet to agree on TLS. */
+  readonly #sockets = new Set<Socket>()
+  readonly #connections = new Set<HttpConnection>()
+  #requests = 0
+  /** Of these, how many have yet to see the end of their body, and how many wait for their client to take what was sent. */
+  #bodies = 0
+  #slowDownloads = 0
+  #stopping = false
+  #onIdle: (() => void) | undefined
+
+  constructor(options: HttpServerOptions) {
+    this.#options = options
+    this.env = options.env
+    this.limits = options.limits
+    this.memory = options.memory
+    this.places = options.memory.open()
+    const { tls } = options
+    if (tls) {
+      this.#server = createTlsServer({ ...tls, noDelay: true, ALPNProtocols: ['http/1.1'] }, (socket) => this.#connect(() => socket))
+      this.#server.on('connection', (socket) => this.#admits(socket) && this.#keep(socket))
+      this.#server.on('tlsClientError', (_error, socket: Socket) => socket.destroy())
+    } else {
+      this.#server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
+        if (this.#admits(socket)) this.#connect((onread) => this.#keep(readingInto(socket, onread)))
+      })
+    }
+    if (options.env.isBackground) this.#server.unref()
+  }
+
+  #admits(socket: Socket): boolean {
+    if (this.#sockets.size >= this.limits.maxConnections) socket.destroy()
+    return !socket.destroyed && admitClient(socket, this.#options.log)
+  }
+  #keep(socket: Socket): Socket {
+    this.#sockets.add(socket)
+    if (this.env.isBackground) socket.unref()
+    return socket.on('error', () => {}).on('close', () => this.#sockets.delete(socket))
+  }
+  #connect(open: (onread: OnReadOpts) => Socket): void {
+    const connection = new HttpConnection(this, (onread) => {
+      const socket = open(onread)
+      if (this.env.isBackground) socket.unref()
+      return socket.on('close', () => this.#connections.delete(connection))
+    })
+    this.#connections.add(connection)
+  }
+
+  /** Requests that have not been answered to their end. */
+  get requests(): number {
+    return this.#requests
+  }
+
+  /** @returns the port. @throws SepiolaError EBUSY when it is taken. */
+  listen(): Promise<number> {
+    const { host, port } = this.#options
+    return new Promise((resolve, reject) => {
+      const failed = (error: NodeJS.ErrnoException): void => {
+        if (error.code === 'EADDRINUSE') reject(new SepiolaError('EBUSY', `port ${port} on ${host} is in use`, { cause: error }))
+        else reject(new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${error.message}`, { cause: error }))
+      }
+      this.#server.once('error', failed)
+      this.#server.listen({ host, port, backlog: 1024 }, () => {
+        this.#server.off('error', failed)
+        this.#server.on('error', (error) => this.#options.log.error({ err: String(error) }, 'http server'))
+        const address = this.#server.address()
+        resolve(typeof address === 'object' && address ? address.port : port)
+      })
+    })
+  }
+
+  /** Takes no more connections, lets requests under way end for a while, then cuts what is left. */
+  async stop(graceMs: number): Promise<void> {
+    this.#stopping = true
+    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()))
+    for (const connection of this.#connections) if (connection.isIdle) connection.cut()
+    if (this.#requests > 0 && graceMs > 0) {
+      await new Promise<void>((resolve) => {
+        const timer = this.#options.env.timers.after(graceMs, resolve)
+        this.#onIdle = () => {
+          timer.cancel()
+          resolve()
+        }
+      })
+    }
+    for (const connection of this.#connections) connection.cut()
+    for (const socket of this.#sockets) socket.destroy()
+    await closed
+  }
+
+  share(): number {
+    const { maxBytes, freeBytes } = this.memory
+    const share = Math.floor(Math.min(AHEAD_MAX_BYTES, (AHEAD_SHARE * maxBytes) / this.#bodies, freeBytes / 16))
+    // A single read may bring this much.
+    return share < MINIMUM_BYTES ? 0 : share
+  }
+  connectionFailed(error: unknown): void {
+    this.#options.log.error({ err: isError(error) ? error.stack : String(error) }, 'connection failed')
+  }
+  countBody(change: number): void {
+    this.#bodies += change
+  }
+
+  serve(exchange: Exchange): Promise<void> {
+    const observation = new Observation(this.#options, exchange)
+    return observation.around(() => this.#serve(exchange, observation))
+  }
+
+  async #serve(exchange: Exchange, observation: Observation): Promise<void> {
+    const { head, body, reply, connection, memory } = exchange
+    const { limits } = this
+    const { notes } = observation
+    const wire: WireRequest = {
+      id: reply.id,
+      method: head.method,
+      url: head.url,
+      rawHeaders: head.rawHeaders,
+      body,
+      notes,
+      memory,
+      signal: connection.gone,
+      addHeaders: (headers) => reply.addHeaders(headers),
+      peer: connection.peer,
+    }
+    this.#requests++
+    try {
+      if (this.#stopping) throw new S3Error('ServiceUnavailable')
+      const tooMany = this.#bodies >= limits.maxBodies && head.length !== 0
+      const atWork = this.#requests - this.#bodies - this.#slowDownloads
+      if (tooMany || atWork > limits.maxRequests) throw new S3Error('SlowDown')
+      const { slow, response } = await this.#options.gateway.handle(wire)
+      const sending = slow ? this.#answerSlowly(response, exchange, wire) : this.#send(await response, exchange, notes)
+      if (sending) await sending
+    } catch (error) {
+      await this.#fail(error, exchange, wire)
+    } finally {
+      if (--this.#requests === 0) this.#onIdle?.()
+      observation.end()
+    }
+  }
+
+  async #fail(error: unknown, exchange: Exchange, wire: WireRequest): Promise<void> {
+    const { reply, connection } = exchange
+    if (connection.gone.aborted) return
+    const known = s3ErrorOf(error)
+    wire.notes.error = known
+    if (known.status >= 500) {
+      const cause = error instanceof S3Error ? error.cause : error
+      const err = isError(cause) ? (cause.stack ?? String(cause)) : String(cause ?? error)
+      this.#options.log.error({ id: wire.id, method: wire.method, url: wire.url, code: known.code, err }, 'request failed')
+    }
+    if (reply.status === 0) await this.#send(errorResponse(error, wire), exchange, wire.notes)
+    else connection.cut()
+  }
+
+  /** @returns a promise where it takes time. */
+  #send(answer: S3Response, exchange: Exchange, notes: RequestNotes): Promise<void> | undefined {
+    const { head, reply, connection } = exchange
+    if (answer.cut === 'whole') connection.cut()
+    if (connection.gone.aborted) return undefined
+    // Nobody knows whether a client that was not told to go on sends its body after all.
+    if (this.#stopping || (head.expectsContinue && head.length !== 0 && !exchange.body.isWanted)) reply.closes = true
+    const { status, body } = answer
+    if (status === 204 || status === 304) return void reply.send(status, answer.headers, undefined)
+    const headers = typeof body === 'string' ? { ...XML, ...answer.headers } : answer.headers
+    // A HEAD tells of a body that is not sent; without a length of its own it tells nothing.
+    if (head.method === 'HEAD') return void reply.send(status, headers, answer.length)
+    if (typeof body === 'object' && !isBytes(body)) return this.#stream(answer, body, exchange, notes)
+    const bytes = typeof body === 'string' ? Buffer.from(body, 'utf8') : (body ?? EMPTY_BYTES)
+    const length = answer.length ?? bytes.byteLength
+    if (answer.cut || bytes.byteLength > MINIMUM_BYTES) {
+      // A document is in memory twice: as text and as bytes.
+      exchange.memory.charge(2 * bytes.byteLength)
+      return this.#stream({ ...answer, headers, length }, once(bytes), exchange, notes)
+    }
+    if (status < 400) notes.sentBytes = bytes.byteLength
+    reply.send(status, headers, length, bytes, () => releaseBuffer(bytes))
+    return undefined
+  }
+
+  async #stream(answer: S3Response, body: AsyncIterable<Uint8Array>, exchange: Exchange, notes: RequestNotes): Promise<void> {
+    const { reply, connection } = exchange
+    const download = new Download(body, answer.resume, exchange.memory)
+    const half = answer.cut ? Math.floor((answer.length ?? 0) / 2) : Number.POSITIVE_INFINITY
+    try {
+      if (this.#slowDownloads >= this.limits.maxSlowDownloads) throw new S3Error('SlowDown')
+      // A failure of the first read still gets its own status.
+      let hasMore = await download.fill()
+      reply.begin(answer.status, answer.headers, answer.length)
+      while (hasMore && download.sentBytes < half) {
+        this.#slowDownloads++
+        await download.send(reply, connection, half - download.sentBytes).finally(() => this.#slowDownloads--)
+        if (answer.status < 400) notes.sentBytes = download.sentBytes
+        if (connection.gone.aborted) return
+        hasMore = await download.fill()
+      }
+    } finally {
+      download.close()
+    }
+    if (answer.cut) return cutAfterFlush(exchange)
+    if (download.sentBytes !== (answer.length ?? download.sentBytes))
+      throw new SepiolaError('EIO', `an object ended after ${download.sentBytes} of ${answer.length} bytes`)
+    connection.restartTimeout()
+    reply.end()
+  }
+
+  /** As AWS does for copies: the status goes out in time, white space keeps the connection alive, the result is in the document. */
+  async #answerSlowly(pending: Promise<S3Response>, exchange: Exchange, wire: WireRequest): Promise<void> {
+    const { env, limits } = this
+    const { reply } = exchange
+    const late = Promise.withResolvers<undefined>()
+    const timer = env.timers.after(limits.patienceMs, () => late.resolve(undefined))
+    const early = await Promise.race([pending, late.promise]).finally(() => timer.cancel())
+    if (early) return this.#send(early, exchange, wire.notes)
+    reply.begin(200, XML, undefined)
+    reply.write(utf8('<?xml version="1.0" encoding="UTF-8"?>\n'))
+    const beat = env.timers.every(limits.patienceMs / 2, () => reply.write(utf8(' ')))
+    try {
+      const answer = await pending.catch((error: unknown) => {
+        wire.notes.error = s3ErrorOf(error)
+        return errorResponse(error, wire)
+      })
+      reply.write(utf8(String(answer.body ?? '').replace(/^<\?xml[^>]*\?>\n/, '')))
+      reply.end()
+    } finally {
+      beat.cancel()
+    }
+  }
+}
+
+/**
+ * An accepted socket again, which reads into the buffers that it is given. Node offers that to sockets that connect alone, so this takes the handle over, as
+ * the messenger's sockets do. Where that is not to be had, it is the same socket, with `data` events.
+ */
+function readingInto(accepted: Socket, onread: OnReadOpts): Socket {
+  const from = accepted as unknown as { _handle: { useUserBuffer?: unknown } | null }
+  const handle = from._handle
+  if (typeof handle?.useUserBuffer !== 'function') return accepted.resume()
+  from._handle = null
+  accepted.destroy()
+  return new Socket({ handle, onread, readable: true, writable: true } as never)
+}
+
+async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  yield bytes
+}
+
+/** A fault on purpose: the connection ends when what has been written has left. */
+async function cutAfterFlush({ reply, connection }: Exchange): Promise<void> {
+  await connection.waitFor(new Promise<void>((sent) => reply.write(EMPTY_BYTES, sent)))
+  connection.cut()
+}

@@ -1,0 +1,120 @@
+// One call of AWS's query protocol, as IAM and STS speak it: parameters of a form in, a document or an error of theirs out.
+
+import { SepiolaError } from '../../base/mod.ts'
+import type { Requester } from '../access/principals.ts'
+import { S3Error, s3ErrorOf } from '../common/errors.ts'
+import { ServiceError } from '../common/service-error.ts'
+import type { FetchJson } from '../identity/provider-keys.ts'
+import type { NameValue, User } from '../identity/users.ts'
+import { bufferBody } from '../request/buffer-body.ts'
+import type { ParsedRequest, Peer, RawBody } from '../request/request.ts'
+import type { S3Response } from '../s3/operation.ts'
+import { sha256Hex } from '../signatures/canonical.ts'
+import type { Store } from '../store.ts'
+import { type XmlNode, xmlDocument } from '../xml/mod.ts'
+import type { Input } from './input.ts'
+
+/** A call as it arrives, with its verified sender. */
+export interface ServiceRequest {
+  readonly id: string
+  /** From the form and from the query string. */
+  readonly params: readonly (readonly [name: string, value: string])[]
+  readonly user: User
+  readonly requester: Requester
+  readonly peer: Peer
+  readonly headers: ReadonlyMap<string, string>
+  readonly region: string
+  readonly store: Store
+  readonly fetchJson: FetchJson
+}
+export interface ServiceCall extends Omit<ServiceRequest, 'params'> {
+  readonly input: Input
+}
+
+/** What a call acts on, as policies see it. */
+export interface Target {
+  readonly arn: string
+  /** Another name under which a Deny applies too. */
+  readonly alias?: string | undefined
+  readonly tags?: readonly NameValue[] | undefined
+  /** The owner of a topic. */
+  readonly owner?: string | undefined
+}
+/** An action that a call needs on a target. */
+export type Permission = readonly [action: string, target: Target]
+
+export interface ServiceOperation {
+  /** The parameters that it honours. Every other parameter is refused. */
+  readonly takes: readonly string[]
+  /** All must be granted before it runs. @param action the operation's own, such as iam:GetUser. */
+  needs(call: ServiceCall, action: string): Promise<readonly Permission[]>
+  /** @returns what stands in the result; undefined: nothing. */
+  run(call: ServiceCall): Promise<XmlNode | undefined>
+}
+export type ServiceOperations = Readonly<Record<string, ServiceOperation>>
+
+/** S3 has no POST on the service itself. */
+export const isServiceCall = ({ method, bucket, headers }: ParsedRequest): boolean =>
+  method === 'POST' && bucket === '' && /^application\/x-www-form-urlencoded\b/i.test(headers.get('content-type') ?? '')
+
+const BODY_MAX_BYTES = 256 << 10
+/** The form of a call, and what its bytes hash to. @throws S3Error MaxMessageLengthExceeded. */
+export async function readParams(body: RawBody): Promise<{ readonly text: string; readonly hash: string }> {
+  let size = 0
+  const next = async (): Promise<Uint8Array | undefined> => {
+    const chunk = await body.next()
+    size += chunk?.byteLength ?? 0
+    if (size > BODY_MAX_BYTES) throw new S3Error('MaxMessageLengthExceeded')
+    return chunk
+  }
+  const bytes = await bufferBody({ next }, BODY_MAX_BYTES, body)
+  return { text: new TextDecoder().decode(bytes), hash: sha256Hex(bytes) }
+}
+
+/** All parameters of a call. Those of a presigned URL belong to its signature. */
+export const paramsOf = ({ query }: ParsedRequest, form: string): ServiceRequest['params'] => [
+  ...query.filter(([name]) => !name.toLowerCase().startsWith('x-amz-')),
+  ...new URLSearchParams(form),
+]
+
+export const listOf = (items: readonly (XmlNode | string)[]): XmlNode => ({ member: items })
+
+export const answerOf = (action: string, namespace: string, id: string, result: XmlNode | undefined): S3Response => ({
+  status: 200,
+  headers: { 'content-type': 'text/xml' },
+  body: xmlDocument(
+    `${action}Response`,
+    { ...(result ? { [`${action}Result`]: result } : {}), ResponseMetadata: { RequestId: id } },
+    namespace,
+  ),
+})
+
+const codes: Partial<Record<SepiolaError['code'], readonly [string, number]>> = {
+  ENOENT: ['NoSuchEntity', 404],
+  EEXIST: ['EntityAlreadyExists', 409],
+  ENOTEMPTY: ['DeleteConflict', 409],
+  EINVAL: ['ValidationError', 400],
+}
+function known(error: unknown): { readonly code: string; readonly status: number; readonly message: string } {
+  if (error instanceof ServiceError) return error
+  const own = error instanceof SepiolaError ? codes[error.code] : undefined
+  if (own) {
+    const { message } = error as Error
+    return { code: message.startsWith('the policy is not valid') ? 'MalformedPolicyDocument' : own[0], status: own[1], message }
+  }
+  const { code, status, message } = s3ErrorOf(error)
+  return { code: code === 'InvalidAccessKeyId' ? 'InvalidClientTokenId' : code, status, message }
+}
+
+/** @throws whatever is a fault of the gateway, for its log. */
+export function errorOf(error: unknown, namespace: string, id: string): S3Response {
+  const { code, status, message } = known(error)
+  // A full or busy cluster is no fault of the gateway, and clients can read its cause only in this service's format.
+  if (status >= 500 && status !== 503 && !(error instanceof ServiceError)) throw error instanceof S3Error ? error : s3ErrorOf(error)
+  const body = xmlDocument(
+    'ErrorResponse',
+    { Error: { Type: status >= 500 ? 'Receiver' : 'Sender', Code: code, Message: message }, RequestId: id },
+    namespace,
+  )
+  return { status, headers: { 'content-type': 'text/xml' }, body }
+}

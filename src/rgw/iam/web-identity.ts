@@ -1,0 +1,96 @@
+// Web identities: a token that a provider has signed (OpenID Connect core, "ID token"), checked with the keys that the provider publishes.
+import { createPublicKey, type JsonWebKey, verify } from 'node:crypto'
+import { sessionClaims } from '../access/condition-keys.ts'
+import { ServiceError } from '../common/service-error.ts'
+import type { SigningKey } from '../identity/provider-keys.ts'
+import type { Provider } from '../identity/providers.ts'
+import type { ServiceCall } from './call.ts'
+
+export interface WebIdentity {
+  readonly provider: Provider
+  readonly subject: string
+  readonly audience: string
+  /** What policies' conditions may ask of it, by name in lower case. */
+  readonly claims: Readonly<Record<string, readonly string[]>>
+}
+
+type Json = Readonly<Record<string, unknown>>
+const SKEW_S = 60
+/** OpenID Connect Core, section 2. */
+const SUBJECT_MAX = 255
+/** Claims with which a provider asks AWS for session tags, a source identity or limits on the session. */
+const AWS_CLAIMS = 'https://aws.amazon.com/'
+
+const invalid = (why: string): ServiceError => new ServiceError('InvalidIdentityToken', `The web identity token is not valid: ${why}.`)
+
+function parse(part: string | undefined): Json {
+  try {
+    const value: unknown = JSON.parse(Buffer.from(part ?? '', 'base64url').toString())
+    if (typeof value === 'object' && value !== null) return value as Json
+  } catch {}
+  throw invalid('it is no JSON Web Token')
+}
+
+/** RSA and elliptic curves; never a secret, or nothing, which anybody could sign with. */
+const algorithms = /^(RS|PS|ES)(256|384|512)$/
+
+function isSigned(algorithm: string, key: JsonWebKey, signed: string, signature: Buffer): boolean {
+  const [, family, bits] = algorithms.exec(algorithm) ?? []
+  try {
+    const options = { key: createPublicKey({ key, format: 'jwk' }), ...(family === 'PS' ? { padding: 6, saltLength: -1 } : {}) }
+    if (options.key.asymmetricKeyType !== (family === 'ES' ? 'ec' : 'rsa')) return false
+    return verify(`sha${bits}`, Buffer.from(signed), { ...options, dsaEncoding: 'ieee-p1363' }, signature)
+  } catch {
+    return false
+  }
+}
+
+const texts = (value: unknown): string[] =>
+  (Array.isArray(value) ? value : [value]).filter((one) => ['string', 'number', 'boolean'].includes(typeof one)).map(String)
+
+const registeredClaims = new Set([...sessionClaims, 'iss', 'exp', 'nbf', 'iat', 'jti', 'client_id', 'email_verified', 'oaud'])
+
+/** Claim names are case-sensitive and condition keys are not. A claim never stands in for a registered one, or for one in lower case. */
+function claimsOf(said: Json): Record<string, string[]> {
+  const claims = new Map<string, string[]>()
+  for (const [claim, value] of Object.entries(said)) {
+    const name = claim.toLowerCase()
+    if (claim !== name && (registeredClaims.has(name) || Object.hasOwn(said, name))) continue
+    if (claims.has(name)) throw invalid('two of its claims differ only in case')
+    claims.set(name, texts(value))
+  }
+  return Object.fromEntries(claims)
+}
+
+/** @throws ServiceError InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError. */
+export async function webIdentityOf({ input, store, fetchJson }: ServiceCall): Promise<WebIdentity> {
+  const [head, body, signature, ...rest] = input.required('WebIdentityToken').split('.')
+  if (signature === undefined || rest.length > 0) throw invalid('it is no JSON Web Token')
+  const [{ alg, kid, crit }, said] = [parse(head), parse(body)]
+  if (typeof alg !== 'string' || !algorithms.test(alg)) throw invalid('its algorithm is not supported')
+  // RFC 7515, 4.1.11: the gateway understands no extension.
+  if (crit !== undefined) throw invalid('its header has critical extensions (crit)')
+  if (kid !== undefined && typeof kid !== 'string') throw invalid('its key id (kid) is not a string')
+  const provider = typeof said['iss'] === 'string' ? await store.providers.find(said['iss']) : undefined
+  if (!provider) throw invalid('its issuer is not a registered identity provider')
+
+  const bytes = Buffer.from(signature, 'base64url')
+  const verifies = (key: SigningKey): boolean => (key.use ?? 'sig') === 'sig' && isSigned(alg, key, `${head}.${body}`, bytes)
+  const keys = await store.providers.keys.find(provider, fetchJson, kid === undefined ? verifies : (key) => key.kid === kid)
+  if (kid === undefined ? keys.length === 0 : !keys.some(verifies)) throw invalid('its signature does not match')
+
+  const now = store.context.env.clock.now() / 1000
+  const { exp, nbf = now, sub: subject } = said
+  if (typeof exp !== 'number' || exp + SKEW_S < now) throw new ServiceError('ExpiredTokenException', 'The web identity token has expired.')
+  if (typeof nbf !== 'number' || nbf - SKEW_S > now) throw invalid('it is not valid yet (nbf)')
+  const audiences = [...texts(said['aud']), ...texts(said['azp']), ...texts(said['client_id'])]
+  const audience = audiences.find((one) => provider.clientIds.length === 0 || provider.clientIds.includes(one))
+  if (audience === undefined && provider.clientIds.length > 0) throw invalid('it is for another audience')
+  if (typeof subject !== 'string' || subject === '' || subject.length > SUBJECT_MAX || /[\p{Cc}\p{Cs}]/u.test(subject))
+    throw invalid(`its subject (sub) must be a string of 1 to ${SUBJECT_MAX} printable characters`)
+  const unsupported = Object.keys(said).find((claim) => claim.startsWith(AWS_CLAIMS))
+  if (unsupported) throw invalid(`the claim ${unsupported} is not supported`)
+  // `app_id` is Ceph's key for the registered client id, and `oaud` is AWS's for the claim `aud`.
+  const claims = { ...claimsOf(said), app_id: texts(audience), oaud: texts(said['aud']) }
+  return { provider, subject, audience: audience ?? '', claims }
+}

@@ -1,0 +1,117 @@
+// The keys that objects' keys are sealed with. The monitors keep them (config-key), not the OSDs: whoever has the disks of the data has nothing to
+// read it with. A key is made when it is first asked for, and never changes or goes: objects name the very one that sealed theirs.
+// Where a Vault is named, the keys that clients name are its own.
+
+import { createCipheriv, createDecipheriv } from 'node:crypto'
+import { SepiolaError } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import type { CommandResult } from '../../librados/mod.ts'
+import { S3Error } from '../common/errors.ts'
+import type { RgwRados } from '../common/rados.ts'
+
+const PREFIX = 'rgw/keys/'
+const NONCE = 12
+const TAG = 16
+const ENOENT = -2
+
+export interface SealedKey {
+  readonly key: Uint8Array
+  readonly sealed: Uint8Array
+  readonly master: string
+  readonly vault: boolean
+}
+/** Keeps named keys outside the cluster. */
+export interface KeyService {
+  readonly isNamed: boolean
+  create(name: string, context: string): Promise<SealedKey>
+  open(sealed: Omit<SealedKey, 'key'>, context: string): Promise<Uint8Array>
+}
+/** Of clients that ask for aws:kms and name no key: the monitors keep it, as AWS keeps its own. */
+export const DEFAULT_KEY_ID = 'alias/aws/s3'
+
+export class MasterKeys {
+  readonly #random: Env['random']
+  readonly #rados: Pick<RgwRados, 'monCommand'>
+  readonly #vault: KeyService
+  readonly #keys = new Map<string, Promise<Uint8Array>>()
+  /** Key id -> name of the key that seals new objects. */
+  readonly #current = new Map<string, Promise<string>>()
+
+  constructor(random: Env['random'], rados: Pick<RgwRados, 'monCommand'>, vault: KeyService) {
+    this.#vault = vault
+    this.#random = random
+    this.#rados = rados
+  }
+
+  /** A new key for one object. @param id the client's name for the master key; '' for the gateway's own. */
+  async create(id: string, context: string): Promise<SealedKey> {
+    if (this.#vault.isNamed && id !== '' && id !== DEFAULT_KEY_ID) return this.#vault.create(id, context)
+    const master = await remembered(this.#current, id, () => this.#currentOf(id))
+    const key = this.#random.bytes(32)
+    const nonce = this.#random.bytes(NONCE)
+    const cipher = createCipheriv('aes-256-gcm', await this.#master(master), nonce).setAAD(Buffer.from(context, 'utf8'))
+    const sealed = Buffer.concat([nonce, cipher.update(key), cipher.final(), cipher.getAuthTag()])
+    return { key, sealed, master, vault: false }
+  }
+
+  /** @throws S3Error InternalError when it is not what was sealed. */
+  async open({ sealed, master, vault }: Omit<SealedKey, 'key'>, context: string): Promise<Uint8Array> {
+    if (vault) return this.#vault.open({ sealed, master, vault }, context)
+    const decipher = createDecipheriv('aes-256-gcm', await this.#master(master), sealed.subarray(0, NONCE))
+    decipher.setAAD(Buffer.from(context, 'utf8')).setAuthTag(sealed.subarray(-TAG))
+    try {
+      return Buffer.concat([decipher.update(sealed.subarray(NONCE, -TAG)), decipher.final()])
+    } catch (cause) {
+      throw new S3Error('InternalError', undefined, {}, { cause })
+    }
+  }
+
+  #master(name: string): Promise<Uint8Array> {
+    return remembered(this.#keys, name, async () => {
+      const text = await this.#get(name)
+      if (text === undefined) throw new S3Error('InternalError', undefined, {}, { cause: new Error(`the monitors have no key ${name}`) })
+      return Buffer.from(text, 'base64')
+    })
+  }
+
+  /** Of gateways that ask at once each may make one: which of them is current matters to nobody. */
+  async #currentOf(id: string): Promise<string> {
+    const pointer = `${PREFIX}${Buffer.from(id, 'utf8').toString('base64url')}`
+    const there = await this.#get(pointer)
+    if (there !== undefined) return there
+    const name = `${pointer}/${Buffer.from(this.#random.bytes(8)).toString('hex')}`
+    await this.#set(name, Buffer.from(this.#random.bytes(32)).toString('base64'))
+    await this.#set(pointer, name)
+    return name
+  }
+
+  async #get(key: string): Promise<string | undefined> {
+    const { rc, outs, out } = await this.#command({ prefix: 'config-key get', key })
+    if (rc === ENOENT) return undefined
+    if (rc !== 0) throw refused(outs)
+    return new TextDecoder().decode(out)
+  }
+  async #set(key: string, val: string): Promise<void> {
+    const { rc, outs } = await this.#command({ prefix: 'config-key set', key, val })
+    if (rc !== 0) throw refused(outs)
+  }
+  async #command(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
+    if (!this.#rados.monCommand)
+      throw new SepiolaError('EOPNOTSUPP', "encryption needs the monitors, but the gateway's connection has no monCommand")
+    return this.#rados.monCommand(args)
+  }
+}
+
+const refused = (outs: string): S3Error =>
+  new S3Error('ServiceUnavailable', 'The keys that objects are encrypted with cannot be had.', {}, { cause: new Error(outs) })
+
+/** Asked for once; a failure is not kept. */
+function remembered<T>(map: Map<string, Promise<T>>, key: string, load: () => Promise<T>): Promise<T> {
+  let value = map.get(key)
+  if (!value) {
+    value = load()
+    map.set(key, value)
+    value.catch(() => map.delete(key))
+  }
+  return value
+}

@@ -1,0 +1,274 @@
+// A request's body on its way in: unwrapped from aws-chunked, counted, and checked against every hash that the client has sent.
+
+import { createHash } from 'node:crypto'
+import { isPromise } from '../../base/mod.ts'
+import type { Digested, Digests } from '../../env/mod.ts'
+import type { StoredChecksum, Upload } from '../bucket/objects.ts'
+import { BodyDigests } from '../checksum/body-digests.ts'
+import {
+  type ChecksumAlgorithm,
+  checksumHeader,
+  checksumMismatch,
+  isChecksumValue,
+  parseAlgorithm,
+  type RunningChecksum,
+  startChecksum,
+} from '../checksum/mod.ts'
+import { ChunkList } from '../common/chunk-list.ts'
+import { S3Error } from '../common/errors.ts'
+import { ChunkedDecoder } from '../signatures/aws-chunked.ts'
+import type { VerifiedSignature } from '../signatures/version-4.ts'
+import { bufferBody } from './buffer-body.ts'
+import type { RawBody } from './request.ts'
+
+const UNSIGNED = 'UNSIGNED-PAYLOAD'
+const streaming: Record<string, { signed: boolean; trailers: boolean }> = {
+  'STREAMING-AWS4-HMAC-SHA256-PAYLOAD': { signed: true, trailers: false },
+  'STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER': { signed: true, trailers: true },
+  'STREAMING-UNSIGNED-PAYLOAD-TRAILER': { signed: false, trailers: true },
+}
+
+interface Expectations {
+  /** Bytes on the wire; undefined for Transfer-Encoding: chunked, whose end the message itself tells. */
+  readonly wireSize: number | undefined
+  /** Bytes of the content, unwrapped. */
+  readonly size: number
+  readonly decoder: ChunkedDecoder | undefined
+  readonly sha256: string | undefined
+  readonly md5: string | undefined
+  readonly checksum: { readonly algorithm: ChecksumAlgorithm; readonly value: string | undefined; readonly trailer: boolean } | undefined
+}
+
+/** Digits only, in range. @throws S3Error. */
+function lengthOf(text: string | undefined): number {
+  if (text === undefined) throw new S3Error('MissingContentLength')
+  const n = Number(text)
+  if (!/^\d{1,15}$/.test(text)) throw new S3Error('InvalidArgument', 'The content length is not valid.')
+  return n
+}
+
+const SINGLE = 'Expecting a single x-amz-checksum- header. Multiple checksum Types are not allowed.'
+/** Of the x-amz-checksum- headers, those that are no checksum. */
+const aboutChecksums = new Set(['algorithm', 'mode', 'type'])
+
+/** The x-amz-checksum- header that carries a checksum, whatever its value. @throws S3Error InvalidRequest for several, or one that nobody knows how to verify. */
+export function headerChecksum(headers: ReadonlyMap<string, string>): { algorithm: ChecksumAlgorithm; value: string } | undefined {
+  let found: { algorithm: ChecksumAlgorithm; value: string } | undefined
+  for (const [header, value] of headers) {
+    if (!header.startsWith('x-amz-checksum-')) continue
+    const name = header.slice('x-amz-checksum-'.length)
+    if (aboutChecksums.has(name)) continue
+    const algorithm = parseAlgorithm(name)
+    if (!algorithm) throw new S3Error('InvalidRequest', `The checksum of header ${header} is not supported.`)
+    if (found) throw new S3Error('InvalidRequest', SINGLE)
+    found = { algorithm, value }
+  }
+  return found
+}
+
+/** The one checksum that a request carries or announces. @throws S3Error InvalidRequest, InvalidDigest. */
+export function declaredChecksum(headers: ReadonlyMap<string, string>, trailers: boolean): Expectations['checksum'] {
+  const announced = headers.get('x-amz-trailer')
+  const given = headerChecksum(headers)
+  if (given && announced !== undefined) throw new S3Error('InvalidRequest', SINGLE)
+  if (given && !isChecksumValue(given.algorithm, given.value)) {
+    throw new S3Error('InvalidRequest', `Value for ${checksumHeader(given.algorithm)} header is invalid.`)
+  }
+  if (given) return { ...given, trailer: false }
+  if (announced === undefined) return undefined
+  if (!trailers)
+    throw new S3Error('InvalidRequest', 'x-amz-trailer announces a trailer that a body of this x-amz-content-sha256 does not have.')
+  const named = parseAlgorithm(announced.toLowerCase().replace(/^x-amz-checksum-/, ''))
+  if (!named || !announced.toLowerCase().startsWith('x-amz-checksum-')) {
+    throw new S3Error('InvalidRequest', 'The value specified in the x-amz-trailer header is not supported')
+  }
+  return { algorithm: named, value: undefined, trailer: true }
+}
+
+function expectationsOf(headers: ReadonlyMap<string, string>, verified: VerifiedSignature): Expectations {
+  const declared = verified.claim.payloadHash
+  const mode = Object.hasOwn(streaming, declared) ? streaming[declared] : undefined
+  // A client sends Content-Length, or Transfer-Encoding and the content's length beside it ("Transferring Payload in Multiple Chunks").
+  const streamed = headers.has('transfer-encoding') && !headers.has('content-length')
+  const wireSize = streamed ? undefined : lengthOf(headers.get('content-length'))
+  let size = wireSize ?? lengthOf(headers.get('x-amz-decoded-content-length'))
+  let decoder: ChunkedDecoder | undefined
+  let sha256: string | undefined
+  if (mode) {
+    size = lengthOf(headers.get('x-amz-decoded-content-length'))
+    const { claim, key } = verified
+    const { scope, amzDate, signature: seedSignature } = claim
+    decoder = new ChunkedDecoder({ signing: mode.signed ? { key, scope, amzDate, seedSignature } : undefined, trailers: mode.trailers })
+  } else if (/^STREAMING-/.test(declared)) throw new S3Error('NotImplemented', `${declared} is not implemented.`)
+  else if (declared !== UNSIGNED) {
+    if (!/^[0-9a-f]{64}$/i.test(declared)) {
+      throw new S3Error(
+        'InvalidArgument',
+        'x-amz-content-sha256 must be UNSIGNED-PAYLOAD, STREAMING-AWS4-HMAC-SHA256-PAYLOAD, or a valid sha256 value.',
+      )
+    }
+    sha256 = declared.toLowerCase()
+  }
+  const md5 = headers.get('content-md5')
+  if (md5 !== undefined && (Buffer.from(md5, 'base64').byteLength !== 16 || !/^[A-Za-z0-9+/]{22}==$/.test(md5)))
+    throw new S3Error('InvalidDigest')
+  return { wireSize, size, decoder, sha256, md5, checksum: declaredChecksum(headers, mode?.trailers ?? false) }
+}
+
+interface UploadOptions {
+  readonly maxBytes: number
+  /** The only checksum that it may have, computed when the client brings none. */
+  readonly algorithm?: ChecksumAlgorithm | undefined
+  readonly digests?: Digests | undefined
+}
+
+class CheckedBody implements Upload, Disposable {
+  readonly size: number
+  readonly mayBeShorter: boolean
+  readonly #raw: RawBody
+  readonly #expect: Expectations
+  readonly #queue = new ChunkList()
+  readonly #digests: BodyDigests
+  readonly #checksum: RunningChecksum | undefined
+  readonly #algorithm: ChecksumAlgorithm | undefined
+  #wireBytes = 0
+  #bytes = 0
+  #ended = false
+  #result: { md5: string; checksum: StoredChecksum | undefined } | undefined
+
+  constructor(raw: RawBody, expect: Expectations, options: Omit<UploadOptions, 'maxBytes'>) {
+    this.#raw = raw
+    this.#expect = expect
+    this.size = expect.size
+    this.mayBeShorter = raw.isPart ?? false
+    this.#algorithm = expect.checksum?.algorithm ?? options.algorithm
+    this.#checksum = this.#algorithm && startChecksum(this.#algorithm)
+    this.#digests = new BodyDigests(expect.size, expect.sha256 !== undefined, options.digests)
+  }
+
+  [Symbol.dispose](): void {
+    this.#digests.drop()
+  }
+
+  async next(): Promise<Uint8Array | undefined> {
+    for (;;) {
+      const ready = this.#queue.shift()
+      if (ready) {
+        this.#take(ready)
+        const taken = this.#digests.update(ready)
+        if (taken) {
+          this.#raw.memory?.charge(ready.byteLength)
+          await taken
+          this.#raw.memory?.release(ready.byteLength)
+        }
+        return ready
+      }
+      if (this.#ended) return undefined
+      const chunk = await this.#raw.next()
+      if (!chunk) {
+        this.#ended = true
+        this.#checkLength()
+        const digested = this.#digests.end()
+        this.#checkDigests(isPromise(digested) ? await digested : digested)
+        return undefined
+      }
+      this.#wireBytes += chunk.byteLength
+      if (this.#expect.decoder) this.#expect.decoder.push(chunk, this.#queue)
+      else this.#queue.push(chunk)
+    }
+  }
+
+  #take(chunk: Uint8Array): void {
+    this.#bytes += chunk.byteLength
+    if (this.#bytes > this.size) throw new S3Error('IncompleteBody', 'The request body is longer than its declared length.')
+    this.#checksum?.update(chunk)
+  }
+
+  #checkLength(): void {
+    const { decoder, wireSize } = this.#expect
+    decoder?.end()
+    if (!this.mayBeShorter && ((wireSize !== undefined && this.#wireBytes !== wireSize) || this.#bytes !== this.size))
+      throw new S3Error('IncompleteBody')
+  }
+
+  #checkDigests({ md5: digest, sha256: computed }: Digested): void {
+    const { sha256, md5, checksum } = this.#expect
+    if (sha256 !== undefined && computed !== sha256) {
+      throw new S3Error('XAmzContentSHA256Mismatch', undefined, {
+        ClientComputedContentSHA256: sha256,
+        S3ComputedContentSHA256: computed ?? '',
+      })
+    }
+    const calculated = md5 && Buffer.from(digest, 'hex').toString('base64')
+    if (calculated !== md5) {
+      throw new S3Error('BadDigest', 'The Content-MD5 you specified did not match what we received.', {
+        ExpectedDigest: md5 ?? '',
+        CalculatedDigest: calculated ?? '',
+      })
+    }
+    this.#result = { md5: digest, checksum: this.#checkChecksum(checksum) }
+  }
+
+  #checkChecksum(declared: Expectations['checksum']): StoredChecksum | undefined {
+    if (!this.#algorithm || !this.#checksum) return undefined
+    const value = this.#checksum.digest()
+    if (declared) {
+      const name = checksumHeader(declared.algorithm)
+      const given = declared.trailer ? this.#expect.decoder?.trailers.get(name) : declared.value
+      if (given === undefined) throw new S3Error('InvalidRequest', `The trailer ${name} that was announced is missing.`)
+      if (!isChecksumValue(declared.algorithm, given)) throw new S3Error('InvalidRequest', `Value for ${name} trailing header is invalid.`)
+      if (given !== value) throw new S3Error('BadDigest', `The ${declared.algorithm} you specified did not match the calculated checksum.`)
+    }
+    return { algorithm: this.#algorithm, type: 'FULL_OBJECT', value }
+  }
+
+  digest(): { md5: string; checksum: StoredChecksum | undefined } {
+    if (!this.#result) throw new S3Error('InternalError')
+    return this.#result
+  }
+}
+
+/** Object data; to be disposed of, for a thread may be hashing it. @throws S3Error. */
+export function openUpload(
+  raw: RawBody,
+  headers: ReadonlyMap<string, string>,
+  verified: VerifiedSignature,
+  options: UploadOptions,
+): Upload & Disposable {
+  const expect = expectationsOf(headers, verified)
+  if (expect.size > options.maxBytes) {
+    throw new S3Error('EntityTooLarge', undefined, { ProposedSize: String(expect.size), MaxSizeAllowed: String(options.maxBytes) })
+  }
+  if (options.algorithm && expect.checksum && expect.checksum.algorithm !== options.algorithm) {
+    throw checksumMismatch(options.algorithm, expect.checksum.algorithm)
+  }
+  return new CheckedBody(raw, expect, options)
+}
+
+/** Bytes that are at hand, as an upload. */
+export function uploadOfBytes(data: Uint8Array): Upload {
+  const chunks = data.byteLength > 0 ? [data] : []
+  return {
+    size: data.byteLength,
+    next: async () => chunks.pop(),
+    digest: () => ({ md5: createHash('md5').update(data).digest('hex'), checksum: undefined }),
+  }
+}
+
+/** A document, whole. @throws S3Error. */
+export async function readDocument(
+  raw: RawBody,
+  headers: ReadonlyMap<string, string>,
+  verified: VerifiedSignature,
+  maxBytes: number,
+): Promise<{ body: Uint8Array; verifiedBy: 'md5' | 'checksum' | 'sha256' | undefined }> {
+  // Without a length there is no body: PUT bucket and the like.
+  const expect: Expectations =
+    headers.has('content-length') || headers.has('transfer-encoding')
+      ? expectationsOf(headers, verified)
+      : expectationsOf(new Map([...headers, ['content-length', '0']]), verified)
+  if (expect.size > maxBytes) throw new S3Error('MaxMessageLengthExceeded', undefined, { MaxMessageLengthBytes: String(maxBytes) })
+  const body = new CheckedBody(raw, expect, {})
+  const verifiedBy = expect.md5 !== undefined ? 'md5' : expect.checksum ? 'checksum' : expect.sha256 !== undefined ? 'sha256' : undefined
+  return { body: await bufferBody(body, expect.size, raw), verifiedBy }
+}

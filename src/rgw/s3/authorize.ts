@@ -1,0 +1,201 @@
+// Authorizes S3 calls. `ownBucket` loads the bucket's record and checks the call's action. An action that the object's ACL or tags can affect is checked
+// once the head has been read (`openObject`, `permitHead`). A call that ends without a decision fails (gateway.ts).
+import { aclRuleOf } from '../access/acl.ts'
+import { Budget, REQUEST_STEPS } from '../access/budget.ts'
+import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../access/decide.ts'
+import type { PendingValues } from '../access/policy.ts'
+import type { Requester } from '../access/principals.ts'
+import { accessOf, grantsOf } from '../bucket/access.ts'
+import type { Bucket, Head } from '../bucket/layout.ts'
+import type { OpenedObject } from '../bucket/objects.ts'
+import { S3Error } from '../common/errors.ts'
+import { type Peer, Query } from '../request/request.ts'
+import { actionFor } from './actions.ts'
+import { requestKeys } from './condition-key-values.ts'
+import type { S3Call } from './operation.ts'
+import { checkPayer } from './request-payment.ts'
+import type { Tag } from './tagging-header.ts'
+import { versionOf } from './version-ids.ts'
+
+export interface CallAccess {
+  readonly requester: Requester
+  /** As policies name it. */
+  readonly action: string
+  readonly peer: Peer
+  /** Somebody has asked whether the call may do what it does. */
+  decided: boolean
+  /** For evaluating policies; made at the first decision. */
+  budget?: Budget
+  /** The call's own, once it has been looked up: its access log hears of the call. */
+  bucket?: Bucket | undefined
+}
+
+/** What is asked for: the call's own action on its own key, unless others are named. */
+export interface AccessScope {
+  readonly action?: string
+  /** '' for the bucket itself. */
+  readonly key?: string
+  readonly requestTags?: readonly Tag[] | undefined
+  /** Of another key than the call's own. */
+  readonly versionId?: string | undefined
+  readonly locationConstraint?: string | undefined
+  readonly relation?: Relation | undefined
+}
+
+const objectOf = (head: Head): ObjectAccess => ({ owner: head.owner, acl: grantsOf(head.acl) })
+const arnOfResource = (bucket: string, key: string): string => `arn:aws:s3:::${bucket}${key === '' ? '' : `/${key}`}`
+
+function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head, pending?: PendingValues): Decision {
+  const { access } = call
+  const { requestTags, locationConstraint } = asked
+  const versionId = asked.key === undefined ? call.query.get('versionId') : asked.versionId
+  const action = asked.action ?? access.action
+  const question = {
+    who: access.requester,
+    action,
+    resource: arnOfResource(bucket?.name ?? call.bucket, asked.key ?? call.key) + (pending?.isObject ? '/' : ''),
+    keys: requestKeys(call, { action, bucketOwner: bucket?.owner, head, requestTags, versionId, locationConstraint }),
+    budget: (access.budget ??= new Budget(REQUEST_STEPS)),
+    pending,
+  }
+  return decide(question, bucket && accessOf(bucket), head && objectOf(head), asked.relation)
+}
+
+function refuse(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, reason: string): S3Error {
+  const { access, id, store } = call
+  const [action, key] = [asked.action ?? access.action, asked.key ?? call.key]
+  const who = access.requester.uid ?? 'anonymous'
+  store.context.log.info({ id, user: who, action, resource: arnOfResource(bucket?.name ?? call.bucket, key), reason }, 'access denied')
+  return new S3Error('AccessDenied')
+}
+
+export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): boolean =>
+  decisionOf(call, bucket, asked, head).allowed
+
+/** @param bucket undefined: the service itself is asked. @throws S3Error AccessDenied. */
+export function permit(call: S3Call, bucket: Bucket | undefined, asked: AccessScope = {}, head?: Head): void {
+  call.access.decided = true
+  const decision = decisionOf(call, bucket, asked, head)
+  if (!decision.allowed) throw refuse(call, bucket, asked, decision.reason)
+}
+
+/** For an action that needs no Allow of its own in this call. @throws S3Error AccessDenied if a policy denies it explicitly. */
+export function checkNotDenied(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): void {
+  const { allowed, by, reason } = decisionOf(call, bucket, asked, head)
+  if (!allowed && by) throw refuse(call, bucket, asked, reason)
+}
+
+/** Prefixes of the condition keys whose values can come from a request's document or from a stored object. */
+const lateKeys = [
+  's3:existingobjecttag',
+  's3:requestobjecttag',
+  'aws:requesttag',
+  'aws:tagkeys',
+  's3:object-lock-',
+  's3:locationconstraint',
+]
+const isLateKey = (name: string): boolean => lateKeys.some((prefix) => name.startsWith(prefix))
+const pendingDocument: PendingValues = { isKey: isLateKey, isObject: false }
+const pendingObjects: PendingValues = {
+  isKey: (name) => name === 's3:versionid' || name === 's3:if-match' || isLateKey(name),
+  isObject: true,
+}
+
+/**
+ * Refuses a call that no document and no object could make acceptable, so that it costs no parsing. This does not replace `permit`.
+ * @throws S3Error AccessDenied.
+ */
+export function precheck(call: S3Call, bucket: Bucket | undefined): void {
+  const { allowed, reason } = decisionOf(call, bucket, {}, undefined, pendingDocument)
+  if (!allowed) throw refuse(call, bucket, {}, reason)
+}
+
+/** As `permit`, where the values of some more condition keys can no longer be known and nothing depends on them. @throws S3Error AccessDenied. */
+export function permitDespite(call: S3Call, bucket: Bucket, isUnknown: (name: string) => boolean): void {
+  call.access.decided = true
+  const { allowed, reason } = decisionOf(call, bucket, {}, undefined, {
+    isKey: (name) => isUnknown(name) || isLateKey(name),
+    isObject: false,
+  })
+  if (!allowed) throw refuse(call, bucket, {}, reason)
+}
+
+/** As `precheck`, for a call whose document names the objects. @throws S3Error AccessDenied unless one of the actions could be allowed on an object. */
+export function precheckObjects(call: S3Call, bucket: Bucket, actions: readonly string[]): void {
+  const decisions = actions.map((action) => decisionOf(call, bucket, { action }, undefined, pendingObjects))
+  if (!decisions.some(({ allowed }) => allowed)) throw refuse(call, bucket, {}, decisions[0]?.reason ?? '')
+}
+
+/** The call's bucket, if it has the expected owner and the call's action is allowed as far as the bucket decides it. @throws S3Error NoSuchBucket, AccessDenied. */
+export async function ownBucket(call: S3Call): Promise<Bucket> {
+  const bucket = await expectedBucket(call)
+  const { action } = call.access
+  if (!needsObject(action)) permit(call, bucket)
+  else if (!aclRuleOf(action)) precheck(call, bucket)
+  return bucket
+}
+
+/**
+ * Repeats the decision of `ownBucket` on the record that is about to be replaced. The first decision may rest on a cached record, and the document may
+ * have arrived much later: the caller may have lost its rights since, or another user may have created a bucket of that name.
+ * @throws S3Error AccessDenied, OperationAborted.
+ */
+export function permitAgain(call: S3Call, current: Bucket): void {
+  permit(call, current)
+  if (current.owner !== call.access.bucket?.owner) throw new S3Error('OperationAborted')
+}
+/** Changes the record of the call's bucket, after `ownBucket`. @throws S3Error as `permitAgain`, NoSuchBucket, and what `change` throws. */
+export const updateBucket = (call: S3Call, change: (current: Bucket) => Bucket): Promise<Bucket> =>
+  call.store.buckets.update(call.bucket, (current) => {
+    permitAgain(call, current)
+    return change(current)
+  })
+
+/** The call's bucket, for an operation that asks by itself what it may do with each key. @throws S3Error NoSuchBucket, AccessDenied. */
+export const expectedBucket = (call: S3Call): Promise<Bucket> => bucketOf(call, call.bucket, 'x-amz-expected-bucket-owner')
+/** The bucket that a copy reads. */
+export const sourceBucket = (call: S3Call, name: string): Promise<Bucket> => bucketOf(call, name, 'x-amz-source-expected-bucket-owner')
+
+async function bucketOf(call: S3Call, name: string, expectation: string): Promise<Bucket> {
+  const bucket = await call.store.buckets.get(name)
+  if (name === call.bucket) call.access.bucket = bucket
+  const expected = call.headers.get(expectation)
+  if (expected !== undefined && expected !== bucket.owner) throw new S3Error('AccessDenied')
+  checkPayer(call, bucket)
+  return bucket
+}
+
+/** A head that is there, if the call may do with it what it asks for. @throws S3Error AccessDenied. */
+export function permitHead(call: S3Call, bucket: Bucket, head: Head, asked: AccessScope = {}): Head {
+  permit(call, bucket, asked, head)
+  return head
+}
+
+/** Tells only those of a missing object, or of a delete marker, who may list its key. */
+export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessScope, work: Promise<T>): Promise<T> {
+  try {
+    return await work
+  } catch (error) {
+    if (!(error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion', 'MethodNotAllowed'].includes(error.code))) throw error
+    checkNotDenied(call, bucket, asked)
+    if (isAllowed({ ...call, query: new Query([['prefix', asked.key ?? call.key]]) }, bucket, { action: 's3:ListBucket', key: '' }))
+      throw error
+    throw refuse(call, bucket, asked, 'there is no such object, which only those may know who may list the bucket')
+  }
+}
+
+/** As `S3Objects.open`, for what the call may read. @throws S3Error NoSuchKey, AccessDenied. */
+export async function openObject(
+  call: S3Call,
+  bucket: Bucket,
+  want: { readonly offset: number; readonly length: number | undefined } | undefined,
+  asked: AccessScope = {},
+): Promise<OpenedObject> {
+  const [key, versionId] = asked.key === undefined ? [call.key, versionOf(call.query)] : [asked.key, asked.versionId]
+  const opened = await concealing(call, bucket, asked, call.store.objects.open(bucket, key, want, call.signal, versionId))
+  permitHead(call, bucket, opened.head, asked)
+  return opened
+}
+
+/** The action of reading an object, or the named version of it. */
+export const readAction = (versionId: string | undefined): string => actionFor('s3:GetObject', versionId)

@@ -1,0 +1,45 @@
+// The query of a signed request. SDKs move the x-amz-* headers of a presigned request into its URL, and they apply from there.
+import { parseAlgorithm, startChecksum } from '../checksum/mod.ts'
+import { S3Error } from '../common/errors.ts'
+import { checkHeaderText } from '../common/header-text.ts'
+import { subResources } from '../common/sub-resources.ts'
+import type { SignedHead } from './canonical.ts'
+
+/** Signatures sort the query, so they do not cover which of two values comes first. @throws S3Error InvalidArgument. */
+export function checkSingleValues({ query }: SignedHead): void {
+  if (query.length < 2) return
+  const values = new Map(query)
+  for (const [name, value] of query)
+    if (values.get(name) !== value)
+      throw new S3Error('InvalidArgument', `The query has different values for ${name}. Send it once.`, { ArgumentName: name })
+}
+
+const ofSignature = new Set(
+  ['algorithm', 'credential', 'date', 'expires', 'signature', 'signedheaders', 'content-sha256'].map((name) => `x-amz-${name}`),
+)
+const SDK_CHECKSUM = 'x-amz-sdk-checksum-algorithm'
+const CHECKSUM = 'x-amz-checksum-'
+
+/** When an SDK presigns an upload it adds, unasked, the checksum of a placeholder body: a CRC32 by default, and mostly that of no bytes. */
+function isPlaceholder(name: string, value: string): boolean {
+  const algorithm = name.startsWith(CHECKSUM) ? parseAlgorithm(name.slice(CHECKSUM.length)) : undefined
+  return name === SDK_CHECKSUM || algorithm === 'CRC32' || (algorithm !== undefined && startChecksum(algorithm).digest() === value)
+}
+
+/** The headers of a presigned request, with those in its URL. @throws S3Error InvalidArgument, SignatureDoesNotMatch. */
+export function headersOfSignedUrl({ method, headers, query }: SignedHead, version: 2 | 4): ReadonlyMap<string, string> {
+  const all = new Map(headers)
+  // The checksum of a document is real: the SDK has built that body itself.
+  const isUpload = method === 'PUT' && !query.some(([name]) => name !== 'uploadId' && subResources.has(name))
+  const hasSdkChecksum = isUpload && query.some(([name]) => name === SDK_CHECKSUM)
+  for (const [given, value] of query) {
+    const name = given.toLowerCase()
+    if (!name.startsWith('x-amz-')) continue
+    if (version === 4 && (ofSignature.has(name) || (hasSdkChecksum && isPlaceholder(name, value)))) continue
+    checkHeaderText(name, value)
+    if (!all.has(name)) all.set(name, value)
+    else if (all.get(name)?.trim() !== value.trim())
+      throw new S3Error('SignatureDoesNotMatch', `The header ${name} differs from its value in the signed URL.`)
+  }
+  return all
+}

@@ -1,0 +1,60 @@
+// XML as S3 uses it: writes documents from nested values, and reads documents against their schemas (xml/documents.ts).
+import { type DocumentRoot, documentSchemas } from './documents.ts'
+import type { XmlElement } from './element.ts'
+import { parseTree } from './parser.ts'
+
+export type { DocumentRoot } from './documents.ts'
+export type { XmlElement } from './element.ts'
+
+export const S3_NAMESPACE = 'http://s3.amazonaws.com/doc/2006-03-01/'
+
+const escapes: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
+// XML 1.0 cannot carry other control characters at all; S3 sends them as references all the same.
+// biome-ignore lint/suspicious/noControlCharactersInRegex: those are the characters that need care
+const special = /[&<>"\u0000-\u0008\u000b-\u001f\u007f\ufffe\uffff]/g
+export const escapeXml = (text: string): string =>
+  text.replace(special, (c) => escapes[c] ?? `&#x${c.charCodeAt(0).toString(16).toUpperCase()};`)
+
+/** A value of a document: undefined leaves the element out, an array repeats it; without a name its own elements stand in its place. */
+export type XmlValue = string | number | boolean | undefined | XmlNode | readonly (string | number | XmlNode)[]
+export interface XmlNode {
+  readonly [name: string]: XmlValue
+}
+
+function element(name: string, value: XmlValue): string {
+  if (value === undefined) return ''
+  if (Array.isArray(value)) return value.map((one) => element(name, one as XmlValue)).join('')
+  if (typeof value === 'object') return name === '' ? children(value as XmlNode) : `<${name}>${children(value as XmlNode)}</${name}>`
+  return `<${name}>${typeof value === 'string' ? escapeXml(value) : String(value)}</${name}>`
+}
+function children(node: XmlNode): string {
+  let text = ''
+  for (const name of Object.keys(node)) text += element(name, node[name])
+  return text
+}
+
+/** A whole document. */
+export const xmlDocument = (root: string, node: XmlNode | string, namespace: string | undefined = S3_NAMESPACE): string =>
+  `<?xml version="1.0" encoding="UTF-8"?>\n<${root}${namespace ? ` xmlns="${namespace}"` : ''}>${
+    typeof node === 'string' ? escapeXml(node) : children(node)
+  }</${root}>`
+
+/** The content of a parsed element, in the form that `xmlDocument` writes. Attributes are left out. */
+export const contentOf = ({ children, text }: XmlElement): XmlNode | string =>
+  children.length === 0 ? text : { '': children.map((child) => ({ [child.name]: contentOf(child) })) }
+
+/**
+ * Parses a document from a client. An unknown, repeated, misplaced or ill-typed element is refused.
+ * @throws S3Error MalformedXML, MalformedACLError, InvalidArgument, NotImplemented.
+ */
+export function parseXml(body: Uint8Array, root: DocumentRoot): XmlElement {
+  const document = parseTree(body, root, false)
+  documentSchemas[root](document, root)
+  return document
+}
+
+/**
+ * Parses a stored setting or a gateway's response, without a schema: earlier releases stored elements that are refused today.
+ * @throws S3Error MalformedXML.
+ */
+export const parseTrustedXml = (body: Uint8Array, root: string): XmlElement => parseTree(body, root, true)

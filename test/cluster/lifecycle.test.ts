@@ -1,0 +1,126 @@
+// The lives of programs and the clusters that they started: programs that crash, terminals that close, directories that move, two that start at one
+// moment. One small cluster, started again and again.
+import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { freePorts } from '../../cluster/config/ports.ts'
+import { processIdentity } from '../../src/env/node/mod.ts'
+import { exited, program, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
+
+let parent: string
+let dir: string
+const small = ['--mons', '1', '--osds', '1', '--mds', '0', '--rgw', '0', '--port-base', '0']
+beforeAll(() => {
+  parent = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
+  dir = join(parent, 'cluster')
+})
+afterAll(async () => {
+  await sepiola(['down', '--dir', dir])
+  rmSync(parent, { recursive: true, force: true })
+})
+
+interface Row {
+  readonly id: string
+  readonly pid: number | null
+  readonly state: string
+  readonly ended?: string
+}
+const daemons = async (): Promise<Row[]> => JSON.parse(await sepiolaOk(['cluster', 'ls', '--dir', dir, '--format', 'json'])) as Row[]
+const pidsOf = (rows: readonly Row[]): number[] => rows.flatMap(({ pid }) => (pid === null ? [] : [pid]))
+async function allGone(pids: readonly number[]): Promise<void> {
+  expect(pids.length).toBeGreaterThan(0)
+  await expect.poll(() => pids.filter((pid) => processIdentity(pid)), { timeout: 60_000 }).toEqual([])
+}
+/** `up` in the foreground, once it says that it runs. */
+async function foreground(): Promise<{ child: ReturnType<typeof spawn>; said: () => string }> {
+  const child = spawn(process.execPath, [program, 'up', '--dir', dir], { stdio: ['ignore', 'ignore', 'pipe'] })
+  let said = ''
+  await new Promise<void>((resolve, reject) => {
+    child.stderr?.on('data', (chunk) => {
+      said += chunk
+      if (said.includes('running;')) resolve()
+    })
+    child.once('exit', (code) => reject(new Error(`up ended with ${code}: ${said}`)))
+  })
+  return { child, said: () => said }
+}
+
+test('a first start that fails spoils nothing, and of two at one moment one wins', async () => {
+  const wrong = await sepiola(['up', '--dir', dir, ...small, '--option', 'no_such_option=1', '--detach'])
+  expect([wrong.code, wrong.stderr]).toEqual([1, expect.stringContaining("'no_such_option'")])
+  expect(existsSync(dir)).toBe(false)
+  // What only the daemon itself finds out.
+  const classes = join(import.meta.dirname, 'life.test.ts')
+  const failed = await sepiola(['up', '--dir', dir, ...small, '--option', `osd_class_modules=${classes}`, '--detach'])
+  expect([failed.code, failed.stderr]).toEqual([1, expect.stringMatching(/osd\.0: object classes of .* cannot be loaded/)])
+
+  const both = await Promise.all([1, 2].map(() => sepiola(['up', '--dir', dir, ...small, '--detach'])))
+  expect(both.map(({ code }) => code).sort()).toEqual([0, 1])
+  expect(both.find(({ code }) => code === 1)?.stderr).toMatch(/is starting or changing the cluster|already running/)
+  expect((await daemons()).map(({ id, state }) => `${id} ${state}`)).toEqual(['mon.a running', 'osd.0 running'])
+})
+
+test('a daemon that a signal ended is shown with the signal and its folder', async () => {
+  await sepiolaOk(['cluster', 'kill', 'osd.0', '--signal', 'SEGV', '--dir', dir])
+  const osd = async (): Promise<Row | undefined> => (await daemons()).find(({ id }) => id === 'osd.0')
+  await expect.poll(async () => (await osd())?.ended, { timeout: 30_000 }).toMatch(/SIGSEGV/)
+  await sepiolaOk(['cluster', 'start', 'osd.0', '--dir', dir])
+  const { pid } = (await osd()) as Row
+  process.kill(pid as number, 'SIGBUS')
+  await expect.poll(async () => (await osd())?.ended, { timeout: 30_000 }).toContain(`SIGBUS: the disk under ${join(dir, 'osd.0')}`)
+})
+
+test('daemons whose directory moves end, say why, and start where it is now', async () => {
+  const pids = pidsOf(await daemons())
+  const before = dir
+  dir = join(parent, 'moved')
+  renameSync(before, dir)
+  await allGone(pids)
+  expect((await daemons())[0]?.ended).toContain(`${before} was moved or removed`)
+})
+
+test('daemons end with `up` when its terminal closes and when it is killed; the next one takes over', async () => {
+  const first = await foreground()
+  const pids = pidsOf(await daemons())
+  first.child.kill('SIGHUP')
+  expect(await exited(first.child)).toBe(0)
+  expect(pids.filter((pid) => processIdentity(pid))).toEqual([])
+  expect((await daemons()).every(({ state }) => state === 'stopped')).toBe(true)
+
+  const second = await foreground()
+  const orphans = pidsOf(await daemons())
+  second.child.kill('SIGKILL')
+  await exited(second.child)
+  await sepiolaOk(['up', '--dir', dir, '--detach'])
+  expect(orphans.filter((pid) => processIdentity(pid))).toEqual([])
+  expect((await daemons()).every(({ state }) => state === 'running')).toBe(true)
+  await sepiolaOk(['down', '--dir', dir])
+  const status = await sepiola(['status', '--dir', dir], { timeoutMs: 20_000 })
+  expect(status.stderr).toMatch(/is not running: 'sepiola up --dir/)
+})
+
+test('a program that crashes leaves neither daemons, though one is paused, nor their directory', async () => {
+  const source = `
+    const { Cluster } = await import(${JSON.stringify(join(dirname(program), 'cluster.js'))})
+    const cluster = await Cluster.start({ mons: 1, osds: 1, rgw: 0, mode: 'processes' })
+    const inside = await Cluster.start({ mons: 1, osds: 1, rgw: 0 })
+    console.log(JSON.stringify({ dirs: [cluster.dir, inside.dir], pids: cluster.daemons().map(({ pid }) => pid) }))
+    await cluster.pause('osd.0')
+    throw new Error('a mistake of the program')`
+  const { code, stdout, stderr } = await run(process.execPath, ['--input-type=module', '--eval', source])
+  expect([code, stderr]).toEqual([1, expect.stringContaining('a mistake of the program')])
+  const { dirs, pids } = JSON.parse(stdout) as { dirs: string[]; pids: number[] }
+  await allGone(pids)
+  await expect.poll(() => dirs.filter((path) => existsSync(path)), { timeout: 30_000 }).toEqual([])
+})
+
+test('a program that waits for a cluster does not end before it has been told', async () => {
+  const [port] = await freePorts('127.0.0.1', 1)
+  const source = `
+    const { Rados } = await import(${JSON.stringify(join(dirname(program), 'librados.js'))})
+    const connect = () => Rados.connect({ monHosts: ['127.0.0.1:${port}'], key: Buffer.alloc(16), timeoutMs: 1000 })
+    connect().catch((error) => console.log(error.code))`
+  const { code, stdout } = await run(process.execPath, ['--input-type=module', '--eval', source])
+  expect([code, stdout]).toEqual([0, 'ETIMEDOUT\n'])
+})

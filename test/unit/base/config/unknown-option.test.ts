@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest'
+import { injectArgs } from '../../../../src/base/commands/config-commands.ts'
+import { Options } from '../../../../src/base/mod.ts'
+
+test('an option that does not exist is told with the nearest one, and sets nothing', () => {
+  const options = new Options()
+  const before = options.get('osd_max_backfills')
+  const inject = (given: string) => () => injectArgs(options, given)
+  expect(inject('--osd-max-backfills 7 --osd_max_backfil=2')).toThrow("option 'osd_max_backfil'; did you mean osd_max_backfills?")
+  expect(inject('--debug_osd=20/20')).toThrow("option 'debug_osd': a daemon that is started with SEPIOLA_LOG_LEVEL=debug")
+  expect(inject('osd_max_backfills 3')).toThrow('failed to parse arguments')
+  expect(options.get('osd_max_backfills')).toBe(before)
+  expect(inject('--osd-max-backfills 7')()).toBe("osd_max_backfills = '7'")
+})

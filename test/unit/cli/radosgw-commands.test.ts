@@ -1,0 +1,104 @@
+// Commands that a Ceph user's fingers type after `radosgw-admin`: each is one here, or gives a sentence that says what to do instead.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { cephTool } from '../../../src/cli/ceph/tool.ts'
+import { findCommand, unsupportedCommand } from '../../../src/cli/common/tool.ts'
+import { instead } from '../../../src/cli/rgw/unsupported.ts'
+import { rgwTool, rgwWords } from '../../../src/cli/rgw/usage.ts'
+import { run } from './run-offline.ts'
+
+const commands = readFileSync(join(import.meta.dirname, '../../corpus/rgw/radosgw-admin-commands.txt'), 'utf8')
+  .trim()
+  .split('\n')
+
+test('every command that radosgw-admin has is one here, or leads to one', () => {
+  const lost = commands.filter((name) => {
+    const words = name.split(' ')
+    return !unsupportedCommand(rgwTool, words) && findCommand(rgwTool, words)?.args.length !== 0
+  })
+  expect(lost).toEqual([])
+})
+
+test('no sentence stands in the way of a command, and each names commands that are there', () => {
+  const usages = Object.keys(rgwTool.usages)
+  for (const [name, sentence] of Object.entries(instead)) {
+    expect(
+      usages.filter((usage) => `${usage} `.startsWith(`${name} `)),
+      name,
+    ).toEqual([])
+    expect(sentence, name).toMatch(/^[a-z']/)
+    expect(sentence.length, name).toBeLessThan(140)
+    for (const [, command] of sentence.matchAll(/'sepiola ([a-z][a-z -]*?)(?: (?:--?[a-z]|[A-Z])[^']*)?'/g)) {
+      const words = (command as string).split(' ')
+      expect(
+        words[0] === 'rados' || (findCommand(rgwTool, words) ?? findCommand(cephTool, words)) !== undefined,
+        `${name}: ${command}`,
+      ).toBe(true)
+    }
+  }
+})
+
+test("none of ceph's words mean something of the gateway's", () => {
+  const first = new Set(
+    [...Object.keys(cephTool.usages), ...Object.keys(cephTool.instead ?? {})].map((name) => name.split(' ')[0] as string),
+  )
+  expect([...rgwWords].filter((word) => first.has(word))).toEqual([])
+})
+
+describe('typed as they are', () => {
+  test.each<[line: string, code: number, said: RegExp]>([
+    ['radosgw-admin quota set --uid a --max-size 1G', 95, /^sepiola: 'radosgw-admin quota': nothing limits what a user/],
+    ['quota enable --quota-scope=user --uid=a', 95, /^sepiola: 'quota': nothing limits/],
+    ['subuser create --uid a --subuser a:swift --access full --key-type swift', 1, /no cluster in/],
+    ['usage show --uid a', 95, /'sepiola user stats'/],
+    ['caps add --uid a --caps users=read', 1, /no cluster in/],
+    ['lc reshard fix', 95, /keeps its own rules/],
+    ['bucket reshard --bucket a --num-shards 23', 95, /bucket limit check/],
+    ['bucket sync status --bucket a', 95, /one zone/],
+    ['sync status', 95, /one zone/],
+    ['realm get-default', 95, /no realms/],
+    ['radosgw-admin log list', 95, /DIR\/log/],
+    ['radosgw-admin pools list', 95, /zone get/],
+    ['user create --uid a --display-name A --tenant t', 95, /--tenant: users and buckets have no tenants/],
+    ['key create --uid a --key-type swift', 2, /a Swift key has a --subuser/],
+    ['key create --uid a --key-type ssh', 2, /--key-type is s3 or swift/],
+    ['radosgw-admin', 2, /a command is missing; 'sepiola help radosgw-admin' lists them/],
+    ['radosgw-admin usr list', 2, /did you mean 'radosgw-admin user l/],
+    ['radosgw-admin frobnicate', 2, /'sepiola help radosgw-admin' lists those there are/],
+    ['user', 2, /'user' wants one more word: create, info, ls/],
+    ['user crate --uid a', 2, /did you mean 'user create'/],
+    ['bucket remove --bucket a', 2, /did you mean 'bucket rm'/],
+    ['object lst', 2, /'object/],
+    ['zone lst', 2, /did you mean 'zone list'/],
+    ['user create --uid a', 2, /--display-name is needed; usage: sepiola user create --uid UID/],
+    ['user info', 2, /--uid is needed; usage: sepiola user info --uid UID/],
+    ['bucket rm', 2, /--bucket is needed/],
+    ['bucket rm a', 2, /unexpected argument 'a'/],
+    ['bucket rm --bucket a --purge-object', 2, /did you mean '--purge-objects'/],
+    ['object rm --bucket a --object -x', 2, /--object needs a value; one that begins with a dash is written --object=-VALUE$/],
+    ['metadata get', 2, /an argument is missing/],
+    ['user create --uid a --display-name A --max-buckets=-1', 2, /--max-buckets takes a whole number/],
+    // As far as a stopped cluster lets them.
+    ['radosgw-admin --id admin user list', 1, /no cluster in/],
+    ['user list', 1, /no cluster in/],
+    ['buckets list', 1, /no cluster in/],
+    ['bucket link --bucket a --bucket_id=1 --uid a', 1, /no cluster in/],
+    ['metadata get --metadata-key=user:a', 1, /no cluster in/],
+    ['user create --uid a --display-name A --gen-access-key --gen-secret --key-type=s3 --tenant=', 1, /no cluster in/],
+    ['gc process --include-all', 1, /no cluster in/],
+  ])('%s', async (line, code, said) => {
+    const ran = await run(line)
+    expect(ran.said).toMatch(said)
+    expect(ran.code).toBe(code)
+  })
+  test.each([
+    ['help user', /user create --uid UID/],
+    ['help radosgw-admin', /radosgw-admin COMMAND/],
+    ['help bucket rm', /--purge-objects {2}its objects go, too/],
+    ['help zone', /zone get/],
+    ['help quota', /^quota: nothing limits/],
+    ['user help create', /^usage: sepiola user create/],
+    ['radosgw-admin user create --help', /^usage: sepiola user create/],
+  ])('%s', async (line, said) => expect((await run(line)).said).toMatch(said))
+})

@@ -1,0 +1,73 @@
+// Topologies: where each OSD stands, and what is refused.
+import { expect, test } from 'vitest'
+import { placeByTopology, type Topology } from '../../../../cluster/config/topology.ts'
+
+test('racks and hosts give every OSD its place, and the rule its failure domain', () => {
+  const placed = placeByTopology({
+    failureDomain: 'rack',
+    hosts: [
+      { name: 'a1', rack: 'a', datacenter: 'east', osds: 2, mons: 1 },
+      { name: 'b1', rack: 'b', datacenter: 'east', osds: 1, mons: 2, rgw: 1 },
+      { name: 'c1', rack: 'c', osds: 0, mds: 1 },
+    ],
+  })
+  expect(placed).toMatchObject({ chooseleafType: 3, domains: 2, mons: 3, mds: 1, rgw: 1 })
+  expect(placed.osds.map((location) => Object.entries(location).flat().join(' '))).toEqual([
+    'root default datacenter east rack a host a1',
+    'root default datacenter east rack a host a1',
+    'root default datacenter east rack b host b1',
+  ])
+  expect(placeByTopology({ hosts: [{ name: 'h', osds: 3 }] })).toMatchObject({ chooseleafType: 1, domains: 1, mons: undefined })
+  expect(placeByTopology({ failureDomain: 'osd', hosts: [{ name: 'h', osds: 3 }] }).domains).toBe(3)
+})
+
+test.each<[string, unknown]>([
+  ["is no object with 'hosts'", []],
+  ["needs a list 'hosts'", {}],
+  ["has an unknown key 'racks'", { racks: [], hosts: [{ name: 'a', osds: 1 }] }],
+  ["has failureDomain 'shelf'", { failureDomain: 'shelf', hosts: [{ name: 'a', osds: 1 }] }],
+  ["has failureDomain 'root'", { failureDomain: 'root', hosts: [{ name: 'a', osds: 1 }] }],
+  [
+    "has 'a' twice",
+    {
+      hosts: [
+        { name: 'a', osds: 1 },
+        { name: 'a', osds: 1 },
+      ],
+    },
+  ],
+  ["has a host with an unknown key 'disks'", { hosts: [{ name: 'a', disks: 1 }] }],
+  ['gives host', { hosts: [{ name: 'a', osds: 1.5 }] }],
+  ['has no OSDs', { hosts: [{ name: 'a', mons: 1 }] }],
+  [
+    'is in no rack',
+    {
+      failureDomain: 'rack',
+      hosts: [
+        { name: 'a', rack: 'r', osds: 1 },
+        { name: 'b', osds: 1 },
+      ],
+    },
+  ],
+  ["'a b' cannot be the name of a host", { hosts: [{ name: 'a b', osds: 1 }] }],
+  [
+    'both as',
+    {
+      hosts: [
+        { name: 'a', rack: 'x', osds: 1 },
+        { name: 'x', osds: 1 },
+      ],
+    },
+  ],
+  [
+    "has rack 'r' in",
+    {
+      hosts: [
+        { name: 'a', rack: 'r', room: 'one', osds: 1 },
+        { name: 'b', rack: 'r', room: 'two', osds: 1 },
+      ],
+    },
+  ],
+])('refused: %s', (message, topology) => {
+  expect(() => placeByTopology(topology as Topology)).toThrow(message)
+})

@@ -1,0 +1,63 @@
+// Clients that name a directory: one whose cluster is stopped says so at once, one whose cluster is being started is waited for.
+import fs, { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { Cluster } from '../../../cluster/mod.ts'
+import { SepiolaError } from '../../../src/base/mod.ts'
+import { fullDiskNote, withDownMonitors } from '../../../src/datadir/access.ts'
+import { paths } from '../../../src/datadir/layout.ts'
+import { Rados } from '../../../src/librados/mod.ts'
+
+let parent: string
+let dir: string
+const options = { mons: 1, osds: 1, rgw: 0, store: 'block' } as const
+beforeAll(() => {
+  parent = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
+  dir = join(parent, 'cluster')
+})
+afterAll(() => rmSync(parent, { recursive: true, force: true }))
+
+test('a cluster that is being made, and one that is being started, are waited for', async () => {
+  for (const _time of ['made', 'started']) {
+    const starting = Cluster.start({ ...options, dir })
+    await expect.poll(() => existsSync(paths.lock(dir)), { interval: 1 }).toBe(true)
+    const rados = await Rados.connect({ dir })
+    await using cluster = await starting
+    expect(rados.fsid).toBe(cluster.layout.fsid)
+    await rados.close()
+  }
+})
+
+test('a stopped one is named with what starts it, an absent one with what makes it, and no time is lost in waiting', async () => {
+  const timeoutMs = 0 // never
+  await expect(Rados.connect({ dir, timeoutMs })).rejects.toMatchObject({
+    name: 'RadosError',
+    code: 'ESHUTDOWN',
+    message: `the cluster in ${dir} is not running: 'sepiola up --dir ${dir}' starts it`,
+  })
+  await expect(Rados.connect({ dir: parent, timeoutMs })).rejects.toMatchObject({
+    name: 'RadosError',
+    code: 'ENOENT',
+    message: expect.stringContaining(`no cluster in ${parent}: start one with 'sepiola up --dir ${parent}'`),
+  })
+  await expect(Rados.connect({ dir, name: 'client.nobody', timeoutMs })).rejects.toMatchObject({
+    code: 'ENOENT',
+    message: expect.stringContaining('client.nobody'),
+  })
+})
+
+test('a monitor that does not answer because its file system is full is named', async () => {
+  await using _cluster = await Cluster.start({ ...options, dir })
+  expect(fullDiskNote(dir)).toBeUndefined()
+  const statfs = vi.spyOn(fs, 'statfsSync').mockReturnValue({ ...fs.statfsSync(dir), bavail: 0 })
+  syncBuiltinESMExports()
+  try {
+    const { message } = withDownMonitors(dir, new SepiolaError('ETIMEDOUT', 'no answer'))
+    expect(message).toContain(`no answer; the file system of ${paths.data(dir, 'mon.a')} is full`)
+  } finally {
+    statfs.mockRestore()
+    syncBuiltinESMExports()
+  }
+})

@@ -1,0 +1,75 @@
+// Errors on demand: what clients see of a fault, and what has happened behind it.
+import {
+  CreateBucketCommand,
+  DeleteObjectCommand,
+  GetObjectCommand,
+  HeadObjectCommand,
+  ListObjectsV2Command,
+  PutObjectCommand,
+} from '@aws-sdk/client-s3'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { checkFault, type S3Fault } from '../../../../src/rgw/mod.ts'
+import { type Fixture, refusal, startFixture } from '../harness.ts'
+
+const Bucket = 'photos'
+let fixture: Fixture
+beforeAll(async () => {
+  fixture = await startFixture()
+  await fixture.s3.send(new CreateBucketCommand({ Bucket }))
+})
+afterAll(() => fixture.stop())
+afterEach(() => fixture.rgw.setFaults([], () => {}))
+
+const inject = (...faults: S3Fault[]): S3Fault[] => {
+  const used: S3Fault[] = []
+  fixture.rgw.setFaults(faults.map(checkFault), (fault) => used.push(fault))
+  return used
+}
+const put = (Key: string, Body = 'x', client = fixture.s3) => client.send(new PutObjectCommand({ Bucket, Key, Body }))
+const read = async (Key: string): Promise<string | undefined> =>
+  (await fixture.s3.send(new GetObjectCommand({ Bucket, Key }))).Body?.transformToString()
+
+test('a client that tries again gets through once the fault has happened often enough', async () => {
+  const used = inject({ on: 'PutObject photos/a*', status: 503, times: 2 })
+  expect(await refusal(put('a'))).toEqual({ name: 'SlowDown', status: 503 })
+  expect(await refusal(put('b'))).toMatchObject({ name: 'accepted' })
+  const { $metadata } = await put('a', 'second', fixture.client({ maxAttempts: 3 }))
+  expect([$metadata.attempts, used.length, await read('a')]).toEqual([2, 2, 'second'])
+})
+
+test('after the work it has happened, and before it has not', async () => {
+  inject({ on: 'PutObject photos/after', status: 500, after: true }, { on: 'PutObject photos/before', status: 500 })
+  expect(await refusal(put('after'))).toEqual({ name: 'InternalError', status: 500 })
+  expect(await refusal(put('before'))).toEqual({ name: 'InternalError', status: 500 })
+  expect(await read('after')).toBe('x')
+  expect(await refusal(fixture.s3.send(new GetObjectCommand({ Bucket, Key: 'before' })))).toMatchObject({ name: 'NoSuchKey' })
+})
+
+test('connections end without an answer, or in the middle of one', async () => {
+  await put('cut', 'c'.repeat(100_000))
+  inject({ on: 'GetObject photos/cut', half: true, times: 1 }, { on: 'DeleteObject', cut: true, after: true })
+  await expect(read('cut')).rejects.toThrow(/aborted|terminated|ECONNRESET/)
+  expect(await read('cut')).toHaveLength(100_000)
+  await expect(fixture.s3.send(new DeleteObjectCommand({ Bucket, Key: 'cut' }))).rejects.toMatchObject({ code: 'ECONNRESET' })
+  expect(await refusal(fixture.s3.send(new HeadObjectCommand({ Bucket, Key: 'cut' })))).toMatchObject({ status: 404 })
+})
+
+test('codes, operations by pattern, and requests that are only late', async () => {
+  inject({ on: 'List* photos', status: 403, code: 'ExpiredToken' }, { on: '* photos/late', delayMs: 1 }, { on: '*', status: 502 })
+  expect(await refusal(fixture.s3.send(new ListObjectsV2Command({ Bucket })))).toEqual({ name: 'ExpiredToken', status: 403 })
+  expect(await refusal(put('late'))).toMatchObject({ name: 'accepted' })
+  expect(await refusal(fixture.s3.send(new HeadObjectCommand({ Bucket, Key: 'late2' })))).toMatchObject({ status: 502 })
+})
+
+test.each([
+  [{ on: '' }, /for an operation/],
+  [{ on: 'PutObjekt photos/*', status: 503 }, /'PutObjekt' is no operation/],
+  [{ on: 'PutObject' }, /what is to happen/],
+  [{ on: 'PutObject', status: 302 }, /from 400 to 599/],
+  [{ on: 'PutObject', code: 'SlowDown' }, /comes with a status/],
+  [{ on: 'PutObject', status: 503, cut: true }, /not several/],
+  [{ on: 'PutObject', delayMs: 0.5 }, /delays by 1 to/],
+  [{ on: 'PutObject', cut: true, times: 0 }, /happens 1 to/],
+] as const)('%j is refused', (fault, why) => {
+  expect(() => checkFault(fault)).toThrow(why)
+})
