@@ -1,3 +1,3 @@
-// The dashboard: a server for whoever starts a cluster, and the page that it serves (docs/internals/dashboard.md).
+// The dashboard: an HTTP server that runs with a cluster, and the web application that it serves (docs/internals/dashboard.md).
 
 export { startDashboard } from './server/server.ts'

@@ -1,5 +1,5 @@
-// `npm run pictures`: photographs the dashboard of a real cluster that loses an OSD, for the README.
-//   --all DIR   every view in place of those, in both themes and at three widths
+// `npm run pictures`: takes the README's screenshots of the dashboard, on a real cluster that loses an OSD.
+//   --all DIR   captures every view instead, in both themes and at three widths
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -11,7 +11,7 @@ import { Cluster, FileSystem } from '../test/support/shipped.ts'
 
 const { all } = parseArgs({ options: { all: { type: 'string' } } }).values
 const folder = all ?? join(root, 'docs', 'pictures')
-/** For a view to fetch and draw. */
+/** The time for a view to fetch its data and render. */
 const SETTLE_MS = 1500
 const params: Readonly<Record<string, Record<string, string>>> = {
   follow: { name: 's3://photos/reef/squid.raw', byte: '5000000' },
@@ -49,7 +49,7 @@ async function fill(): Promise<void> {
   await fs.writeFile('/notes.txt', 'hello\n')
 }
 
-/** Writes and reads that come in waves. */
+/** Generates reads and writes at a varying rate. */
 async function work(seconds: number): Promise<void> {
   const io = await rados.openPool('data')
   for (const until = performance.now() + seconds * 1000; performance.now() < until; ) {
@@ -92,7 +92,7 @@ async function everyView(): Promise<void> {
   }
 }
 
-/** As WebP, which Playwright does not write: they are part of the package. */
+/** Uses WebP to keep the package small. Playwright cannot write that format, so this uses the DevTools protocol. */
 async function forReadme(view: string, colorScheme: 'light' | 'dark'): Promise<void> {
   await page.emulateMedia({ colorScheme })
   await open(view)

@@ -1,32 +1,32 @@
-// The browsers of buckets, files and RADOS objects: listings, details of one item, and names that are not UTF-8.
+// Types for the bucket, file and RADOS object browsers: listings, item details, and the encoding of names that are not UTF-8.
 
-/** Entries in one answer, at most. */
+/** The maximum number of entries in one response. */
 export const PAGE_ENTRIES = 100
-/** An upload to RADOS is one atomic write, which OSDs take up to this size. */
+/** The maximum size of an upload to RADOS. The upload is one atomic write, and OSDs reject larger writes. */
 export const OBJECT_UPLOAD_BYTES_MAX = 90 << 20
-/** Signature Version 4 allows no more. */
+/** The maximum lifetime of a presigned URL in Signature Version 4. */
 export const LINK_SECONDS_MAX = 7 * 86_400
 
-/** A part of a listing. It may be short or empty and still have a `next`: one request searches only so far. */
+/** One page of a listing. It may be short or empty and still have a `next`, because each request scans a limited number of names. */
 export interface Page<T> {
   readonly entries: readonly T[]
   readonly next?: string | undefined
 }
 export interface Entry {
-  /** Within its folder. A folder of a bucket ends with its slash. */
+  /** The name relative to its folder. A folder in a bucket ends with a slash. */
   readonly name: string
   readonly kind: 'folder' | 'file' | 'link' | 'deleted'
   readonly size?: number | undefined
   readonly modifiedMs?: number | undefined
-  /** Of a symbolic link. */
+  /** The target of a symbolic link. */
   readonly target?: string | undefined
 }
 export type Pair = readonly [name: string, value: string]
-/** An attribute or a key of an omap, with the beginning of its value. */
+/** An extended attribute or omap key, with the start of its value. */
 export interface Value {
   readonly name: string
   readonly size: number
-  /** As text, or in hexadecimal. */
+  /** The value as text or in hexadecimal. */
   readonly shown: string
   readonly isText: boolean
 }
@@ -43,7 +43,7 @@ export interface KeyDetails {
   readonly modifiedMs: number
   readonly type: string
   readonly etag: string
-  /** Headers that say something of the object, user metadata among them. */
+  /** Response headers that describe the object, including user metadata. */
   readonly metadata: readonly Pair[]
   readonly tags: readonly Pair[]
 }
@@ -66,7 +66,7 @@ export interface FileDetails extends Entry {
   readonly gid: number
   readonly links: number
   readonly xattrs: readonly Value[]
-  /** Of a symbolic link that leads somewhere. */
+  /** The resolved target of a symbolic link, if the target exists. */
   readonly leadsTo?: string | undefined
 }
 
@@ -89,11 +89,11 @@ export interface ObjectDetails {
   readonly omapHeader: Value | undefined
   readonly locks: readonly { readonly name: string; readonly isShared: boolean; readonly holders: readonly string[] }[]
   readonly watchers: readonly { readonly client: string; readonly addr: string }[]
-  /** Those in which the object was another than it is now. Only a pool's own have names. */
+  /** The snapshots in which the object differs from its current state. Only pool snapshots have names. */
   readonly snapshots: readonly { readonly id: number; readonly name: string | undefined; readonly size: number }[]
 }
 
-/** A name of RADOS as a URL can carry it: a byte that is not UTF-8 (a lone surrogate) becomes U+FFFD and two digits. */
+/** Encodes a RADOS name for a URL. A byte that is not UTF-8 (a lone surrogate) becomes U+FFFD and two hex digits. */
 export const nameInUrl = (name: string): string =>
   name.replace(/[\udc80-\udcff\ufffd]/gu, (unit) => `\ufffd${unit === '\ufffd' ? '00' : (unit.charCodeAt(0) & 0xff).toString(16)}`)
 export const nameFromUrl = (text: string): string =>
@@ -101,7 +101,7 @@ export const nameFromUrl = (text: string): string =>
     hex === '00' ? '\ufffd' : String.fromCharCode(0xdc00 + Number.parseInt(hex, 16)),
   )
 
-/** The types under which stored bytes are sent to an img, audio or video element, by a name's extension. */
+/** The content types for previews in img, audio and video elements, by file extension. */
 export const mediaTypes: ReadonlyMap<string, string> = new Map(
   Object.entries({
     png: 'image/png',

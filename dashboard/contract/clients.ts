@@ -1,4 +1,4 @@
-// The clients of a cluster, their sessions and their locks, as GET api/live/clients pushes them. `addr` is an instance address: HOST:0/NONCE.
+// Types for the clients, sessions and locks that GET api/live/clients pushes. `addr` is an instance address: HOST:0/NONCE.
 
 export const ROWS_MAX = 500
 export const IMAGES_MAX = 200
@@ -7,7 +7,7 @@ export interface Listing<Row> {
   readonly rows: readonly Row[]
   /** There are more than ROWS_MAX rows, or more than IMAGES_MAX images. */
   readonly isCut: boolean
-  /** Of each daemon or pool that did not answer: its name and the cause. */
+  /** The name and the error of each daemon or pool that did not respond. */
   readonly problems: readonly string[]
 }
 
@@ -35,17 +35,17 @@ export interface FileSession {
   readonly state: string
   readonly caps: number
 }
-/** As `tell mds.ID dump locks` gives it. */
+/** A lock as reported by `tell mds.ID dump locks`. */
 export interface FileLock {
   readonly ino: number
-  /** Absent: the file has no name any more. */
+  /** Absent if the file has been unlinked. */
   readonly path?: string
-  /** The id of a session. */
+  /** The session ID. */
   readonly client: number
   readonly rule: 'flock' | 'fcntl'
   readonly type: 'shared' | 'exclusive'
   readonly start: number
-  /** 0: to the end. */
+  /** 0 means up to the end of the file. */
   readonly length: number
   readonly state: 'held' | 'waiting'
 }
@@ -54,7 +54,7 @@ export interface ImageUser {
   readonly image: string
   readonly entity: string
   readonly addr: string
-  /** It watches the header, or holds such a lock. */
+  /** Whether the client watches the image header, or holds a shared or exclusive lock. */
   readonly role: 'watcher' | 'shared' | 'exclusive'
 }
 export interface Gateway {

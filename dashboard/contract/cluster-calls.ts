@@ -1,4 +1,4 @@
-// The call of `Cluster` that does what a `sepiola cluster` command does. Daemons inside a program are broken by that program alone.
+// Translates a `sepiola cluster` command into the equivalent `Cluster` call. Only the owning program can inject faults into inline daemons.
 
 const faultFields: Readonly<Record<string, string>> = {
   'disk-error': 'diskError',
@@ -16,7 +16,7 @@ function injection([daemon = '', fault = '', value]: readonly string[]): string 
   return `inject(${literal(daemon)}, ${change ? `{ ...cluster.faults(${literal(daemon)}), ${change} }` : '{}'})`
 }
 
-/** Of `--host a --rack=b`. */
+/** Converts flags such as `--host a --rack=b` to an object literal. */
 function place(flags: readonly string[]): string {
   const words = flags.flatMap((word) => /^(--\w+)=(.*)$/s.exec(word)?.slice(1) ?? word)
   const fields = words.flatMap((word, i) => (i % 2 === 0 ? `${word.slice(2)}: ${literal(words[i + 1] ?? '')}` : []))
@@ -31,6 +31,6 @@ function method(verb: string, args: readonly string[]): string {
   return `${verb === 'kill' && args.at(-1)?.endsWith('TERM') ? 'stopDaemon' : verb}(${args.slice(0, 1).map(literal)})`
 }
 
-/** Undefined for the other commands, which reach any cluster. */
+/** Returns undefined for commands that work on any cluster, inline or not. */
 export const clusterCall = ([tool, verb = '', ...args]: readonly string[]): string | undefined =>
   tool === 'cluster' && verb !== 'ls' ? `await cluster.${method(verb, args)}` : undefined

@@ -1,4 +1,4 @@
-// Commands that the page has the server run: the words behind `sepiola`, and what they printed.
+// Types for the commands that the server runs for the dashboard: the arguments after `sepiola`, and the output.
 import { shellWord } from '../../src/base/text/shell-word.ts'
 
 export interface CommandRequest {

@@ -1,7 +1,7 @@
-// The answer to GET api/faults/objects?pool=NAME: some objects of which a copy can be damaged.
+// The response to GET api/faults/objects?pool=NAME: objects into which a read error can be injected.
 
 export interface PlacedObject {
   readonly name: string
-  /** 1.a */
+  /** The PG ID, such as 1.a. */
   readonly pg: string
 }

@@ -1,48 +1,48 @@
-// The way of a byte, in two halves: from a name to RADOS objects (Lookup), and from one object to its disks (Placement).
-// The first reads objects, and so needs active PGs. The second needs only the map, and can always be drawn.
+// Types for the data path of a byte, in two parts: from a name to RADOS objects (Lookup), and from one object to its disks (Placement).
+// A lookup reads objects, so it needs active PGs. A placement needs only the OSD map, so it is always available.
 
 export const INTERFACES = ['s3', 'cephfs', 'rbd', 'rados'] as const
 export type StorageInterface = (typeof INTERFACES)[number]
-/** How the names of `sepiola locate` begin. */
+/** The name prefix of each interface in `sepiola locate`. */
 export const interfacePrefix: Readonly<Record<StorageInterface, string>> = { s3: 's3://', cephfs: 'cephfs:', rbd: 'rbd:', rados: 'rados:' }
-export const interfaceOf = (name: string): StorageInterface | undefined => INTERFACES.find((door) => name.startsWith(interfacePrefix[door]))
+export const interfaceOf = (name: string): StorageInterface | undefined => INTERFACES.find((one) => name.startsWith(interfacePrefix[one]))
 
 /** One byte of a RADOS object. */
 export interface ObjectPosition {
   readonly pool: string
   readonly namespace: string
   readonly oid: string
-  /** 0: the head. */
+  /** The snapshot ID; 0 is the head. */
   readonly snap: number
   readonly offset: number
 }
 
 export interface LookupQuery {
-  /** As `sepiola locate` takes it. */
+  /** A name in the syntax of `sepiola locate`. */
   readonly name: string
-  /** In place of the name's +OFFSET. */
+  /** Overrides the +OFFSET in the name. */
   readonly byte?: number | undefined
-  /** Of a RADOS object. */
+  /** The namespace of a RADOS object. */
   readonly namespace?: string | undefined
 }
 export interface Lookup {
-  /** While the lookup is stuck: the way that was found last, if any. */
+  /** The data path. After a timeout, this is the last cached result, if there is one. */
   readonly way?: DataPath | undefined
-  /** It got no answer: about this object, or else from a monitor or metadata server. */
+  /** Set if the lookup timed out. `at` is the object that it waited for; without `at`, it waited for a monitor or metadata server. */
   readonly stuck?: { readonly at?: ObjectPosition | undefined }
 }
 export interface DataPath {
   readonly door: StorageInterface
-  /** Without an offset. */
+  /** The name without an offset. */
   readonly name: string
   readonly size: number
   readonly byte: number
   readonly steps: readonly LookupStep[]
-  /** Those around the byte, in order. An object that a clone lacks is followed by its parent's. */
+  /** The objects around the byte, in order. An object that a clone lacks is followed by the parent's object. */
   readonly objects: readonly DataObject[]
-  /** How many there are in all, without those of parents. */
+  /** The total number of objects, excluding those of parent images. */
   readonly count: number
-  /** A byte of the objects before these, and of those after them. */
+  /** A byte offset in the previous page of objects. `later` is one in the next page. */
   readonly earlier?: number | undefined
   readonly later?: number | undefined
 }
@@ -60,21 +60,21 @@ export type StepKind =
   | 'layout'
 export interface LookupStep {
   readonly what: StepKind
-  /** As `sepiola locate --format json` names them. */
+  /** The fields that `sepiola locate --format json` prints for the step. */
   readonly details: Readonly<Record<string, unknown>>
-  /** The object that is read at this step, and how long that took. */
+  /** The object that this step reads. `ms` is the duration of the read. */
   readonly spot?: ObjectPosition | undefined
   readonly ms?: number | undefined
 }
 export interface DataObject {
-  /** The byte that is followed if the object has it, else its first. */
+  /** The traced byte if this object contains it, otherwise the object's first byte. */
   readonly spot: ObjectPosition
-  /** Where its first byte lies in the whole, and how many it stands for. */
+  /** The offset of the object's first byte in the file, image or S3 object. `bytes` is the length that it covers. */
   readonly at: number
   readonly bytes: number
   readonly hasByte: boolean
   readonly isAbsent: boolean
-  /** The parent image that it belongs to. */
+  /** The parent image that the object belongs to. */
   readonly parent?: string | undefined
 }
 
@@ -82,17 +82,17 @@ export interface Placement {
   readonly epoch: number
   readonly hash: number
   readonly pgNum: number
-  /** 1.a, and its 10. */
+  /** The PG ID, such as 1.a, whose `seed` is 10. */
   readonly pg: string
   readonly seed: number
-  /** Its primary's word; absent if none answers. */
+  /** The PG state reported by the primary; absent if no primary responds. */
   readonly state?: string | undefined
   readonly size: number
   readonly minSize: number
-  /** `shard` has the byte. */
+  /** `shard` is the shard that contains the byte. */
   readonly erasure?: { readonly k: number; readonly unit: number; readonly shard: number } | undefined
   readonly crush: CrushTrace
-  /** OSDs after each stage: CRUSH, upmaps, who is up, pg_temp. NO_OSD is a shard without one. */
+  /** The OSDs after each stage: CRUSH, upmaps, removal of down OSDs, pg_temp. NO_OSD marks a shard without an OSD. */
   readonly raw: readonly number[]
   readonly upmapped: readonly number[]
   readonly up: readonly number[]
@@ -102,28 +102,28 @@ export interface Placement {
 }
 export interface Copy {
   readonly osd: number
-  /** incoming: it is being filled, and does not serve yet. away: it belongs here, but is down. */
+  /** `incoming`: a backfill target that does not serve yet. `away`: mapped by CRUSH, but down. */
   readonly role: 'primary' | 'replica' | 'incoming' | 'away'
   readonly shard?: number | undefined
   readonly state: 'ok' | 'absent' | 'missing' | 'backfill' | 'down' | 'no answer' | 'no pg'
   readonly version?: string | undefined
   readonly need?: string | undefined
   readonly size?: number | undefined
-  /** Of a snapshot: the clone that stands for it; 0: the head. */
+  /** For a snapshot, the clone that holds its data; 0 is the head. */
   readonly clone?: number | undefined
-  /** Where the OSD's block file has the byte; of another shard, the byte at the same place. */
+  /** The offset of the byte in the OSD's block file. For other shards, the offset of the byte at the same position. */
   readonly diskOffset?: number | undefined
 }
 
 export interface CrushTrace {
   readonly rule: string
-  /** As a decompiled map has them. */
+  /** The rule's steps in the syntax of a decompiled CRUSH map. */
   readonly steps: readonly string[]
   readonly input: number
   /** The part of the tree that the descents touch. */
   readonly roots: readonly TreeItem[]
   readonly descents: readonly Descent[]
-  /** Failed descents that are left out. */
+  /** The number of failed descents that are omitted. */
   readonly omitted: number
 }
 export interface TreeItem {
@@ -132,20 +132,20 @@ export interface TreeItem {
   readonly type: string
   readonly weight: number
   readonly children: readonly TreeItem[]
-  /** Children that are left out. */
+  /** The number of children that are omitted. */
   readonly more: number
 }
 export interface Descent {
   readonly step: number
   readonly slot: number
-  /** `straws`: from 0 to 1, by item; absent where the bucket draws none. */
+  /** `straws` holds each item's straw length, from 0 to 1. It is absent if the bucket does not draw straws. */
   readonly draws: readonly {
     readonly bucket: number
     readonly r: number
     readonly winner: number
     readonly straws?: Readonly<Record<number, number>> | undefined
   }[]
-  /** The last winner, and what became of it. */
+  /** The winner of the last draw. `verdict` is its outcome. */
   readonly item: number
   readonly name: string
   readonly verdict: 'chosen' | 'collision' | 'out' | 'unusable'
@@ -157,14 +157,14 @@ export interface Timing {
   readonly kind: 'read' | 'write'
   readonly totalMs: number
   readonly stages: readonly Stage[]
-  /** Of a read: the byte and the next few. None: a hole, or an object without data. */
+  /** For a read, the traced byte and the next few. Empty for a hole or an object without data. */
   readonly bytes?: readonly number[]
-  /** Of a write. */
+  /** For a write, the probe object. */
   readonly probe?: { readonly oid: string; readonly isRemoved: boolean }
 }
 export interface Stage {
   readonly what: 'request' | 'queue' | 'read' | 'prepare' | 'commit' | 'forward' | 'ack' | 'reply'
-  /** Absent: the client. */
+  /** Absent for the client. */
   readonly osd?: number | undefined
   readonly fromMs: number
   readonly ms: number
@@ -172,7 +172,7 @@ export interface Stage {
 
 export interface Suggestion {
   readonly name: string
-  /** It only leads to further names: a bucket, a directory, a pool. */
+  /** The name is a container: a bucket, a directory or a pool. */
   readonly isFolder: boolean
 }
 export interface Sample {
@@ -184,20 +184,23 @@ export const POOL_SIZE_MAX = 10
 export interface Redundancy {
   readonly size: number
   readonly minSize: number
-  /** Copies or shards that give an object: 1, or k. */
+  /** The number of replicas or shards needed to read an object: 1, or k. */
   readonly needed: number
 }
 export interface Loss {
   readonly lost: number
   readonly left: number
-  /** Reads and writes alike: below min_size both wait. */
+  /** Whether the PG serves I/O. Below min_size, both reads and writes block. */
   readonly serves: boolean
-  /** What was acknowledged while all copies were there survives, even if the lost ones never return. */
+  /** Whether data that was acknowledged at full redundancy survives, even if the lost replicas never return. */
   readonly keepsData: boolean
-  /** Further losses that the data survives. */
+  /** The number of further losses that the data survives. */
   readonly spare: number
 }
-/** For each number of copies that a clean PG loses at once. @param places how many CRUSH can place. */
+/**
+ * Returns the effect of each number of simultaneous replica losses on a clean PG. @param places the number of replicas that CRUSH can
+ * place.
+ */
 export function losses({ size, minSize, needed }: Redundancy, places = size): Loss[] {
   const copies = Math.min(size, places)
   return Array.from({ length: copies + 1 }, (_, lost) => {

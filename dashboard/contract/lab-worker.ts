@@ -1,8 +1,8 @@
-// The messages between the page and the laboratory's worker. Each request gets one answer, in order, and may get progress before it.
+// Messages between the dashboard and the laboratory's worker. Each request gets one response, in order, possibly after progress messages.
 import type { LabFrame, LabProgress, LabRequest, LocalizedText } from '../../src/lab-contract/types.ts'
 
 export const WORKER_FILE = 'lab-worker.js'
-/** The worker finds the program's own bundles here: it runs the files that Node runs. */
+/** The URL folder of the program's bundles. The worker runs the same files as Node. */
 export const PROGRAM_FOLDER = 'program/'
 
 export type ToWorker = LabRequest | { readonly kind: 'interrupt' }

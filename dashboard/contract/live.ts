@@ -1,31 +1,34 @@
-// The picture of a cluster at one moment, as every live view draws it.
+// Picture: the state of a cluster at one point in time, as all live views display it.
 //
-// - A picture is plain JSON, and never changes. What is alike at the same place of two pictures in a row is the same object, at every depth:
-//   `a.crush === b.crush`, `a.pgs[7] === b.pgs[7]`. So `===` tells what must be drawn anew, and only the rest travels (patch.ts).
-// - `daemons` and `partition` come from the machine, and are always fresh. The rest is the monitors' word: while they are silent, their last.
-// - Times are milliseconds since 1970, by the server's clock.
+// - A picture is immutable, plain JSON. Consecutive pictures share their unchanged parts at every depth: `a.crush === b.crush`, `a.pgs[7]
+//   === b.pgs[7]`. So `===` detects what needs redrawing, and only the changes are sent (patch.ts).
+// - `daemons` and `partition` come from the local machine and are always current. The rest comes from the monitors, and keeps its last
+//   value while they do not respond.
+// - Times are milliseconds since 1970 on the server's clock.
 
 export interface Picture {
   readonly atMs: number
-  /** Present while the monitors do not answer. If they never have, `epoch` is 0 and their lists are empty. */
+  /** Set while the monitors do not respond. If they have never responded, `epoch` is 0 and their lists are empty. */
   readonly silence?: MonitorOutage
-  /** Of a moment before the recording began: made from an old map alone. It has no daemons, quorum, health or figures; its PGs are 'unknown'. */
+  /**
+   * Set for a time before recording began. The picture comes from an old map: it has no daemons, quorum, health, statistics or PG states.
+   */
   readonly isFromMap?: true
   readonly health: Health
-  /** Monitors, OSDs, metadata servers, gateways: in this order. */
+  /** Monitors, OSDs, metadata servers and gateways, in this order. */
   readonly daemons: readonly Daemon[]
-  /** Groups of daemons that cannot reach each other; one that is in no group reaches all. Empty: no partition. */
+  /** Groups of daemons that cannot reach each other. A daemon in no group reaches all daemons. Empty if there is no partition. */
   readonly partition: readonly (readonly string[])[]
   readonly quorum: Quorum
-  /** Of the OSD map. */
+  /** The OSD map epoch. */
   readonly epoch: number
-  /** Those of `ceph osd set`: noout, norecover, ... */
+  /** The flags of `ceph osd set`: noout, norecover, ... */
   readonly flags: readonly string[]
-  /** The buckets of the CRUSH map, without the shadows of device classes. A root is one without `parent`. */
+  /** The CRUSH buckets, without the shadow buckets of device classes. A root has no `parent`. */
   readonly crush: readonly CrushNode[]
-  /** In the order of their ids, which may have gaps. */
+  /** Sorted by ID. The IDs may have gaps. */
   readonly osds: readonly Osd[]
-  /** In the order of their ids. */
+  /** Sorted by ID. */
   readonly pools: readonly Pool[]
   /** By pool, then by seed. */
   readonly pgs: readonly Pg[]
@@ -35,7 +38,7 @@ export interface Picture {
 }
 
 export interface MonitorOutage {
-  /** When they last answered, or were first asked. */
+  /** The time of the monitors' last response, or of the first request. */
   readonly sinceMs: number
   readonly cause: string
 }
@@ -58,13 +61,13 @@ export interface Daemon {
   /** osd.0 */
   readonly name: string
   readonly kind: 'mon' | 'osd' | 'mds' | 'rgw'
-  /** Of its process, which the monitors may not know yet. One that was killed is 'dead', or 'stopped' if it ran inline. */
+  /** The process state, which the monitors may not have noticed yet. A killed daemon is 'dead', or 'stopped' if it ran inline. */
   readonly state: 'running' | 'starting' | 'paused' | 'stopped' | 'dead'
-  /** How a dead one ended. */
+  /** How a dead daemon exited. */
   readonly ended?: string
-  /** What is injected, as the command line names it: 'disk-slow 50', 'disk-full'. */
+  /** The injected faults in command-line syntax: 'disk-slow 50', 'disk-full'. */
   readonly faults: readonly string[]
-  /** Of a metadata server that holds a rank: 'up:active', 'up:replay', ... */
+  /** The state of a metadata server that holds a rank: 'up:active', 'up:replay', ... */
   readonly rankState?: string
 }
 
@@ -73,7 +76,7 @@ export interface Quorum {
   readonly members: readonly string[]
   /** mon.a; '' if none is known. */
   readonly leader: string
-  /** When it won the last election. */
+  /** The time at which the leader won the last election. */
   readonly sinceMs: number
   readonly electionEpoch: number
 }
@@ -95,21 +98,21 @@ export interface Osd {
   readonly id: number
   readonly isUp: boolean
   readonly isIn: boolean
-  /** Its bucket; absent if CRUSH has no place for it. */
+  /** The CRUSH bucket that contains the OSD; absent if the OSD is not in the CRUSH map. */
   readonly parent?: number
   readonly deviceClass: string
-  /** In CRUSH. */
+  /** The CRUSH weight. */
   readonly weight: number
   /** 0 (out) to 1. */
   readonly reweight: number
   /** full, nearfull, backfillfull, destroyed, noout, ... */
   readonly flags: readonly string[]
-  /** How many PGs have it in their acting set. */
+  /** The number of PGs that have the OSD in their acting set. */
   readonly pgs: number
-  /** Both 0 if it has not reported, or is out. */
+  /** This and `totalBytes` are 0 if the OSD has not reported or is out. */
   readonly usedBytes: number
   readonly totalBytes: number
-  /** The map has it up, but it did not answer when it was last asked for its counters. */
+  /** The OSD is up in the map, but did not respond to the last request for its counters. */
   readonly isSilent?: true
 }
 
@@ -119,41 +122,41 @@ export interface Pool {
   readonly size: number
   readonly minSize: number
   readonly pgNum: number
-  /** Absent: replicated. */
+  /** Absent for a replicated pool. */
   readonly erasure?: { readonly k: number; readonly m: number }
   /** The name of its CRUSH rule. */
   readonly rule: string
   /** rbd, rgw, cephfs */
   readonly applications: readonly string[]
   readonly objects: number
-  /** What users have stored, what that takes with all copies, and how much more they could store. */
+  /** The size of user data. `usedBytes` includes all replicas, and `availBytes` is the user data that still fits. */
   readonly storedBytes: number
   readonly usedBytes: number
   readonly availBytes: number
 }
 
-/** In `up` and `acting`: a shard without an OSD. As `primary`: none. */
+/** In `up` and `acting`, a shard without an OSD. As `primary`, no primary. */
 export const NO_OSD = -1
 export interface Pg {
   /** 1.a */
   readonly id: string
   readonly pool: number
-  /** Ceph's words: active+undersized+degraded */
+  /** The state in Ceph's notation: active+undersized+degraded */
   readonly state: string
-  /** Where CRUSH wants it, and who serves it. */
+  /** The up set, which CRUSH chooses. `acting` is the set that serves the PG. */
   readonly up: readonly number[]
   readonly acting: readonly number[]
   readonly primary: number
   readonly objects: number
   readonly bytes: number
-  /** Copies that lack, copies on the wrong OSD, and objects of which no copy is to be found. */
+  /** The number of missing replicas. `misplaced` counts replicas on the wrong OSD, and `unfound` objects with no available replica. */
   readonly degraded: number
   readonly misplaced: number
   readonly unfound: number
 }
 
 export const FLOWS_MAX = 200
-/** Data that recovery or backfill has brought from one OSD to another since the sample before. */
+/** The rate of recovery and backfill from one OSD to another since the previous sample. */
 export interface Flow {
   readonly from: number
   readonly to: number
@@ -164,10 +167,10 @@ export interface Flow {
 export interface Totals {
   readonly objects: number
   readonly storedBytes: number
-  /** Of all disks. */
+  /** Summed over all disks. */
   readonly usedBytes: number
   readonly totalBytes: number
-  /** As a PG's. */
+  /** Summed over all PGs. */
   readonly degraded: number
   readonly misplaced: number
   readonly unfound: number

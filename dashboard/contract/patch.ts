@@ -1,4 +1,4 @@
-// The difference between two JSON values. A patched value shares with the old one every part that has not changed.
+// Diff and patch for JSON values. A patched value shares every unchanged part with the old value.
 
 /** `[value]` replaces, `[]` removes; an object patches the fields that it names, or an array's items and its `length`. */
 export type Patch = readonly [unknown?] | { readonly [key: string]: Patch }
@@ -6,7 +6,7 @@ export type Patch = readonly [unknown?] | { readonly [key: string]: Patch }
 type Parts = Record<string, unknown>
 const hasParts = (value: unknown): value is Parts => typeof value === 'object' && value !== null
 
-/** undefined: they are alike. A field that is undefined counts as absent. */
+/** Returns undefined if the values are equal. An undefined field is treated as absent. */
 export function diff(before: unknown, after: unknown): Patch | undefined {
   if (before === after) return undefined
   if (after === undefined) return []
@@ -40,5 +40,5 @@ export function patched<T>(before: T | undefined, patch: Patch | undefined): T {
   return after as T
 }
 
-/** `after`, made of the parts of `before` wherever they are alike. */
+/** Returns `after`, reusing the parts of `before` that are equal. */
 export const withSharedParts = <T>(before: T | undefined, after: T): T => patched(before, diff(before, after))

@@ -1,7 +1,7 @@
-// The recording of a cluster beside its pictures: log, events and samples, and how all of it reaches the page.
+// Types for the recorded log, events and samples of a cluster, and the routes that deliver them.
 //
-//   GET api/live/stream                  Updates, as Server-Sent Events; the first of a connection has everything
-//   GET api/live/moment?at=MS            the Picture of a moment
+//   GET api/live/stream                  Updates, as Server-Sent Events; the first update of a connection is complete
+//   GET api/live/moment?at=MS            the Picture at a time
 //   GET api/live/series?of=NAME&last=MS  the Points of a Subject
 import type { Patch } from './patch.ts'
 
@@ -10,16 +10,16 @@ export const EVENTS_MAX = 2000
 export const SAMPLES_KEPT_MS = 3_600_000
 
 export interface Update {
-  /** Against the picture that this connection was sent last. */
+  /** A patch against the last picture sent on this connection. */
   readonly picture?: Patch
   readonly lines: readonly SequencedEntry<Line>[]
   readonly events: readonly SequencedEntry<ClusterEvent>[]
   readonly sample?: Sample
 }
-/** In the order in which the server has learnt of them, which need not be that of their times. */
+/** `seq` gives the order in which the server received the entries, which can differ from the order of their timestamps. */
 export type SequencedEntry<T> = T & { readonly seq: number }
 
-/** The mildest first. */
+/** Log levels in order of increasing severity. */
 export const LEVELS = ['debug', 'info', 'sec', 'warn', 'error'] as const
 export interface Line {
   readonly atMs: number
@@ -32,13 +32,13 @@ export interface Line {
 
 export const EVENT_KINDS = ['fault', 'epoch', 'health', 'quorum'] as const
 export interface ClusterEvent {
-  /** The picture of this moment is the first that shows it. */
+  /** The time of the first picture that shows the event. */
   readonly atMs: number
   readonly kind: (typeof EVENT_KINDS)[number]
   readonly epoch?: number
   readonly changes: readonly Change[]
 }
-/** The page puts it in words. */
+/** One change within an event. The dashboard formats it in the selected language. */
 export interface Change {
   readonly what: FaultChange | OsdChange | MapChange | MonitorChange
   /** Daemons, a pool, a flag, a health code, or a count of PGs. */
@@ -65,12 +65,12 @@ type MapChange =
   | 'other'
 type MonitorChange = 'raised' | 'cleared' | 'healthy' | 'elected' | 'silent' | 'answering'
 
-/** Pools by id, so that a new pool of an old name begins anew. */
+/** A chart's subject. Pools are identified by ID, so a re-created pool starts a new series. */
 export type Subject = 'cluster' | `pool.${number}` | `osd.${number}`
-/** Per second, but for the mean time of an operation (`...Ms`) and the space that is used. */
+/** Rates per second, except for mean latencies (`...Ms`) and used space. */
 export const MEASURES = ['reads', 'writes', 'readBytes', 'writeBytes', 'recoveryBytes', 'readMs', 'writeMs', 'usedBytes'] as const
 export type Measure = (typeof MEASURES)[number]
-/** In the order of MEASURES. null: not known, or no operation to take the time of. */
+/** Values in the order of MEASURES. null means unknown, or a latency without operations. */
 export type Values = readonly (number | null)[]
 export interface Sample {
   readonly atMs: number

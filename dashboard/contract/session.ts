@@ -1,22 +1,22 @@
-// The session between page and server, and the form of every refusal.
+// Types for dashboard sessions and error responses.
 
-/** Carries the session's token; where a browser sets no header (a link, an image, an event stream), the query does under TOKEN_PARAMETER. */
+/** The header for the session token. Links, images and event streams cannot set headers, so they use TOKEN_PARAMETER in the query. */
 export const TOKEN_HEADER = 'x-sepiola-token'
 export const TOKEN_PARAMETER = '_token'
 
-/** The cluster, as one who has signed in sees it. */
+/** Information about the cluster for a signed-in user. */
 export interface ClusterInfo {
   readonly fsid: string
   readonly dir: string
-  /** Its daemons are inside one program, which alone can break them. */
+  /** The daemons run inside one program, and only that program can inject faults. */
   readonly isInline: boolean
   readonly version: string
 }
 
 export interface SessionState {
-  /** False where the laboratory is served alone. */
+  /** False if the server provides only the laboratory. */
   readonly hasCluster: boolean
-  /** Absent: not signed in. */
+  /** Absent if the user is not signed in. */
   readonly cluster?: ClusterInfo
 }
 

@@ -1,6 +1,6 @@
-// Ticket: the answer, with status 202, to a call that takes long. `GET ticket?ticket=...` of the same part gives the result, or 202 again.
+// Ticket: the 202 response to a slow call. `GET ticket?ticket=...` in the same API part returns the result, or 202 again.
 
-/** The value of the header Prefer by which a caller accepts one (RFC 7240). */
+/** The value of the Prefer header with which a caller accepts tickets (RFC 7240). */
 export const ACCEPTS_TICKET = 'respond-async'
 
 export type Ticket = { readonly ticket: string }

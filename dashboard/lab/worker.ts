@@ -1,4 +1,5 @@
-// The laboratory's Web Worker: serves the page's requests from one machine. It is bundled with the program, and loaded after runtime/globals.ts.
+// The laboratory's Web Worker, which serves requests with one LabMachine. It is bundled with the program and loaded after
+// runtime/globals.ts.
 import { LabRefusal, type LocalizedText } from '../../src/lab-contract/types.ts'
 import type { FromWorker, ToWorker } from '../contract/lab-worker.ts'
 import { LabMachine } from './machine/mod.ts'

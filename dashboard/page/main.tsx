@@ -1,4 +1,4 @@
-// The page's entry.
+// The entry point of the web application.
 import './kit/tokens.css'
 import './kit/elements.css'
 import './kit/components.css'

@@ -1,4 +1,4 @@
-// Finds the route of a call to a cluster's dashboard, once the caller has shown a session.
+// Api: checks the session of an API call and dispatches the call to its route.
 import { version } from '../../src/base/mod.ts'
 import type { ClusterInfo, SessionState } from '../contract/session.ts'
 import type { ClusterHost } from './host.ts'
@@ -6,7 +6,7 @@ import { type Call, HttpError, jsonBody, type Routes } from './http/route.ts'
 import { Sessions } from './http/sessions.ts'
 import { apiParts, openParts, type Part } from './routes.ts'
 
-/** This body is read from anyone. */
+/** The size limit of the sign-in request, which is read before authentication. */
 const SIGN_IN_BYTES_MAX = 16 << 10
 
 const own = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined => (Object.hasOwn(table, name) ? table[name] : undefined)
@@ -23,7 +23,7 @@ export class Api {
     'GET session': (call): SessionState => ({ hasCluster: true, cluster: this.#sessions.admits(call) ? this.#facts : undefined }),
     'POST session': async (call) => {
       const { password } = await jsonBody(call, SIGN_IN_BYTES_MAX)
-      if (typeof password !== 'string') throw new HttpError(400, 'the password is missing')
+      if (typeof password !== 'string') throw new HttpError(400, "the request has no 'password' field")
       return { token: this.#sessions.open(call, password), cluster: this.#facts }
     },
     'DELETE session': (call) => this.#sessions.close(call),
@@ -35,11 +35,11 @@ export class Api {
     this.#sessions = new Sessions(password, this.#facts.fsid)
   }
 
-  /** @throws HttpError 401, 404, and what the route does. */
+  /** @throws HttpError 401 or 404, and any error of the route. */
   async answer(call: Call, path: string): Promise<unknown> {
     const [routes, name] = await this.#find(call, path)
     const route = own(routes, `${call.request.method} ${name}`)
-    if (!route) throw new HttpError(404, `there is no ${call.request.method} /${path}`)
+    if (!route) throw new HttpError(404, `route ${call.request.method} /${path} does not exist`)
     call.signal.throwIfAborted()
     return route(call)
   }
@@ -47,7 +47,7 @@ export class Api {
   async #find(call: Call, path: string): Promise<[Routes, name: string]> {
     if (path === 'api/session') return [this.#sessionRoutes, 'session']
     if (Object.hasOwn(openParts, path)) return [await this.#routesOf(openParts[path]), path]
-    if (!this.#sessions.admits(call)) throw new HttpError(401, "sign in with the cluster's password")
+    if (!this.#sessions.admits(call)) throw new HttpError(401, 'authentication required: sign in with the dashboard password')
     const [, part = '', ...rest] = path.split('/')
     return [await this.#routesOf(own(apiParts, part)), rest.join('/')]
   }

@@ -1,4 +1,4 @@
-// ClusterHost: the cluster as the parts of the dashboard's server reach it.
+// ClusterHost: gives the parts of the dashboard's server access to the cluster.
 
 import type { ServedCluster } from '../../cluster/dashboard/starter.ts'
 import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/mod.ts'
@@ -16,11 +16,11 @@ export interface CommandRunner {
 
 interface SharedConnection {
   readonly rados: Rados
-  /** That of client.admin when it was made. */
+  /** The key of client.admin when the connection was opened. */
   readonly key: Uint8Array
 }
 
-/** Without a quorum the monitors would be waited for without end. */
+/** The timeout for monitor requests, which would otherwise block indefinitely without a quorum. */
 const MONITORS_MS = 5000
 
 export class ClusterHost implements ServedCluster {
@@ -44,14 +44,14 @@ export class ClusterHost implements ServedCluster {
     this.layout = cluster.layout
   }
 
-  /** A connection of its own as client.admin; the caller closes it. @throws SepiolaError ETIMEDOUT, ESHUTDOWN. */
+  /** Opens a new connection as client.admin, which the caller must close. @throws SepiolaError ETIMEDOUT, ESHUTDOWN. */
   async connect(): Promise<Rados> {
     const { Rados } = await import('../../src/librados/mod.ts')
     this.signal.throwIfAborted()
     return Rados.connect({ dir: this.dir, signal: this.signal, timeoutMs: MONITORS_MS })
   }
 
-  /** The connection that all parts share. A new one takes its place when it is blocklisted, or the key of client.admin is replaced. */
+  /** Returns the connection that all parts share. It is reopened if it is blocklisted or the key of client.admin has changed. */
   async rados(): Promise<Rados> {
     const key = readKey(paths.keyring(this.dir), 'client.admin')
     const shared = this.#share(key)
@@ -72,17 +72,20 @@ export class ClusterHost implements ServedCluster {
     return this.#shared
   }
 
-  /** A command to the monitors, and its answer in JSON. @throws RadosError, HttpError 504. */
+  /** Sends a monitor command and returns its JSON output. @throws RadosError, HttpError 504. */
   async ask<T>(command: Readonly<Record<string, unknown>>, timeoutMs = MONITORS_MS): Promise<T> {
     const rados = await this.rados()
-    const { rc, outs, out } = await withTimeout(timeoutMs, 'the monitors do not answer: they may have no quorum', undefined, (signal) =>
-      rados.monCommand({ ...command, format: 'json' }, undefined, { signal }),
+    const { rc, outs, out } = await withTimeout(
+      timeoutMs,
+      'the monitors are not responding; they may have lost quorum',
+      undefined,
+      (signal) => rados.monCommand({ ...command, format: 'json' }, undefined, { signal }),
     )
     if (rc < 0) throw (await import('../../src/librados/mod.ts')).RadosError.of(rc, outs)
     return JSON.parse(new TextDecoder().decode(out) || 'null') as T
   }
 
-  /** Tells that a click has changed the cluster. @param words of its command. */
+  /** Notifies listeners that a dashboard action has changed the cluster. @param words the action's command. */
   changed(words?: readonly string[]): void {
     for (const listener of this.#atChange) listener(words)
   }
@@ -90,14 +93,14 @@ export class ClusterHost implements ServedCluster {
     this.#atChange.push(listener)
   }
 
-  /** For what a part holds; the shared connection is still there then. */
+  /** Registers a cleanup function. It runs before the shared connection is closed. */
   onStop(release: () => unknown): void {
     this.#atStop.push(release)
   }
   async stop(): Promise<void> {
     this.#stopping.abort()
     const released = Promise.allSettled(this.#atStop.splice(0).map(async (release) => release()))
-    await withTimeout(GRACE_MS, 'the dashboard stops while calls still wait for the cluster', undefined, () => released).catch(
+    await withTimeout(GRACE_MS, 'stopping the dashboard while calls are still waiting for the cluster', undefined, () => released).catch(
       (error: Error) => this.log.info({}, error.message),
     )
     await this.#shared?.then(({ rados }) => rados.close()).catch(() => {})

@@ -1,11 +1,11 @@
-// The parts of the server. Each is loaded at its first call: a dashboard that nobody visits asks the cluster nothing.
+// The parts of the server. Each is loaded on its first call, so an unused dashboard sends no requests to the cluster.
 import type { ClusterHost } from './host.ts'
 import type { Routes } from './http/route.ts'
 import { withTickets } from './http/tickets.ts'
 
 export type Part = () => Promise<{ routes(host: ClusterHost): Routes }>
 
-/** At api/PART/NAME, for those who have signed in. */
+/** Served at api/PART/NAME to signed-in users. */
 export const apiParts: Readonly<Record<string, Part>> = {
   faults: () => import('./faults/mod.ts'),
   browse: () => import('./browse/mod.ts'),
@@ -14,7 +14,7 @@ export const apiParts: Readonly<Record<string, Part>> = {
   follow: () => import('./follow/mod.ts'),
 }
 
-/** At /PART, for all who reach the port; the route is 'GET PART'. */
+/** Served at /PART without authentication. The route is 'GET PART'. */
 export const openParts: Readonly<Record<string, Part>> = {
   metrics: () => import('./metrics/mod.ts'),
 }

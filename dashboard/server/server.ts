@@ -1,4 +1,4 @@
-// The dashboard's HTTP server: the page, and for a cluster its API and metrics.
+// The dashboard's HTTP server. It serves the web application and, for a cluster, the API and metrics.
 
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
@@ -13,14 +13,14 @@ import { sendAsset } from './http/assets.ts'
 import { guardHeaders, OwnOrigin } from './http/origin.ts'
 import { type Call, HttpError, refusalOf, sendJson } from './http/route.ts'
 
-/** An upload may take any time, but no connection is silent for longer. */
+/** The idle timeout of a connection. An upload has no overall time limit. */
 const SILENT_MS = 600_000
-/** A query holds up to two names of 4 KiB, each byte in three. */
+/** A query can hold two names of 4 KiB, and percent-encoding triples their size. */
 const HEADER_BYTES_MAX = 64 << 10
-/** Requests of a connection that wait behind its current one. Browsers and Prometheus send none. */
+/** The maximum number of pipelined requests per connection. Browsers and Prometheus do not pipeline. */
 const PIPELINED_MAX = 16
 
-/** @throws SepiolaError EBUSY, EINVAL when it cannot listen there. */
+/** @throws SepiolaError EBUSY or EINVAL if the server cannot listen on the address. */
 export async function startDashboard(options: DashboardServerOptions, commands: CommandRunner): Promise<DashboardServer> {
   const { cluster } = options
   const origin = new OwnOrigin(options.host, options.origins ?? [])
@@ -33,13 +33,13 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
     const { headers, method } = call.request
     origin.checkHost(headers)
     if (!isApiPath(path)) {
-      if (method !== 'GET' && method !== 'HEAD') throw new HttpError(404, `there is no ${method} /${path}`)
+      if (method !== 'GET' && method !== 'HEAD') throw new HttpError(404, `route ${method} /${path} does not exist`)
       return sendAsset(call, path)
     }
     origin.checkCaller(headers)
     if (api) return api.answer(call, path)
     if (path === 'api/session') return { hasCluster: false } satisfies SessionState
-    throw new HttpError(404, "this is the laboratory alone: 'sepiola up' starts a cluster")
+    throw new HttpError(404, "this server provides only the laboratory; start a cluster with 'sepiola up'")
   }
 
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -60,15 +60,14 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
     } catch (error) {
       if (over.signal.aborted) return
       const { status, refusal } = refusalOf(error)
-      if (status === 500)
-        cluster?.log.warn({ path, err: error instanceof Error ? error.stack : refusal.error }, 'a call of the page failed')
+      if (status === 500) cluster?.log.warn({ path, err: error instanceof Error ? error.stack : refusal.error }, 'dashboard request failed')
       if (response.headersSent) response.destroy()
       else sendJson(response, status, refusal)
       request.resume()
     }
   }
 
-  /** Node hands over all pipelined requests at once. Serving them in turn keeps one response in memory instead of thousands. */
+  /** Node delivers all pipelined requests together. Serving them sequentially keeps one response in memory instead of thousands. */
   const pipelined = new WeakMap<Socket, number>()
   function serveInTurn(request: IncomingMessage, response: ServerResponse): void {
     if (response.socket) return void serve(request, response)

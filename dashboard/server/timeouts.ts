@@ -1,14 +1,14 @@
-// A bound on the wait for a cluster that may be broken, with an error that names who does not answer.
+// Timeouts for requests to a cluster that may be unavailable. The error names the component that did not respond.
 import { clearTimeout, setTimeout } from 'node:timers'
 import { HttpError } from './http/route.ts'
 
 export const READ_MS = 10_000
-/** Long enough for another OSD or metadata server to take over, and less than the minute after which a proxy answers in the server's place. */
+/** Long enough for an OSD or metadata server failover, and shorter than the one-minute timeout of typical proxies. */
 export const WRITE_MS = 50_000
-/** When the server stops: for a mount to leave its metadata server in order. */
+/** The time allowed for a clean unmount when the server stops. */
 export const GRACE_MS = 2000
 
-/** Runs `work`, whose signal ends with the wait. @throws HttpError 504 with `silence` as its message; the reason of `signal`. */
+/** Runs `work` with a signal that aborts on timeout. @throws HttpError 504 with the message `silence`, or the abort reason of `signal`. */
 export async function withTimeout<T>(
   ms: number,
   silence: string,

@@ -1,11 +1,11 @@
-// Links to runs of the laboratory: the query behind `#/lab?`. Only the form is checked here; the machine checks names and limits.
+// Links to laboratory runs: the query string after `#/lab?`. This file checks only the syntax; the machine checks names and limits.
 //
 //   seed=7&mons=3&osds=4&pgs=4&size=3    a cluster           &do=[[812,"kill","osd.1"]]   its actions
-//   seed=1&lesson=write                  a lesson            &step=900                    where it opens
-//   seed=7&workload=rbd&plain=1          `npm run sim`, with the flags of its command line
+//   seed=1&lesson=write                  a lesson            &step=900                    the initial step
+//   seed=7&workload=rbd&plain=1          `npm run sim`, with its command-line flags
 import { defaultShape, type LabAction, type LabOrigin, LabRefusal, type LabRun, lessonIds, type TakenAction } from './types.ts'
 
-/** The fields of each action, in the order in which a link has them. */
+/** The fields of each action, in their order in a link. */
 const fieldsOf: Readonly<Record<LabAction['kind'], readonly string[]>> = {
   write: ['client', 'object', 'value'],
   read: ['client', 'object'],
@@ -36,7 +36,7 @@ function parametersOf(origin: LabOrigin): object {
   return { workload, 'no-snapshots': snapshots === false && 1, plain: plain && 1, 'pg-num': pgNum && 1 }
 }
 
-/** Undefined where the query names no run. @throws LabRefusal */
+/** Parses a query string. Returns undefined if it does not specify a run. @throws LabRefusal */
 export function runOf(text: string): LabRun | undefined {
   const query = new URLSearchParams(text)
   if (!['seed', 'lesson', 'workload'].some((name) => query.has(name))) return undefined
@@ -44,7 +44,7 @@ export function runOf(text: string): LabRun | undefined {
   return { origin: originOf(query), actions: actionsOf(query.get('do') ?? '[]'), ...(step === undefined ? {} : { step }) }
 }
 
-const damaged = (name: string): LabRefusal => new LabRefusal(`The link's "${name}" is not valid.`, `链接中的“${name}”无效。`)
+const damaged = (name: string): LabRefusal => new LabRefusal(`The link has an invalid "${name}" parameter.`, `链接中的“${name}”无效。`)
 
 function numberOf(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name)

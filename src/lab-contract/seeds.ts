@@ -1,4 +1,4 @@
-// The seeds of `npm run sim` as the page and the command line know them, without loading the simulator: their workloads and their links.
+// Workload names and links for `npm run sim` seeds. The dashboard and the CLI use them without loading the simulator.
 
 import { queryOf } from './link.ts'
 import type { LabOrigin } from './types.ts'
@@ -23,10 +23,10 @@ export const workloadNames = [
   'ceph-garbage',
 ] as const
 
-/** Where `sepiola lab` listens unless it is told otherwise. */
+/** The default listen address of `sepiola lab`. */
 export const LAB_ADDRESS = { host: '127.0.0.1', port: 9284 } as const
 
-/** @param trace the hash that the run had. The page then runs it to its end at once, and says whether it took the same path. */
+/** Returns the URL of a run. @param trace the expected trace hash. The laboratory then runs to the end and reports whether it matches. */
 export function labLink(origin?: LabOrigin, { at = `${LAB_ADDRESS.host}:${LAB_ADDRESS.port}`, trace = '' } = {}): string {
   return `http://${at}/#/lab${origin ? `?${queryOf({ origin, actions: [] })}` : ''}${trace && `&trace=${trace}`}`
 }

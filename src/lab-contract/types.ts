@@ -1,10 +1,10 @@
-// The laboratory's requests and frames: what the page and the simulator in its worker say to each other. All of it survives structuredClone.
+// Requests and frames exchanged by the laboratory view and the simulator in its worker. All types survive structuredClone.
 //
-// A run is a line of numbered steps. A step is a moment at which something can be seen: a message leaves or arrives, a PG changes its phase,
-// somebody acts, or a tenth of a second has passed. The origin and the actions decide every step, so they are all that a link holds
-// (link.ts). A request moves along that line, and is answered with the frame of the step at which it ends.
+// A run is a sequence of numbered steps. A step is a visible change: a message is sent or delivered, a PG changes phase, the user acts, or
+// 100 ms pass. The origin and the actions determine every step, so a link stores only these (lab-link.ts). A request moves along the
+// sequence, and its response is the frame of the step where it stops.
 
-/** A text in both languages of the page. Plain text, never markup. */
+/** A text in both of the dashboard's languages. It is plain text, never markup. */
 export interface LocalizedText {
   readonly en: string
   readonly zh: string
@@ -12,7 +12,7 @@ export interface LocalizedText {
 
 // --- runs ---
 
-/** A cluster with one replicated pool. Each OSD is a host of its own; `size` is at most `osds`. */
+/** A cluster with one replicated pool. Each OSD is on its own host; `size` is at most `osds`. */
 export interface LabShape {
   readonly mons: number
   readonly osds: number
@@ -20,9 +20,9 @@ export interface LabShape {
   readonly size: number
 }
 export const defaultShape: LabShape = { mons: 3, osds: 4, pgs: 4, size: 3 }
-/** The most of each, also after OSDs were added or PGs split. The least is 1. `text`: characters of an object's name or value. */
+/** Upper limits, which also apply after adding OSDs or splitting PGs. The minimum is 1. `text` limits object names and values. */
 export const labLimits = { mons: 5, osds: 10, pgs: 32, size: 5, actions: 500, text: 64 } as const
-/** The clients of every run in which one may act. A third, `client.admin`, gives the commands. */
+/** The clients of an interactive run. A third client, `client.admin`, sends the commands. */
 export const labClients = ['client.alice', 'client.bob'] as const
 
 export const lessonIds = ['write', 'lost-osd', 'stale-primary', 'election', 'backfill', 'split', 'quorum'] as const
@@ -31,7 +31,7 @@ export type LessonId = (typeof lessonIds)[number]
 export type LabOrigin =
   | ({ readonly kind: 'cluster'; readonly seed: number } & LabShape)
   | { readonly kind: 'lesson'; readonly seed: number; readonly lesson: LessonId }
-  /** A run of `npm run sim`, with the fields of its Job. It brings its own clients and faults, and takes no actions. */
+  /** A run of `npm run sim`, with the fields of its Job. It has its own clients and faults, and accepts no actions. */
   | {
       readonly kind: 'sim'
       readonly seed: number
@@ -41,15 +41,15 @@ export type LabOrigin =
       readonly pgNum?: boolean
     }
 
-/** Daemons and clients go by their names: `mon.a`, `osd.2`, `client.alice`. */
+/** A user action. Daemons and clients are identified by name: `mon.a`, `osd.2`, `client.alice`. */
 export type LabAction =
   | { readonly kind: 'write'; readonly client: string; readonly object: string; readonly value: string }
   | { readonly kind: 'read'; readonly client: string; readonly object: string }
-  /** `out` and `in` are for OSDs. Like `split` they are commands, which wait for a quorum and show among the operations. */
+  /** `out` and `in` apply to OSDs. Like `split`, they are monitor commands, which wait for a quorum and are listed as operations. */
   | { readonly kind: 'kill' | 'start' | 'pause' | 'resume' | 'out' | 'in'; readonly daemon: string }
-  /** Only members of one group reach each other. Whoever is in no group reaches everybody. Replaces the partition before it. */
+  /** Only nodes in the same group can communicate. A node in no group reaches all nodes. Replaces the previous partition. */
   | { readonly kind: 'partition'; readonly groups: readonly (readonly string[])[] }
-  /** `heal` ends the partition, and starts nobody. `split` doubles the pool's PGs. */
+  /** `heal` removes the partition, but does not start daemons. `split` doubles the pool's PGs. */
   | { readonly kind: 'heal' | 'add-osd' | 'split' }
 
 /** An action that was taken at `step`. The step after it shows the action. */
@@ -59,33 +59,36 @@ export interface TakenAction {
 }
 export interface LabRun {
   readonly origin: LabOrigin
-  /** In order. Of a lesson: none until somebody takes over, and then only theirs. */
+  /** The actions in order. In a lesson, only the user's actions after taking control. */
   readonly actions: readonly TakenAction[]
-  /** Where it opens. Default: a cluster once it is healthy, a lesson at its first chapter, a run of `npm run sim` as its daemons start. */
+  /** The initial step. Default: the first healthy step of a cluster, a lesson's first chapter, or daemon startup in `npm run sim`. */
   readonly step?: number
 }
 
 // --- requests ---
 
 /**
- * How far a move goes. `message`: to the next step at which a shown message leaves, arrives or is lost, or an event happens. `change`: to the
- * next event. `{ ms }`: by so much virtual time, and at least one step. Where nothing happens, the first two give up after QUIET_MS.
+ * The distance of a move.
+ * - `message`: to the next step at which a visible message is sent, delivered or lost, or an event occurs.
+ * - `change`: to the next event.
+ * - `{ ms }`: by this much virtual time, and at least one step.
+ * The first two stop after QUIET_MS without activity.
  */
 export type Stride = 'message' | 'change' | { readonly ms: number }
 export const QUIET_MS = 30_000
 
 export type LabRequest =
   | { readonly kind: 'open'; readonly run: LabRun }
-  /** `limit`: a step that the move does not pass. Playing a chapter is `forward` again and again, with the chapter's step as the limit. */
+  /** The move does not pass the step `limit`. To play a chapter, repeat `forward` with the chapter's step as the limit. */
   | { readonly kind: 'forward' | 'back'; readonly by: Stride; readonly limit?: number }
   | { readonly kind: 'seek'; readonly step: number }
-  /** A run of `npm run sim` goes on to its verdict, any other to `lastStep`. */
+  /** Moves a run of `npm run sim` to its verdict, and any other run to `lastStep`. */
   | { readonly kind: 'finish' }
-  /** Acts at the present step. What came after that step is dropped, the rest of a lesson too: open the lesson again to return to it. */
+  /** Acts at the current step and discards all later steps, including the rest of a lesson. Reopen the lesson to return to it. */
   | { readonly kind: 'act'; readonly action: LabAction }
-  /** Whether routine messages (heartbeats, leases, statistics, handshakes) are in frames, and stop a move. At first they are not. */
+  /** Whether routine messages (heartbeats, leases, statistics, handshakes) appear in frames and stop a move. Default: false. */
   | { readonly kind: 'show'; readonly routine: boolean }
-  /** Frames carry this message as `inspected` from now on. Without one they carry none. */
+  /** Selects the message that later frames carry as `inspected`. Without `message`, clears the selection. */
   | { readonly kind: 'inspect'; readonly message?: number }
 
 export interface LabProgress {
@@ -93,16 +96,16 @@ export interface LabProgress {
   readonly timeMs: number
 }
 
-/** The simulator, as `new LabMachine(onProgress?: (progress: LabProgress) => void)` of dashboard/lab/machine/mod.ts makes it. */
+/** The simulator's interface, implemented by `LabMachine` in dashboard/lab/machine/mod.ts. */
 export interface Laboratory {
-  /** Requests are served in order. One that cannot be served changes nothing, and rejects with a LabRefusal. */
+  /** Serves requests in order. An invalid request changes nothing and rejects with a LabRefusal. */
   handle(request: LabRequest): Promise<LabFrame>
-  /** The move under way ends where it is, and is answered with that frame. */
+  /** Stops the move in progress. Its response is the frame of the step that it has reached. */
   interrupt(): void
-  /** Lets go of the run. */
+  /** Releases the run. */
   close(): Promise<void>
 }
-/** A request or link that is refused. A clone of an error loses `words`: send them by themselves. */
+/** The error for an invalid request or link. Cloning an error drops `words`, so send that field separately. */
 export class LabRefusal extends Error {
   readonly words: LocalizedText
   constructor(en: string, zh: string) {
@@ -114,30 +117,32 @@ export class LabRefusal extends Error {
 // --- frames ---
 
 export interface LabFrame {
-  /** With the present step: `queryOf(run)` is the link to this very frame. */
+  /** Includes the current step, so `queryOf(run)` links to this frame. */
   readonly run: LabRun
   readonly step: number
-  /** Virtual time, as every time in a frame. */
+  /** Virtual time, like all times in a frame. */
   readonly timeMs: number
-  /** The cluster boots before this step: one may look there, and not act. */
+  /** The first step that accepts actions. Earlier steps show the cluster booting. */
   readonly readyStep: number
   /** The furthest step so far. */
   readonly lastStep: number
   readonly mayAct: boolean
   readonly showsRoutine: boolean
-  /** Monitors, OSDs, metadata servers, then the clients that live. */
+  /** Monitors, OSDs, metadata servers, then the running clients. */
   readonly nodes: readonly LabNode[]
-  /** The monitor that leads by the newest election. */
+  /** The winner of the latest monitor election. */
   readonly leader: string | undefined
-  /** Of the newest OSDMap that anybody has had. Pools, `up`, `in` and the members of PGs are by that map. */
+  /** The newest OSDMap epoch that any node has had. Pools, `up`, `in` and acting sets come from that map. */
   readonly epoch: number
   readonly pools: readonly LabPool[]
   readonly pgs: readonly LabPg[]
-  /** Directions in which nothing passes. */
+  /** The directed links that are blocked. */
   readonly cuts: readonly (readonly [from: string, to: string])[]
-  /** The groups of the `partition` action in force. Faults of `npm run sim` show in `cuts` alone. */
+  /** The groups of the current `partition` action. Faults of `npm run sim` appear only in `cuts`. */
   readonly partition: readonly (readonly string[])[]
-  /** Oldest first, as all three lists: the 100 that last left, arrived or were lost, and up to 100 more that are still on their way. */
+  /**
+   * The 100 messages most recently sent, delivered or lost, and up to 100 more in flight. Messages, events and operations are oldest first.
+   */
   readonly messages: readonly LabMessage[]
   /** The last 100. */
   readonly events: readonly LabEvent[]
@@ -145,7 +150,7 @@ export interface LabFrame {
   readonly operations: readonly LabOperation[]
   readonly inspected: LabMessageDetail | undefined
   readonly lesson: LabLesson | undefined
-  /** Once a run of `npm run sim` has come to its end, which is `lastStep`. */
+  /** Set once a run of `npm run sim` has reached its end, which is `lastStep`. */
   readonly verdict: LabVerdict | undefined
 }
 
@@ -153,11 +158,13 @@ export interface LabNode {
   readonly name: string
   readonly kind: 'mon' | 'osd' | 'mds' | 'client'
   readonly process: 'running' | 'paused' | 'dead'
-  /** In its own belief and Ceph's words: `leader`, `peon`, `electing`, `probing`; `booting`, `active`; `up:active`. Empty if dead, or a client. */
+  /**
+   * The daemon's own state: `leader`, `peon`, `electing`, `probing`; `booting`, `active`; `up:active`. Empty for dead daemons and clients.
+   */
   readonly state: string
-  /** Of the OSDMap that it has. */
+  /** The epoch of the node's OSDMap. */
   readonly epoch?: number
-  /** `committed`: the last Paxos version. `hasLease`: it may answer reads. */
+  /** `committed`: the last Paxos version. `hasLease`: the monitor may serve reads. */
   readonly mon?: { readonly quorum: readonly string[]; readonly election: number; readonly committed: number; readonly hasLease: boolean }
   readonly osd?: { readonly up: boolean; readonly in: boolean }
 }
@@ -170,17 +177,17 @@ export interface LabPool {
   readonly minSize: number
 }
 export interface LabPg {
-  /** As `1.a`. */
+  /** The PG ID, such as `1.a`. */
   readonly id: string
   readonly up: readonly string[]
   readonly acting: readonly string[]
   readonly primary: string | undefined
-  /** As its primary has it, such as `active+clean`. `stale`: no primary runs. */
+  /** The state according to the primary, such as `active+clean`. It is `stale` if no primary is running. */
   readonly state: string
-  /** On every OSD that lives and has one, member or not. */
+  /** The PG's replicas on all running OSDs, including OSDs outside the acting set. */
   readonly copies: readonly LabCopy[]
 }
-/** A primary goes from `reset` to `active` in this order, or stops at one of the three after it. The others go from `stray` to `replica`. */
+/** A primary moves from `reset` to `active` in this order, or stops in one of the next three. Other OSDs move from `stray` to `replica`. */
 export type LabPhase =
   | 'reset'
   | 'getinfo'
@@ -198,22 +205,22 @@ export type LabPhase =
 export interface LabCopy {
   readonly pg: string
   readonly osd: string
-  /** In an erasure-coded pool. */
+  /** Set in an erasure-coded pool. */
   readonly shard: number | undefined
   readonly phase: LabPhase
-  /** In its own belief: two copies may say so at once. */
+  /** According to this OSD. Two OSDs can claim the role at the same time. */
   readonly isPrimary: boolean
-  /** Of a primary; else empty. */
+  /** The PG state on a primary, otherwise empty. */
   readonly state: string
   /** The last entry of its log, as `epoch'number`. */
   readonly version: string
   readonly objects: number
-  /** Objects that its log names and that it lacks. */
+  /** The number of objects that are in the log but missing from the store. */
   readonly missing: number
   readonly isBackfilling: boolean
-  /** A primary may answer reads until then, which may have passed. None: it has no lease, or is alone and needs none. */
+  /** The expiry of a primary's read lease, possibly in the past. Undefined if it has no lease, or is alone and needs none. */
   readonly leaseUntilMs: number | undefined
-  /** A new primary serves nobody until then, because an earlier primary's lease may hold. */
+  /** A new primary blocks I/O until this time, because the previous primary's lease may still be valid. */
   readonly waitsUntilMs: number | undefined
 }
 
@@ -222,33 +229,33 @@ export interface LabMessage {
   readonly id: number
   readonly from: string
   readonly to: string
-  /** As on the wire: `RepOp`. */
+  /** The message type, such as `RepOp`. */
   readonly type: string
   readonly topic: LabTopic
   readonly isRoutine: boolean
-  /** Its main values in the protocol's words: `1.3 greeting 9'1`. */
+  /** The main fields in the protocol's notation: `1.3 greeting 9'1`. */
   readonly summary: string
   readonly bytes: number
-  /** At the frame's step. `held`: by a cut link or a paused receiver. `lost`: its connection ended first. */
+  /** The status at the frame's step. `held`: blocked by a cut link or a paused receiver. `lost`: the connection closed first. */
   readonly fate: 'flying' | 'held' | 'delivered' | 'lost'
   readonly sentStep: number
   readonly sentMs: number
-  /** Once it is delivered or lost. */
+  /** Set once the message is delivered or lost. */
   readonly endStep: number | undefined
   readonly endMs: number | undefined
 }
 export type LabValue = string | number | boolean | readonly LabValue[] | { readonly [field: string]: LabValue }
 export interface LabMessageDetail extends LabMessage {
-  /** What such a message is for. */
+  /** The purpose of this message type. */
   readonly about: LocalizedText
-  /** Decoded, without empty fields. Long lists and bytes are cut short. */
+  /** The decoded fields, without empty ones. Long lists and byte strings are truncated. */
   readonly fields: { readonly [field: string]: LabValue }
 }
 
 export interface LabEvent {
   readonly step: number
   readonly timeMs: number
-  /** `fault` and `violation`: what a run of `npm run sim` injects, and what its checks find. */
+  /** `fault` is a fault that `npm run sim` injects, and `violation` is a failure of one of its checks. */
   readonly kind: 'action' | 'process' | 'network' | 'election' | 'map' | 'phase' | 'operation' | 'fault' | 'violation'
   readonly text: LocalizedText
   readonly node?: string
@@ -259,13 +266,13 @@ export interface LabOperation {
   readonly id: number
   readonly client: string
   readonly kind: 'write' | 'read' | 'command'
-  /** The object, or the words of a command. */
+  /** The object name, or the text of a command. */
   readonly object: string
   readonly pg: string | undefined
-  /** What is written, or has been read. In a run of `npm run sim`: the operation's steps. */
+  /** The value written or read. In a run of `npm run sim`, the operation's steps. */
   readonly value: string | undefined
   readonly outcome: 'waiting' | 'done' | 'failed'
-  /** As `ENOENT`. */
+  /** An error code, such as `ENOENT`. */
   readonly error: string | undefined
   readonly startMs: number
   readonly endMs: number | undefined
@@ -273,7 +280,7 @@ export interface LabOperation {
 
 export interface LabVerdict {
   readonly ok: boolean
-  /** The command that makes the same run, and what it prints: one line, and what went wrong. */
+  /** The command that reproduces the run. `line` and `report` are its summary line and failure report. */
   readonly command: string
   readonly line: string
   readonly report: string
@@ -290,21 +297,21 @@ export interface LessonCard {
   readonly title: LocalizedText
   readonly question: LocalizedText
 }
-/** A lesson is run to its end as it opens, so its chapters are places on the line of steps: `seek` goes to one, `forward` plays up to one. */
+/** A lesson runs to its end when it opens, so each chapter is a step: `seek` jumps to it and `forward` plays up to it. */
 export interface LabLesson extends LessonCard {
-  /** After a take-over, only those before it. */
+  /** After the user takes control, only the chapters before that step. */
   readonly chapters: readonly LabChapter[]
-  /** Index of the chapter that the present step is at or leads to; beyond the end, the last. */
+  /** The index of the first chapter at or after the current step, or of the last chapter if there is none. */
   readonly chapter: number
   readonly isTakenOver: boolean
-  /** Something to try by oneself afterwards. */
+  /** An exercise for after the lesson. */
   readonly challenge: LocalizedText
 }
 export interface LabChapter {
   readonly step: number
   readonly title: LocalizedText
-  /** What has happened on the way to `step`, and why. */
+  /** Explains what happened up to `step`, and why. */
   readonly text: LocalizedText
-  /** Names of nodes and ids of PGs to look at. */
+  /** The node names and PG IDs to highlight. */
   readonly focus: readonly string[]
 }

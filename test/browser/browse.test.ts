@@ -80,7 +80,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
   test("a file goes into another user's bucket, and is previewed, downloaded, shared, replaced, restored and undeleted", async () => {
     await seen.show('buckets')
     await open(bucket)
-    await press('Turn versioning on')
+    await press('Enable versioning')
     await button('Suspend versioning').waitFor()
     await upload(NAME, MARKUP)
     await open(NAME)
@@ -89,7 +89,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
     expect(download.suggestedFilename()).toMatch(/名 \+%41#.\.html$/)
     expect(await textOf(await download.createReadStream())).toBe(MARKUP)
     await press('Share a link')
-    expect(await useLink(await page.getByLabel('Presigned link').inputValue())).toBe(MARKUP)
+    expect(await useLink(await page.getByLabel('Presigned URL').inputValue())).toBe(MARKUP)
     await page.keyboard.press('Escape')
 
     await upload(NAME, 'second')
@@ -155,39 +155,39 @@ describe.skipIf(!hasChromium)('in a browser', () => {
   })
 })
 
-interface Door {
-  readonly door: string
+interface BrowserCase {
+  readonly browser: string
   readonly folder: Query
   item(name: string): Query
   make(name: string): Promise<unknown>
   /** Counts the uploads that have begun, where the cluster knows of them. */
   unfinished?(): Promise<number>
 }
-const doors: Door[] = [
+const browsers: BrowserCase[] = [
   {
-    door: 'buckets',
+    browser: 'buckets',
     folder: { bucket, prefix: 'api/' },
     item: (name) => ({ bucket, key: `api/${name}` }),
     make: (name) => call('buckets/content', { bucket, key: `api/${name}` }, { method: 'PUT' }),
     unfinished: async () => (await s3.listMultipartUploads({ Bucket: bucket })).Uploads?.length ?? 0,
   },
   {
-    door: 'files',
+    browser: 'files',
     folder: { path: '/' },
     item: (name) => ({ path: `/${name}` }),
     make: (name) => fs.mkdir(`/${name}`),
     unfinished: async () => (await fs.readdir('/')).filter((name) => name.startsWith('.upload-')).length,
   },
   {
-    door: 'objects',
+    browser: 'objects',
     folder: { pool: 'data' },
     item: (object) => ({ pool: 'data', object }),
     make: (name) => io.operate(name, (op) => op.create()),
   },
 ]
 
-describe.for(doors)('the server of $door', ({ door, folder, item, make, unfinished }) => {
-  const content = `${door}/content`
+describe.for(browsers)('the server of $browser', ({ browser, folder, item, make, unfinished }) => {
+  const content = `${browser}/content`
   const large = randomBytes((8 << 20) + 5)
 
   test('gives a large upload back whole and in ranges, as an attachment that cannot run', async () => {
@@ -206,7 +206,7 @@ describe.for(doors)('the server of $door', ({ door, folder, item, make, unfinish
 
   test('keeps what was there when an upload may not replace it, or is broken off', async () => {
     await call(content, item('kept'), { method: 'PUT', body: 'kept' })
-    expect(await (await call(`${door}/exists`, item('kept'))).json()).toBe(true)
+    expect(await (await call(`${browser}/exists`, item('kept'))).json()).toBe(true)
     expect((await call(content, item('kept'), { method: 'PUT', body: 'other' })).status).toBe(412)
     async function* half() {
       yield large
@@ -222,7 +222,7 @@ describe.for(doors)('the server of $door', ({ door, folder, item, make, unfinish
   test('lists each name of a search once, page by page', async () => {
     const names = ['n +', ...Array.from({ length: 102 }, (_, n) => `n +${n}\n`)]
     await Promise.all(names.map(make))
-    const list = async (cursor = '') => (await (await call(`${door}/list`, { ...folder, search: 'n +', cursor })).json()) as Page<Entry>
+    const list = async (cursor = '') => (await (await call(`${browser}/list`, { ...folder, search: 'n +', cursor })).json()) as Page<Entry>
     const first = await list()
     const second = await list(first.next)
     expect([first.entries.length, second.next]).toEqual([100, undefined])
@@ -255,5 +255,5 @@ test('a bucket is not taken for a key, nor a key or a folder for its bucket', as
 
 test('without a gateway the error names each one', async () => {
   await cluster.kill('rgw.b')
-  expect(await (await call('buckets/list', { bucket })).text()).toMatch(/no S3 gateway answers \(rgw.b: .*rgw.a: not running/)
+  expect(await (await call('buckets/list', { bucket })).text()).toMatch(/no S3 gateway is responding \(rgw.b: .*rgw.a: not running/)
 })

@@ -1,4 +1,4 @@
-// The map, the cells and the faults in a real browser: a cluster is broken and healed by click.
+// The map, the cells and the faults in a real browser: faults are injected and cleared with the buttons.
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { Cluster } from '../../src/entry/library.ts'
@@ -28,19 +28,19 @@ describe.skipIf(!hasChromium)('with chromium', () => {
     await page.getByText(`${name}: Done`).last().waitFor()
   }
 
-  test('a copy that was damaged is found by a deep scrub and mended by a repair, whatever its name', async () => {
+  test('a corrupted replica is found by a deep scrub and fixed by a repair, whatever its name', async () => {
     const name = `--dir=${MARKUP}`
     await using rados = await cluster.connect()
     await rados.monCommand({ prefix: 'osd pool create', pool: 'data', pg_num: 16 })
     await (await rados.openPool('data')).writeFull(name, Buffer.from('whole'))
     await seen.show('faults')
     await page.getByRole('combobox', { name: 'Pool' }).selectOption('data')
-    await act('1. Damage')
+    await act('1. Corrupt')
     await act('2. Deep scrub')
     expect(await page.getByText('read_error').textContent()).toContain(name)
     expect(await barriers(page)).toEqual([])
     await act('3. Repair')
-    await page.getByText('Nothing to heal').waitFor()
+    await page.getByText('There are no faults').waitFor()
   })
 
   test('arrow keys walk the cells, Enter opens a PG, and Escape leads back', async () => {
@@ -48,7 +48,7 @@ describe.skipIf(!hasChromium)('with chromium', () => {
     await page.getByText('move with the arrow keys').waitFor()
     const cells = page.getByRole('listbox', { name: 'PGs of data' })
     for (const key of ['Home', 'ArrowRight', 'ArrowDown', 'Enter']) await cells.press(key)
-    expect(await page.getByRole('region', { name: /^PG \d+\.9$/ }).textContent()).toContain('It serves reads and writes.')
+    expect(await page.getByRole('region', { name: /^PG \d+\.9$/ }).textContent()).toContain('The PG serves reads and writes.')
     expect(await barriers(page)).toEqual([])
     for (const key of ['Escape', 'End']) await page.keyboard.press(key)
     await cells.getByRole('option', { name: /^\d+\.f active/ }).waitFor()
@@ -67,23 +67,23 @@ describe.skipIf(!hasChromium)('with chromium', () => {
     expect(await barriers(page)).toEqual([])
   })
 
-  test('faults are made without a quorum, and healed one by one or all at once', async () => {
+  test('faults are injected without a quorum, and cleared individually or all together', async () => {
     await seen.show('faults', { daemon: 'osd.1' })
     await button('mon.a up').click()
     await act('Pause')
     await button('osd.1 up').click()
     await button('20 ms').click()
-    for (const name of ['Slow the disk', 'Delay packets', 'Speed it up']) await act(name)
+    for (const name of ['Slow the disk', 'Delay packets', 'Restore disk speed']) await act(name)
     await button('osd.2').click()
-    await act('Separate')
+    await act('Partition')
     await expect
-      .poll(() => page.getByRole('region', { name: 'Heal' }).locator('.action > button').allTextContents(), { timeout: 30_000 })
-      .toEqual(['Reconnect', 'Relieve osd.1', 'Resume mon.a', 'Start osd.3'])
+      .poll(() => page.getByRole('region', { name: 'Clear faults' }).locator('.action > button').allTextContents(), { timeout: 30_000 })
+      .toEqual(['Restore network', 'Clear fault on osd.1', 'Resume mon.a', 'Start osd.3'])
     expect(cluster.faults('osd.1')).toEqual({ netDelayMs: 20 })
-    await button('Heal everything').click()
-    await page.getByText('Nothing to heal').waitFor()
+    await button('Clear all faults').click()
+    await page.getByText('There are no faults').waitFor()
     await button('osd.3 up').waitFor()
-    expect(await page.locator('section:focus h2').textContent()).toBe('Heal')
+    expect(await page.locator('section:focus h2').textContent()).toBe('Clear faults')
   })
 
   test('a click writes a bounded number of objects into a new pool', async () => {
@@ -95,7 +95,7 @@ describe.skipIf(!hasChromium)('with chromium', () => {
     expect(length).toBeLessThanOrEqual(501)
   })
 
-  test('more clicks that wait than a browser has connections keep no cure away, and their late failures are told', async () => {
+  test('more clicks that wait than a browser has connections do not block clearing faults, and their late failures are reported', async () => {
     await seen.show('images', { pool: 'data' })
     await page.getByText('This pool has no images').waitFor()
     for (const id of [0, 1, 2, 3]) await cluster.pause(`osd.${id}`)
@@ -107,12 +107,12 @@ describe.skipIf(!hasChromium)('with chromium', () => {
     }
     await seen.show('faults')
     await button('Resume osd.3').waitFor()
-    await button('Heal everything').click()
+    await button('Clear all faults').click()
     await page
       .getByText(/^Create: .*exists/)
       .first()
       .waitFor()
-    await page.getByText('Nothing to heal').waitFor()
+    await page.getByText('There are no faults').waitFor()
   })
 
   test('the cluster stops although a click still waits for its OSDs', async () => {

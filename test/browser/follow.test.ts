@@ -1,4 +1,4 @@
-// Following a byte through each door of a real cluster: what the server finds, and what the page draws of it while OSDs are killed.
+// The data path through each interface of a real cluster: the server's lookups, and what the dashboard shows while OSDs are killed.
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
@@ -122,11 +122,11 @@ describe('the server', () => {
     [{ name: 'photos/film' }, /^400 .*begins with no door"/],
     [{ name: 's3://photos/none' }, /^404 .*has no object 'none'/],
     [{ name: 'rados:data/none', byte: 1 }, /^400 .*beyond the end/],
-    [{ name: 'rados:data/none', byte: -1 }, /^400 .*whole number/],
+    [{ name: 'rados:data/none', byte: -1 }, /^400 .*non-negative integer/],
   ])('refuses %j', (query, why) => expect(call('GET way', query)).rejects.toThrow(why))
 })
 
-describe.skipIf(!hasChromium)('the page', () => {
+describe.skipIf(!hasChromium)('the view', () => {
   let browser: Browser
   let seen: Visit
   beforeAll(async () => {
@@ -142,19 +142,19 @@ describe.skipIf(!hasChromium)('the page', () => {
     const { oid, hash, pgid, acting } = await located(name)
     for (const text of [oid, hash, `PG ${pgid}`]) await shows('.follow-summary', text)
     await shows('[data-set=acting] code', `[${acting.join(', ')}]`)
-    for (const [i, osd] of acting.entries()) await shows('.follow-descents', `Copy ${i + 1}: osd.${osd} ✓`)
+    for (const [i, osd] of acting.entries()) await shows('.follow-descents', `Replica ${i + 1}: osd.${osd} ✓`)
     return acting
   }
 
-  test('makes a sample for each door, and draws the way that locate prints', async () => {
+  test('creates a sample for each interface, and shows the path that locate prints', async () => {
     await seen.show('follow')
-    await click('Make a sample for each door')
-    await shows('.follow-doors a', 'rbd:')
+    await click('Create a sample for each interface')
+    await shows('.follow-interfaces a', 'rbd:')
     for (const name of ['s3://follow-sample/hello.txt+4M', 'cephfs:/follow-sample/hello.txt+8M', 'rbd:rbd/follow-sample+8M']) {
       await seen.show('follow', { name })
       await agrees(name)
       await shows('#follow-times', 'Hello, Sepiola!')
-      if (!name.startsWith('s3')) await shows('.follow-absent', 'a hole')
+      if (!name.startsWith('s3')) await shows('.follow-absent', 'hole: reads as zeros')
     }
   })
 
@@ -164,7 +164,7 @@ describe.skipIf(!hasChromium)('the page', () => {
     await fs.unmount()
     await click('File')
     await click(`cephfs:/${AWKWARD}`)
-    await shows('#follow-door', `“${AWKWARD}”`)
+    await shows('#follow-lookup', `“${AWKWARD}”`)
     await shows('#follow-times', '<img src=x>')
     expect(seen.problems).toEqual([])
   })
@@ -176,15 +176,15 @@ describe.skipIf(!hasChromium)('the page', () => {
     await seen.show('follow', { name })
     const [first, second] = await agrees(name)
     await click('Kill', card(first))
-    await shows(`${card(second)}[data-role=primary]`, 'was secondary')
-    await shows('#follow-osds', '2 of 3 serve')
+    await shows(`${card(second)}[data-role=primary]`, 'was replica')
+    await shows('#follow-osds', '2 of 3 OSDs are serving')
 
     await seen.page.getByRole('slider', { name: 'min_size' }).press('End')
     await shows('#follow-copies', 'Preview')
     expect(await rados.getPool('data', 'min_size')).toBe(2)
     await click('Apply')
     await shows('#follow-osds', 'The PG is inactive')
-    await shows('#follow-copies tr[aria-current]', /wait.*wait.*safe/)
+    await shows('#follow-copies tr[aria-current]', /blocked.*blocked.*safe/)
     const stuck = (query: object) => expect.poll(() => call('GET way', { ...query, patienceMs: 500 }), { timeout: 30_000 })
     await Promise.all([
       stuck({ name }).toMatchObject({ way: { name }, stuck: { at: { oid: AWKWARD } } }),
@@ -194,7 +194,7 @@ describe.skipIf(!hasChromium)('the page', () => {
 
     await click('Mark out', card(first))
     await shows('.follow-descents', `osd.${first} ✕ · new`)
-    await shows('#follow-osds', '3 of 3 serve')
+    await shows('#follow-osds', '3 of 3 OSDs are serving')
     await shows('.follow-osd', /new.*Has the object/)
     const namespaces = async () => (await Array.fromAsync(io.list({ allNamespaces: true }))).map(({ namespace }) => namespace).join('')
     await expect.poll(namespaces, { timeout: 30_000 }).toBe('')
@@ -202,7 +202,7 @@ describe.skipIf(!hasChromium)('the page', () => {
     await seen.page.getByRole('slider', { name: 'N = size' }).press('Home')
     await click('Apply')
     await click('Apply', 'dialog')
-    await shows('#follow-osds', '1 of 1 serve')
+    await shows('#follow-osds', '1 of 1 OSDs are serving')
     expect(seen.problems).toEqual([])
   })
 })

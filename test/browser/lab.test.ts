@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { laboratoryLine, runJob } from '../sim/workloads.ts'
 import { barriers, hasChromium, launchBrowser, MARKUP, type Visit, visit } from '../support/dashboard.ts'
 
-const command = [join(import.meta.dirname, '..', '..', 'src', 'cli', 'main.ts'), 'lab']
+const command = [join(import.meta.dirname, '..', '..', 'src', 'entry', 'program.ts'), 'lab']
 
 describe.skipIf(!hasChromium)('the laboratory', () => {
   let server: ChildProcess
@@ -43,7 +43,7 @@ describe.skipIf(!hasChromium)('the laboratory', () => {
       await button('Continue').click()
       await page.locator('.lab-chapters [data-done=true]').nth(done).waitFor()
     }
-    await page.getByText('That was the lesson.').waitFor()
+    await page.getByText('End of the lesson.').waitFor()
     await button(/ RepOp osd/)
       .last()
       .click()
@@ -55,19 +55,19 @@ describe.skipIf(!hasChromium)('the laboratory', () => {
     const end = await step()
     await page.keyboard.press('ArrowLeft')
     await expect.poll(step, { timeout: 60_000 }).toBeLessThan(end)
-    await button('Take over').click()
+    await button('Take control').click()
     await page.getByLabel('Object', { exact: true }).fill(MARKUP)
     await button('Write').click()
     await status(/onerror.*done/)
     await page.goto(new URL((await page.getByRole('link', { name: 'Link to this step' }).getAttribute('href')) ?? '', url).href)
     await page.reload()
-    await page.getByText('You have taken over').waitFor()
+    await page.getByText('You are in control').waitFor()
     await status(MARKUP)
   })
 
   test('a loop around the leader cuts it off, and the others elect another', async () => {
     await visited.show('lab', { seed: '7' })
-    await page.getByRole('heading', { name: 'A cluster of your own' }).waitFor()
+    await page.getByRole('heading', { name: 'Custom cluster' }).waitFor()
     await page.getByLabel('Speed').selectOption('tenfold')
     const { x = 0, y = 0, width = 0, height = 0 } = (await node('mon.a').boundingBox()) ?? {}
     await page.mouse.move(x - 9, y - 9)
@@ -78,12 +78,12 @@ describe.skipIf(!hasChromium)('the laboratory', () => {
     await page.mouse.up()
     await status('Partition: mon.a | mon.b')
     await node('mon.b').getByText('leader').waitFor()
-    await button('Heal').click()
+    await button('Restore network').click()
     await node('mon.b').getByText('peon').waitFor()
   })
 
   test('the keyboard alone makes a partition and kills a daemon', async () => {
-    for (const target of [button('Partition'), node('osd.0'), node('osd.2'), button('Cut them off')]) await target.press('Enter')
+    for (const target of [button('Partition'), node('osd.0'), node('osd.2'), button('Isolate')]) await target.press('Enter')
     await status('Partition: osd.0, osd.2 | mon.a')
     for (const target of [node('osd.1'), button('Kill osd.1')]) await target.press('Enter')
     await node('osd.1').getByText('dead').waitFor()
@@ -91,7 +91,7 @@ describe.skipIf(!hasChromium)('the laboratory', () => {
 
   test('a link that names no run says what is wrong', async () => {
     await visited.show('lab', { seed: 'x' })
-    expect(await page.getByRole('alert').innerText()).toContain('"seed" is not valid')
+    expect(await page.getByRole('alert').innerText()).toContain('invalid "seed" parameter')
   })
 
   test("a seed's link runs it event for event as Node does", async () => {
@@ -99,9 +99,9 @@ describe.skipIf(!hasChromium)('the laboratory', () => {
     const outcome = await runJob(job)
     await page.goto(new URL(/#\S+$/.exec(laboratoryLine(job, outcome))?.[0] ?? '', url).href)
     expect(await page.locator('.lab-guide dd').innerText()).toBe(outcome.traceHash)
-    await page.getByText('Event for event').waitFor()
-    await page.getByLabel('A moment of the run').fill('1500')
-    await button('Go there').click()
+    await page.getByText('The trace hash matches').waitFor()
+    await page.getByLabel('Simulated time').fill('1500')
+    await button('Go to time').click()
     await page
       .locator('.lab-clock')
       .getByText(/^1\.[345]/)

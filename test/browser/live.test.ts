@@ -33,7 +33,7 @@ describe.skipIf(!hasChromium)('the live views', () => {
   const button = (name: string) => tab.page.getByRole('button', { name }).first()
 
   test('show a kill, say what to do, and show the healing with its flow of data', async () => {
-    await sees('.overview-figure', 'mon.a has led since')
+    await sees('.overview-figure', 'mon.a has been the leader since')
     await button('Kill osd.2').click()
     await sees('.overview-check', 'PG_DEGRADED')
     await sees('.live-status', 'Warning')
@@ -57,19 +57,19 @@ describe.skipIf(!hasChromium)('the live views', () => {
     await sees('.overview-chip', 'osd.2 down')
     expect(await barriers(tab.page)).toEqual([])
     await tab.show('overview')
-    await sees('.live-time', 'Looking back')
+    await sees('.live-time', 'Viewing the state at')
     expect(await button('Start osd.2').isDisabled()).toBe(true)
-    await button('Back to now').click()
+    await button('Back to live').click()
     await sees('.overview-figure', '3 / 3 up')
     await tab.show('timeline')
     await button('Pool created: disks').click()
-    await sees('.live-time', 'only its map is known')
-    await button('Back to now').click()
+    await sees('.live-time', 'only its OSD map is available')
+    await button('Back to live').click()
   })
 
   test('note faults that no click has made', async () => {
     await rados.tellOsd(0, { prefix: 'injectdataerr', pool: 'disks', objname: 'missed' })
-    await button('The copy of disks/missed on osd.0 was damaged').waitFor()
+    await button('The replica of disks/missed on osd.0 was corrupted').waitFor()
   })
 
   test("chart a pool's writes", async () => {
@@ -82,7 +82,7 @@ describe.skipIf(!hasChromium)('the live views', () => {
     await cluster.log(MARKUP)
     await sees('.log-lines code', MARKUP)
     await tab.page.getByLabel('Filter').fill('DISPATCH format')
-    await sees('.log-lines', 'No line matches')
+    await sees('.log-lines', 'No entries match')
   })
 
   test('list sessions, locks, watchers and the blocklist', async () => {
@@ -98,7 +98,7 @@ describe.skipIf(!hasChromium)('the live views', () => {
       MARKUP,
       /10–14.*exclusive/,
       /disks\/vm.*exclusive/,
-      /disks\/vm.*watches/,
+      /disks\/vm.*watcher/,
       /dashboard.*mon\.a/,
       'mds.aopen',
       /^rgw\.a/,
@@ -107,10 +107,10 @@ describe.skipIf(!hasChromium)('the live views', () => {
       await sees('tr', row)
   })
 
-  test('go on without a quorum, and say what is stale', async () => {
+  test('keep working without a quorum, and report what is stale', async () => {
     await tab.show('overview')
     await Promise.all([cluster.pause('mon.a'), cluster.pause('osd.1')])
-    await sees('.notice', 'The monitors have not answered since')
+    await sees('.notice', 'The monitors have not responded since')
     await sees('.overview-chip', 'osd.1 paused')
     await cluster.resume('osd.1')
     await button('Resume mon.a').click()
@@ -120,6 +120,6 @@ describe.skipIf(!hasChromium)('the live views', () => {
   test('announce that the server is gone', async () => {
     await rados.close()
     await cluster.stop()
-    await sees('[role=alert]', 'is lost')
+    await sees('[role=alert]', 'was lost')
   })
 })

@@ -29,7 +29,7 @@ describe.skipIf(!hasChromium)('in chromium', () => {
     await where.getByRole('button', { name: `${title}…` }).press('Enter')
     const dialog = tab.page.locator('dialog')
     for (const [label, value] of Object.entries(fields)) {
-      if (label === 'Protection' || label === 'Used for') await dialog.getByLabel(label).selectOption(value)
+      if (label === 'Data protection' || label === 'Application') await dialog.getByLabel(label).selectOption(value)
       else await dialog.getByLabel(label, { exact: true }).fill(value)
     }
     await dialog.locator('[type=submit]').press('Enter')
@@ -41,9 +41,9 @@ describe.skipIf(!hasChromium)('in chromium', () => {
 
   test('a pool is made, given a snapshot and a quota, and removed, though its name is an option', async () => {
     await tab.show('pools')
-    expect(await submit(card('All pools'), 'New pool', { Name: '-o', 'Placement groups': '2', Protection: 'erasure' })).toBe('')
+    expect(await submit(card('All pools'), 'New pool', { Name: '-o', 'Placement groups': '2', 'Data protection': 'erasure' })).toBe('')
     expect(await submit(card('Snapshots'), 'New snapshot', { Name: MARKUP })).toBe('')
-    expect(await submit(card('-o'), 'Quota', { 'Bytes at most': '2G' })).toBe('')
+    expect(await submit(card('-o'), 'Quota', { 'Max bytes': '2G' })).toBe('')
     await card('Snapshots').getByText(MARKUP).waitFor()
     expect((await asked('osd', 'pool', 'ls', 'detail')).at(-1)).toMatchObject({
       pool_name: '-o',
@@ -58,10 +58,10 @@ describe.skipIf(!hasChromium)('in chromium', () => {
   test('an image is made, grown, given a snapshot and cloned, and a mistake is told in its form', async () => {
     const pool = 'a/b@c'
     await tab.show('pools')
-    expect(await submit(card('All pools'), 'New pool', { Name: pool, 'Placement groups': '2', 'Used for': 'rbd' })).toBe('')
+    expect(await submit(card('All pools'), 'New pool', { Name: pool, 'Placement groups': '2', Application: 'rbd' })).toBe('')
     await tab.show('images')
-    expect(await submit(card('Images of the pool'), 'New image', { Name: MARKUP, Size: 'much' })).toContain("not 'much'")
-    expect(await submit(card('Images of the pool'), 'New image', { Name: MARKUP, Size: '8M' })).toBe('')
+    expect(await submit(card('Images in this pool'), 'New image', { Name: MARKUP, Size: 'much' })).toContain("not 'much'")
+    expect(await submit(card('Images in this pool'), 'New image', { Name: MARKUP, Size: '8M' })).toBe('')
     expect(await submit(card(MARKUP), 'Grow', { Size: '12M' })).toBe('')
     expect(await submit(card('Snapshots'), 'New snapshot', { Name: 'first' })).toBe('')
     expect(await submit(card('Snapshots'), 'Clone', { Name: '--dir' })).toBe('')
@@ -71,14 +71,14 @@ describe.skipIf(!hasChromium)('in chromium', () => {
 
   test('users of both kinds are made and changed, and a secret shows only when asked for', async () => {
     await tab.show('users')
-    expect(await submit(card('Users of S3'), 'New user', { 'User ID': 'ada', 'Display name': MARKUP })).toBe('')
+    expect(await submit(card('S3 users'), 'New user', { 'User ID': 'ada', 'Display name': MARKUP })).toBe('')
     expect(await submit(card('ada'), 'Suspend')).toBe('')
     const user = await asked('user', 'info', '--uid', 'ada')
     expect(user).toMatchObject({ display_name: MARKUP, suspended: 1 })
     expect(await tab.page.content()).not.toContain(user.keys[0].secret_key)
     await card('Keys').getByRole('button', { name: 'Show' }).click()
     await card('Keys').getByText(user.keys[0].secret_key).waitFor()
-    const others = card('Users of RADOS, images and files')
+    const others = card('Ceph users (RADOS, RBD and CephFS)')
     expect(await submit(others, 'New user', { Name: 'app' })).toBe('')
     expect(await submit(others, 'Capabilities', { osd: 'allow r pool=data' })).toBe('')
     await others.getByText('mon: allow r osd: allow r pool=data').waitFor()
@@ -102,7 +102,7 @@ describe.skipIf(!hasChromium)('in chromium', () => {
     )
     await page.getByLabel('密码').fill('a guess')
     await page.keyboard.press('Enter')
-    await page.getByText('这不是此集群的密码').waitFor()
+    await page.getByText('密码不正确').waitFor()
     expect(await barriers(page)).toEqual([])
     await page.getByLabel('密码').fill(cluster.dashboard.password)
     await page.keyboard.press('Enter')

@@ -1,4 +1,4 @@
-// The lessons, by their names in links.
+// The lessons, by their IDs in links.
 import type { LessonId } from '../../../src/lab-contract/types.ts'
 import { backfill } from './backfill.ts'
 import { election } from './election.ts'

@@ -1,4 +1,4 @@
-// Lists and durations as the lessons' sentences need them.
+// Formats lists and durations for the lessons' texts.
 
 export const and = (names: readonly string[]): string => listed(names, ', ', ' and ')
 export const andZh = (names: readonly string[]): string => listed(names, '、', ' 和 ')

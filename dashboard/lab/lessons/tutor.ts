@@ -1,4 +1,5 @@
-// The tutor runs a lesson: it acts as a user could, waits until the cluster really is as the next chapter says, and notes the chapter there.
+// Tutor: runs a lesson. It performs user actions, waits until the cluster reaches the state of the next chapter, and records the chapter
+// there.
 import {
   type LabAction,
   type LabChapter,
@@ -30,8 +31,8 @@ const TIMEOUT_MS = 60_000
 export function expected<T>(value: T | undefined | false): T {
   checkOrRefuse(
     value,
-    'With this seed the cluster goes another way than the lesson. Try another seed.',
-    '使用这个种子时，集群的走向与课程不同。请换一个种子。',
+    'With this seed, the cluster does not behave as the lesson expects. Try another seed.',
+    '使用这个种子时，集群的行为与课程预期不符。请换一个种子。',
   )
   return value
 }
@@ -52,7 +53,7 @@ export class Tutor {
     this.chapters.push({ step: this.#at.step, title: { en: en[0], zh: zh[0] }, text: { en: en[1], zh: zh[1] }, focus })
   }
 
-  // --- looking ---
+  // --- inspecting ---
 
   get scene(): Scene {
     if (this.#scene?.step !== this.#at.step) this.#scene = sceneOf(this.#at, false)
@@ -77,7 +78,7 @@ export class Tutor {
 
   // --- waiting ---
 
-  /** Goes on by at least a step, until `find` finds something. */
+  /** Advances by at least one step, until `find` returns a value. */
   async until<T>(find: () => T | undefined | false): Promise<T> {
     const deadlineMs = this.#at.timeMs + TIMEOUT_MS
     await this.#timeline.forward((step) => {
@@ -90,14 +91,14 @@ export class Tutor {
     const endMs = this.#at.timeMs + ms
     await this.until(() => this.#at.timeMs >= endMs)
   }
-  /** The first such message since the last action whose summary begins so. */
+  /** Waits for the first message since the last action that has this type and summary prefix. */
   untilSent(type: string, summary = ''): Promise<LabMessage> {
     return this.until(() => this.sent(type).find((message) => message.summary.startsWith(summary)))
   }
   untilDone({ id }: LabOperation): Promise<LabOperation> {
     return this.until(() => this.#at.operations.find((operation) => operation.id === id && operation.outcome === 'done'))
   }
-  /** Every PG is clean where CRUSH wants it, and nowhere else. */
+  /** Waits until every PG is clean and has replicas only on its up set. */
   async untilClean(): Promise<void> {
     const isClean = ({ state, up, copies }: LabPg): boolean =>
       state === 'active+clean' && copies.length === up.length && copies.every(({ osd }) => up.includes(osd))
@@ -106,7 +107,7 @@ export class Tutor {
 
   // --- acting ---
 
-  /** @returns the time. */
+  /** Performs an action. @returns the virtual time. */
   async act(action: LabAction): Promise<number> {
     this.#actedAt = this.#at.step
     await this.#timeline.act(action)
@@ -118,11 +119,11 @@ export class Tutor {
     await this.act(action)
     return expected(this.#at.operations.at(-1))
   }
-  /** Alice writes, and has her answer. */
+  /** Writes as Alice and waits for the reply. */
   async write(object: string, value: string): Promise<LabOperation> {
     return this.untilDone(await this.begin({ kind: 'write', client: ALICE, object, value }))
   }
-  /** Bob reads, and has his answer. */
+  /** Reads as Bob and waits for the reply. */
   async read(object: string): Promise<LabOperation> {
     return this.untilDone(await this.begin({ kind: 'read', client: BOB, object }))
   }
@@ -131,7 +132,7 @@ export class Tutor {
     for (let n = 1; n <= objects; n++) writes.push(await this.write(`photo-${n}`, `picture ${n}`))
     return writes
   }
-  /** Cuts these off from all others. @returns the time. */
+  /** Partitions these nodes from all other nodes. @returns the virtual time. */
   isolate(island: readonly string[]): Promise<number> {
     const others = this.scene.nodes.map(({ name }) => name).filter((name) => !island.includes(name))
     return this.act({ kind: 'partition', groups: [others, island] })

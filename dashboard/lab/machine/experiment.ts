@@ -1,4 +1,4 @@
-// An open run: its timeline, its lesson if it has one, and the actions that are its user's own.
+// Experiment: an open run, with its timeline, its lesson if it has one, and the user's actions.
 import type { LabAction, LabChapter, LabLesson, LabOrigin, LabRun } from '../../../src/lab-contract/types.ts'
 import { cardOf } from '../lessons/catalogue.ts'
 import { lessons } from '../lessons/mod.ts'
@@ -13,11 +13,11 @@ export interface ExperimentHost extends Pick<TimelineParts, 'stepsKept' | 'onSte
 }
 
 export function checkStep(step: number): void {
-  checkOrRefuse(Number.isSafeInteger(step) && step >= 0, 'A step is a whole number from 0 on.', '步数须为非负整数。')
+  checkOrRefuse(Number.isSafeInteger(step) && step >= 0, 'The step must be a non-negative integer.', '步数须为非负整数。')
 }
 
 async function partsOf(origin: LabOrigin): Promise<Pick<TimelineParts, 'simulate' | 'shape'>> {
-  checkOrRefuse(Number.isSafeInteger(origin.seed) && origin.seed >= 0, 'A seed is a whole number from 0 on.', '种子须为非负整数。')
+  checkOrRefuse(Number.isSafeInteger(origin.seed) && origin.seed >= 0, 'The seed must be a non-negative integer.', '种子须为非负整数。')
   if (origin.kind === 'sim') {
     const workload = await workloadOf(origin)
     return { simulate: () => workload, shape: undefined }
@@ -38,7 +38,7 @@ export class Experiment {
   static async open(run: LabRun, host: ExperimentHost): Promise<Experiment> {
     checkStep(run.step ?? 0)
     const isInOrder = run.actions.every(({ step }, i) => Number.isSafeInteger(step) && step > (run.actions[i - 1]?.step ?? -1))
-    checkOrRefuse(isInOrder, 'The actions are not in the order of their steps.', '操作没有按步数排列。')
+    checkOrRefuse(isInOrder, 'The actions must be sorted by step.', '操作没有按步数排列。')
     const experiment = new Experiment(run.origin, await Timeline.open({ ...host, ...(await partsOf(run.origin)) }))
     try {
       await experiment.#repeat(run, host.isInterrupted)

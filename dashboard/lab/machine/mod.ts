@@ -1,4 +1,4 @@
-// The laboratory's machine: serves the requests of lab-contract/types.ts with the production daemons on the simulator. It needs no DOM.
+// LabMachine: serves the requests of contract/lab.ts by running the production daemons on the simulator. It needs no DOM.
 import {
   type LabFrame,
   type Laboratory,
@@ -13,7 +13,7 @@ import { checkOrRefuse } from './runs/checks.ts'
 import { detailOf, sceneOf } from './watch/scene.ts'
 import type { Step } from './watch/watcher.ts'
 
-/** Going back over so many steps needs no replay. */
+/** The number of recent steps that can be revisited without a replay. */
 const STEPS_KEPT = 20_000
 const STEPS_PER_PROGRESS = 1000
 
@@ -24,7 +24,7 @@ export class LabMachine implements Laboratory {
   #queue: Promise<unknown> = Promise.resolve()
   #showsRoutine = false
   #inspected: number | undefined
-  /** Requests are numbered: an interruption is for all that were made before it. */
+  /** Requests are numbered so that an interruption applies to all earlier requests. */
   #requests = 0
   #serving = 0
   #interruptedUpTo = 0
@@ -92,7 +92,7 @@ export class LabMachine implements Laboratory {
       case 'finish':
         return timeline.seek(experiment.run.origin.kind === 'sim' ? Number.MAX_SAFE_INTEGER : timeline.lastStep, this.#isInterrupted)
       case 'act':
-        // A message of the future that is dropped leaves its number to another.
+        // The action discards later messages, and their IDs are reused.
         if (this.#inspected !== undefined && !detailOf(timeline.now, this.#inspected)) this.#inspected = undefined
         return experiment.act(request.action)
       case 'show':

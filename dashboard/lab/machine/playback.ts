@@ -1,4 +1,4 @@
-// One simulation, played forwards on demand. Between demands it is held at the scheduler's gate, just after a step.
+// Playback: runs one simulation forwards on demand. Between requests, the scheduler's gate holds it just after a step.
 import type { LabAction, LabVerdict } from '../../../src/lab-contract/types.ts'
 import type { Simulation } from './runs/types.ts'
 import { type Step, Watcher } from './watch/watcher.ts'
@@ -29,13 +29,13 @@ export class Playback {
     this.#host = host
   }
 
-  /** Undefined: not yet made, or no longer kept. */
+  /** Returns undefined if the step has not been reached or is no longer cached. */
   kept(step: number): Step | undefined {
     const found = this.#ring[step % this.#host.stepsKept]
     return found?.step === step ? found : undefined
   }
 
-  /** Goes on to the first new step that is far enough, or to the end of the run. */
+  /** Runs until the first new step that satisfies `isFarEnough`, or until the end of the run. */
   async play(isFarEnough: (step: Step) => boolean): Promise<Step> {
     if (!this.verdict && !this.#failure) {
       this.#isFarEnough = isFarEnough
@@ -49,7 +49,7 @@ export class Playback {
     return this.kept(this.head) as Step
   }
 
-  /** Unwinds the run, so that nothing holds on to its world. */
+  /** Unwinds the run, so that its simulated world can be garbage-collected. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#release()
@@ -64,7 +64,7 @@ export class Playback {
         return this.#watcher
       })
       if (this.#isClosed) return
-      if (!this.#watcher) throw new Error('the run has shown no cluster')
+      if (!this.#watcher) throw new Error('the simulation did not create a cluster')
       this.#keep(this.#watcher.lookAtAll())
       this.verdict = { ...outcome, failedStep: this.#watcher.failedStep }
     } catch (error) {
@@ -79,7 +79,7 @@ export class Playback {
     if (!step) return undefined
     this.#keep(step)
     const stops = this.#isFarEnough(step)
-    // A replay is held for an action too: what the action sets off is then over before the next event, as it was the first time.
+    // A replay also holds at each action, so that the action's microtasks finish before the next event, as in the original run.
     return stops || this.#host.actionAt(step.step) ? this.#hold(stops) : undefined
   }
   async #hold(stops: boolean): Promise<void> {

@@ -1,7 +1,8 @@
-// The line of steps of one run, and a place on it. No daemon can be copied or run backwards, so the past is kept for a while, and else made again:
+// Timeline: the steps of one run and the current position. Daemons cannot be copied or run backwards, so recent steps are cached and older
+// steps are replayed:
 //
-//   0 ............ | kept steps ....... head | ............ lastStep
-//   a new playback   at once                   the playback goes on, and repeats the actions
+//   0 ............ | cached steps ..... head | ............ lastStep
+//   a new playback   immediate                 the playback continues and repeats the actions
 import type { LabAction, LabShape, LabVerdict, TakenAction } from '../../../src/lab-contract/types.ts'
 import { Playback } from './playback.ts'
 import { checkAction, checkOrRefuse } from './runs/checks.ts'
@@ -10,7 +11,7 @@ import type { Step } from './watch/watcher.ts'
 
 export interface TimelineParts {
   readonly simulate: () => Simulation
-  /** Of a cluster that takes actions. */
+  /** The shape of a cluster that accepts actions. */
   readonly shape: LabShape | undefined
   readonly stepsKept: number
   readonly onStep: (step: Step) => void
@@ -25,7 +26,7 @@ export class Timeline {
   #actions = new Map<number, TakenAction>()
   #playback: Playback
 
-  /** Stands at the step at which the simulation has booted. */
+  /** Opens a timeline at the step where the simulation has booted. */
   static async open(parts: TimelineParts): Promise<Timeline> {
     const timeline = new Timeline(parts)
     await timeline.#play(() => timeline.#playback.simulation.isReady)
@@ -44,7 +45,7 @@ export class Timeline {
     return this.#parts.shape !== undefined && this.now.step >= this.readyStep
   }
 
-  /** To the first later step that is far enough, or to the end of the run. */
+  /** Moves to the first later step that satisfies `isFarEnough`, or to the end of the run. */
   async forward(isFarEnough: (step: Step) => boolean): Promise<void> {
     for (let next = this.#playback.kept(this.now.step + 1); next; next = this.#playback.kept(next.step + 1)) {
       this.now = next
@@ -68,11 +69,15 @@ export class Timeline {
     await this.#play(({ step }) => step >= target || givesUp())
   }
 
-  /** Drops all that came after the present step, and goes to the step that shows the action. @throws LabRefusal, and changes nothing. */
+  /** Discards all later steps and moves to the step that shows the action. @throws LabRefusal without changing anything. */
   async act(action: LabAction): Promise<void> {
     const { shape } = this.#parts
     const { step } = this.now
-    checkOrRefuse(shape, 'A run of "npm run sim" brings its own faults, and takes no actions.', '“npm run sim”的运行自带故障，不接受操作。')
+    checkOrRefuse(
+      shape,
+      'A run of "npm run sim" injects its own faults and does not accept actions.',
+      '“npm run sim”的运行自带故障，不接受操作。',
+    )
     checkOrRefuse(this.mayAct, 'The cluster is still booting at this step.', '在这一步，集群仍在启动。')
     const earlier = this.actions.filter((taken) => taken.step < step)
     checkAction(action, this.now, shape, earlier)

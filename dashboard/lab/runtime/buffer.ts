@@ -1,4 +1,4 @@
-// `node:buffer` for a worker: the package `buffer`, with what Node has gained since: base64url, `utf8Slice`, and plain byte arrays as arguments.
+// `node:buffer` for a worker: the `buffer` package, extended with base64url, `utf8Slice` and Uint8Array arguments.
 import { Buffer as Packaged } from 'buffer/index.js'
 
 export const Buffer = Packaged as unknown as BufferConstructor
@@ -13,7 +13,7 @@ const strict = new TextDecoder('utf-8', { fatal: true })
 export const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
 Object.assign(Packaged, {
-  // Its base64 reads both alphabets.
+  // The package's base64 decoder accepts both alphabets.
   from: (value: unknown, second?: unknown, length?: number): unknown =>
     Reflect.apply(from, Packaged, [value, second === 'base64url' ? 'base64' : second, length]),
 })

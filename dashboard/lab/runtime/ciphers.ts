@@ -1,11 +1,11 @@
-// The ciphers of `node:crypto` for a worker: AES in Node's shape, piece by piece, over a library that takes whole messages.
-// They serve simulated clusters alone, whose keys come from a seed.
+// The ciphers of `node:crypto` for a worker: Node's incremental AES interface on top of a library that processes whole messages.
+// They are only for simulated clusters, whose keys derive from a seed.
 import { cbc, ctr, gcm } from '@noble/ciphers/aes.js'
 import { asBuffer, Buffer } from './buffer.ts'
 import { unsupportedError } from './unsupported.ts'
 
 const BLOCK = 16
-/** GCM is counter mode from its nonce and this count on. */
+/** GCM encrypts in counter mode, starting from the nonce followed by this counter. */
 const GCM_FIRST_COUNT = Uint8Array.of(0, 0, 0, 2)
 
 type Direction = 'encrypt' | 'decrypt'
@@ -25,7 +25,7 @@ class Aes {
     if (!mode) throw unsupportedError(`the cipher ${name}`)
     this.#mode = mode
     this.#direction = direction
-    // Copies: callers count their nonces up in place.
+    // Copy the arguments, because callers increment their nonces in place.
     this.#key = new Uint8Array(key)
     this.#iv = Buffer.from(iv)
   }
@@ -42,7 +42,7 @@ class Aes {
     return Buffer.from(this.#tag)
   }
 
-  /** The counter modes answer at once; CBC keeps all for `final`. */
+  /** The counter modes return output immediately. CBC buffers all input until `final`. */
   update(piece: Uint8Array): Buffer {
     if (this.#mode !== 'ctr') this.#taken.push(new Uint8Array(piece))
     return this.#mode === 'cbc' ? Buffer.alloc(0) : this.#underKeyStream(piece)

@@ -1,4 +1,4 @@
-// `node:crypto` for a worker: hashes and HMAC in Node's shape. WebCrypto would not do: it is asynchronous, and missing on plain HTTP.
+// `node:crypto` for a worker: Node's hash and HMAC interface. WebCrypto is unsuitable: it is asynchronous and unavailable over plain HTTP.
 import { hmac } from '@noble/hashes/hmac.js'
 import { md5, sha1 } from '@noble/hashes/legacy.js'
 import { sha256, sha512 } from '@noble/hashes/sha2.js'
@@ -44,5 +44,5 @@ export const createHash = (name: string): Hash => new Hash(algorithm(name).creat
 export const createHmac = (name: string, key: Data): Hash => new Hash(hmac.create(algorithm(name), bytesOf(key)))
 export const hash = (name: string, data: Data, encoding: BufferEncoding | 'buffer' = 'hex'): Data =>
   createHash(name).update(data).digest(encoding)
-/** A key is its bytes here. */
+/** Keys are plain bytes here. */
 export const createSecretKey = (key: Uint8Array): Uint8Array => new Uint8Array(key)

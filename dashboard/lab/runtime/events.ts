@@ -1,2 +1,2 @@
-// `node:events` for a worker: an open file of the file system is an emitter.
+// `node:events` for a worker. CephFS file handles are event emitters.
 export { EventEmitter } from 'events'

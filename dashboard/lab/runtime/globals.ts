@@ -1,4 +1,4 @@
-// Node's globals for a worker. They are set before the program's chunks load, which ask `process` for Node's modules.
+// Node's globals for a worker. They must be set before the program's chunks load, because these get Node's modules from `process`.
 import { Buffer } from './buffer.ts'
 import { setImmediate } from './immediate.ts'
 import { getBuiltinModule } from './modules.ts'

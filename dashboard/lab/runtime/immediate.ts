@@ -1,7 +1,7 @@
-// `setImmediate` for a worker: callbacks run in order, and all microtasks run between two of them, which the simulator relies on.
+// `setImmediate` for a worker. Callbacks run in order, and all microtasks run between two callbacks, as the simulator requires.
 //
-// A task for each callback would cost more than the simulated event itself. But a browser also runs all microtasks after each listener of an
-// event that it dispatches, so one message with many listeners serves as many callbacks. Between two such messages the worker hears the page.
+// One task per callback would cost more than the simulated event itself. A browser also runs all microtasks after each event listener, so
+// one message with many listeners can serve many callbacks. The worker receives the dashboard's requests between two such messages.
 
 const CALLBACKS_PER_TASK = 256
 
@@ -18,7 +18,7 @@ function runNext(event: Event): void {
   }
 }
 
-// A function of its own for each, or they would count as one listener.
+// Each listener needs its own function, because identical listeners are registered only once.
 for (let i = 0; i < CALLBACKS_PER_TASK; i++) port1.addEventListener('message', (event) => runNext(event))
 port1.addEventListener('message', () => port2.postMessage(0))
 port1.start()

@@ -1,4 +1,4 @@
-// Node's modules for a worker: as much of each as simulated runs use. Every other part fails by its name when it is used.
+// Node's modules for a worker, limited to what simulated runs use. Any other export throws an error with its name when used.
 
 import * as buffer from './buffer.ts'
 import * as crypto from './crypto.ts'

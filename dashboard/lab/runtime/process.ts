@@ -1,4 +1,4 @@
-// `process` for a worker: the one event that the simulator's checks listen to. A browser tells of it some events later than Node does.
+// `process` for a worker, with the only event that the simulator's checks use. A browser reports it a few events later than Node does.
 
 type Listener = (reason: unknown) => void
 const listeners = new Set<Listener>()

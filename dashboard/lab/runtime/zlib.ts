@@ -1,4 +1,4 @@
-// `node:zlib` for a worker: its checksum alone.
+// `node:zlib` for a worker, limited to crc32.
 import crc from 'crc-32'
 
 export const crc32 = (data: Uint8Array | string, value = 0): number =>

@@ -1,4 +1,4 @@
-// The charts of one subject. Its past is fetched once; each sample that the server pushes is added to that.
+// The charts of one subject. Its history is fetched once, and each sample that the server pushes is appended.
 import './charts.css'
 import { useMemo } from 'preact/hooks'
 import { type Point, SAMPLES_KEPT_MS, type Subject } from '../../contract/recording.ts'
@@ -36,7 +36,7 @@ const KINDS: readonly ChartKind[] = [
   },
   { name: 'space', curves: [['used', 'usedBytes']], isBytes: true, format: formatBytes },
 ]
-/** A young recording fills the width, from this span on. */
+/** The minimum time span. A recording shorter than the selected span is stretched to the full width. */
 const SPAN_MS_MIN = 30_000
 
 function useGrowing(subject: Subject, earlier: readonly Point[] | undefined, keptMs: number): readonly Point[] {

@@ -1,4 +1,4 @@
-// One chart over time, drawn by uPlot. Its legend is text: the last values, or those under the pointer.
+// Plot: one time-series chart, drawn by uPlot. Its text legend shows the latest values, or the values under the pointer.
 import 'uplot/dist/uPlot.min.css'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import uPlot from 'uplot'
@@ -9,7 +9,7 @@ import { eventTone } from '../live/tones.ts'
 import { columnsOf } from './points.ts'
 import { text } from './texts.ts'
 
-/** Dashes tell them apart without colour. */
+/** Dash patterns distinguish the curves without colour. */
 const CURVES = {
   write: { tone: 'accent', dash: [] },
   read: { tone: 'ok', dash: [6, 3] },
@@ -28,7 +28,7 @@ export interface ChartKind {
 function drawFaults(plot: uPlot): void {
   const { ctx, bbox } = plot
   ctx.save()
-  // Paler than a curve, so that none is taken for a peak.
+  // Paler than a curve, so that a marker is not mistaken for a peak.
   ctx.globalAlpha = 0.5
   for (const event of events.peek()) {
     const x = plot.valToPos(event.atMs / 1000, 'x', true)
@@ -39,7 +39,7 @@ function drawFaults(plot: uPlot): void {
   ctx.restore()
 }
 
-/** A value between two gaps makes no line, so it gets a dot. */
+/** Returns the indexes of values between two gaps. They produce no line, so they are drawn as dots. */
 function lonely({ data }: uPlot, series: number): number[] {
   const values = data[series] as (number | null)[]
   const has = (i: number): boolean => typeof values[i] === 'number'

@@ -1,10 +1,10 @@
-// Makes the columns that a chart draws from the points of a subject.
+// Converts the points of a subject into chart columns.
 import { MEASURES, type Measure, type Point } from '../../contract/recording.ts'
 
 /** More would be noise at a chart's width. */
 const POINTS_MAX = 360
 
-/** Times in seconds, then each measure. In a long span neighbours become their mean, in steps that stay put as time goes on. */
+/** Returns times in seconds, then one column per measure. Long spans are averaged in intervals that stay fixed as time advances. */
 export function columnsOf(
   points: readonly Point[],
   measures: readonly Measure[],

@@ -1,4 +1,4 @@
-// The view of charts: for the cluster, a pool (?pool=NAME) or an OSD (?osd=N).
+// The charts view, for the cluster, a pool (?pool=NAME) or an OSD (?osd=N).
 import { useState } from 'preact/hooks'
 import type { Subject } from '../../contract/recording.ts'
 import { Empty, Field, go, type Query, route, Segmented } from '../kit/mod.ts'

@@ -1,4 +1,4 @@
-// The view of clients: who is connected, who holds which lock, and who is fenced off.
+// The clients view: sessions, locks and the blocklist.
 import './clients.css'
 import { useEffect, useState } from 'preact/hooks'
 import type { Clients, Listing } from '../../contract/clients.ts'

@@ -1,4 +1,4 @@
-// The clicks that break and heal one daemon, or all of a bucket. A button turns into its own undoing, so the focus stays where it is.
+// The buttons that inject and clear faults on one daemon or a CRUSH bucket. Each button toggles to its inverse, so it keeps the focus.
 import { useState } from 'preact/hooks'
 import type { CrushNode, Daemon } from '../../contract/live.ts'
 import { Action, Card, Notice, Segmented } from '../kit/mod.ts'
@@ -71,7 +71,7 @@ export function DaemonActions({ name }: { name: string }) {
   )
 }
 
-/** Each OSD is a command of its own, and all are shown. */
+/** The largest bucket that gets buttons. Each OSD needs its own command, and all commands are displayed. */
 const BUCKET_OSDS_MAX = 16
 
 export function BucketActions({ bucket, osds }: { bucket: CrushNode; osds: readonly number[] }) {

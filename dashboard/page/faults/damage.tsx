@@ -1,4 +1,4 @@
-// Damage: makes one copy of an object unreadable, has a deep scrub find it and a repair mend it.
+// Damage: injects a read error into one replica of an object, then offers a deep scrub to find it and a repair to fix it.
 import { useState } from 'preact/hooks'
 import type { PlacedObject } from '../../contract/faults.ts'
 import { NO_OSD, type Picture, type Pool } from '../../contract/live.ts'
@@ -8,7 +8,7 @@ import { StateBadge } from '../pgs/legend.tsx'
 import { DEMO_POOL } from './grow.tsx'
 import { text } from './texts.ts'
 
-/** By its name, where it could be taken for an option or for another argument. */
+/** Uses the NAME=VALUE form if the value could be parsed as an option or as another argument. */
 const argument = (name: string, value: string): string => (/^-|=/.test(value) ? `${name}=${value}` : value)
 
 const Choice = (props: { label: string; value: string; among: readonly string[]; onChange(value: string): void }) => (
@@ -29,7 +29,7 @@ function Steps({ now, pool, objects }: { now: Picture; pool: Pool; objects: read
   const object = objects.find((one) => one.name === name) ?? objects[0]
   const pg = now.pgs.find(({ id }) => id === object?.pg)
   const holders = pg?.acting.filter((id) => id !== NO_OSD).map((id) => `osd.${id}`) ?? []
-  // Not the primary at first: a client's read would mend its copy before any scrub finds it.
+  // Do not default to the primary: a client read would repair its replica before a scrub finds the error.
   const osd = holders.find((one) => one === holder) ?? holders.at(-1)
   if (!object || !pg || !osd) return <Empty>{text.noObjects}</Empty>
   return (
@@ -62,7 +62,7 @@ export function Damage({ now }: { now: Picture }) {
   const objects = useFetched(
     async (signal) => (pool ? get<PlacedObject[]>('faults/objects', { pool: pool.name }, signal) : []),
     [pool?.id, pool?.pgNum],
-    // Anew when the pool has doubled or halved, not at every write.
+    // Reload when the object count doubles or halves, not on every write.
     Math.clz32(pool?.objects ?? 0),
   )
   return (

@@ -1,4 +1,4 @@
-// The clicks that add to a cluster: objects and load, so that there is something to recover, and daemons.
+// The buttons that generate test data and load, and that add daemons.
 import { useId, useState } from 'preact/hooks'
 import type { Picture } from '../../contract/live.ts'
 import { Action, ask, Card, Field, useFetched } from '../kit/mod.ts'
@@ -8,7 +8,7 @@ export const DEMO_POOL = 'demo'
 const PAUSE_OPTION = 'osd_recovery_sleep_ms'
 
 const CREATE = [`osd pool create ${DEMO_POOL} 32`, `osd pool application enable ${DEMO_POOL} rados`]
-/** The same objects each time, so no number of clicks fills a disk. */
+/** Writes the same objects each time, so repeated clicks cannot fill a disk. */
 const WRITE = `rados bench 10 write -p ${DEMO_POOL} -b 32768 --max-objects 500 --no-cleanup`
 const READ = `rados bench 30 rand -p ${DEMO_POOL} -t 1`
 

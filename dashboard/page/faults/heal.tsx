@@ -1,4 +1,4 @@
-// Heal: a button for each thing that is broken, and one that presses them all.
+// Heal: a button to undo each current fault, and a button to undo all of them.
 import { useState } from 'preact/hooks'
 import { shellLine } from '../../contract/commands.ts'
 import type { Picture } from '../../contract/live.ts'
@@ -14,7 +14,7 @@ export function Heal({ now }: { now: Picture }) {
   async function healAll(): Promise<void> {
     if (isBusy) return
     setBusy(true)
-    // One daemon that cannot start keeps no other down.
+    // A daemon that fails to start must not block the remaining steps.
     for (const { words } of cures) await run(words).catch((error: Error) => notify(`${shellLine(words)}: ${error.message}`, 'error'))
     setBusy(false)
   }

@@ -1,4 +1,4 @@
-// InThePresent: a list of actions, which is withheld while a past moment is shown, since a click would act on another cluster than the one in sight.
+// LiveOnly: hides actions while a past time is shown, because they would apply to the current cluster instead of the displayed one.
 import './faults.css'
 import type { ComponentChildren } from 'preact'
 import { Notice } from '../kit/mod.ts'

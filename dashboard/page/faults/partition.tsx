@@ -1,4 +1,4 @@
-// Partition: two sides of the network, between which a click moves a daemon.
+// Partition: the two sides of a network partition. Clicking a daemon moves it to the other side.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Picture } from '../../contract/live.ts'
 import { Action, Card, Notice } from '../kit/mod.ts'

@@ -1,5 +1,5 @@
-// The commands that heal a cluster, in an order in which each can work: the network and the disks, then monitors before the daemons that need them,
-// and last what has to be asked of the monitors.
+// The commands that undo all faults, in dependency order: network and disks, then monitors, then the other daemons, and finally monitor
+// commands.
 import type { Picture } from '../../contract/live.ts'
 import { hasEnded } from '../map/condition.ts'
 import { kindOf } from '../pgs/kinds.ts'

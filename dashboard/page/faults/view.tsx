@@ -1,4 +1,4 @@
-// The view of faults: the clicks that break on one side, their effect and their cure on the other. #/faults?daemon=osd.1
+// The faults view: fault injection on one side, and the effects and repair steps on the other. #/faults?daemon=osd.1
 import type { Picture } from '../../contract/live.ts'
 import { Card, go, route } from '../kit/mod.ts'
 import { Connecting } from '../live/status.tsx'

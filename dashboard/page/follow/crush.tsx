@@ -1,4 +1,4 @@
-// The station of CRUSH: the tree, and one descent through it at a time with the straws that its buckets draw.
+// The CRUSH section: the tree, and one descent at a time with the straws drawn in each bucket.
 import './crush.css'
 import { useState } from 'preact/hooks'
 import type { Descent, Placement, TreeItem } from '../../contract/follow.ts'
@@ -80,7 +80,7 @@ interface BranchProps {
   readonly item: TreeItem
   readonly straw?: number
   readonly now: Descent
-  /** The earlier descents that have chosen something. */
+  /** The earlier descents that selected an item. */
   readonly taken: readonly Descent[]
   slotName(descent: Descent): string
 }

@@ -1,4 +1,4 @@
-// The form in which a name is given, with names that exist; and the three doors side by side, for who has given none yet.
+// The name form with its suggestions, and the cards of the three interfaces that are shown until a name is entered.
 
 import { signal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
@@ -14,7 +14,7 @@ export function NameForm({ name, byte, namespace, onFollow }: { name?: string; b
   const [draft, setDraft] = useState(given)
   useLayoutEffect(() => setDraft(given), [name, byte, namespace])
   const input = useRef<HTMLInputElement>(null)
-  const door = interfaceOf(draft.name) ?? 's3'
+  const via = interfaceOf(draft.name) ?? 's3'
   const bound = (field: keyof typeof given) => ({
     value: draft[field],
     onInput: ({ currentTarget }: { currentTarget: HTMLInputElement }) => setDraft((old) => ({ ...old, [field]: currentTarget.value })),
@@ -25,7 +25,7 @@ export function NameForm({ name, byte, namespace, onFollow }: { name?: string; b
   }
   const follow = (wanted: typeof given): void => {
     setDraft(wanted)
-    go('follow', { name: wanted.name, byte: wanted.byte || undefined, namespace: (door === 'rados' && wanted.namespace) || undefined })
+    go('follow', { name: wanted.name, byte: wanted.byte || undefined, namespace: (via === 'rados' && wanted.namespace) || undefined })
     onFollow()
   }
   const submit = (event: Event): void => {
@@ -39,16 +39,16 @@ export function NameForm({ name, byte, namespace, onFollow }: { name?: string; b
   return (
     <Card>
       <Segmented
-        label={text.door}
-        value={door}
-        choices={INTERFACES.map((one) => [one, text.doors[one]])}
+        label={text.interface}
+        value={via}
+        choices={INTERFACES.map((one) => [one, text.interfaces[one]])}
         onChange={(one) => begin(interfacePrefix[one])}
       />
       <form class="follow-form row bottom" onSubmit={submit}>
-        <Field label={text.nameOf[door]}>
+        <Field label={text.nameOf[via]}>
           <input ref={input} name="name" required autocomplete="off" autocapitalize="off" spellcheck={false} {...bound('name')} />
         </Field>
-        {door === 'rados' && (
+        {via === 'rados' && (
           <Field label={text.namespace}>
             <input {...bound('namespace')} />
           </Field>
@@ -88,7 +88,7 @@ function Suggestions({ typed, onPick }: { typed: string; onPick(one: Suggestion)
   )
 }
 
-/** Kept while the page is open, so that Back leads to them. */
+/** Kept for the lifetime of the tab, so that the samples are still listed after Back. */
 const samples = signal<readonly Sample[]>([])
 
 export function InterfaceCards() {
@@ -105,10 +105,10 @@ export function InterfaceCards() {
   }
   return (
     <>
-      <div class="follow-doors columns">
-        <InterfaceCard door="s3" needs="rgw" />
-        <InterfaceCard door="cephfs" needs="mds" />
-        <InterfaceCard door="rbd" />
+      <div class="follow-interfaces columns">
+        <InterfaceCard via="s3" needs="rgw" />
+        <InterfaceCard via="cephfs" needs="mds" />
+        <InterfaceCard via="rbd" />
       </div>
       <Card title={text.oneStore}>
         <Chain links={text.chains.rados} />
@@ -134,13 +134,13 @@ const Chain = ({ links }: { links: readonly string[] }) => (
   </ol>
 )
 
-function InterfaceCard({ door, needs }: { door: StorageInterface; needs?: 'rgw' | 'mds' }) {
-  const sample = samples.value.find(({ name }) => interfaceOf(name) === door)
+function InterfaceCard({ via, needs }: { via: StorageInterface; needs?: 'rgw' | 'mds' }) {
+  const sample = samples.value.find(({ name }) => interfaceOf(name) === via)
   const lacks = needs && latest.value?.daemons.every(({ kind }) => kind !== needs)
   return (
-    <Card title={text.doors[door]}>
-      <Chain links={text.chains[door]} />
-      <p class="muted">{text.doorWhy[door]}</p>
+    <Card title={text.interfaces[via]}>
+      <Chain links={text.chains[via]} />
+      <p class="muted">{text.lookupWhy[via]}</p>
       {lacks && <Action label={text.add[needs]} words={['cluster', `add-${needs}`]} />}
       {sample?.failure && <Notice tone="error">{sample.failure}</Notice>}
       {sample && !sample.failure && (

@@ -1,4 +1,4 @@
-// The station at which an object's name becomes a hash, and the hash's last bits a placement group.
+// The hash section: shows how an object's name is hashed, and how the last bits of the hash select a PG.
 import type { ObjectPosition, Placement } from '../../contract/follow.ts'
 import { Badge, href } from '../kit/mod.ts'
 import { type Changes, hex } from './placement.ts'

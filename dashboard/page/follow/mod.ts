@@ -1,3 +1,3 @@
-// The view that follows a byte, and its part that other views show too.
+// Exports the data path view, and the redundancy editor that the pools view also uses.
 export { RedundancyEditor } from './redundancy.tsx'
 export { Follow } from './view.tsx'

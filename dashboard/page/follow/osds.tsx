@@ -1,4 +1,4 @@
-// The station of the OSDs: from CRUSH's choice to those that serve, what each tells of its copy, and the buttons that break it.
+// The OSD section: the stages from CRUSH's result to the acting set, each OSD's replica, and fault injection buttons.
 import type { Copy, Placement } from '../../contract/follow.ts'
 import { Action, Badge, Facts, formatBytes, href, Notice, type Tone } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
@@ -29,7 +29,7 @@ export function Osds({ placement, changes }: { placement: Placement; changes: Ch
   const { copies, erasure, crush } = placement
   const { first = placement, history } = changes
   const [tone, verdict] = verdictOf(placement)
-  // Those that have left stay in sight, so that they can be brought back.
+  // OSDs that have left the PG stay visible, so that the user can bring them back.
   const osds = new Set([
     ...[first, ...history, placement].flatMap((one) => one.copies.map(({ osd }) => osd)),
     ...crush.descents.filter((one) => one.verdict === 'out').map(({ item }) => item),

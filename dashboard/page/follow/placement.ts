@@ -1,4 +1,4 @@
-// The placement of one object, asked for again whenever the pushed state tells that it may have changed, and what has changed since the first.
+// Fetches the placement of one object, refreshes it when the pushed state suggests a change, and tracks the changes.
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { ObjectPosition, Placement } from '../../contract/follow.ts'
 import type { Picture } from '../../contract/live.ts'
@@ -8,9 +8,9 @@ import { latest } from '../live/store.ts'
 const HISTORY_MAX = 8
 
 export interface Changes {
-  /** What marks compare with. */
+  /** The baseline for the "changed" markers. */
   readonly first: Placement | undefined
-  /** Those that differ in who serves or in the PG's state, the oldest first. */
+  /** The placements that differ in their OSD sets or PG state, oldest first. */
   readonly history: readonly Placement[]
   forget(): void
 }
@@ -22,7 +22,9 @@ export const stateTone = (state: string | undefined): Tone =>
 export const hex = (n: number): string => `0x${n.toString(16).padStart(8, '0')}`
 export const osdName = (osd: number): string => (osd < 0 ? '–' : `osd.${osd}`)
 
-/** Differs when the placement is to be asked for again. One that was caught between two pictures is, with each, until they agree. */
+/**
+ * Changes when the placement needs a refresh. A placement that disagrees with the picture is refreshed with every picture until they agree.
+ */
 function stampOf(picture: Picture | undefined, placement: Placement | undefined): string {
   if (!picture || !placement) return String(picture?.epoch)
   const pg = picture.pgs.find(({ id }) => id === placement.pg)

@@ -1,4 +1,4 @@
-// Copies: a pool's size and min_size to be turned, and what each number of lost copies then costs. Nothing changes until it is applied.
+// RedundancyEditor: sliders for a pool's size and min_size, and the effect of each number of lost replicas. Changes take effect on Apply.
 import './redundancy.css'
 import { useState } from 'preact/hooks'
 import { type Loss, losses, POOL_SIZE_MAX, type Redundancy } from '../../contract/follow.ts'
@@ -7,13 +7,13 @@ import { Action, Badge, Empty, Field, formatBytes, formatNumber, get, Notice, Ta
 import { latest } from '../live/store.ts'
 import { text } from './texts/redundancy.ts'
 
-/** @param serving how many copies a PG that is looked at has now: its row is marked. */
+/** @param serving the current number of replicas of the displayed PG, whose row is highlighted. */
 export function RedundancyEditor({ pool: name, serving }: { pool: string; serving?: number }) {
   const pool = latest.value?.pools.find((one) => one.name === name)
   return pool ? <Sliders key={pool.id} pool={pool} serving={serving} /> : <Empty />
 }
 
-/** Setting the size sets min_size too, so that always follows. */
+/** Setting size also resets min_size, so min_size is always set afterwards. */
 function commandsFor({ name, size }: Pool, wanted: Redundancy): [string[], ...string[][]] {
   const set = (variable: string, value: number, ...flags: string[]): string[] => {
     const words = [name, variable, String(value)]
@@ -35,7 +35,7 @@ function Sliders({ pool, serving }: { pool: Pool; serving?: number }) {
     [],
     latest.value?.epoch,
   )
-  // By a pg_temp a PG keeps copies for which the rule has no place any more.
+  // With pg_temp, a PG can keep more replicas than the rule can currently place.
   const places = Math.max(byRule, serving ?? 0)
   const [words, ...andThen] = commandsFor(pool, wanted)
   const factor = Math.min(size, places) / needed

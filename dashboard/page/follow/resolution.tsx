@@ -1,4 +1,4 @@
-// The first two stations: the records that a door reads, and the objects that they lead to. Each of either can be chosen and followed.
+// The first two sections: the metadata records that an interface reads, and the data objects. Any of them can be selected for tracing.
 import type { DataObject, DataPath, ObjectPosition } from '../../contract/follow.ts'
 import { Badge, CommandLine, formatBytes, formatDuration, href } from '../kit/mod.ts'
 import { PathSection } from './section.tsx'
@@ -19,7 +19,7 @@ function locateWords({ door, name, byte, objects }: DataPath): string[] {
 }
 
 export const LookupSteps = ({ way, chosen, onChoose }: Choice) => (
-  <PathSection id="door" title={text.doorTitle[way.door]} why={text.doorWhy[way.door]}>
+  <PathSection id="lookup" title={text.lookupTitle[way.door]} why={text.lookupWhy[way.door]}>
     <ol class="follow-steps">
       {way.steps.map(({ what, details, spot, ms }, i) => (
         <li key={i}>

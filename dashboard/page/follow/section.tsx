@@ -1,7 +1,7 @@
-// Station: one numbered stop on the way, with the reason for it beside its drawing.
+// PathSection: one numbered section of the data path, with an explanation next to its diagram.
 import type { ComponentChildren } from 'preact'
 
-export type SectionId = 'door' | 'objects' | 'hash' | 'crush' | 'osds' | 'times' | 'copies'
+export type SectionId = 'lookup' | 'objects' | 'hash' | 'crush' | 'osds' | 'times' | 'copies'
 
 export const PathSection = ({ id, title, why, children }: { id: SectionId; title: string; why: string; children: ComponentChildren }) => (
   <section id={`follow-${id}`} class="follow-station card" aria-label={title} tabIndex={-1}>

@@ -1,4 +1,4 @@
-// Summary: the whole way in one line, which stays in sight. Each stop leads to its station.
+// Summary: the whole data path in one sticky line. Each item links to its section.
 import type { ComponentChildren } from 'preact'
 import type { DataPath, ObjectPosition, Placement } from '../../contract/follow.ts'
 import { Badge } from '../kit/mod.ts'
@@ -6,7 +6,7 @@ import { copyTone } from './osds.tsx'
 import { type Changes, hex, osdName, stateTone } from './placement.ts'
 import { type SectionId, showSection } from './section.tsx'
 import { text } from './texts/placement.ts'
-import { text as doorText } from './texts/resolution.ts'
+import { text as lookupText } from './texts/resolution.ts'
 
 const Stop = ({ to, label, isChanged, children }: { to: SectionId; label: string; isChanged?: boolean; children: ComponentChildren }) => (
   <li data-to={to}>
@@ -34,11 +34,11 @@ export function Summary({
   return (
     <ol class="follow-summary" aria-label={text.summary}>
       {way && way.door !== 'rados' && (
-        <Stop to="door" label={doorText.doors[way.door]}>
+        <Stop to="lookup" label={lookupText.interfaces[way.door]}>
           <code>{way.name}</code>
         </Stop>
       )}
-      <Stop to="objects" label={doorText.doors.rados}>
+      <Stop to="objects" label={lookupText.interfaces.rados}>
         <code>{spot.oid}</code>
       </Stop>
       {placement && (

@@ -1,4 +1,4 @@
-// The station of times: a real read or write, with a lane for the client and one for each OSD.
+// The latency section: times a real read or write, with one lane for the client and one for each OSD.
 import './times.css'
 import { useEffect, useState } from 'preact/hooks'
 import { type ObjectPosition, type Placement, PROBE_BYTES, PROBE_NAMESPACE, type Stage, type Timing } from '../../contract/follow.ts'
@@ -7,7 +7,7 @@ import { isActive, osdName } from './placement.ts'
 import { PathSection } from './section.tsx'
 import { text } from './texts/times.ts'
 
-/** Of the stages that are half of a round trip. */
+/** The tone of the stages that are estimated as half of a round trip. */
 const TRAVEL = 'info'
 const tones: Readonly<Record<Stage['what'], Tone>> = {
   request: TRAVEL,
@@ -21,7 +21,7 @@ const tones: Readonly<Record<Stage['what'], Tone>> = {
 }
 
 export function Times({ spot, placement }: { spot: ObjectPosition; placement: Placement }) {
-  // A read changes nothing, so the first is not asked for.
+  // A read changes nothing, so the first one runs automatically.
   const [wanted, want] = useState<{ kind: Timing['kind']; epoch: number }>({ kind: 'read', epoch: placement.epoch })
   const take = async (signal: AbortSignal): Promise<Timing> => {
     try {

@@ -1,4 +1,4 @@
-// The view "Follow a byte": a name, and the stations of its way from the door down to the disks.
+// The data path view: a name, and the sections that trace it from the interface down to the disks.
 import './follow.css'
 import { useComputed } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
@@ -18,7 +18,7 @@ import { text as copiesText } from './texts/redundancy.ts'
 import { text } from './texts/resolution.ts'
 import { Times } from './times.tsx'
 
-/** For a cluster that is slow, not stuck. */
+/** The timeout after "Wait longer", for a cluster that is only slow. */
 const LONG_TIMEOUT_MS = 30_000
 
 export function Follow() {
@@ -66,7 +66,7 @@ function LookupResult({ name, byte, namespace }: { name: string; byte?: string; 
   )
 }
 
-/** The object that has the byte: of a clone, the last of the chain. Without any bytes, the last that the door reads. */
+/** Returns the object that contains the byte; for a clone, the last in the parent chain. Without data, returns the last metadata object. */
 function initialPosition({ way, stuck }: Lookup): ObjectPosition | undefined {
   if (!way) return stuck?.at
   const holders = way.objects.filter(({ hasByte }) => hasByte)

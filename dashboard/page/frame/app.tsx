@@ -1,4 +1,4 @@
-// The frame: signs in, and shows the view that the address names beside the menu.
+// The application frame: handles sign-in, and shows the menu and the view that the URL selects.
 import './frame.css'
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks'
 import { checkSession, Empty, Loaded, Notice, route, session, Toasts, useFetched } from '../kit/mod.ts'
@@ -11,7 +11,7 @@ import { type View, type ViewName, views } from './views.ts'
 
 const isView = (name: string): name is ViewName => Object.hasOwn(views, name)
 
-/** A view that fails leaves the frame and the other views whole. */
+/** An error in one view does not affect the frame or the other views. */
 function Content({ view }: { view: View }) {
   const [thrown] = useErrorBoundary((error) => reportError(error))
   const { value: Component, error = thrown } = useFetched(view.load, [view])
@@ -32,7 +32,7 @@ function Frame({ name }: { name: string }) {
   useEffect(() => {
     document.title = `${title} · Sepiola`
   }, [title])
-  // So that a screen reader names the new view, and Tab goes on inside it.
+  // Lets a screen reader announce the new view, and makes Tab continue inside it.
   useEffect(() => {
     heading.current?.focus()
     scrollTo(0, 0)

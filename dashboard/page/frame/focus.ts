@@ -1,7 +1,7 @@
-// Keeps the keyboard's place: when the control that has the focus is removed or disabled, the nearest card or view around it takes over.
+// Focus recovery: when the focused control is removed or disabled, the nearest enclosing card or view receives the focus.
 
 export function keepFocus(root: HTMLElement): void {
-  /** The control, then all that is around it. */
+  /** The focused control, followed by its ancestors. */
   let path: HTMLElement[] = []
   root.addEventListener('focusin', (event) => {
     path = event.composedPath().filter((target) => target instanceof HTMLElement)

@@ -1,4 +1,4 @@
-// The menu: beside the view, or on a narrow screen above it and folded.
+// The menu: next to the view, or collapsed above it on a narrow screen.
 import { useEffect, useState } from 'preact/hooks'
 import { href, route, session, signOut } from '../kit/mod.ts'
 import { Settings } from './settings.tsx'

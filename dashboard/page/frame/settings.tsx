@@ -1,4 +1,4 @@
-// The reader's choices: theme and language.
+// The theme and language selectors.
 import { language, Segmented, themeChoice } from '../kit/mod.ts'
 import { text } from './texts.ts'
 

@@ -1,4 +1,4 @@
-// Asks for the cluster's password.
+// The sign-in form, which asks for the dashboard password.
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { type ApiError, CommandLine, Field, href, Notice, signIn } from '../kit/mod.ts'
 import { Settings } from './settings.tsx'

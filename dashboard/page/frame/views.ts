@@ -1,4 +1,4 @@
-// The views, by the name that they have in the address. Each is loaded when it is first shown.
+// The views, by their names in the URL. Each is loaded when it is first shown.
 import type { ComponentType } from 'preact'
 import type { text } from './texts.ts'
 
@@ -6,9 +6,9 @@ export type ViewName = keyof typeof text.views
 
 export interface View {
   readonly group: keyof typeof text.groups
-  /** A path in a square of 24. */
+  /** An SVG path in a 24 x 24 box. */
   readonly icon: string
-  /** It needs neither a cluster nor a session. */
+  /** The view needs neither a cluster nor a session. */
   readonly isPublic?: boolean
   load(): Promise<ComponentType>
 }

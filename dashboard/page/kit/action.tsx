@@ -1,4 +1,4 @@
-// Action: a button, and beside it the command that does the same.
+// Action: a button, displayed with the equivalent command.
 
 import { useId, useRef, useState } from 'preact/hooks'
 import { clusterCall } from '../../contract/cluster-calls.ts'
@@ -11,7 +11,7 @@ import { route } from './route.ts'
 import { kitText } from './texts.ts'
 import { notify } from './toasts.tsx'
 
-/** Over HTTP beyond loopback browsers have no `navigator.clipboard`. */
+/** A fallback for plain HTTP on non-loopback addresses, where `navigator.clipboard` is unavailable. */
 function copyBySelection(text: string, button: HTMLElement): void {
   const area = Object.assign(document.createElement('textarea'), { value: text, className: 'unseen' })
   button.after(area)
@@ -40,7 +40,7 @@ export function CopyButton({ text }: { text: string }) {
 }
 
 interface Command {
-  /** Behind the program's name. */
+  /** The arguments after the program name. */
   readonly words: readonly string[]
   /** Default: sepiola. */
   readonly program?: string
@@ -48,10 +48,10 @@ interface Command {
   readonly input?: string
 }
 
-/** Browsers break a line behind any hyphen, and `--signal` would read as two words. */
+/** Prevents line breaks after hyphens, which would make `--signal` look like two words. */
 const withWholeWords = (line: string) => line.split(/(\S+)/).map((part) => (part.includes('-') ? <span>{part}</span> : part))
 
-/** What is copied also names the cluster's directory, so that it works in any folder. */
+/** Displays a command. The copied text includes `--dir`, so that it works from any directory. */
 export function CommandLine({ words, program = 'sepiola', input, id }: Command & { id?: string }) {
   const { dir, isInline } = session.value?.cluster ?? {}
   const call = isInline && program === 'sepiola' ? clusterCall(words) : undefined
@@ -67,19 +67,19 @@ export function CommandLine({ words, program = 'sepiola', input, id }: Command &
 
 interface ActionProps extends Command {
   readonly label: string
-  /** Commands that follow the first, each if the last has succeeded. */
+  /** Further commands. Each runs only if the previous one succeeded. */
   readonly andThen?: readonly (readonly string[])[]
   readonly tone?: 'primary' | 'danger'
   readonly disabled?: boolean
-  /** Enter in its form clicks it, and it runs only if the form is valid. */
+  /** The button submits its form: Enter activates it, and it runs only if the form is valid. */
   readonly submits?: boolean
-  /** Asked first, where something is lost for good. */
+  /** The confirmation prompt for an irreversible action. */
   readonly confirm?: string
-  /** How long it runs on a healthy cluster, if that is long. */
+  /** The expected duration of a long-running command on a healthy cluster. */
   readonly takesMs?: number
-  /** Does the work, where the server cannot run the command itself. */
+  /** Performs the action if the server cannot run the command itself. */
   perform?(): Promise<unknown>
-  /** Not called when the user has left for another view, from which it might call them back. */
+  /** Not called if the user has switched views, because it might navigate back. */
   onDone?(outcome: CommandOutcome | undefined): void
 }
 
@@ -108,7 +108,7 @@ export function Action(props: ActionProps) {
       if (route.peek().view === view) props.onDone?.(outcome)
     } catch (error) {
       const { message } = error as Error
-      // Meanwhile the button may have gone, or turned into another.
+      // The button may have been removed or changed its command in the meantime.
       if (button.current && shown.current === shellLine(words)) setFailure({ of: shown.current, message })
       else notify(`${label}: ${message}`, 'error')
     } finally {

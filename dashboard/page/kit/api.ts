@@ -1,4 +1,4 @@
-// Calls to the dashboard's server, and the session in which they are made. Paths are those behind api/.
+// The client of the dashboard's API, and its session. Paths are relative to api/.
 import { signal } from '@preact/signals'
 import type { CommandOutcome } from '../../contract/commands.ts'
 import { type ClusterInfo, type ErrorResponse, type SessionState, TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
@@ -6,11 +6,11 @@ import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { stored } from './stored.ts'
 import { kitText } from './texts.ts'
 
-/** Parameters that are undefined are left out. */
+/** Query parameters. Undefined values are omitted. */
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>
 
 export class ApiError extends Error {
-  /** 0: no answer came. */
+  /** 0 if there was no response. */
   readonly status: number
   readonly code: string | undefined
   constructor(status: number, { error, code }: ErrorResponse) {
@@ -21,7 +21,7 @@ export class ApiError extends Error {
 }
 
 const token = stored<string>('token', '')
-/** Undefined until the server has answered. */
+/** Undefined until the server has responded. */
 export const session = signal<SessionState>()
 
 export function search(query: Query): string {
@@ -29,10 +29,10 @@ export function search(query: Query): string {
   return pairs.length > 0 ? `?${new URLSearchParams(pairs)}` : ''
 }
 
-/** For what the browser fetches by itself: a download, an image, an EventSource, an XMLHttpRequest. */
+/** Returns a URL with the token, for downloads, images, EventSource and XMLHttpRequest. */
 export const apiUrl = (path: string, query: Query = {}): string => `api/${path}${search({ ...query, [TOKEN_PARAMETER]: token.peek() })}`
 
-/** @throws ApiError unless the answer is a success. */
+/** @throws ApiError unless the response has a success status. */
 export async function request(path: string, query: Query = {}, init: RequestInit = {}): Promise<Response> {
   const headers = new Headers(init.headers)
   headers.set(TOKEN_HEADER, token.peek())
@@ -41,7 +41,7 @@ export async function request(path: string, query: Query = {}, init: RequestInit
   })
   if (response.ok) return response
   if (response.status === 401) session.value = { hasCluster: true }
-  // A proxy's refusals are no JSON.
+  // A proxy's error responses are not JSON.
   throw new ApiError(response.status, await response.json().catch(() => ({ error: `HTTP ${response.status} ${response.statusText}` })))
 }
 
@@ -60,7 +60,7 @@ function succeeded(outcome: CommandOutcome): CommandOutcome {
 
 const TICKET_EVERY_MS = 250
 
-/** Has the server run `sepiola WORDS`, and holds no connection while that waits. @throws Error in the command's own words when it fails. */
+/** Runs `sepiola WORDS` on the server, without holding a connection while it waits. @throws Error with the command's message on failure. */
 export async function run(words: readonly string[], { input }: { input?: string } = {}): Promise<CommandOutcome> {
   const headers = { 'content-type': 'application/json', prefer: ACCEPTS_TICKET }
   let response = await request('commands/run', {}, { method: 'POST', headers, body: JSON.stringify({ words, input }) })
@@ -72,13 +72,13 @@ export async function run(words: readonly string[], { input }: { input?: string 
   return succeeded(await response.json())
 }
 
-/** The answer in JSON of a command that changes nothing. */
+/** Runs a read-only command and returns its JSON output. */
 export async function ask<T>(words: readonly string[], signal?: AbortSignal): Promise<T> {
   const end = words.includes('--') ? words.indexOf('--') : words.length
   return JSON.parse(succeeded(await post('commands/run', { words: words.toSpliced(end, 0, '--format', 'json') }, signal)).out)
 }
 
-/** Also for an event stream that has failed, which does not tell why. */
+/** Refreshes the session state. Also called after an event stream fails, because EventSource does not report the cause. */
 export async function checkSession(): Promise<void> {
   const now = await get<SessionState>('session')
   if (JSON.stringify(now) !== JSON.stringify(session.peek())) session.value = now
@@ -94,7 +94,7 @@ export async function signIn(password: string): Promise<void> {
 }
 
 export async function signOut(): Promise<void> {
-  // Without its token the session is of no use, whether the server has heard of that or not.
+  // Discarding the token makes the session unusable even if this request fails.
   await request('session', {}, { method: 'DELETE' }).catch(() => {})
   token.value = ''
   session.value = { hasCluster: true }

@@ -1,4 +1,4 @@
-// Small pieces without state. The frame draws a view's h1; a card has an h2.
+// Small stateless components. The frame renders a view's h1; a card has an h2.
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 import { kitText } from './texts.ts'
@@ -33,7 +33,7 @@ export const Notice = ({ tone = 'info', children }: Holder & { tone?: Tone }) =>
 
 export const Empty = ({ children }: Holder) => <div class="empty">{children ?? kitText.nothing}</div>
 
-/** Around one input or select. */
+/** A label and hint around one input or select. */
 export const Field = ({ label, hint, children }: Holder & { label: string; hint?: string }) => (
   <div class="field">
     {/* biome-ignore lint/a11y/noLabelWithoutControl: the control is the child */}
@@ -45,7 +45,7 @@ export const Field = ({ label, hint, children }: Holder & { label: string; hint?
   </div>
 )
 
-/** Names and their values; those without a value are left out. */
+/** A list of names and values. Entries without a value are omitted. */
 export const Facts = ({ items }: { items: readonly (readonly [name: string, value: ComponentChildren])[] }) => (
   <dl class="facts">
     {items
@@ -64,7 +64,7 @@ export const Meter = ({ value, label, tone = 'accent' }: { value: number; label:
   <progress class={`meter tone-${tone}`} value={Number.isFinite(value) ? value : 0} aria-label={label} />
 )
 
-/** One of a few choices. */
+/** A segmented control for a few choices. */
 export function Segmented<T extends string | number>(props: {
   label: string
   value: T

@@ -1,4 +1,4 @@
-// Dialog: the browser's modal one, which keeps the focus inside and gives it back. It is open as long as it is rendered.
+// Dialog: a native modal dialog, which traps the focus and restores it on close. It is open while it is rendered.
 import type { ComponentChildren } from 'preact'
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
 import { kitText } from './texts.ts'

@@ -1,4 +1,4 @@
-// Data that a view asks the server for, and how it looks while it loads or has failed.
+// Fetches data for a view, and displays its loading and error states.
 import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { Notice } from './components.tsx'
@@ -8,13 +8,13 @@ export interface FetchState<T> {
   readonly value?: T
   readonly error?: Error
   readonly isLoading: boolean
-  /** Asks again; the value stays until the answer comes. */
+  /** Fetches again. The old value remains until the response arrives. */
   reload(): void
 }
 
 /**
- * @param subject what is asked for: the value of another is never shown.
- * @param version reloads when it changes.
+ * @param subject identifies the data. A value fetched for another subject is never returned.
+ * @param version triggers a reload when it changes.
  */
 export function useFetched<T>(load: (signal: AbortSignal) => Promise<T>, subject: readonly unknown[], version?: unknown): FetchState<T> {
   const [round, setRound] = useState(0)
@@ -36,7 +36,7 @@ export function useFetched<T>(load: (signal: AbortSignal) => Promise<T>, subject
 
 const SLOW_NOTICE_MS = 4000
 
-/** Whether the component has been shown for that long. */
+/** Returns whether the component has been mounted for `afterMs`. */
 export function useIsLate(afterMs: number): boolean {
   const [isLate, setLate] = useState(false)
   useEffect(() => {

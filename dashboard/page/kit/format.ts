@@ -1,11 +1,11 @@
-// Numbers, sizes and times as people read them.
+// Formats numbers, sizes and times for display.
 import { texts } from './texts.ts'
 
 const units = texts({ s: 's', min: 'min', h: 'h', d: 'd' }, { s: '秒', min: '分钟', h: '小时', d: '天' })
 const numbers = new Intl.NumberFormat('en', { maximumFractionDigits: 2 })
 const two = (n: number): string => String(n).padStart(2, '0')
 
-/** Whole from 100 on, else with three digits. */
+/** Rounds to an integer from 100 upwards, and otherwise to three significant digits. */
 export const formatNumber = (n: number): string => numbers.format(Math.abs(n) >= 100 ? Math.round(n) : Number(n.toPrecision(3)))
 
 export function formatBytes(bytes: number): string {
@@ -21,7 +21,7 @@ export function formatDuration(ms: number): string {
   return ms < 172_800_000 ? `${Math.floor(ms / 3_600_000)} ${units.h}` : `${Math.floor(ms / 86_400_000)} ${units.d}`
 }
 
-/** The time of day, in the reader's zone. */
+/** Formats the time of day in the user's time zone. */
 export function formatTime(at: number | string): string {
   const date = new Date(at)
   return `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`

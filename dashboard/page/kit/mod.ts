@@ -1,4 +1,4 @@
-// The kit that all views are made of. Colours: tokens.css. Plain elements and the classes for layout: elements.css.
+// The UI kit that all views use. Colours are in tokens.css; plain elements and layout classes are in elements.css.
 export { Action, CommandLine, CopyButton } from './action.tsx'
 export { ApiError, apiUrl, ask, checkSession, get, post, type Query, request, run, session, signIn, signOut } from './api.ts'
 export { Badge, Card, Empty, Facts, Field, Meter, Notice, Segmented, type Tone } from './components.tsx'

@@ -1,4 +1,4 @@
-// The address behind the #: a view and its parameters, so that whatever is shown can be linked to and gone back from.
+// Hash routing. The URL fragment holds the view and its parameters, so links and the Back button work for every view.
 import { signal } from '@preact/signals'
 import { type Query, search } from './api.ts'
 
@@ -12,7 +12,7 @@ addEventListener('hashchange', () => (route.value = current()))
 
 export const href = (view: string, params: Query = {}): string => `#/${view}${search(params)}`
 
-/** @param replace makes no step for the browser's Back. */
+/** @param replace replaces the current history entry instead of adding one. */
 export function go(view: string, params: Query = {}, { replace = false } = {}): void {
   history[replace ? 'replaceState' : 'pushState'](null, '', href(view, params))
   route.value = current()

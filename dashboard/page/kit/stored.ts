@@ -1,4 +1,4 @@
-// A signal that the browser remembers, and that all tabs of the page share.
+// A signal that is persisted in localStorage and shared by all dashboard tabs.
 import { type Signal, signal } from '@preact/signals'
 
 export function stored<T extends string>(name: string, fallback: T): Signal<T> {
@@ -9,7 +9,7 @@ export function stored<T extends string>(name: string, fallback: T): Signal<T> {
     value.value = (localStorage.getItem(key) as T | null) ?? fallback
     value.subscribe((now) => (now === fallback ? localStorage.removeItem(key) : localStorage.setItem(key, now)))
   } catch {
-    // Where storage is forbidden, the value lasts as long as the tab.
+    // If storage is blocked, the value lasts as long as the tab.
   }
   addEventListener('storage', (event) => {
     if (event.key === key) value.value = (event.newValue as T | null) ?? fallback

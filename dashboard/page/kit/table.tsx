@@ -1,4 +1,4 @@
-// Table: rows by columns; a long one is shown a part at a time, a wide one scrolls inside itself.
+// Table: a long table is shown incrementally, and a wide table scrolls horizontally.
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { Empty } from './components.tsx'
@@ -8,7 +8,7 @@ export interface Column<Row> {
   readonly title: string
   cell(row: Row): ComponentChildren
   readonly isNumber?: boolean
-  /** Left out on a phone. */
+  /** Hidden on a phone. */
   readonly isMinor?: boolean
 }
 

@@ -1,4 +1,4 @@
-// The page's languages. Each view has its words in a texts.ts; the type checker sees to it that none lacks its translation.
+// Localisation. Each view keeps its texts in a texts.ts, and the type checker ensures that every text has a translation.
 import { stored } from './stored.ts'
 
 const preferred = navigator.languages.find((tag) => /^(en|zh)\b/.test(tag))
@@ -8,7 +8,7 @@ language.subscribe((now) => {
   document.documentElement.lang = now === 'zh' ? 'zh-Hans' : 'en'
 })
 
-/** Each entry is that of the language chosen; a component that reads one is drawn anew when the language changes. */
+/** Returns texts in the selected language. A component that reads one re-renders when the language changes. */
 export function texts<T extends object>(english: T, chinese: NoInfer<T>): Readonly<T> {
   return new Proxy(english, { get: (_, key) => (language.value === 'zh' ? chinese : english)[key as keyof T] })
 }
@@ -16,9 +16,9 @@ export function texts<T extends object>(english: T, chinese: NoInfer<T>): Readon
 export const kitText = texts(
   {
     loading: 'Loading…',
-    waiting: 'The cluster does not answer yet. Is a daemon down, or a placement group inactive?',
-    stillRuns: 'Still running. If it needs a daemon that is down, it waits for that. It goes on when you leave.',
-    retry: 'Try again',
+    waiting: 'The cluster has not responded yet. A daemon may be down, or a placement group may be inactive.',
+    stillRuns: 'The command is still running, and may be waiting for a daemon that is down. It continues if you leave this view.',
+    retry: 'Retry',
     close: 'Close',
     cancel: 'Cancel',
     copy: 'Copy',
@@ -26,11 +26,11 @@ export const kitText = texts(
     done: 'Done',
     nothing: 'Nothing here yet.',
     more: (count: number) => `Show more (${count} left)`,
-    unreachable: 'The dashboard’s server does not answer. Has the cluster been stopped?',
+    unreachable: 'The dashboard server is not responding. Check that the cluster is still running.',
   },
   {
     loading: '加载中…',
-    waiting: '集群尚未响应。是否有守护进程宕机，或有归置组处于非活动状态？',
+    waiting: '集群尚未响应。可能有守护进程宕机，或有归置组处于非活动状态。',
     stillRuns: '仍在执行。如果所需的守护进程已宕机，它会一直等待。离开此处不会中止它。',
     retry: '重试',
     close: '关闭',
@@ -40,6 +40,6 @@ export const kitText = texts(
     done: '已完成',
     nothing: '暂无内容。',
     more: (count) => `显示更多（还有 ${count} 项）`,
-    unreachable: '仪表盘服务器没有响应。集群是否已停止？',
+    unreachable: '仪表盘服务器没有响应。请检查集群是否仍在运行。',
   },
 )

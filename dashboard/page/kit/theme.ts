@@ -1,4 +1,4 @@
-// Light and dark, as the system or the reader chooses, and the colours for what is drawn on a canvas.
+// The light or dark theme, chosen by the system or the user, and resolved colours for canvas drawing.
 import { computed, type ReadonlySignal, signal } from '@preact/signals'
 import { stored } from './stored.ts'
 
@@ -20,7 +20,7 @@ theme.subscribe((now) => {
 
 const resolved = new Map<string, string>()
 
-/** A token of tokens.css as rgb(): `colour('ok')`. It reads `theme`, so an effect that calls it runs again when that changes. */
+/** Resolves a token of tokens.css to rgb(): `colour('ok')`. It reads `theme`, so a calling effect reruns when the theme changes. */
 export function colour(token: string): string {
   const key = `${theme.value} ${token}`
   let value = resolved.get(key)

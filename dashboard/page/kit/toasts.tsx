@@ -1,4 +1,4 @@
-// Short messages at the edge of the page, which screen readers say too. Errors stay until they are closed.
+// Toasts: short notifications, which screen readers also announce. Errors remain until they are closed.
 import { signal } from '@preact/signals'
 import type { Tone } from './components.tsx'
 import { kitText } from './texts.ts'

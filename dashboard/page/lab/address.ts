@@ -1,4 +1,4 @@
-// The address of a run in the page.
+// The URL of a laboratory run.
 
 import { queryOf } from '../../../src/lab-contract/link.ts'
 import type { LabRun } from '../../../src/lab-contract/types.ts'

@@ -1,4 +1,4 @@
-// The tones and signs of messages and phases, and the form of virtual time.
+// The colours and symbols of messages and phases, and the format of virtual time.
 import type { LabCopy, LabMessage, LabTopic } from '../../../src/lab-contract/types.ts'
 import type { Tone } from '../kit/mod.ts'
 
@@ -14,7 +14,7 @@ const topicTones: Readonly<Record<LabTopic, Tone>> = {
 }
 export const messageTone = ({ fate, topic }: LabMessage): Tone => (fate === 'lost' || fate === 'held' ? 'error' : topicTones[topic])
 export const fateSigns: Readonly<Record<LabMessage['fate'], string>> = { flying: '', held: '‖ ', delivered: '✓ ', lost: '× ' }
-/** All messages of elections and Paxos have one type; their summaries begin with what they are. */
+/** All election and Paxos messages share one type, so their name is the first word of the summary. */
 export const messageName = ({ type, summary }: LabMessage): string => (type === 'MonPaxos' && summary.split(' ')[0]) || type
 
 export const roles = {
@@ -35,6 +35,6 @@ export function roleOf({ phase, state, missing, isBackfilling }: LabCopy): Role 
   return phase === 'stray' ? 'stray' : 'peering'
 }
 
-/** A message takes a fraction of a millisecond. */
+/** Uses four decimals, because a message takes a fraction of a millisecond. */
 export const clock = (ms: number): string => `${(ms / 1000).toFixed(4)} s`
 export const shortName = (node: string): string => node.replace(/^client\.(?!\d)/, '')

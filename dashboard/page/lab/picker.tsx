@@ -6,7 +6,7 @@ import { lessonCatalogue } from '../../lab/lessons/catalogue.ts'
 import { Card, Field, go, href } from '../kit/mod.ts'
 import { say, text } from './texts.ts'
 
-/** Its fields are named as a link names them. */
+/** A form whose field names are the link's parameter names. */
 function SeedForm(props: { title: string; about: string; submit: string; children: ComponentChildren }) {
   function open(event: Event & { currentTarget: HTMLFormElement }): void {
     event.preventDefault()

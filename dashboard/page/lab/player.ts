@@ -1,9 +1,12 @@
-// Player: moves a simulator along its run, by hand or by itself. Only the newest wish counts, so a held key or a dragged slider piles nothing up.
+// Player: moves a simulator through its run, manually or automatically. Only the latest move applies, so key repeats and slider drags do
+// not queue up.
 import { signal } from '@preact/signals'
 import { type LabAction, type LabFrame, type LabRequest, type LabRun, QUIET_MS, type Stride } from '../../../src/lab-contract/types.ts'
 import { Simulator } from './simulator.ts'
 
-/** How far each move goes, and how long its frame stays. Each stays `haste` times as long as the last, so that no exchange drags on. */
+/**
+ * The stride of each move and how long its frame is shown. Each frame lasts `haste` times as long as the last, to speed up long exchanges.
+ */
 export const speeds = {
   slow: { by: 'message', stayMs: 900, haste: 1 },
   brisk: { by: 'message', stayMs: 550, haste: 0.93 },
@@ -14,24 +17,24 @@ export type Speed = keyof typeof speeds
 
 const STAY_MS_MIN = 30
 
-/** The props of whatever shows a part of a run. */
+/** The props of every component that shows part of a run. */
 export interface RunProps {
   readonly player: Player
   readonly frame: LabFrame
 }
 
-/** Where a lesson stops next. */
+/** Returns the step of the lesson's next chapter. */
 export const nextChapter = ({ lesson, step }: LabFrame): number | undefined => lesson?.chapters.find((chapter) => chapter.step > step)?.step
 
 export class Player {
   readonly simulator = new Simulator()
   readonly isPlaying = signal(false)
   readonly speed = signal<Speed>('brisk')
-  /** The node that was clicked. */
+  /** The selected node. */
   readonly chosen = signal<string | undefined>(undefined)
-  /** Counts the messages that were clicked: each is scrolled into view once. */
+  /** Counts message selections, so that each is scrolled into view once. */
   readonly inspections = signal(0)
-  /** Counts wishes: what an earlier one began ends. */
+  /** Incremented by each user request, which cancels the work of earlier requests. */
   #generation = 0
   #moving: Promise<unknown> | undefined
 
@@ -54,13 +57,13 @@ export class Player {
     return this.move({ kind: 'seek', step })
   }
 
-  /** To the end, or to what went wrong. */
+  /** Moves to the end of the run, or to the first violation. */
   async finish(): Promise<void> {
     const failedStep = (await this.move({ kind: 'finish' }))?.verdict?.failedStep
     if (failedStep !== undefined) await this.seek(failedStep)
   }
 
-  /** Acts, and plays what follows from it. An action never gives way to a newer wish. */
+  /** Performs an action and plays its consequences. A newer request never cancels an action. */
   async act(action: LabAction): Promise<void> {
     this.pause()
     const wish = this.#generation
@@ -78,7 +81,7 @@ export class Player {
     else void this.play()
   }
 
-  /** Up to the next chapter, the end of the run, or until nothing happens any more. */
+  /** Plays until the next chapter, the end of the run, or until the cluster is idle. */
   async play(): Promise<void> {
     this.pause()
     const wish = this.#generation
@@ -93,13 +96,13 @@ export class Player {
       if (!frame || frame.step === before.step || frame.step === limit) break
       if (limit === undefined && frame.timeMs - before.timeMs >= QUIET_MS) break
       await stayed
-      // A hidden page is not drawn, so its run waits.
+      // A hidden tab is not rendered, so playback waits.
       if (document.hidden) await new Promise(requestAnimationFrame)
     }
     if (wish === this.#generation) this.isPlaying.value = false
   }
 
-  /** Undefined also where a newer wish has come meanwhile. */
+  /** Also returns undefined if a newer request has superseded this one. */
   async #inTurn(request: LabRequest): Promise<LabFrame | undefined> {
     const wish = this.#generation
     await this.#moving

@@ -1,13 +1,13 @@
-// Simulator: the page's end of the worker in which one run lives.
+// Simulator: the main thread's handle on the worker that hosts one run.
 import { signal } from '@preact/signals'
 import type { LabFrame, LabProgress, LabRequest, LocalizedText } from '../../../src/lab-contract/types.ts'
 import { type FromWorker, type ToWorker, WORKER_FILE } from '../../contract/lab-worker.ts'
 
 export class Simulator {
   readonly frame = signal<LabFrame | undefined>(undefined)
-  /** Of a request that takes long. */
+  /** The progress of a slow request. */
   readonly progress = signal<LabProgress | undefined>(undefined)
-  /** Why the last request was not served. */
+  /** The error of the last request. */
   readonly refusal = signal<LocalizedText | undefined>(undefined)
   /** The step of the frame before this one. */
   stepBefore = 0
@@ -20,12 +20,15 @@ export class Simulator {
     this.#worker.onerror = ({ message }) => {
       this.refusal.value = message
         ? { en: `The simulator has stopped: ${message}`, zh: `模拟器已停止：${message}` }
-        : { en: 'The simulator could not be loaded. Does its server still run?', zh: '无法加载模拟器。它的服务器还在运行吗？' }
+        : {
+            en: 'The simulator could not be loaded. Check that the server is still running.',
+            zh: '无法加载模拟器。请检查服务器是否仍在运行。',
+          }
       this.close()
     }
   }
 
-  /** Undefined: refused, or closed. */
+  /** Sends a request. Resolves to undefined if it is rejected or the simulator is closed. */
   ask(request: LabRequest): Promise<LabFrame | undefined> {
     if (this.#isClosed) return Promise.resolve(undefined)
     this.#worker.postMessage(request)

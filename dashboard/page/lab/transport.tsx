@@ -1,4 +1,4 @@
-// Transport: the buttons, keys and slider that move through a run.
+// Transport: the playback buttons, keyboard shortcuts and slider.
 import { useEffect, useState } from 'preact/hooks'
 import { clock } from './appearance.ts'
 import { type Player, type RunProps, type Speed, speeds } from './player.ts'
@@ -6,7 +6,7 @@ import { text } from './texts.ts'
 
 interface Control {
   readonly name: keyof typeof text.controls
-  /** As aria-keyshortcuts has it. */
+  /** In the syntax of aria-keyshortcuts. */
   readonly keys: string
   readonly icon: string
   press(player: Player): unknown
@@ -28,7 +28,7 @@ const controls: readonly Control[] = [
   { name: 'last', keys: 'End', icon: 'M18 6v12M6 6l7 6-7 6', press: (p) => p.finish() },
 ]
 
-/** Keys that the focused element has a use for stay its own. */
+/** Returns the control for a key, unless the focused element uses that key itself. */
 function controlOf(event: KeyboardEvent): Control | undefined {
   const key = event.key === ' ' ? 'Space' : event.key
   const owners = `input, select, textarea, .table, .lab-scroll${key === 'Space' ? ', button, summary' : ''}`
@@ -37,7 +37,7 @@ function controlOf(event: KeyboardEvent): Control | undefined {
 }
 
 function Scrubber({ player, frame }: RunProps) {
-  // The thumb stays under the finger while the simulator is on its way.
+  // Keeps the thumb under the pointer while the simulator seeks.
   const [wanted, setWanted] = useState<number>()
   async function seek(step: number): Promise<void> {
     setWanted(step)

@@ -1,4 +1,4 @@
-// The laboratory's view: the run that the address names, or else the choice of one.
+// The laboratory view: the run specified in the URL, or otherwise the run picker.
 import './lab.css'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { runOf } from '../../../src/lab-contract/link.ts'

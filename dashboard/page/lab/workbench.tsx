@@ -1,4 +1,4 @@
-// Bench: an open run, with its stage and all panels. The address follows the run, so that it always leads to what is shown.
+// Workbench: an open run, with its stage and all panels. The URL is kept in sync with the displayed step.
 import './panels/panels.css'
 import { useEffect, useState } from 'preact/hooks'
 import type { LabFrame } from '../../../src/lab-contract/types.ts'
@@ -17,7 +17,7 @@ import { Stage } from './stage/stage.tsx'
 import { say, text } from './texts.ts'
 import { Transport } from './transport.tsx'
 
-/** Browsers limit how often a page may change its address. */
+/** Browsers rate-limit history updates. */
 const ADDRESS_DELAY_MS = 350
 
 function useAddress(address: string): void {

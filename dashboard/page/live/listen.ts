@@ -1,17 +1,18 @@
-// Listens to an event stream of the server. It is closed while the tab is hidden (browsers allow an origin six connections), and opened again after a loss.
+// Subscribes to a server event stream, and reconnects after a failure. The stream is closed while the tab is hidden, because browsers allow
+// only six connections per origin.
 import { apiUrl, checkSession } from '../kit/mod.ts'
 
 const RETRY_MS = { first: 1000, max: 8000 }
 
 interface Listener<T> {
-  /** @param isFirst of its connection. */
+  /** @param isFirst whether this is the first message of its connection. */
   onMessage(message: T, isFirst: boolean): void
   onLost?(): void
-  /** A stream that says nothing for so long is lost. */
+  /** The stream is treated as lost after this long without a message. */
   readonly silenceMs?: number
 }
 
-/** @returns what ends it. */
+/** @returns a function that unsubscribes. */
 export function listen<T>(path: string, listener: Listener<T>): () => void {
   let source: EventSource | undefined
   let timer: ReturnType<typeof setTimeout> | undefined
@@ -26,7 +27,7 @@ export function listen<T>(path: string, listener: Listener<T>): () => void {
     next()
   }
   function lost(): void {
-    // The server has refused it: the session may be over.
+    // The server rejected the stream, so the session may have expired.
     if (source?.readyState === EventSource.CLOSED) checkSession().catch(() => {})
     close()
     listener.onLost?.()

@@ -1,4 +1,4 @@
-// The cluster's health in the frame's header, and the notices that tell when views are stale. Screen readers say each change.
+// The health badge in the frame's header, and the notices about stale data. Screen readers announce each change.
 import './live.css'
 import { useEffect } from 'preact/hooks'
 import type { Picture } from '../../contract/live.ts'
@@ -9,10 +9,10 @@ import { healthOf, healthTones } from './tones.ts'
 
 export const HealthBadge = ({ of }: { of: Picture }) => <Badge tone={healthTones[healthOf(of)]}>{text.health[healthOf(of)]}</Badge>
 
-/** In place of a view, before the first picture. */
+/** Shown in place of a view until the first picture arrives. */
 export const Connecting = () => <output class="empty">{text.connecting}</output>
 
-/** The page is connected for as long as this is shown. */
+/** The event stream is connected while this component is mounted. */
 export function LiveStatus() {
   useEffect(connect, [])
   const now = latest.value

@@ -1,4 +1,4 @@
-// The state that the server pushes, as signals, and the moment that the user has gone back to.
+// Signals for the state that the server pushes, and for the past time that the user has selected.
 import { batch, computed, signal } from '@preact/signals'
 import type { Picture } from '../../contract/live.ts'
 import { patched, withSharedParts } from '../../contract/patch.ts'
@@ -15,24 +15,24 @@ import { ApiError, get, notify } from '../kit/mod.ts'
 import { listen } from './listen.ts'
 import { text } from './texts.ts'
 
-/** The server has news every second. */
+/** The stream's idle timeout. The server sends an update every second. */
 const SILENCE_MS = 20_000
 
-/** The cluster now; undefined before the first picture. */
+/** The current state of the cluster; undefined before the first picture. */
 export const latest = signal<Picture | undefined>(undefined)
 const past = signal<Picture | undefined>(undefined)
-/** What views show: now, or the moment that the user has gone back to. */
+/** The picture that views display: the current one, or that of the selected past time. */
 export const picture = computed(() => past.value ?? latest.value)
 export const isPast = computed(() => past.value !== undefined)
-/** The time that the user has asked for; its picture may still be on its way. */
+/** The selected past time. Its picture may still be loading. */
 export const moment = signal<number>()
 
 export const lines = signal<readonly SequencedEntry<Line>[]>([])
-/** In the order of their times. */
+/** Sorted by time. */
 export const events = signal<readonly SequencedEntry<ClusterEvent>[]>([])
 export const sample = signal<Sample>()
 export const isLost = signal(false)
-/** Counts the connections: between two of them, samples were missed. */
+/** Counts connections. Samples are missed between two connections. */
 export const connection = signal(0)
 
 function take(update: Update, isFirst: boolean): void {
@@ -48,7 +48,7 @@ function take(update: Update, isFirst: boolean): void {
   if (update.events.length > 0) events.value = [...events.value, ...update.events].sort((a, b) => a.atMs - b.atMs).slice(-EVENTS_MAX)
 }
 
-/** Keeps the signals up to date. @returns what ends that. */
+/** Keeps the signals up to date. @returns a function that disconnects. */
 export function connect(): () => void {
   const end = listen<Update>('live/stream', {
     onMessage: (update, isFirst) => batch(() => take(update, isFirst)),
@@ -72,7 +72,7 @@ export function goToNow(): void {
 
 let isFetching = false
 
-/** One picture is fetched at a time: of the moments that a slider passes meanwhile, only the last counts. */
+/** Selects a past time. Only one picture is fetched at a time; of the times selected meanwhile, only the last is fetched. */
 export async function goBackTo(ms: number): Promise<void> {
   const at = Math.round(ms)
   moment.value = at

@@ -1,4 +1,4 @@
-// The words of the frame's live parts: health, what is stale, and the way back in time.
+// Texts of the frame's live parts: health, stale data and the time bar.
 import { texts } from '../kit/mod.ts'
 
 export const text = texts(
@@ -7,31 +7,31 @@ export const text = texts(
       HEALTH_OK: 'Healthy',
       HEALTH_WARN: 'Warning',
       HEALTH_ERR: 'Error',
-      unknown: 'Health not known',
-      silent: 'Monitors are silent',
+      unknown: 'Health unknown',
+      silent: 'Monitors not responding',
     },
     nowIs: 'Now:',
-    connecting: 'Asking the cluster…',
+    connecting: 'Connecting to the cluster…',
     disconnected: 'Not connected',
-    lost: 'The connection to the dashboard’s server is lost, so what you see is old. The page keeps trying.',
+    lost: 'The connection to the dashboard server was lost, so the data shown is out of date. Reconnecting…',
     stale: (since: string) =>
-      `The monitors have not answered since ${since}. Daemons and faults are up to date; health, maps, placement groups and space are the last that were known.`,
+      `The monitors have not responded since ${since}. Daemons and faults are up to date. Health, maps, placement groups and capacity show their last known state.`,
     time: 'Time',
     live: 'Live',
-    howToGoBack: 'Drag the slider or choose an event to go back.',
-    past: (time: string) => `Looking back at ${time}`,
+    howToGoBack: 'Drag the slider or select an event to view a past state.',
+    past: (time: string) => `Viewing the state at ${time}`,
     epoch: (epoch: number) => `epoch ${epoch}`,
-    fromMap: 'This moment was not recorded: only its map is known.',
-    presentOnly: 'This view always shows the present.',
-    forgotten: 'Nothing is known of that moment any more.',
+    fromMap: 'This time was not recorded, so only its OSD map is available.',
+    presentOnly: 'This view always shows the current state.',
+    forgotten: 'No data is available for that time any more.',
     earlier: 'Previous event',
     later: 'Next event',
-    toNow: 'Back to now',
+    toNow: 'Back to live',
   },
   {
     health: { HEALTH_OK: '健康', HEALTH_WARN: '警告', HEALTH_ERR: '错误', unknown: '健康状况未知', silent: '监视器无响应' },
     nowIs: '当前：',
-    connecting: '正在询问集群…',
+    connecting: '正在连接集群…',
     disconnected: '未连接',
     lost: '与仪表盘服务器的连接已断开，显示的内容已过时。页面会持续重试。',
     stale: (since) => `监视器自 ${since} 起没有响应。守护进程和故障仍是最新的；健康状况、集群图、归置组和空间是最后已知的状态。`,
@@ -45,6 +45,6 @@ export const text = texts(
     forgotten: '该时刻的记录已不存在。',
     earlier: '上一个事件',
     later: '下一个事件',
-    toNow: '回到现在',
+    toNow: '返回实时',
   },
 )

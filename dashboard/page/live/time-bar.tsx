@@ -1,16 +1,16 @@
-// The bar that says which moment the views show, and moves it. It stands above the timeline, and above every view while the past is shown.
+// TimeBar: shows and changes the displayed time. It appears above the timeline, and above every view while a past time is selected.
 import { formatDate, formatTime } from '../kit/mod.ts'
 import { events, goBackTo, goToNow, latest, moment, picture } from './store.ts'
 import { text } from './texts.ts'
 import { eventTone } from './tones.ts'
 
-/** Earlier moments are reached by their events. */
+/** The slider's range. Earlier times are reached through their events. */
 const SLIDER_MS = 3_600_000
-/** Events of one colour that fall on the same of so many places share a mark. */
+/** The number of marker positions. Events with the same colour and position share a marker. */
 const PLACES = 250
 const VIEWS_WITH_PAST: readonly string[] = ['overview', 'map', 'pgs', 'charts', 'timeline', 'log', 'faults']
 
-/** With its date, unless that is today's. */
+/** Formats a time, with its date unless that is today. */
 export const formatMoment = (ms: number): string =>
   new Date(ms).toDateString() === new Date().toDateString() ? formatTime(ms) : formatDate(ms)
 

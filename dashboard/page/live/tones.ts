@@ -1,10 +1,10 @@
-// The colours of health and of events. Words always stand beside them.
+// The colours of health states and events. They are always accompanied by text.
 import type { Picture } from '../../contract/live.ts'
 import type { Change, ClusterEvent } from '../../contract/recording.ts'
 import type { Tone } from '../kit/mod.ts'
 
 export const healthTones = { HEALTH_OK: 'ok', HEALTH_WARN: 'warn', HEALTH_ERR: 'error', unknown: 'neutral', silent: 'error' } as const
-/** What silent monitors have said last is not the cluster's health. */
+/** While the monitors do not respond, their last report is not shown as the cluster's health. */
 export const healthOf = ({ silence, health }: Picture): keyof typeof healthTones => (silence ? 'silent' : health.status)
 
 const HARM: readonly Change['what'][] = ['ended', 'paused', 'injected', 'damaged', 'partitioned', 'silent']

@@ -1,4 +1,4 @@
-// The cluster's log, filtered. It follows the newest line until the reader scrolls up; then it stands still.
+// The filtered cluster log. It follows new entries until the user scrolls up.
 import './log.css'
 import { computed } from '@preact/signals'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'

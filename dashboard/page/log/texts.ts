@@ -1,17 +1,17 @@
-// The words around the log. Its lines stay as the daemons wrote them.
+// Texts of the log view. Log entries are not translated.
 import { texts } from '../kit/mod.ts'
 
 export const text = texts(
   {
-    lines: 'Lines of the log',
+    lines: 'Log entries',
     filter: 'Filter',
-    least: 'Lowest level',
+    least: 'Minimum level',
     levels: { debug: 'Debug', info: 'Info', sec: 'Security', warn: 'Warning', error: 'Error' },
     channel: 'Channel',
     channels: { all: 'All', cluster: 'Cluster', audit: 'Audit' },
-    follow: 'Follow new lines',
-    earlier: 'Show earlier lines',
-    none: 'No line matches.',
+    follow: 'Follow new entries',
+    earlier: 'Show earlier entries',
+    none: 'No entries match.',
   },
   {
     lines: '日志内容',

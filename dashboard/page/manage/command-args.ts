@@ -1,6 +1,6 @@
-// Commands with names in them, written so that no name is taken for an option or for two names.
+// Builds command arguments so that a name is never parsed as an option or as two names.
 
-/** @param command its fixed words and options. */
+/** @param command the fixed words and options. */
 export const withNames = (command: string, ...names: readonly string[]): string[] => [
   ...command.split(' '),
   ...(names.some((name) => name.startsWith('-')) ? ['--'] : []),
@@ -12,7 +12,7 @@ export interface ImageLocation {
   readonly namespace: string
 }
 
-/** By itself, --pool=A/B would be the namespace B of the pool A. */
+/** Without --namespace, --pool=A/B would mean namespace B of pool A. */
 export const placeFlags = (pool: string, namespace = ''): string[] => [
   `--pool=${pool}`,
   ...(namespace || pool.includes('/') ? [`--namespace=${namespace}`] : []),
@@ -20,7 +20,7 @@ export const placeFlags = (pool: string, namespace = ''): string[] => [
 
 export const imageSpec = ({ pool, namespace }: ImageLocation, image: string): string => `${pool}/${namespace && `${namespace}/`}${image}`
 
-/** `rbd VERB` of images (NAME or NAME@SNAP) in one place. A pool's name may hold what separates the parts of a spec. */
+/** Builds `rbd VERB` for images (NAME or NAME@SNAP) in one location. Uses flags if the pool name contains a separator of image specs. */
 export function rbdWords(verb: string, place: ImageLocation, images: readonly string[], flags: readonly string[] = []): string[] {
   const isPlain = !/^-|[/@]/.test(place.pool + place.namespace)
   const target = images.length > 1 ? [`--dest-pool=${place.pool}`, `--dest-namespace=${place.namespace}`] : []

@@ -1,4 +1,4 @@
-// FormButton: opens a few fields, below which the command grows as they are filled in.
+// FormButton: opens a dialog with a few fields, and shows the resulting command as they are filled in.
 import { useState } from 'preact/hooks'
 import { Action, Dialog, Field } from '../kit/mod.ts'
 import { text } from './texts.ts'
@@ -10,19 +10,19 @@ export interface Input<Name extends string = never> {
   readonly first?: string | number
   readonly hint?: string
   readonly pattern?: string
-  /** Names that are refused here, because the command succeeds with them and makes nothing. */
+  /** Existing names. The form rejects them, because the command would succeed without creating anything. */
   readonly taken?: readonly string[]
   readonly isOptional?: boolean
-  /** Of a whole number. */
+  /** The range of an integer field. */
   readonly range?: readonly [min: number, max: number]
-  /** Their names, by value. */
+  /** The labels of the choices, by value. */
   readonly choices?: Readonly<Record<string, string>>
   isShown?(values: Values<Name>): boolean
 }
 
 interface FormProps<Name extends string> {
   readonly title: string
-  /** On the button that runs the commands. Default: the title. */
+  /** The label of the submit button. Default: the title. */
   readonly submit?: string
   readonly inputs?: Readonly<Record<Name, Input<NoInfer<Name>>>>
   /** What will be lost. */

@@ -1,4 +1,4 @@
-// Chosen: the cards of the row that has been chosen in a list. They take the focus, for a long list has them out of sight.
+// SelectionCards: the cards of the selected row of a list. They take the focus, because a long list pushes them off the screen.
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 

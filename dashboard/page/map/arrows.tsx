@@ -1,4 +1,4 @@
-// Arrows: flows drawn over the element that holds them, between those of its descendants that have a `data-anchor`. The style sheet moves the dots.
+// Arrows: draws flows over its parent element, between descendants that have a `data-anchor`. CSS animates the dots.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useWidth } from '../kit/mod.ts'
 import type { Link } from './tree.ts'
@@ -9,7 +9,7 @@ interface Arrow {
   readonly width: number
 }
 
-/** Bent to its left, so that the way back is another. It ends at the edge of a small element, and inside a large one. */
+/** A curve bent to its left, so that the two directions differ. It ends at the edge of a small element, or inside a large one. */
 function curve(from: DOMRect, to: DOMRect, frame: DOMRect): string {
   const centre = ({ x, y, width, height }: DOMRect) => ({ x: x + width / 2 - frame.x, y: y + height / 2 - frame.y })
   const [a, b] = [centre(from), centre(to)]
@@ -24,7 +24,7 @@ function curve(from: DOMRect, to: DOMRect, frame: DOMRect): string {
   return `M${end(from)}Q${Math.round(via.x)} ${Math.round(via.y)} ${end(to)}`
 }
 
-/** From the right edge of one to the left edge of the other. */
+/** A curve from the right edge of `from` to the left edge of `to`. */
 function band(from: DOMRect, to: DOMRect, frame: DOMRect): string {
   const [left, right] = [from.right - frame.x, to.left - frame.x - 6]
   const [start, end] = [from, to].map(({ y, height }) => y + height / 2 - frame.y)
@@ -45,7 +45,7 @@ export function Arrows({ links, isLeftToRight }: { links: readonly Link[]; isLef
       const path = (isLeftToRight ? band : curve)(a, b, layer.getBoundingClientRect())
       return { key: `${from} ${to}`, path, width: 1.5 + (2.5 * objectsPerSecond) / most }
     })
-    // An element that changes its place among the others begins its animation anew.
+    // Keep the order stable, because reordering an element restarts its animation.
     setArrows(measured.sort((a, b) => (a.key < b.key ? -1 : 1)))
   }, [links, width])
   return (

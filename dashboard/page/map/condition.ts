@@ -1,7 +1,7 @@
-// The condition of a daemon in one word, from what its machine and the monitors say of it.
+// Summarises a daemon's condition in one word, from its process state and the monitors' maps.
 import type { Daemon, Osd, Picture } from '../../contract/live.ts'
 
-/** `sign` stands where there is no room for the word. */
+/** `sign` is shown where the word does not fit. */
 export const conditions = {
   up: { tone: 'ok', sign: '' },
   down: { tone: 'error', sign: '×' },
@@ -29,7 +29,7 @@ function conditionOf(daemon: Daemon | undefined, osd: Osd | undefined): Conditio
   return osd?.isSilent ? 'silent' : 'up'
 }
 
-/** By name. An OSD that runs on another machine has one too. */
+/** Returns the conditions by daemon name, including OSDs on other machines. */
 export function conditionsIn({ daemons, osds, quorum, silence }: Picture): Map<string, Condition> {
   const mapped = new Map(osds.map((osd) => [`osd.${osd.id}`, osd]))
   const all = new Map([...mapped].map(([name, osd]) => [name, conditionOf(undefined, osd)]))

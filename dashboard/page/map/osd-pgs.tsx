@@ -1,4 +1,4 @@
-// HeldPgs: the PGs on an OSD's card, as specks in the colours of their cells. Its details give the same in words.
+// OsdPgs: the PGs on an OSD's card, as dots in the colours of their states. The OSD's details give the same information as text.
 import type { Pg } from '../../contract/live.ts'
 import { kindOf, looks } from '../pgs/kinds.ts'
 

@@ -1,4 +1,4 @@
-// Panel: the details of what has been chosen. It takes the focus, which brings it into sight on a phone, and gives it back when it is closed.
+// Panel: the details of the selected item. It takes the focus, which scrolls it into view on a phone, and restores the focus on close.
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { Card } from '../kit/mod.ts'

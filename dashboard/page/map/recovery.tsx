@@ -1,4 +1,4 @@
-// Recovery: what is left to be copied, and which OSD sends to which.
+// Recovery: the remaining recovery work, and the flows between OSDs.
 import './map.css'
 import type { Flow, Picture } from '../../contract/live.ts'
 import { Badge, Card, formatBytes, formatNumber, href } from '../kit/mod.ts'

@@ -1,4 +1,4 @@
-// Tiles: buckets inside each other, down to their OSDs. The more OSDs are in sight, the less is said of each: a card, a chip with its number, a dot.
+// Tiles: nested CRUSH buckets and their OSDs. As the number of visible OSDs grows, each shrinks from a card to a numbered chip to a dot.
 import type { Osd, Pg } from '../../contract/live.ts'
 import { formatBytes, formatNumber, href } from '../kit/mod.ts'
 import { type Condition, conditions } from './condition.ts'
@@ -6,19 +6,19 @@ import { OsdPgs } from './osd-pgs.tsx'
 import { text } from './texts.ts'
 import type { Part } from './tree.ts'
 
-/** In pixels, as map.css has them: an OSD with its gap, and what a bucket adds around its content. */
+/** Sizes in pixels, matching map.css: an OSD including its gap, and a bucket's padding. */
 const sizes = { cards: { osd: 132, rim: 34 }, chips: { osd: 42, rim: 22 }, dots: { osd: 14, rim: 14 } } as const
 type Density = keyof typeof sizes
 export const densityOf = ({ all }: Part): Density => (all.length <= 30 ? 'cards' : all.length <= 240 ? 'chips' : 'dots')
 
 export interface Scene {
   readonly density: Density
-  /** The bucket that has been entered. */
+  /** The bucket that is zoomed into. */
   readonly at?: string
   readonly selected?: number
   /** By OSD; for cards only. */
   readonly held?: ReadonlyMap<number, readonly Pg[]>
-  /** Of all disks. OSDs that share one each report it whole, so their sum would be more. */
+  /** The total capacity. OSDs that share a disk each report all of it, so their sum would be too high. */
   readonly totalBytes: number
   osd(id: number): Osd
   condition(id: number): Condition
@@ -36,7 +36,7 @@ export const spaceOf = ({ all }: Part, { osd, totalBytes }: Scene): Space => ({
   ),
 })
 
-/** The width that each of these needs to be about as wide as high. */
+/** Returns the width at which each part is roughly square. */
 function widthOf(parts: readonly Part[], density: Density): number {
   const { osd, rim } = sizes[density]
   const widths = parts.map(({ own, parts: inner }) =>
@@ -48,7 +48,7 @@ function widthOf(parts: readonly Part[], density: Density): number {
   return Math.max(64, osd, ...widths) + rim
 }
 
-/** Not a component: a thousand of those cost more than a frame. */
+/** A plain function, because rendering a thousand components takes longer than a frame. */
 function osdTile(id: number, scene: Scene, isNested: boolean) {
   const { density } = scene
   const [osd, condition] = [scene.osd(id), scene.condition(id)]
@@ -63,7 +63,7 @@ function osdTile(id: number, scene: Scene, isNested: boolean) {
       title={label}
       aria-label={density === 'cards' ? undefined : label}
       aria-current={id === scene.selected || undefined}
-      // The keyboard reaches a dot by entering its bucket.
+      // Keyboard users reach a dot by zooming into its bucket.
       tabIndex={density === 'dots' && isNested ? -1 : undefined}
       data-anchor={id}
       style={{ '--used': `${percent}%` }}

@@ -1,11 +1,11 @@
-// The CRUSH hierarchy as the map draws it, and the flows of recovery between its parts.
+// The CRUSH hierarchy as the map view draws it, and the recovery flows between its parts.
 import type { CrushNode, Flow, Picture } from '../../contract/live.ts'
 
 export interface Part {
-  /** Absent: the whole cluster, which holds the roots and the OSDs that CRUSH has no place for. */
+  /** Absent for the whole cluster, which contains the roots and any OSDs that are not in the CRUSH map. */
   readonly bucket?: CrushNode
   readonly parts: readonly Part[]
-  /** The OSDs right in it, and those at any depth. */
+  /** The OSDs that are direct children. `all` includes OSDs at any depth. */
   readonly own: readonly number[]
   readonly all: readonly number[]
 }
@@ -32,7 +32,7 @@ export function treeOf({ crush, osds }: Pick<Picture, 'crush' | 'osds'>): Part {
 const byName = new Intl.Collator('en', { numeric: true }).compare
 const onlyPart = ({ parts, own }: Part): Part | undefined => (parts.length === 1 && own.length === 0 ? parts[0] : undefined)
 
-/** From the top to the bucket of that name; empty if there is none. */
+/** Returns the path from `from` to the named bucket, or an empty array if it does not exist. */
 export function pathTo(from: Part, name: string): Part[] {
   if (from.bucket?.name === name) return [from]
   const below = from.parts.map((part) => pathTo(part, name)).find((path) => path.length > 0)
@@ -55,7 +55,7 @@ export interface Link {
   readonly objectsPerSecond: number
 }
 
-/** The strongest flows that touch a part: between OSDs, or where those are too many, between the parts that hold them. */
+/** Returns the largest flows that involve a part: between OSDs, or between their buckets if there are too many. */
 export function linksIn(part: Part, flows: readonly Flow[]): Link[] {
   const inside = new Set(part.all)
   const touching = flows.filter(({ from, to }) => from !== to && (inside.has(from) || inside.has(to)))

@@ -1,4 +1,4 @@
-// The view of the CRUSH map. The address holds the bucket that has been entered and the OSD that is chosen: #/map?at=BUCKET&osd=N
+// The CRUSH map view. The URL holds the current bucket and the selected OSD: #/map?at=BUCKET&osd=N
 import './map.css'
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import type { Osd, Picture } from '../../contract/live.ts'
@@ -18,7 +18,7 @@ import { ELSEWHERE, linksIn, type Part, pathTo, treeOf } from './tree.ts'
 
 function Crumbs({ path }: { path: readonly Part[] }) {
   const ref = useRef<HTMLElement>(null)
-  // The link by which a bucket was entered is gone, and the focus with it.
+  // The link to this bucket has been removed, so the focus was lost.
   useLayoutEffect(() => {
     if (document.activeElement === document.body) ref.current?.querySelector<HTMLElement>('[aria-current]')?.focus()
   }, [path.at(-1)?.bucket?.id])

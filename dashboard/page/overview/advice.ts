@@ -1,4 +1,4 @@
-// The meaning of each health code and what to do about it, in both languages. remedies.ts has the commands.
+// The explanation and advice for each health code, in both languages. The commands are in remedies.ts.
 
 export interface Advice {
   readonly codes: readonly string[]
@@ -9,156 +9,156 @@ export interface Advice {
 export const advices = {
   monitorDown: {
     codes: ['MON_DOWN'],
-    en: 'A monitor is out of the quorum. The cluster works while more than half of them agree. Bring it back before another one fails.',
-    zh: '有监视器不在法定人数之列。只要过半数的监视器保持一致，集群就能工作。请在下一个监视器出故障之前恢复它。',
+    en: 'A monitor is out of quorum. The cluster keeps working while more than half of the monitors are in quorum. Bring the monitor back before another one fails.',
+    zh: '有监视器不在仲裁中。只要过半数的监视器在仲裁中，集群就能继续工作。请在其他监视器出现故障之前恢复它。',
   },
   monitorDiskFull: {
     codes: ['MON_DISK_LOW', 'MON_DISK_CRIT'],
-    en: 'The file system of a monitor is nearly full. A monitor that cannot write stops serving until there is space. Remove other files from that file system, or enlarge it.',
+    en: 'A monitor’s file system is nearly full. A monitor that cannot write stops serving until space is available. Delete other files from that file system, or enlarge it.',
     zh: '监视器所在的文件系统即将写满。无法写入的监视器会暂停服务，直到有可用空间。请删除该文件系统上的其他文件，或扩大其容量。',
   },
   osdDown: {
     codes: ['OSD_DOWN'],
-    en: 'An OSD does not answer; other copies of its data serve meanwhile. Bring it back, or mark it out so that its data is copied elsewhere. By default the monitors do that after 10 minutes.',
+    en: 'An OSD is down, and other replicas serve its data in the meantime. Bring the OSD back, or mark it out so that its data is recovered on other OSDs. By default, the monitors mark it out after 10 minutes.',
     zh: '有 OSD 没有响应，暂由其他副本提供服务。请恢复它，或将它标记为 out，让数据复制到别处。默认情况下，监视器会在 10 分钟后自动这样做。',
   },
   bucketDown: {
     codes: ['OSD_*_DOWN'],
-    en: 'All OSDs of a host, a rack or another part of the CRUSH map are down. Look for what they share: power or network.',
+    en: 'All OSDs in a host, a rack or another CRUSH bucket are down. Check for a common cause, such as power or network.',
     zh: '某台主机、某个机架或 CRUSH 图中其他部分的全部 OSD 都已宕机。请检查它们共用的电源或网络。',
   },
   fewOsds: {
     codes: ['TOO_FEW_OSDS'],
-    en: 'There are fewer OSDs than a pool keeps copies. Add some.',
+    en: 'The cluster has fewer OSDs than a pool has replicas. Add more OSDs.',
     zh: 'OSD 的数量少于存储池所需的副本数。请添加 OSD。',
   },
   flags: {
     codes: ['OSDMAP_FLAGS'],
-    en: 'Somebody has turned off a part of what the cluster does by itself, usually for maintenance. Unset the flag when that is done.',
-    zh: '有人关闭了集群的部分自动行为，通常是为了维护。完成后请清除该标志。',
+    en: 'A cluster flag disables some automatic behaviour, usually for maintenance. Unset the flag when the maintenance is finished.',
+    zh: '有集群标志禁用了部分自动行为，通常是为了维护。维护完成后请清除该标志。',
   },
   osdFlags: {
     codes: ['OSD_FLAGS'],
-    en: 'Some OSDs are held in their state by a flag. Remove it when the maintenance is done.',
+    en: 'Flags on some OSDs prevent their state from changing. Remove the flags when the maintenance is finished.',
     zh: '部分 OSD 的状态被标志锁定。维护完成后请移除该标志。',
   },
   diskFull: {
     codes: ['OSD_NEARFULL', 'OSD_BACKFILLFULL', 'OSD_FULL'],
-    en: 'A disk fills up. First it takes no more backfill; when it is full, its pools take no more writes. Delete data or add OSDs.',
+    en: 'An OSD is running out of space. It first stops accepting backfill, and when it is full, its pools stop accepting writes. Delete data or add OSDs.',
     zh: '磁盘空间不足。它会先停止接收回填；写满之后，相关存储池将不再接受写入。请删除数据或添加 OSD。',
   },
   ratios: {
     codes: ['OSD_OUT_OF_ORDER_FULL'],
-    en: 'The limits of fullness contradict each other. Set them so that nearfull < backfillfull < full.',
+    en: 'The fullness ratios are out of order. Set them so that nearfull < backfillfull < full.',
     zh: '容量阈值互相矛盾。请按 nearfull < backfillfull < full 的顺序设置。',
   },
   poolFull: {
     codes: ['POOL_NEARFULL', 'POOL_BACKFILLFULL', 'POOL_FULL'],
-    en: 'One of the pool’s OSDs fills up, or the pool has reached its quota. Make room, or lift the quota.',
+    en: 'One of the pool’s OSDs is running out of space, or the pool has reached its quota. Free up space or remove the quota.',
     zh: '存储池的某个 OSD 空间不足，或存储池已达到配额。请腾出空间或取消配额。',
   },
   oneCopy: {
     codes: ['POOL_NO_REDUNDANCY'],
-    en: 'A pool keeps one copy, so a single failed disk loses data. Give it more.',
+    en: 'A pool has only one replica, so a single disk failure loses data. Increase the pool’s size.',
     zh: '存储池只有一个副本，坏一块磁盘就会丢失数据。请增加副本数。',
   },
   pgCount: {
     codes: ['POOL_TOO_FEW_PGS', 'POOL_TOO_MANY_PGS'],
-    en: 'Too few placement groups spread data unevenly; too many cost memory. Set the number that the details name.',
+    en: 'Too few placement groups distribute data unevenly, and too many waste memory. Set pg_num to the value given in the details.',
     zh: '归置组太少会使数据分布不均，太多则浪费内存。请设为详情中给出的数量。',
   },
   unavailable: {
     codes: ['PG_AVAILABILITY'],
-    en: 'Reads and writes of some placement groups wait. That is normal for a moment after a change. If it lasts, too few of their OSDs are up: ask one whom it waits for.',
-    zh: '部分归置组的读写正在等待。变更后短暂出现是正常的；如果持续存在，说明在线的 OSD 太少，可以查询归置组在等谁。',
+    en: 'Reads and writes to some placement groups are blocked. This is normal for a short time after a change. If it persists, too few of their OSDs are up. Query a placement group to see which OSDs it is waiting for.',
+    zh: '部分归置组的读写已阻塞。变更后短暂出现属于正常现象；如果持续存在，说明在线的 OSD 太少。可以查询归置组正在等待哪些 OSD。',
   },
   degraded: {
     codes: ['PG_DEGRADED'],
-    en: 'Some data has fewer copies than it should. Recovery makes them anew by itself, once there are enough OSDs to take them.',
+    en: 'Some objects have too few replicas. Recovery restores them automatically once enough OSDs are available.',
     zh: '部分数据的副本数不足。只要有足够的 OSD 可以存放，恢复过程会自动补齐。',
   },
   misplaced: {
     codes: ['OBJECT_MISPLACED'],
-    en: 'All copies exist, and some are on their way to other OSDs. Wait.',
+    en: 'All replicas exist, but some are being moved to other OSDs. No action is needed.',
     zh: '副本齐全，其中一些正在迁往其他 OSD。等待即可。',
   },
-  noRoom: {
+  targetFull: {
     codes: ['PG_RECOVERY_FULL', 'PG_BACKFILL_FULL'],
-    en: 'Data cannot move, since the OSD that should take it is too full. Delete data or add OSDs.',
+    en: 'Recovery or backfill is blocked because the target OSD is too full. Delete data or add OSDs.',
     zh: '目标 OSD 空间不足，数据无法迁移。请删除数据或添加 OSD。',
   },
   damaged: {
     codes: ['PG_DAMAGED'],
-    en: 'Copies of an object differ or cannot be read. A repair puts good copies in the place of bad ones.',
+    en: 'The replicas of an object are inconsistent or unreadable. A repair replaces the bad replicas with good ones.',
     zh: '对象的副本不一致或无法读取。修复会用完好的副本替换损坏的副本。',
   },
   scrubErrors: {
     codes: ['OSD_SCRUB_ERRORS'],
-    en: 'A scrub has found bad copies. List them, then repair their placement group.',
-    zh: '校验（scrub）发现了损坏的副本。请先列出它们，再修复所在的归置组。',
+    en: 'A scrub has found bad replicas. List them, then repair their placement group.',
+    zh: '洗刷（scrub）发现了损坏的副本。请先列出它们，再修复所在的归置组。',
   },
   unfound: {
     codes: ['OBJECT_UNFOUND'],
-    en: 'No OSD that is up has the newest version of an object. Start every OSD that had it. Give that version up only if they are gone for good.',
+    en: 'No OSD that is up has the latest version of an object. Start every OSD that stored it. Mark the object as lost only if those OSDs cannot be recovered.',
     zh: '在线的 OSD 都没有某个对象的最新版本。请启动所有存放过它的 OSD；只有确定它们无法恢复时，才放弃该版本。',
   },
   badDisk: {
     codes: ['OSD_TOO_MANY_REPAIRS', 'OSD_RECORDS_LOST'],
-    en: 'A disk has lost data, which other copies must make good. Replace it, or check it and clear the warning.',
+    en: 'A disk has lost data, which must be restored from other replicas. Replace the disk, or check it and clear the warning.',
     zh: '有磁盘丢失了数据，需要靠其他副本补回。请更换磁盘，或在检查后清除警告。',
   },
   lateScrub: {
     codes: ['PG_NOT_SCRUBBED', 'PG_NOT_DEEP_SCRUBBED'],
-    en: 'Copies have not been compared for long, so damage could go unnoticed. Start a scrub.',
-    zh: '副本已很久没有比对，损坏可能未被发现。请发起一次校验。',
+    en: 'Some placement groups have not been scrubbed for a long time, so corruption could go unnoticed. Start a scrub.',
+    zh: '副本已很久没有比对，损坏可能未被发现。请发起一次洗刷。',
   },
   largeOmap: {
     codes: ['LARGE_OMAP_OBJECTS'],
-    en: 'An object has very many keys, which makes its recovery slow. The log names it: spread its keys over more objects.',
+    en: 'An object has a very large number of omap keys, which slows down its recovery. The cluster log names the object. Spread its keys over more objects.',
     zh: '某个对象的键过多，会拖慢恢复。日志中有它的名称，请把键分散到更多对象中。',
   },
   slow: {
     codes: ['SLOW_OPS'],
-    en: 'Operations have waited for long: for a slow disk, the network, or an inactive placement group. Ask the OSD which they are.',
+    en: 'Some operations have been blocked for a long time, possibly by a slow disk, the network or an inactive placement group. List the OSD’s operations in flight to find the cause.',
     zh: '有操作等待过久，原因可能是慢盘、网络或非活动的归置组。可向 OSD 查询是哪些操作。',
   },
   noMds: {
     codes: ['MDS_ALL_DOWN'],
-    en: 'No metadata server serves the file system, so its clients wait. Start one.',
+    en: 'No metadata server is serving the file system, so its clients are blocked. Start a metadata server.',
     zh: '没有元数据服务器为文件系统提供服务，客户端正在等待。请启动一个。',
   },
   takeOver: {
     codes: ['FS_DEGRADED', 'FS_WITH_FAILED_MDS'],
-    en: 'A metadata server has failed. A standby takes over by itself; if there is none, bring the server back.',
+    en: 'A metadata server has failed. A standby takes over automatically. If there is no standby, bring the failed server back.',
     zh: '有元数据服务器发生故障。备用服务器会自动接管；如果没有备用的，请恢复该服务器。',
   },
   noStandby: {
     codes: ['MDS_INSUFFICIENT_STANDBY'],
-    en: 'Too few metadata servers stand by to take over. Start or add one.',
+    en: 'There are too few standby metadata servers. Start or add one.',
     zh: '可接管的备用元数据服务器不足。请启动或添加一个。',
   },
   badMetadata: {
     codes: ['MDS_DAMAGE'],
-    en: 'Metadata of the file system cannot be read. List the damage, scrub the tree, then mark the rank as repaired.',
-    zh: '文件系统的元数据无法读取。请列出损坏项，校验目录树，再将该 rank 标记为已修复。',
+    en: 'Some file system metadata is unreadable. List the damage, scrub the directory tree, then mark the rank as repaired.',
+    zh: '文件系统的元数据无法读取。请列出损坏项，洗刷目录树，再将该 rank 标记为已修复。',
   },
   metadataFull: {
     codes: ['MDS_FULL'],
-    en: 'The metadata pool is full, so the file system refuses changes. Make room, or lift the pool’s quota.',
+    en: 'The metadata pool is full, so the file system rejects changes. Free up space or remove the pool’s quota.',
     zh: '元数据池已满，文件系统拒绝修改。请腾出空间或取消该池的配额。',
   },
   slowClient: {
     codes: ['MDS_CLIENT_LATE_RELEASE', 'MDS_SLOW_REQUEST'],
-    en: 'A client of the file system keeps others waiting. End the one that the details name, or evict it.',
+    en: 'A file system client is blocking other clients. Stop or evict the client named in the details.',
     zh: '文件系统的某个客户端使其他客户端一直等待。请结束详情中指出的客户端，或将其驱逐。',
   },
 } satisfies Record<string, Advice>
 
 export type HealthProblem = keyof typeof advices
 
-/** undefined: a code that this page does not know. */
+/** Returns undefined for an unknown code. */
 export function problemOf(code: string): HealthProblem | undefined {
-  // Each type of CRUSH bucket has a code, and users name types.
+  // Each CRUSH bucket type has its own code, and users can define types.
   const general = code.replace(/^OSD_.+_DOWN$/, 'OSD_*_DOWN')
   return (Object.keys(advices) as HealthProblem[]).find((trouble) => advices[trouble].codes.includes(general))
 }

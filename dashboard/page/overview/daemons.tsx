@@ -1,4 +1,4 @@
-// The daemons as chips, by kind. A chip says what is the matter with its daemon, and opens what can be done to it.
+// The daemons as chips, grouped by kind. A chip shows the daemon's condition and opens its actions.
 import { useState } from 'preact/hooks'
 import type { Daemon, Picture } from '../../contract/live.ts'
 import { DaemonActions } from '../faults/daemon-actions.tsx'
@@ -29,7 +29,7 @@ export function Daemons({ picture }: { picture: Picture }) {
     <>
       <dl class="overview-daemons">
         {[...Map.groupBy(chips, ({ kind }) => kind)].map(([kind, all]) => {
-          // Where not all fit, those in trouble come first.
+          // If not all chips fit, unhealthy daemons come first.
           const shown = all.length > CHIPS_MAX ? all.toSorted((a, b) => b.words.length - a.words.length).slice(0, CHIPS_MAX) : all
           return (
             <div key={kind}>

@@ -1,4 +1,4 @@
-// The cluster in four figures: monitors and their leader, OSDs, placement groups, data.
+// The four summary cards: monitors and their leader, OSDs, placement groups and data.
 import { useMemo } from 'preact/hooks'
 import type { Picture } from '../../contract/live.ts'
 import { formatBytes, formatDuration, formatNumber, href, Meter, type Tone } from '../kit/mod.ts'
@@ -10,13 +10,13 @@ interface FigureProps {
   readonly title: string
   readonly part: number
   readonly whole: number
-  /** Default: the part of the whole. */
+  /** Default: "part / whole". */
   readonly value?: string
   readonly unit: string
   readonly note: string
-  /** Default: by whether the part is the whole. */
+  /** Default: ok if `part` equals `whole`, otherwise warn. */
   readonly tone?: Tone
-  /** Why there is no figure. */
+  /** The reason why the value is unavailable. */
   readonly lack: string | undefined
 }
 

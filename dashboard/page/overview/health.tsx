@@ -1,4 +1,4 @@
-// The card of health: each check in the monitors' words, what it means, and the commands that help.
+// The health card: each check's summary from the monitors, its explanation, and the suggested commands.
 import type { HealthCheck, Picture } from '../../contract/live.ts'
 import { Action, Badge, Card, CommandLine, language } from '../kit/mod.ts'
 import { HealthBadge } from '../live/status.tsx'

@@ -1,4 +1,4 @@
-// Things for a newcomer to try on a healthy cluster.
+// Suggestions for a new user, shown while the cluster is healthy.
 import type { Picture } from '../../contract/live.ts'
 import { Action, href } from '../kit/mod.ts'
 import { text } from './texts.ts'
@@ -6,7 +6,7 @@ import { text } from './texts.ts'
 export function Hints({ picture }: { picture: Picture }) {
   const canSpareOne = picture.pools.every(({ size, minSize }) => size > minSize)
   const osds = picture.daemons.filter(({ kind }) => kind === 'osd')
-  // Health lags behind a kill: a second click must not end another OSD.
+  // Health is updated some time after a kill, and a second click must not kill another OSD.
   const victim = canSpareOne && osds.every(({ state }) => state === 'running') && osds.at(-1)?.name
   const hint = (view: keyof typeof text.hints) => (
     <li>

@@ -13,7 +13,7 @@ import { HealthCard } from './health.tsx'
 import { text } from './texts.ts'
 
 const RECENT_EVENTS = 6
-/** Each fault brings many of these, which would crowd it out. */
+/** Every fault causes many of these changes, which would push the fault itself off the list. */
 const ROUTINE: readonly Change['what'][] = ['upThru', 'pgTemp', 'pgTempOver', 'raised', 'cleared']
 const CHART_MS = 300_000
 

@@ -1,12 +1,12 @@
-// The commands that help against a trouble, for the daemons, pools and PGs that have it now.
+// The suggested commands for each health problem, applied to the affected daemons, pools and PGs.
 import type { Daemon, HealthCheck, Picture } from '../../contract/live.ts'
 import { type RepairStep, repairStepsOf } from '../faults/repair-steps.ts'
 import type { HealthProblem } from './advice.ts'
 
 export interface Remedy {
-  /** Behind `sepiola`. A word in capitals is for the user to fill in. */
+  /** The arguments after `sepiola`. An upper-case word is a placeholder. */
   readonly words: readonly string[]
-  /** Names its button. One that only informs, or that wants thought, has none. */
+  /** Selects the button's label. Informational commands and commands that need judgement have no button. */
   readonly verb?: RepairStep['verb'] | 'out' | 'add' | 'unset' | 'scrub'
   readonly of?: string
 }
@@ -23,7 +23,7 @@ const osdsIn = (check: HealthCheck): string[] => named(check, /osd\.\d+/g)
 const pgsIn = (check: HealthCheck): string[] => named(check, /(?<=^pg )\S+/gm)
 const inconsistent = ({ pgs }: Picture): string[] => pgs.filter(({ state }) => state.includes('inconsistent')).map(({ id }) => id)
 
-/** Takes back whatever has been done to these daemons. */
+/** Returns the commands that undo all faults of these daemons. */
 function revive({ daemons, partition }: Picture, which: (daemon: Daemon) => boolean): Remedy[] {
   const chosen = daemons.filter(which)
   const isCutOff = chosen.some(({ name }) => partition.some((group) => group.includes(name)))
@@ -49,12 +49,12 @@ const remedies: Readonly<Partial<Record<HealthProblem, (picture: Picture, check:
   oneCopy: ({ pools }) => pools.filter(({ size }) => size === 1).map(({ name }) => ({ words: ['osd', 'pool', 'set', name, 'size', '3'] })),
   pgCount: () => typed('osd pool set POOL pg_num NUMBER'),
   unavailable: (_, check) => typed(`pg ${pgsIn(check)[0] ?? 'PGID'} query`),
-  // An OSD that is out raises no OSD_DOWN, which would offer this.
+  // An OSD that is out does not raise OSD_DOWN, which would otherwise offer these commands.
   degraded: (picture) =>
     picture.health.checks.some(({ code }) => code === 'OSD_DOWN')
       ? []
       : repairStepsOf({ ...picture, pgs: [], daemons: picture.daemons.filter(({ kind }) => kind === 'osd') }),
-  noRoom: () => [addOsd],
+  targetFull: () => [addOsd],
   damaged: (picture) => inconsistent(picture).map((pg) => click('repair', pg, `pg repair ${pg}`)),
   scrubErrors: (picture) => typed(`rados list-inconsistent-obj ${inconsistent(picture)[0] ?? 'PGID'}`),
   unfound: (_, check) => pgsIn(check).flatMap((pg) => typed(`pg ${pg} list_unfound`, `pg ${pg} mark_unfound_lost revert`)),

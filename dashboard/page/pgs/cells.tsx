@@ -1,4 +1,4 @@
-// PgCells: every PG as a cell, pool by pool. To the keyboard and to screen readers a pool is a list box, whose one option is the cursor.
+// PgCells: every PG as a cell, grouped by pool. For keyboards and screen readers, a pool is a list box whose only option is the cursor.
 import './pgs.css'
 import { useId, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Pg, Pool } from '../../contract/live.ts'
@@ -10,7 +10,7 @@ import { cellPainter, type PgFilter } from './paint.ts'
 import { text } from './texts.ts'
 
 interface Choice {
-  /** The others are dimmed. */
+  /** PGs that do not match are dimmed. */
   readonly filter?: PgFilter
   readonly selected?: string
   onSelect(pg: string): void
@@ -95,14 +95,14 @@ function PoolCells(props: Choice & { pool: Pool; pgs: readonly Pg[]; columns: nu
 
 const inPixels = (box: Record<string, number>) => Object.fromEntries(Object.entries(box).map(([side, length]) => [side, `${length}px`]))
 
-/** Small pools stand side by side, in blocks of so many cells across. */
+/** Small pools are placed side by side, in blocks of this many columns. */
 const BLOCK_COLUMNS = 8
 const BLOCK_ROWS = 4
-/** In pixels: room for a pool's name, and half of what lies between two pools. */
+/** In pixels: the width for a pool's name. GAP is half the distance between two pools. */
 const NAME_WIDTH = 172
 const GAP = 8
 
-/** @param height that all cells should take together, as long as each can be seen. */
+/** @param height the target height of all cells together. It is exceeded if the cells would become too small. */
 export function Cells({
   pools,
   pgs,
@@ -113,7 +113,7 @@ export function Cells({
   const ref = useRef<HTMLDivElement>(null)
   const width = useWidth(ref)
   const byPool = useMemo(() => Map.groupBy(pgs, (pg) => pg.pool), [pgs])
-  // Two blocks fit beside each other on a phone, too.
+  // Two blocks fit side by side even on a phone.
   const pitch = pitchFor(pgs.length, width * height, Math.min(pitchMax, Math.floor(width / (2 * BLOCK_COLUMNS + 1))))
   const columnsFor = (count: number): number =>
     Math.min(
@@ -132,7 +132,7 @@ export function Cells({
   )
 }
 
-/** The cells in small, with their counts, for other views: a click leads to the PG. */
+/** A compact version of the cells and their counts for other views. Clicking a cell opens the PG. */
 export function PgCells() {
   if (!picture.value) return null
   const { pools, pgs } = picture.value

@@ -1,4 +1,4 @@
-// One PG: its state word by word, its members, what a scrub has found, and what can be asked of it.
+// The details of one PG: its states, its OSDs, scrub findings and actions.
 import { NO_OSD, type Pg, type Pool } from '../../contract/live.ts'
 import { LiveOnly } from '../faults/live-only.tsx'
 import { Action, ask, CommandLine, Facts, formatBytes, formatNumber, href, Loaded, Notice, useFetched } from '../kit/mod.ts'
@@ -19,7 +19,7 @@ function findingText({ object, errors, shards }: Finding): string {
   return `${object.name}: ${[...errors, ...copies].join(', ')}`
 }
 
-/** Of an inconsistent PG. */
+/** The scrub findings of an inconsistent PG. */
 export function Findings({ pg }: { pg: Pg }) {
   const words = ['rados', 'list-inconsistent-obj', pg.id]
   const found = useFetched((signal) => ask<{ inconsistents: Finding[] }>(words, signal), [pg.id], pg.state)

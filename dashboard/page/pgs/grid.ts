@@ -1,16 +1,16 @@
-// The grid that cells stand in: how large they are, and where a key or the pointer leads.
+// The geometry of the cell grid: cell size, hit testing and keyboard navigation.
 
 export interface Grid {
   readonly count: number
   readonly columns: number
-  /** From one cell to the next, in CSS pixels. */
+  /** The distance between adjacent cells, in CSS pixels. */
   readonly pitch: number
 }
 
 const PITCH_MIN = 3
 const PAGE_ROWS = 10
 
-/** So that `count` cells take about `area` square pixels. */
+/** Returns the pitch at which `count` cells cover about `area` square pixels. */
 export const pitchFor = (count: number, area: number, max: number): number =>
   Math.max(PITCH_MIN, Math.min(max, Math.floor(Math.sqrt(area / Math.max(1, count)))))
 
@@ -24,7 +24,7 @@ export function cellAt({ count, columns, pitch }: Grid, x: number, y: number): n
   return x >= 0 && y >= 0 && x < columns * pitch && index < count ? index : undefined
 }
 
-/** undefined: the key is none that moves. */
+/** Returns the cell that a key moves to, or undefined if it is not a navigation key. */
 export function cellAfter({ count, columns }: Grid, index: number, key: string): number | undefined {
   const page = columns * PAGE_ROWS
   const step = {

@@ -1,6 +1,6 @@
-// The kinds that a PG's many states are sorted into, the worst first, and how a cell of each looks.
+// The categories of PG states, most severe first, and the appearance of their cells.
 
-/** `mark`: a path in a square of 12, so that colour is never the only sign. */
+/** `mark` is an SVG path in a 12 x 12 box, so that colour is never the only indicator. */
 export const looks = {
   inactive: { tone: 'error', mark: 'M4 4l4 4M8 4l-4 4' },
   damaged: { tone: 'error', mark: 'M6 3v3.4M6 8.8v.1' },
@@ -28,7 +28,7 @@ function classify(words: readonly string[]): Kind {
   return has('clean') ? 'clean' : 'recovering'
 }
 
-/** Bounded by the few hundred states that there are. */
+/** A cache, bounded by the few hundred possible states. */
 const known = new Map<string, Kind>()
 
 export function kindOf(state: string): Kind {

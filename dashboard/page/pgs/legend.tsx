@@ -1,4 +1,4 @@
-// The legend of the cells: how many there are of each kind, and what it means.
+// The legend of the cells: the count and meaning of each category.
 import './pgs.css'
 import { useMemo } from 'preact/hooks'
 import type { Pg } from '../../contract/live.ts'
@@ -14,7 +14,7 @@ const Swatch = ({ kind }: { kind: Kind }) => (
 
 export const StateBadge = ({ state }: { state: string }) => <Badge tone={looks[kindOf(state)].tone}>{state}</Badge>
 
-/** In one line, of the kinds that there are. @param osd whose PGs these are. */
+/** A one-line count of the categories that occur. @param osd the OSD that these PGs belong to. */
 export function Counts({ pgs, osd }: { pgs: readonly Pg[]; osd?: number }) {
   const counts = useMemo(() => countKinds(pgs), [pgs])
   return (
@@ -29,7 +29,7 @@ export function Counts({ pgs, osd }: { pgs: readonly Pg[]; osd?: number }) {
   )
 }
 
-/** Each kind is a button that filters. */
+/** The full legend. Each category is a filter button. */
 export function Legend({ pgs, chosen, onChoose }: { pgs: readonly Pg[]; chosen?: Kind; onChoose(kind?: Kind): void }) {
   const counts = useMemo(() => countKinds(pgs), [pgs])
   return (

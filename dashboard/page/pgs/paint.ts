@@ -1,4 +1,4 @@
-// Paints a pool's cells on a canvas. Only those that look different than before are painted again.
+// Paints a pool's cells on a canvas. Only changed cells are repainted.
 import type { Pg } from '../../contract/live.ts'
 import { colour } from '../kit/mod.ts'
 import { cornerOf, type Grid } from './grid.ts'
@@ -7,7 +7,7 @@ import { type Kind, kindOf, looks } from './kinds.ts'
 export type PgFilter = (pg: Pg) => boolean
 type Look = Kind | 'filtered'
 
-/** Smaller cells have no room for a mark: there the clean ones are pale, and the others stand out by that. */
+/** The minimum pitch for a mark. In smaller grids, clean cells are pale so that the others stand out. */
 const MARKED_PITCH = 9
 
 function paintAlike(pen: CanvasRenderingContext2D, grid: Grid, scale: number, look: Look, cells: readonly number[]): void {
@@ -41,7 +41,7 @@ function paintAlike(pen: CanvasRenderingContext2D, grid: Grid, scale: number, lo
   }
 }
 
-/** For one grid in one theme. */
+/** Returns a painter for one grid and one theme. */
 export function cellPainter(grid: Grid): (canvas: HTMLCanvasElement, pgs: readonly Pg[], filter?: PgFilter) => void {
   const scale = Math.min(2, Math.ceil(devicePixelRatio))
   const painted: Look[] = []

@@ -1,4 +1,4 @@
-// The view of placement groups. The address holds what is chosen: #/pgs?pool=NAME&osd=N&state=KIND&pg=1.a
+// The placement groups view. The URL holds the filters and the selection: #/pgs?pool=NAME&osd=N&state=KIND&pg=1.a
 import { useMemo, useState } from 'preact/hooks'
 import type { Pg, Picture } from '../../contract/live.ts'
 import { Card, Empty, Field, formatNumber, go, href, type Query, route, Segmented, Table } from '../kit/mod.ts'

@@ -1,4 +1,4 @@
-// Events in words, the newest first. Choosing one goes back to its moment.
+// The list of events, newest first. Selecting an event shows the cluster at that time.
 import './timeline.css'
 import type { ClusterEvent, SequencedEntry } from '../../contract/recording.ts'
 import { Badge, Empty } from '../kit/mod.ts'

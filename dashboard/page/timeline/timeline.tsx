@@ -1,4 +1,4 @@
-// The timeline: all events, and beside them the cluster at the moment that is shown. The frame puts the slider above it.
+// The timeline view: all events, next to the cluster's state at the selected time. The frame adds the slider above it.
 import { useState } from 'preact/hooks'
 import { type ClusterEvent, EVENT_KINDS } from '../../contract/recording.ts'
 import { Card, Segmented } from '../kit/mod.ts'

@@ -1,6 +1,6 @@
-// Sends stored bytes to the browser, whole or a range of them, as fast as it takes them.
+// Streams stored data, or a range of it, to the browser with backpressure.
 //
-// They never run in the dashboard's origin: each answer is an attachment in a sandbox, and its type is never the stored one.
+// Stored content never runs in the dashboard's origin: each response is a sandboxed attachment, and never has the stored content type.
 import { pipeline } from 'node:stream/promises'
 import { isMediaType } from '../../contract/browse.ts'
 import type { Call } from '../http/route.ts'
@@ -8,15 +8,17 @@ import type { Call } from '../http/route.ts'
 const PIECE_BYTES = 2 << 20
 
 export interface Content {
-  /** The file is named after its last part. */
+  /** The last path segment becomes the file name. */
   readonly name: string
   readonly size: number
-  /** Changes with the bytes, so that a download goes on only where they are the same. */
+  /** Changes with the content, so that a download resumes only if the content is unchanged. */
   readonly etag: string
   read(offset: number, length: number): Promise<Uint8Array>
 }
 
-/** The bytes that a Range header asks for, `end` excluded. undefined: it is no single range, and is ignored as HTTP allows. */
+/**
+ * Parses a Range header; `end` is exclusive. Returns undefined unless it is a single range, and the header is then ignored, as HTTP allows.
+ */
 export function rangeOf(header: string | undefined, size: number): { start: number; end: number } | undefined {
   const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/.exec(header ?? '') ?? []
   if (first === '') return last === '' ? undefined : { start: Math.max(0, size - Number(last)), end: size }
@@ -24,7 +26,7 @@ export function rangeOf(header: string | undefined, size: number): { start: numb
   return Number(last) < Number(first) ? undefined : { start: Number(first), end: Math.min(size, Number(last) + 1) }
 }
 
-/** Content-Disposition, after RFC 6266. */
+/** Returns a Content-Disposition value as specified in RFC 6266. */
 export function attachment(name: string): string {
   const file = (name.split('/').findLast((part) => part !== '') ?? 'download').replace(/[\p{Cc}\p{Cs}]/gu, '_')
   const encoded = encodeURIComponent(file).replace(/['()*]/g, (c) => `%${c.charCodeAt(0).toString(16)}`)
@@ -38,10 +40,10 @@ export async function download({ request, response, query }: Call, { name, size,
   const piece = async (offset: number): Promise<Uint8Array> => {
     const length = Math.min(PIECE_BYTES, end - offset)
     const bytes = length === 0 ? new Uint8Array() : await read(offset, length)
-    if (bytes.length !== length) throw new Error(`${name} became shorter while it was read`)
+    if (bytes.length !== length) throw new Error(`${name} was truncated during the download`)
     return bytes
   }
-  // Read before the head is sent, while a failure can still be told in words.
+  // Read before sending the headers, while a failure can still be reported as an error response.
   const first = await piece(start)
   const type = query.get('as') ?? ''
   response.writeHead(range ? 206 : 200, {

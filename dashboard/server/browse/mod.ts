@@ -1,4 +1,4 @@
-// The server's side of the three browsers. Each has the routes list, details, content (GET and PUT) and exists, below its name.
+// The server side of the three browsers. Each has the routes list, details, content (GET and PUT) and exists under its name.
 import type { ClusterHost } from '../host.ts'
 import type { Routes } from '../http/route.ts'
 import { bucketRoutes } from './buckets/routes.ts'

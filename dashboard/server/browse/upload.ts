@@ -1,4 +1,4 @@
-// Takes the body of an upload in pieces, within a bound on the memory that all uploads hold together.
+// Reads an upload's body in pieces, within a memory limit that all uploads share.
 import { type Call, HttpError } from '../http/route.ts'
 import { WRITE_MS, withTimeout } from '../timeouts.ts'
 
@@ -9,16 +9,16 @@ export interface Upload {
   readonly size: number
   readonly mayReplace: boolean
   readonly signal: AbortSignal
-  /** At least one, each of `bytes` but for the last. The last comes only if the body is whole. */
+  /** Yields at least one piece. All but the last have `bytes` bytes. The last is yielded only if the body is complete. */
   pieces(bytes: number): AsyncGenerator<Buffer>
 }
 
-/** The page asks its user when it gets this status. */
-export const alreadyExists = (name: string): HttpError => new HttpError(412, `${name} is there already`)
+/** On this status, the dashboard asks the user whether to overwrite. */
+export const alreadyExists = (name: string): HttpError => new HttpError(412, `${name} already exists`)
 
 export function uploadOf({ request, query, signal }: Call): Upload {
   const size = Number(request.headers['content-length'])
-  if (!Number.isSafeInteger(size)) throw new HttpError(411, 'an upload says its length in Content-Length')
+  if (!Number.isSafeInteger(size)) throw new HttpError(411, 'an upload requires a Content-Length header')
   const chunks: AsyncIterator<Buffer> = request.iterator({ destroyOnReturn: false })
   let rest: Buffer = Buffer.alloc(0)
 
@@ -26,8 +26,8 @@ export function uploadOf({ request, query, signal }: Call): Upload {
     const piece = Buffer.allocUnsafe(length)
     for (let filled = 0; filled < length; ) {
       if (rest.length === 0) {
-        const next = await withTimeout(WRITE_MS, 'the browser has stopped sending', signal, () => chunks.next())
-        if (next.done) throw new HttpError(400, 'the upload was broken off')
+        const next = await withTimeout(WRITE_MS, 'the upload timed out: the browser stopped sending data', signal, () => chunks.next())
+        if (next.done) throw new HttpError(400, 'the upload was interrupted')
         rest = next.value
       }
       const copied = rest.copy(piece, filled)
@@ -39,13 +39,13 @@ export function uploadOf({ request, query, signal }: Call): Upload {
 
   async function* pieces(bytes: number): AsyncGenerator<Buffer> {
     const held = Math.min(bytes, size)
-    if (heldBytes + held > HELD_BYTES_MAX) throw new HttpError(503, 'too much is being uploaded at once: try again in a moment')
+    if (heldBytes + held > HELD_BYTES_MAX) throw new HttpError(503, 'too many concurrent uploads; try again in a moment')
     heldBytes += held
     try {
       for (let at = 0; at === 0 || at < size; at += bytes) yield await take(Math.min(bytes, size - at))
     } finally {
       heldBytes -= held
-      // A browser reads an error only once it has sent everything: the rest is let through.
+      // A browser reads an error response only after sending the whole body, so discard the rest.
       void chunks.return?.().then(
         () => request.resume(),
         () => {},

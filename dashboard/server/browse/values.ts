@@ -1,4 +1,4 @@
-// Values of attributes and omaps as the page shows them: their beginning, as text where it is text.
+// Formats attribute and omap values for display: truncated, as text if possible and otherwise as hex.
 import { isUtf8 } from 'node:buffer'
 import type { Value } from '../../contract/browse.ts'
 

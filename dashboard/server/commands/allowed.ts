@@ -1,6 +1,6 @@
-// The commands that the page may run, by their first words. None reads or writes a file of the machine, and none goes on without end.
+// The allowlist of commands that the dashboard may run, by their first words. None accesses local files or runs indefinitely.
 
-/** `*` is any one word, and `/` any path: without one, `fs rm` removes a file system. */
+/** `*` matches any word, and `/` any absolute path. Without a path, `fs rm` would remove a file system. */
 const allowed: readonly string[] = [
   'cluster ls|kill|start|pause|resume|partition|heal|inject|add-osd|add-mon|add-mds|add-rgw',
   'osd out|in|down|reweight|set|unset|scrub|deep-scrub|repair',

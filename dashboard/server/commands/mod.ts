@@ -1,4 +1,4 @@
-// Runs the commands of the page's buttons, by the code of the `sepiola` program: a click does what the command beside it does.
+// Runs the commands of the dashboard's buttons with the code of the `sepiola` program, so a button does exactly what its command does.
 import { type CommandRequest, shellLine } from '../../contract/commands.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../http/route.ts'
@@ -6,18 +6,18 @@ import { isAllowed } from './allowed.ts'
 
 const RUNNING_MAX = 32
 
-/** Behind `--` every word is a name. */
+/** Returns the words before `--`. All later words are operands. */
 const beforeNames = (words: readonly string[]): readonly string[] => (words.includes('--') ? words.slice(0, words.indexOf('--')) : words)
 
 /** @throws HttpError 400, 403. */
 async function requestOf(host: ClusterHost, call: Call): Promise<CommandRequest> {
   const { words, input = '' } = await jsonBody(call)
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string') || typeof input !== 'string')
-    throw new HttpError(400, 'a command is a list of words, and its input is text')
-  if (!isAllowed(words)) throw new HttpError(403, `the page does not run '${shellLine(words.slice(0, 3))}': a terminal does`)
-  // Any other flag of the program could lead to another cluster, or to a file.
+    throw new HttpError(400, "invalid command: 'words' must be a list of strings and 'input' a string")
+  if (!isAllowed(words)) throw new HttpError(403, `the dashboard cannot run '${shellLine(words.slice(0, 3))}'; run it in a terminal`)
+  // Any other global flag could select another cluster or a local file.
   if (host.commands.hasGlobalOptions(words) || beforeNames(words).some((word) => word.startsWith('--format=')))
-    throw new HttpError(400, "a word of the command would be taken for one of the program's options, such as --dir")
+    throw new HttpError(400, 'the dashboard cannot run this command: an argument would be parsed as a global option, such as --dir')
   return { words, input }
 }
 
@@ -27,10 +27,10 @@ export function routes(host: ClusterHost): Routes {
   return {
     'POST run': async (call) => {
       const request = await requestOf(host, call)
-      // Those that heal a cluster do not queue behind those that wait for it.
+      // `cluster` commands clear faults, so blocked commands must not hold them up.
       if (running.size >= RUNNING_MAX && request.words[0] !== 'cluster')
-        throw new HttpError(429, `${RUNNING_MAX} commands still wait for the cluster`)
-      // A question is given up with its caller; a change is not left half done when the page is closed.
+        throw new HttpError(429, `${RUNNING_MAX} commands are already waiting for the cluster; try again later`)
+      // A query is cancelled with its request. A change runs to completion even if the tab is closed.
       const isQuestion = beforeNames(request.words).includes('--format')
       const ran = host.commands.runCommand(host, request, isQuestion ? call.signal : host.signal)
       running.add(ran)

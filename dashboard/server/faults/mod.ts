@@ -1,4 +1,4 @@
-// Finds objects of which a copy can be damaged: those among the first of a pool that have bytes.
+// Finds candidates for read error injection: the non-empty objects among the first objects of a pool.
 
 import { pgIdString } from '../../../src/base/mod.ts'
 import { absent, type Rados } from '../../../src/librados/mod.ts'
@@ -9,7 +9,7 @@ import { READ_MS, withTimeout } from '../timeouts.ts'
 
 const LOOKED_AT_MAX = 200
 const OFFERED_MAX = 30
-const TIMEOUT_MESSAGE = 'the pool cannot be listed: some of its PGs do not answer'
+const TIMEOUT_MESSAGE = 'cannot list the pool: some of its PGs are not responding'
 
 async function objectsOf(rados: Rados, pool: string, signal: AbortSignal): Promise<PlacedObject[]> {
   const io = await rados.openPool(pool)

@@ -1,5 +1,6 @@
-// Visits: work behind a door, each on a connection of its own. A door waits for an inactive PG for ever; closing its connection ends all of that.
-// A mount is left to finish instead, for the next metadata server would make all clients wait for a session that has left unheard.
+// LookupConnections: runs each lookup on its own connection. A lookup waits indefinitely for an inactive PG, and closing the connection
+// cancels it.
+// A CephFS mount is allowed to finish instead, because the next metadata server would make all clients wait for an abandoned session.
 
 import { once } from 'node:events'
 import { clearTimeout, setTimeout } from 'node:timers'
@@ -10,13 +11,16 @@ import { interfaceOf, type ObjectPosition } from '../../contract/follow.ts'
 import { GRACE_MS } from '../timeouts.ts'
 
 const CONCURRENT_MAX = 24
-/** With so many, no further one begins. */
+/** No new mount starts while this many have timed out and are still running. */
 const OVERDUE_MOUNTS_MAX = 3
 
 export class LookupTimeoutError extends SepiolaError {
   readonly at: ObjectPosition | undefined
   constructor(at: ObjectPosition | undefined) {
-    super('ETIMEDOUT', at ? `no OSD answers for object ${at.oid} of pool ${at.pool}` : 'the monitors or the metadata server do not answer')
+    super(
+      'ETIMEDOUT',
+      at ? `no OSD is responding for object ${at.oid} in pool ${at.pool}` : 'the monitors or the metadata server are not responding',
+    )
     this.at = at
   }
 }
@@ -36,10 +40,11 @@ export class LookupConnections {
     this.#dir = dir
   }
 
-  /** @param name tells the door. @throws Stuck once the patience is used up; SepiolaError EBUSY. */
+  /** @param name its prefix selects the interface. @throws LookupTimeoutError after the timeout; SepiolaError EBUSY. */
   run<T>(name: string, patienceMs: number, work: (rados: Rados, signal: AbortSignal) => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      if (this.#running.size >= CONCURRENT_MAX) throw new SepiolaError('EBUSY', 'too many lookups wait for the cluster already')
+      if (this.#running.size >= CONCURRENT_MAX)
+        throw new SepiolaError('EBUSY', 'too many lookups are waiting for the cluster; try again later')
       const mounts = interfaceOf(name) === 'cephfs'
       const ending = new AbortController()
       const { signal } = ending
@@ -72,7 +77,7 @@ export class LookupConnections {
   }
 
   async stop(): Promise<void> {
-    for (const ending of this.#running.keys()) ending.abort(new SepiolaError('ESHUTDOWN', 'the dashboard stops'))
+    for (const ending of this.#running.keys()) ending.abort(new SepiolaError('ESHUTDOWN', 'the dashboard is shutting down'))
     await Promise.all(this.#running.values())
   }
 }

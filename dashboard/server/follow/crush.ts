@@ -1,11 +1,11 @@
-// Cuts the trace of a PG's CRUSH rule down to what a page can draw, however large the map is.
+// Prunes the trace of a PG's CRUSH rule to a size that the dashboard can draw, however large the map is.
 import { decompileStep, doRule, ITEM_NONE, type Descent as Traced, traceRule, WEIGHT_ONE } from '../../../src/crush/mod.ts'
 import type { OSDMap, Pool } from '../../../src/maps/mod.ts'
 import { type CrushTrace, type Descent, POOL_SIZE_MAX, type TreeItem } from '../../contract/follow.ts'
 
-/** Of one bucket, unless more of them win. */
+/** The maximum number of children shown per bucket. Winners are always shown. */
 const CHILDREN_MAX = 6
-/** Of one copy. */
+/** The maximum number of failed descents shown per replica. */
 const FAILURES_MAX = 3
 
 export function crushTrace(map: OSDMap, pool: Pool, seed: number): CrushTrace {
@@ -22,8 +22,8 @@ export function crushTrace(map: OSDMap, pool: Pool, seed: number): CrushTrace {
     shown.add(id)
     const { items = [], weights = [] } = crush.bucket(id) ?? {}
     const members = drawing.has(id) ? [...items] : []
-    let room = CHILDREN_MAX - members.filter((item) => winners.has(item)).length
-    const children = members.flatMap((item, i) => (winners.has(item) || room-- > 0 ? [treeOf(item, weights[i] as number)] : []))
+    let remaining = CHILDREN_MAX - members.filter((item) => winners.has(item)).length
+    const children = members.flatMap((item, i) => (winners.has(item) || remaining-- > 0 ? [treeOf(item, weights[i] as number)] : []))
     const type = crush.typeName(crush.itemType(id))
     return { id, name: crush.itemName(id), type, weight: weight / WEIGHT_ONE, children, more: members.length - children.length }
   }
@@ -38,7 +38,7 @@ export function crushTrace(map: OSDMap, pool: Pool, seed: number): CrushTrace {
   }
 }
 
-/** Keeps each copy's first failures, and every descent that finds a new item out or that a kept one goes on from. */
+/** Keeps each replica's first failures, every descent that rejects a new item, and every descent from which a kept one continues. */
 function withFewFailures(descents: readonly Traced[]): Traced[] {
   const failures = new Map<string, number>()
   const rejected = new Set<number | undefined>()
@@ -79,7 +79,7 @@ function described(map: OSDMap, { step, slot, draws, verdict }: Traced, shown: R
 
 const PGS_TRIED = 8
 
-/** How many copies or shards the pool's rule finds places for, if it is asked for as many as a pool may have. */
+/** Returns the number of replicas or shards that the pool's rule can place, up to the maximum pool size. */
 export function placesFor(map: OSDMap, pool: Pool): number {
   const widest = { ...pool, size: pool.dataChunks ? pool.size : POOL_SIZE_MAX }
   const placesOf = (seed: number): number => doRule(...map.crushCall(widest, seed)).filter((osd) => osd !== ITEM_NONE).length

@@ -1,4 +1,4 @@
-// The routes that follow a byte: from a name to its objects, from an object to its disks, and how long that takes.
+// The routes of the data path view: from a name to its objects, from an object to its disks, and timed operations.
 
 import type { ObjectPosition } from '../../contract/follow.ts'
 import type { ClusterHost } from '../host.ts'

@@ -1,4 +1,4 @@
-// Follows a RADOS object by the map to its OSDs, and asks each for its copy. Waits for no PG, so that one that is inactive can be drawn.
+// Maps a RADOS object to its OSDs and queries each for its replica. It never waits for the PG, so an inactive PG can be displayed.
 import { pgIdString, SepiolaError } from '../../../src/base/mod.ts'
 import { ITEM_NONE } from '../../../src/crush/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
@@ -16,7 +16,7 @@ export function poolNamed(map: OSDMap, name: string): Pool {
   return pool
 }
 
-/** The shard that has a byte of an object, and where. */
+/** Returns the shard that contains a byte of an object, and the byte's offset in that shard. */
 function inShards({ dataChunks: k, stripeWidth }: Pool, offset: number): { erasure?: Placement['erasure']; byte: number } {
   if (!k) return { byte: offset }
   const unit = stripeWidth / k

@@ -1,4 +1,4 @@
-// Makes something to follow behind each door, of more than one RADOS object. What has a sample's name already is left as it is.
+// Creates a sample for each interface that spans several RADOS objects. An existing item with a sample's name is left unchanged.
 import type { ClusterLayout } from '../../../cluster/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import { DEFAULT_POOL, Image, RBD } from '../../../src/rbd/mod.ts'
@@ -44,7 +44,7 @@ async function makeImage(rados: Rados): Promise<void> {
   await Promise.all(WRITTEN_AT.map((at) => image.write(at, GREETING))).finally(() => image.close())
 }
 
-/** For the doors that the cluster has. */
+/** Creates samples for the interfaces that the cluster provides. */
 export function makeSamples(visits: LookupConnections, { rgws, mdss }: Pick<ClusterLayout, 'rgws' | 'mdss'>): Promise<Sample[]> {
   const made = (name: string, make: (rados: Rados, signal: AbortSignal) => Promise<void>): Promise<Sample> =>
     visits.run(name, TIMEOUT_MS, make).then(

@@ -1,9 +1,10 @@
-// Lays the events that OSDs have noted of one operation on the client's time line. Each has a clock of its own, so only durations are compared:
-// what a round trip took beyond the work at its far end is halved between the way there and the way back.
+// Places the events that OSDs recorded for one operation on the client's time axis. Each daemon has its own clock, so only durations are
+// compared.
+// The part of a round trip that was not spent at the remote end is split equally between the two directions.
 import type { OpEvent } from '../../../src/osd/mod.ts'
 import type { Stage } from '../../contract/follow.ts'
 
-/** None, if no OSD tells that it has answered. */
+/** Returns no stages if no OSD reports that it replied. */
 export function stagesOf(totalMs: number, byOsd: ReadonlyMap<number, readonly OpEvent[]>): Stage[] {
   const when = (osd: number, wanted: OpEvent['event']): number | undefined => byOsd.get(osd)?.findLast(({ event }) => event === wanted)?.ms
   const primary = [...byOsd.keys()].find((osd) => when(osd, 'done') !== undefined)
@@ -12,7 +13,7 @@ export function stagesOf(totalMs: number, byOsd: ReadonlyMap<number, readonly Op
   const started = when(primary, 'started') ?? 0
   const ordered = when(primary, 'ordered')
   const travel = Math.max(0, totalMs - done) / 2
-  /** By the primary's clock. */
+  /** `from` and `to` are on the primary's clock. */
   const stage = (what: Stage['what'], osd: number | undefined, from: number, to: number): Stage => ({
     what,
     osd,

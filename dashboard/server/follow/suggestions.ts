@@ -1,4 +1,4 @@
-// Suggests names that exist and begin as what has been typed, one level at a time.
+// Suggests existing names that start with the typed text, one level at a time.
 
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { unmountOnAbort } from '../../../src/cephfs/unmount-on-abort.ts'
@@ -8,12 +8,12 @@ import { listBucket, openStore } from '../../../src/rgw/mod.ts'
 import { interfaceOf, interfacePrefix, type StorageInterface, type Suggestion } from '../../contract/follow.ts'
 
 const SUGGESTED_MAX = 12
-/** Of a pool, a bucket or a directory, no more names are looked at. */
+/** The maximum number of names that are scanned in a pool, bucket or directory. */
 const SEARCHED_MAX = 1000
 
 const folder = (name: string): Suggestion => ({ name: `${name}/`, isFolder: true })
 const leaf = (name: string): Suggestion => ({ name, isFolder: false })
-/** What stands before the first slash, if there is one. */
+/** Returns the text before the first slash, if there is a slash. */
 const firstPart = (typed: string): string | undefined => /^([^/]+)\//.exec(typed)?.[1]
 
 export async function withFiles<T>(rados: Rados, signal: AbortSignal, use: (fs: FileSystem) => Promise<T>): Promise<T> {
@@ -24,7 +24,7 @@ export async function withFiles<T>(rados: Rados, signal: AbortSignal, use: (fs: 
 
 const listers: Readonly<Record<StorageInterface, (rados: Rados, typed: string, signal: AbortSignal) => Promise<Suggestion[]>>> = {
   async s3(rados, typed) {
-    // Opening the store would make its pools.
+    // Opening the store would create its pools.
     if (!rados.osdMap.poolByName('default.rgw.meta')) return []
     const store = await openStore(rados.env, rados)
     const bucket = firstPart(typed)
@@ -78,7 +78,7 @@ const listers: Readonly<Record<StorageInterface, (rados: Rados, typed: string, s
   },
 }
 
-/** A listing begins behind a key: this one sorts next to `key`, before it. */
+/** Returns a marker that sorts immediately before `key`, because a listing starts after its marker. */
 function justBefore(key: string): string {
   const letters = [...key]
   const last = letters.pop()?.codePointAt(0)
@@ -86,10 +86,10 @@ function justBefore(key: string): string {
 }
 
 export async function suggest(rados: Rados, typed: string, signal: AbortSignal): Promise<Suggestion[]> {
-  const door = interfaceOf(typed)
-  if (!door) return []
-  const prefix = interfacePrefix[door]
-  const found = await listers[door](rados, typed.slice(prefix.length), signal).catch((error) => {
+  const via = interfaceOf(typed)
+  if (!via) return []
+  const prefix = interfacePrefix[via]
+  const found = await listers[via](rados, typed.slice(prefix.length), signal).catch((error) => {
     if (['ENOENT', 'ENOTDIR', 'EINVAL', 'ENAMETOOLONG'].includes(error?.code)) return []
     throw error
   })

@@ -1,8 +1,8 @@
-// Times one real read or write, with the stopwatches of the PG's OSDs.
+// Times one real read or write, using the stopwatches of the PG's OSDs.
 //
-// - A write never goes to the user's object, but to a probe: an object in a namespace of its own, whose name falls into the same PG.
-// - The probe's removal follows its write and waits as long as it must, so a write that comes through late leaves nothing either.
-// - A PG's probe always has the same name: one that a killed server has left goes with the next.
+// - A write never modifies the user's object. It goes to a probe: an object in a separate namespace whose name hashes to the same PG.
+// - The probe is deleted after the write, without a timeout, so a delayed write leaves nothing behind either.
+// - A PG's probe always has the same name, so the next timing deletes a probe left by a killed server.
 import { setTimeout as delay } from 'node:timers/promises'
 import { pgIdString, SepiolaError } from '../../../src/base/mod.ts'
 import { absent, isCode, type Rados } from '../../../src/librados/mod.ts'
@@ -17,14 +17,14 @@ const REMOVALS_MAX = 16
 const BYTES_SHOWN = 16
 
 export class Timings {
-  /** An OSD has one stopwatch, so operations are timed in turn. */
+  /** An OSD has only one stopwatch, so timings are serialised. */
   #last: Promise<unknown> = Promise.resolve()
   #waiting = 0
   #removals = 0
 
-  /** @throws SepiolaError ETIMEDOUT, EBUSY, or the OSD's refusal. */
+  /** @throws SepiolaError ETIMEDOUT, EBUSY, or the OSD's error. */
   async take(rados: Rados, kind: Timing['kind'], spot: ObjectPosition, timeoutMs: number): Promise<Timing> {
-    if (this.#waiting >= WAITING_MAX) throw new SepiolaError('EBUSY', 'other operations are being timed')
+    if (this.#waiting >= WAITING_MAX) throw new SepiolaError('EBUSY', 'too many operations are being timed; try again later')
     this.#waiting++
     const timing = this.#last.then(() => (kind === 'read' ? read(rados, spot, timeoutMs) : this.#write(rados, spot, timeoutMs)))
     this.#last = timing.catch(() => {}).then(() => this.#waiting--)
@@ -32,7 +32,8 @@ export class Timings {
   }
 
   async #write(rados: Rados, spot: ObjectPosition, timeoutMs: number): Promise<Timing> {
-    if (this.#removals >= REMOVALS_MAX) throw new SepiolaError('EBUSY', 'earlier probes still wait for their PGs')
+    if (this.#removals >= REMOVALS_MAX)
+      throw new SepiolaError('EBUSY', 'earlier probe writes are still waiting for their PGs; try again later')
     const probe = probeBeside(rados, spot)
     const { oid } = probe
     const io = await rados.openPool(probe.pool, { namespace: probe.namespace })
@@ -59,7 +60,7 @@ async function read(rados: Rados, spot: ObjectPosition, timeoutMs: number): Prom
   return { kind: 'read', ...times, bytes: [...(result?.subarray(0, BYTES_SHOWN) ?? [])] }
 }
 
-/** Takes about as many tries as the pool has PGs. */
+/** Finds a probe name in the same PG. This takes about as many attempts as the pool has PGs. */
 function probeBeside(rados: Rados, { pool, namespace, oid }: ObjectPosition): ObjectPosition {
   const { pg } = rados.locate(pool, oid, namespace)
   for (let n = 0; ; n++) {
@@ -74,7 +75,7 @@ async function timed<T>(rados: Rados, { pool, namespace, oid }: ObjectPosition, 
   const osds = [...new Set([...acting, ...up])].filter((osd) => rados.osdMap.isUp(osd))
   const tellAll = (prefix: string, args = {}) =>
     Promise.all(osds.map((osd) => rados.tellOsd(osd, { prefix, ...args }, { timeoutMs: TELL_TIMEOUT_MS }).catch(() => undefined)))
-  // This opens the connections too, which would else count as the operation's time.
+  // This also opens the connections, which would otherwise add to the measured time.
   await tellAll('stopwatch start', { objname: oid, nonce: parseInstance(rados.addr)?.nonce })
   const began = rados.env.clock.monotonic()
   const result = await operate().catch((error) => {

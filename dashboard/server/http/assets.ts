@@ -1,4 +1,4 @@
-// Serves the files of the page, as scripts/build-page.ts made them, and those of the program to the laboratory.
+// Serves the web application built by scripts/build-page.ts, and the program's bundles for the laboratory.
 import { readFile, stat } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
@@ -6,7 +6,7 @@ import { PROGRAM_FOLDER } from '../../contract/lab-worker.ts'
 import { type Call, HttpError } from './route.ts'
 
 const here = import.meta.url
-/** From the sources, or from a chunk of dist/. */
+/** The dist/ directory, whether this code runs from the sources or from a bundle. */
 const dist = new URL(here.endsWith('.ts') ? '../../../dist/' : '../', here)
 
 const types: Readonly<Record<string, string>> = {
@@ -16,14 +16,14 @@ const types: Readonly<Record<string, string>> = {
   txt: 'text/plain; charset=utf-8',
   svg: 'image/svg+xml',
 }
-/** No name has a dot but before its type, so none leads out of the folder. */
+/** The only dot allowed is before the extension, which prevents path traversal. */
 const ASSET = /^(?:[\w-]+\/)?[\w-]+\.(html|js|css|txt|svg)$/
 
-/** All readers of a file share its bytes, so slow readers add no memory. */
+/** All readers of a file share one buffer, so slow readers use no extra memory. */
 const contents = new Map<string, { readonly etag: string; readonly bytes: Promise<Buffer> }>()
 
 function contentOf(file: URL, etag: string, isPacked: boolean): Promise<Buffer> {
-  // Where file names ignore case, each spelling would get a copy.
+  // On a case-insensitive file system, each spelling would otherwise be cached separately.
   const key = `${isPacked} ${file.href.toLowerCase()}`
   const known = contents.get(key)
   if (known?.etag === etag) return known.bytes
@@ -40,8 +40,8 @@ export async function sendAsset({ request, response }: Call, path: string): Prom
   const name = isOfProgram ? path.slice(PROGRAM_FOLDER.length) : path || 'index.html'
   const type = types[ASSET.exec(name)?.[1] ?? '']
   const found = type && (await stat(new URL(name, folder)).catch(() => undefined))
-  if (!found) throw new HttpError(404, path ? `there is no /${path}` : "the page has not been built: 'npm run build' does that")
-  // npm gives all files of all versions one mtime.
+  if (!found) throw new HttpError(404, path ? `/${path} does not exist` : "the dashboard has not been built; run 'npm run build'")
+  // Uses ctime, because npm gives all files of all versions the same mtime.
   const etag = `W/"${found.size}-${found.ctimeMs}"`
   const headers = { 'content-type': type, 'cache-control': 'no-cache', vary: 'accept-encoding', etag }
   if (request.headers['if-none-match'] === etag) return void response.writeHead(304, headers).end()

@@ -1,4 +1,4 @@
-// Server-Sent Events: the response to a call stays open, and the server pushes into it.
+// Server-Sent Events: keeps a response open and pushes events into it.
 import { clearInterval, setInterval } from 'node:timers'
 import type { Call } from './route.ts'
 
@@ -6,18 +6,18 @@ export interface EventStream {
   send(event: string, data: unknown): void
 }
 
-/** Proxies end a response that is silent for a minute. */
+/** Proxies close a response that is idle for a minute. */
 const KEEP_ALIVE_MS = 15_000
-/** A reader that lags by more is cut off: it connects again, and begins with the present. */
+/** A reader that lags by more than this is disconnected. It then reconnects and starts from the current state. */
 const UNREAD_BYTES_MAX = 16 << 20
 
-/** It lasts until the call's signal aborts. */
+/** Starts an event stream, which lasts until the call's signal aborts. */
 export function eventStream({ response, signal }: Call): EventStream {
   const write = (text: string): void => {
     if (response.writableLength > UNREAD_BYTES_MAX) response.destroy()
     else if (!signal.aborted) response.write(text)
   }
-  // The last header keeps nginx from collecting events.
+  // The last header disables buffering in nginx.
   response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store, no-transform', 'x-accel-buffering': 'no' })
   write('retry: 1000\n\n')
   if (!signal.aborted) {

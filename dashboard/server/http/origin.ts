@@ -1,9 +1,9 @@
-// Keeps other origins out: pages of other sites, those on other ports of this host (a bucket's website), and names that a stranger points at this address.
+// Origin checks. They reject other sites, other ports of this host (such as a bucket website), and DNS rebinding.
 import type { IncomingHttpHeaders } from 'node:http'
 import { isIP } from 'node:net'
 import { HttpError } from './route.ts'
 
-/** On every response. */
+/** The security headers of every response. */
 export const guardHeaders: ReadonlyMap<string, string> = new Map([
   [
     'content-security-policy',
@@ -19,26 +19,29 @@ export class OwnOrigin {
   readonly #origins: readonly string[]
   readonly #names: ReadonlySet<string>
 
-  /** @param origins under which it is reached beside its addresses: those of proxies. */
+  /** @param origins the origins of reverse proxies, which are accepted in addition to IP addresses. */
   constructor(host: string, origins: readonly string[]) {
     this.#origins = origins
     this.#names = new Set(['localhost', host.toLowerCase(), ...origins.map((origin) => new URL(origin).hostname)])
   }
 
-  /** Anybody's name can be made to lead here; an address cannot. @throws HttpError 421. */
+  /** Accepts IP addresses and known names only, because an attacker can point any DNS name at this server. @throws HttpError 421. */
   checkHost({ host = '' }: IncomingHttpHeaders): void {
     const name = URL.parse(`http://${host}`)?.hostname ?? ''
     if (isIP(name.replace(/^\[|\]$/g, '')) || this.#names.has(name)) return
-    throw new HttpError(421, `the dashboard does not answer to the name '${name}': 'sepiola up --dashboard-origin URL' gives it another`)
+    throw new HttpError(421, `the dashboard does not accept the host name '${name}'; allow it with 'sepiola up --dashboard-origin URL'`)
   }
 
-  /** Browsers say who asks; other programs say nothing. @throws HttpError 403. */
+  /** Rejects cross-origin browser requests. Other programs send neither header and are accepted. @throws HttpError 403. */
   checkCaller({ host, origin, 'sec-fetch-site': site }: IncomingHttpHeaders): void {
-    // The browser's own verdict also holds behind a proxy that changes Host. It gives none over HTTP beyond loopback.
+    // Sec-Fetch-Site is also correct behind a proxy that rewrites Host. Browsers omit it over plain HTTP, except on loopback.
     const isOwn = site
       ? site === 'same-origin' || site === 'none'
       : origin === undefined || this.#origins.includes(origin) || URL.parse(origin)?.host === host
     if (isOwn) return
-    throw new HttpError(403, `the dashboard answers its own page alone, not ${origin ?? 'another'}; --dashboard-origin names a proxy`)
+    throw new HttpError(
+      403,
+      `cross-origin request from ${origin ?? 'another origin'} rejected; if the dashboard is behind a proxy, set --dashboard-origin`,
+    )
   }
 }

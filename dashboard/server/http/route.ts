@@ -1,4 +1,4 @@
-// Route: one call of the page's API, with the ways to read a request and to refuse it.
+// Route: a handler of the dashboard's API, with helpers to parse requests and report errors.
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { ErrorResponse } from '../../contract/session.ts'
 
@@ -6,13 +6,13 @@ export interface Call {
   readonly request: IncomingMessage
   readonly response: ServerResponse
   readonly query: URLSearchParams
-  /** Aborts when the response is over: the page has gone, the session has ended, or the server stops. */
+  /** Aborts when the response closes: the browser has disconnected, the session has ended, or the server is stopping. */
   readonly signal: AbortSignal
 }
 
-/** Its result is sent as JSON, unless it has begun the response itself. Only a route that changes nothing may be a GET. */
+/** The result is sent as JSON, unless the route has started the response itself. Only a read-only route may use GET. */
 export type Route = (call: Call) => unknown
-/** By method and the path behind `api/PART/`: 'GET list'. */
+/** Routes keyed by method and the path after `api/PART/`: 'GET list'. */
 export type Routes = Readonly<Record<string, Route>>
 
 export class HttpError extends Error {
@@ -33,22 +33,22 @@ export function required({ query }: Call, name: string): string {
 
 const JSON_BYTES_MAX = 1 << 20
 
-/** The body, of which the caller checks each field. @throws HttpError 400, 413. */
+/** Parses the body as a JSON object. The caller must validate each field. @throws HttpError 400, 413. */
 export async function jsonBody({ request }: Call, bytesMax = JSON_BYTES_MAX): Promise<Readonly<Record<string, unknown>>> {
   const chunks: Buffer[] = []
   let size = 0
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     size += chunk.byteLength
-    if (size > bytesMax) throw new HttpError(413, `the request has more than ${bytesMax} bytes`)
+    if (size > bytesMax) throw new HttpError(413, `the request body is larger than ${bytesMax} bytes`)
     chunks.push(chunk)
   }
   let body: unknown
   try {
     body = JSON.parse(Buffer.concat(chunks).toString())
   } catch (error) {
-    throw new HttpError(400, `the request is no JSON: ${(error as Error).message}`)
+    throw new HttpError(400, `the request body is not valid JSON: ${(error as Error).message}`)
   }
-  if (typeof body !== 'object' || body === null) throw new HttpError(400, 'the request is no JSON object')
+  if (typeof body !== 'object' || body === null) throw new HttpError(400, 'the request body must be a JSON object')
   return body as Record<string, unknown>
 }
 

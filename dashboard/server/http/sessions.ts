@@ -1,6 +1,6 @@
-// Sessions: given for the cluster's password, kept in memory. Each has two secrets, and a call needs both:
-// - a cookie that no script can read, but that browsers send to every port of the host;
-// - a token that the page keeps, where no other port can read it.
+// Sessions: created by signing in with the dashboard password, and kept in memory. A call needs both of a session's secrets:
+// - a cookie, which scripts cannot read, but which browsers send to every port of the host;
+// - a token, which the web application stores where other ports cannot read it.
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import { TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
@@ -9,7 +9,7 @@ import { type Call, HttpError } from './route.ts'
 export const IDLE_MS = 8 * 3_600_000
 export const WRONG_MAX = 10
 export const WRONG_WITHIN_MS = 60_000
-/** Beyond that many the oldest goes. */
+/** The maximum number of sessions. Beyond it, the oldest session is closed. */
 const SESSIONS_MAX = 256
 const ADDRESSES_MAX = 4096
 
@@ -17,7 +17,7 @@ interface Session {
   readonly id: string
   readonly token: string
   usedAt: number
-  /** They end with it, and it is not idle while there is any. */
+  /** The open responses. They are closed with the session, and prevent it from expiring. */
   readonly responses: Set<ServerResponse>
 }
 
@@ -27,10 +27,10 @@ const secret = (): string => randomBytes(24).toString('base64url')
 
 export class Sessions {
   readonly #password: string
-  /** Differs by cluster: those of one host share their cookies. */
+  /** Includes the cluster's fsid, because browsers share cookies between all clusters on a host. */
   readonly #cookieName: string
   readonly #sessions = new Map<string, Session>()
-  /** When wrong passwords came, by address. */
+  /** The times of failed sign-in attempts, by client address. */
   readonly #wrong = new Map<string, number[]>()
 
   constructor(password: string, fsid: string) {
@@ -49,7 +49,7 @@ export class Sessions {
     return session.token
   }
 
-  /** Whether the call is of a session, which it keeps alive then. */
+  /** Returns whether the call has a valid session, and keeps that session alive during the call. */
   admits(call: Call): boolean {
     const session = this.#of(call)
     if (!session) return false
@@ -74,9 +74,9 @@ export class Sessions {
     if (wrong.length >= WRONG_MAX) {
       const seconds = Math.ceil((Math.min(...wrong) + WRONG_WITHIN_MS - now) / 1000)
       response.setHeader('retry-after', seconds)
-      throw new HttpError(429, `too many wrong passwords: try again in ${seconds} s`)
+      throw new HttpError(429, `too many failed sign-in attempts; try again in ${seconds} s`)
     }
-    // A password that is copied from a terminal brings spaces along.
+    // A password copied from a terminal often includes surrounding spaces.
     if (same(password.trim(), this.#password.trim())) return
     const [oldest = ''] = this.#wrong.keys()
     if (this.#wrong.size >= ADDRESSES_MAX) this.#wrong.delete(oldest)
@@ -101,7 +101,7 @@ export class Sessions {
     for (const response of responses) response.destroy()
   }
 
-  /** Without a path it is for the API's folder, wherever a proxy has put that. */
+  /** Without a Path attribute, the cookie applies to the API's directory, wherever a proxy has mounted it. */
   #setCookie({ request, response }: Call, value: string): void {
     const secure = request.headers.origin?.startsWith('https:') ? '; Secure' : ''
     response.setHeader('set-cookie', `${this.#cookieName}=${value}; HttpOnly; SameSite=Strict${secure}`)

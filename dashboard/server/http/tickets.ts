@@ -1,5 +1,6 @@
-// Answers slow calls with tickets. A browser has six connections for all tabs: calls that wait for a broken cluster would leave none for its cure.
-// And a proxy gives up on a response after a minute.
+// Responds to slow calls with a ticket to poll. A browser has six connections for all tabs, so blocked calls would leave none for clearing
+// the fault.
+// Proxies also time out a response after a minute.
 
 import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers'
@@ -8,16 +9,16 @@ import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { type Call, HttpError, type Route, type Routes, required, sendJson } from './route.ts'
 
 const TICKET_AFTER_MS = 1000
-/** Results wait so long for their callers. A hidden tab may ask only once a minute. */
+/** How long a result is kept for its caller. A hidden tab may poll only once a minute. */
 const KEPT_MS = 600_000
 const PENDING = Symbol('pending')
 
-/** @param routes bound the number of their calls, and go on when the response is over. */
+/** @param routes must limit their own concurrency, and must keep running after the response has closed. */
 export function withTickets(routes: Routes): Routes {
   const results = new Map<string, Promise<unknown>>()
 
   async function answer({ response }: Call, ticket: string, patienceMs: number): Promise<unknown> {
-    if (!results.has(ticket)) throw new HttpError(404, 'the command has ended, and its outcome is no longer known')
+    if (!results.has(ticket)) throw new HttpError(404, 'the command has finished, but its result is no longer available')
     const result = await Promise.race([results.get(ticket), sleep(patienceMs, PENDING, { ref: false })])
     if (result === PENDING) return sendJson(response, 202, { ticket } satisfies Ticket)
     results.delete(ticket)

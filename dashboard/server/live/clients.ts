@@ -1,4 +1,5 @@
-// Surveys the clients of a cluster: asks each monitor, each metadata server and each image. One that does not answer is named, and holds up no other.
+// Lists a cluster's clients by querying each monitor, metadata server and image. A source that times out is reported and does not block the
+// others.
 
 import { forEachLimit, fromUtf8 } from '../../../src/base/mod.ts'
 import { tellMds } from '../../../src/cephfs/mod.ts'
@@ -28,10 +29,12 @@ async function listing<Row>(
 ): Promise<Listing<Row>> {
   const problems: string[] = []
   const answers = sources.map((source) =>
-    withTimeout(TIMEOUT_MS, `no answer in ${TIMEOUT_MS / 1000} s`, undefined, (signal) => rowsOf(source, signal)).catch((error: Error) => {
-      problems.push(`${source}: ${error.message}`)
-      return []
-    }),
+    withTimeout(TIMEOUT_MS, `no response within ${TIMEOUT_MS / 1000} s`, undefined, (signal) => rowsOf(source, signal)).catch(
+      (error: Error) => {
+        problems.push(`${source}: ${error.message}`)
+        return []
+      },
+    ),
   )
   const rows = (await Promise.all(answers)).flat()
   return { rows: rows.slice(0, ROWS_MAX), isCut: rows.length > ROWS_MAX, problems: problems.sort() }
@@ -63,7 +66,7 @@ async function fileSessions(rados: Rados, mds: string, signal: AbortSignal): Pro
   return sessions.map(({ id, entity, inst, state, num_caps }) => ({ id, entity, addr: inst, mds, state, caps: num_caps }))
 }
 
-/** @param budget how many more images may be looked at; below 0, some were left out. */
+/** @param budget the number of images that may still be queried. It becomes negative if images were skipped. */
 async function imageUsers(rados: Rados, pool: string, budget: { images: number }, signal: AbortSignal): Promise<ImageUser[]> {
   const users: ImageUser[] = []
   for (const namespace of ['', ...(await RBD.namespace.list(await rados.openPool(pool), signal))]) {

@@ -1,4 +1,5 @@
-// Reads the counters of all OSDs that are up. An OSD has one question open at most, and a round does not wait long for it: a frozen one holds up no other.
+// Polls the counters of all OSDs that are up. Each OSD has at most one pending request and a round has a short deadline, so a paused OSD
+// blocks no other.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { OsdPerfDump } from '../../../src/base/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
@@ -11,10 +12,10 @@ const TIMEOUT_MS = 5000
 interface PollState {
   isOpen: boolean
   unansweredSinceMs?: number
-  /** An answer that comes late counts in the next round. */
+  /** A late reply is used in the next round. */
   fresh?: Reading
   last?: Reading
-  /** It was down or not there until then: a new process has done all its work since. */
+  /** The last time at which the OSD was down or did not exist. A new process has done all its work since then. */
   absentAtMs?: number
 }
 

@@ -1,4 +1,4 @@
-// Goes through the OSD maps one by one, and makes an event of each. It begins with the last that the monitors still keep.
+// Creates an event for each OSD map epoch, starting with the recent epochs that the monitors still store.
 import { absent, type Rados } from '../../../src/librados/mod.ts'
 import type { OSDMap } from '../../../src/maps/mod.ts'
 import type { ClusterEvent } from '../../contract/recording.ts'
@@ -10,7 +10,7 @@ const EPOCHS_BACK_MAX = 200
 export class Epochs {
   #last: OSDMap | undefined
 
-  /** Those not yet told of, up to `newest`. After a failure the next call has them all again. */
+  /** Returns the events of the unreported epochs up to `newest`. After a failure, the next call returns all of them again. */
   async upTo(rados: Rados, newest: number): Promise<ClusterEvent[]> {
     const events: ClusterEvent[] = []
     let last = this.#last

@@ -1,11 +1,11 @@
-// Events of the timeline other than epochs. They are read off two pictures, so it does not matter whether a click, a command or a crash was the cause.
+// Timeline events other than epochs. They are derived from two pictures, so buttons, commands and crashes are all detected alike.
 import type { Daemon, Picture } from '../../contract/live.ts'
 import type { Change, ClusterEvent, Line } from '../../contract/recording.ts'
 
 const NAMES_MAX = 8
 const CHANGES_MAX = 20
 
-/** Makes one change of those that differ in `who` alone. */
+/** Merges changes that differ only in `who`. */
 export function mergeChanges(changes: Iterable<Change>): Change[] {
   const groups = Map.groupBy(changes, ({ what, detail }) => `${what} ${detail}`)
   return [...groups.values()].slice(0, CHANGES_MAX).map((group) => {
@@ -27,7 +27,7 @@ export function* addedAndRemoved(
 }
 
 const isAlive = (state: Daemon['state']): boolean => state !== 'dead' && state !== 'stopped'
-/** An S3 fault that counts down stays the same fault. */
+/** An S3 fault remains the same fault while its --times counts down. */
 const faultsOf = (daemon: Daemon | undefined): string[] => daemon?.faults.map((fault) => fault.replace(/ --times \d+/, '')) ?? []
 
 function* faultChanges(before: Picture, after: Picture): Generator<Change> {
@@ -59,7 +59,7 @@ function* healthChanges({ health: before }: Picture, { health: after }: Picture)
   yield* addedAndRemoved(codes(before), codes(after), 'raised', 'cleared')
 }
 
-/** Causes come before their effects. @param epochs those that have come between the two. */
+/** Returns the events between two pictures, with causes before their effects. @param epochs the epoch events in between. */
 export function eventsBetween(before: Picture, after: Picture, epochs: readonly ClusterEvent[]): ClusterEvent[] {
   const events: Omit<ClusterEvent, 'atMs'>[] = [
     { kind: 'fault', changes: mergeChanges(faultChanges(before, after)) },
@@ -77,7 +77,7 @@ const LOGGED: readonly (readonly [RegExp, ClusterEvent['kind'], Change['what']])
   [/^(\S+) is new leader, mons (\S+) in quorum/, 'quorum', 'elected'],
   [/^(?:daemon )?(\S+) (?:failed|is dead) \(connection refused/, 'fault', 'ended'],
 ]
-/** For the time before the first picture: what a line of the monitors tells of. */
+/** Derives events from a monitor's log entry, for the time before the first picture. */
 export function eventsInLine({ atMs, who: author, text }: Line): ClusterEvent[] {
   if (!author.startsWith('mon.')) return []
   return LOGGED.flatMap(([pattern, kind, what]) => {
@@ -87,7 +87,7 @@ export function eventsInLine({ atMs, who: author, text }: Line): ClusterEvent[] 
   })
 }
 
-/** Damage on purpose shows in no picture until somebody reads the copy, but the OSD logs it. */
+/** Injected corruption appears in no picture until the replica is read, but the OSD logs the injection. */
 export function damageInLine({ atMs, who, text }: Line): ClusterEvent[] {
   const detail = who.startsWith('osd.') && /^injected a read error into (.+)$/s.exec(text)?.[1]
   return detail ? [{ atMs, kind: 'fault', changes: [{ what: 'damaged', who, detail }] }] : []

@@ -1,4 +1,4 @@
-// The pictures of the last hours. They lie in reels: a whole picture and the patches that follow it, deflated once the reel is full.
+// History: the pictures of the last hours. They are stored in reels, each a full picture followed by patches. A full reel is compressed.
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { Picture } from '../../contract/live.ts'
 import { diff, type Patch, patched } from '../../contract/patch.ts'
@@ -16,7 +16,7 @@ export class History {
     this.#bounds = bounds
   }
 
-  /** Each must be later than the one before. */
+  /** Adds a picture, which must be later than the previous one. */
   add(picture: Picture): void {
     this.#open ??= { fromMs: picture.atMs, patches: [], chars: 0 }
     const reel = this.#open
@@ -40,7 +40,7 @@ export class History {
     this.#full.splice(0, lastGone + 1)
   }
 
-  /** The last picture that is no later than that; undefined if all are. */
+  /** Returns the last picture at or before `ms`, or undefined if there is none. */
   at(ms: number): Picture | undefined {
     let found: Picture | undefined
     for (const patch of this.#patchesAround(ms)) {

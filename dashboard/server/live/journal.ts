@@ -1,4 +1,4 @@
-// A list that keeps its last entries and numbers them, so that each reader can ask for what is new to it.
+// Journal: a bounded list with sequence numbers, from which each reader can fetch the entries that it has not seen.
 import type { SequencedEntry } from '../../contract/recording.ts'
 
 export class Journal<T extends object> {
@@ -9,7 +9,7 @@ export class Journal<T extends object> {
   constructor(max: number) {
     this.#max = max
   }
-  /** Of the newest entry; the first has 1. */
+  /** The sequence number of the newest entry. Numbers start at 1. */
   get seq(): number {
     return this.#seq
   }

@@ -76,7 +76,7 @@ function* placementChanges(before: OSDMap, after: OSDMap): Generator<Change> {
   if (upmaps(before) !== upmaps(after)) yield { what: 'upmap', who: '' }
 }
 
-/** At least one. @param before undefined: the map before it is not known. */
+/** Returns at least one change. @param before undefined if the previous map is unknown. */
 export function mapChanges(before: OSDMap | undefined, after: OSDMap): Change[] {
   const other: Change = { what: after.epoch === 1 ? 'created' : 'other', who: '' }
   if (!before) return [other]

@@ -1,4 +1,4 @@
-// The parts of a picture that an OSD map gives by itself: everything in its place, and no figures.
+// Builds the parts of a picture that depend only on the OSD map: topology and placement, without statistics.
 import { pgIdString } from '../../../src/base/mod.ts'
 import { ITEM_NONE, WEIGHT_ONE } from '../../../src/crush/mod.ts'
 import { mapFlagNames, OSD_IN, type OSDMap, osdStateNames } from '../../../src/maps/mod.ts'
@@ -76,7 +76,7 @@ export function mapParts(map: OSDMap, pgs: readonly Pg[]): Pick<Picture, 'epoch'
   return { epoch: map.epoch, flags: flagsOf(map), crush, osds, pools: poolsOf(map), pgs }
 }
 
-/** For a moment of which nothing else is known. */
+/** Builds a picture for a time at which only the map is known. */
 export function pictureOfMap(map: OSDMap, atMs: number): Picture {
   const unknown = { state: 'unknown', objects: 0, bytes: 0, degraded: 0, misplaced: 0, unfound: 0 }
   const pgs = poolsOf(map).flatMap(({ id: pool, pgNum }) =>

@@ -1,4 +1,4 @@
-// The routes of the live views (contract/recording.ts, contract/clients.ts). The first call begins the recording.
+// The routes of the live views (contract/recording.ts, contract/clients.ts). The first call starts the recording.
 
 import type { Clients } from '../../contract/clients.ts'
 import { withSharedParts } from '../../contract/patch.ts'
@@ -12,7 +12,7 @@ import { updatesOf } from './updates.ts'
 
 const SURVEY_PACE = { everyMs: 3000, restMs: 500 }
 
-/** Sends what `next` gives: at once, and at each call of the result. A reader that is behind is passed over until it has caught up. */
+/** Sends the result of `next` immediately, and on each call of the returned function. A slow reader is skipped until it has caught up. */
 function pushing(call: Call, next: () => object | undefined): () => void {
   const stream = eventStream(call)
   const push = (): void => {
@@ -24,7 +24,7 @@ function pushing(call: Call, next: () => object | undefined): () => void {
   return push
 }
 
-/** One survey serves all viewers, and none is made without any. */
+/** All viewers share one survey, which runs only while there are viewers. */
 function clientsRoute(host: ClusterHost, recorder: Recorder): (call: Call) => void {
   const viewers = new Set<() => void>()
   let clients: Clients | undefined
@@ -55,7 +55,7 @@ export function routes(host: ClusterHost): Routes {
     'GET series': (call) => recorder.series.of(required(call, 'of'), Date.now() - count(call, 'last')),
     'GET moment': async (call) => {
       const picture = await recorder.pictureAt(count(call, 'at'))
-      if (!picture) throw new HttpError(404, "neither the recording nor the monitors' maps reach back to that moment")
+      if (!picture) throw new HttpError(404, 'no recording or OSD map is available for that time')
       return picture
     },
     'GET clients': clientsRoute(host, recorder),

@@ -1,4 +1,4 @@
-// The recorder's questions to the monitors. All of them only read, so none enters the audit log.
+// The recorder's monitor queries. All are read-only, so none appears in the audit log.
 import { fromUtf8 } from '../../../src/base/mod.ts'
 import { type Rados, RadosError } from '../../../src/librados/mod.ts'
 import { OSDMap } from '../../../src/maps/mod.ts'
@@ -9,7 +9,7 @@ import { mapParts, members } from './map-picture.ts'
 const TIMEOUT_MS = 10_000
 
 async function bytesOf(rados: Rados, command: Readonly<Record<string, unknown>>): Promise<Uint8Array> {
-  // Not by monCommand, which would keep a program from ending while the monitors are silent.
+  // Avoids monCommand, which would keep the process alive while the monitors do not respond.
   const { rc, outs, out } = await rados.monClient.command(command, undefined, { timeoutMs: TIMEOUT_MS })
   if (rc < 0) throw RadosError.of(rc, outs)
   return out
@@ -17,7 +17,7 @@ async function bytesOf(rados: Rados, command: Readonly<Record<string, unknown>>)
 export const ask = async <T>(rados: Rados, prefix: string, args: object = {}): Promise<T> =>
   JSON.parse(fromUtf8(await bytesOf(rados, { prefix, ...args, format: 'json' })))
 
-/** @throws RadosError ENOENT: the monitors keep it no more. */
+/** @throws RadosError ENOENT if the monitors have trimmed that epoch. */
 export const mapAt = async (rados: Rados, epoch: number): Promise<OSDMap> =>
   rados.osdMap.epoch === epoch ? rados.osdMap : OSDMap.decode(await bytesOf(rados, { prefix: 'osd getmap', epoch }))
 
@@ -93,7 +93,10 @@ const total = <K extends string>(rows: readonly Readonly<Record<K, number>>[], k
 
 export type MonitorParts = Omit<Picture, 'atMs' | 'daemons' | 'partition' | 'flows'>
 
-/** PGs, OSDs and pools are all of one epoch. @param known stays until the next election: its age comes in whole seconds, and would jitter. */
+/**
+ * Queries PGs, OSDs and pools at one epoch. @param known is reused until the next election, because the quorum age has whole seconds and
+ * would jitter.
+ */
 export async function monitorParts(rados: Rados, known: Quorum): Promise<MonitorParts> {
   const [health, quorum, df, { pg_map: dump }] = await Promise.all([
     ask<HealthJson>(rados, 'health', { detail: 'detail' }).then(healthOf),

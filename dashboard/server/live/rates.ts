@@ -1,4 +1,4 @@
-// Turns the OSDs' counters into rates: samples for the charts, and the flows of recovery.
+// Converts OSD counters into rates: chart samples and recovery flows.
 import type { OsdPerfDump, PerfWork } from '../../../src/base/mod.ts'
 import { FLOWS_MAX, type Flow, type Picture } from '../../contract/live.ts'
 import { MEASURES, type Sample, type Subject, type Values } from '../../contract/recording.ts'
@@ -7,19 +7,19 @@ import { rounded } from './series.ts'
 export interface Reading extends Pick<OsdPerfDump, 'pools' | 'recovery_from'> {
   readonly osd: PerfWork
   readonly atMs: number
-  /** Another process has another, and has counted from 0. */
+  /** Identifies the OSD process. A new process has a new nonce and counts from 0. */
   readonly nonce: number
 }
 /** Two readings of one OSD. */
 export interface Span {
   readonly osd: number
-  /** undefined: it has started since. */
+  /** Undefined if the OSD has started since the previous reading. */
   readonly before: Reading | undefined
   readonly after: Reading
   readonly seconds: number
 }
 
-/** A counter that has fallen was reset. */
+/** A counter that has decreased is treated as reset. */
 function rate({ before, after, seconds }: Span, counter: (reading: Reading) => number | undefined): number {
   const [was, now] = [(before && counter(before)) ?? 0, counter(after) ?? 0]
   return (now < was ? now : now - was) / seconds

@@ -1,10 +1,10 @@
-// Records a cluster for all who watch it. Its sources are read apart, so that one that hangs leaves the others fresh:
+// Recorder: records a cluster's state for all viewers. Its sources are polled independently, so a blocked source does not delay the others:
 //
-//   the machine    processes, faults, the partition    every second, and after a click
-//   the monitors   health, maps, PGs, space            the same, and at each new map or line of the log
+//   the machine    processes, faults, the partition    every second, and after a dashboard action
+//   the monitors   health, maps, PGs, space            the same, and after each new map or log entry
 //   the OSDs       counters                            every second
 //
-// Monitors and OSDs are asked less often while nobody watches, and in a large cluster.
+// Monitors and OSDs are polled less often while there are no viewers, and in a large cluster.
 import { faultTexts, parseDaemonId } from '../../../cluster/mod.ts'
 import { absent, type Rados } from '../../../src/librados/mod.ts'
 import type { FSMap } from '../../../src/maps/mod.ts'
@@ -25,7 +25,7 @@ import { Series } from './series.ts'
 
 const WATCHED_MS = 1000
 const UNWATCHED_MS = 10_000
-/** Monitors that leave a question open for so long are shown as silent. */
+/** The monitors are shown as not responding once a query has been pending for this long. */
 const MONITOR_TIMEOUT_MS = 2500
 const REST_MS = { least: 150, perPg: 0.5, perOsd: 10 }
 
@@ -47,7 +47,7 @@ export class Recorder {
   #fsMap: FSMap | undefined
   #flows: readonly Flow[] = []
   #unanswered: MonitorOutage | undefined
-  /** Lines that have come by subscription; undefined once the earlier ones have been put before them. */
+  /** Buffers log entries from the subscription. Undefined once the older entries have been fetched and inserted before them. */
   #heldLines: Journal<Line> | undefined = new Journal(LINES_MAX)
 
   constructor(host: ClusterHost) {
@@ -66,11 +66,11 @@ export class Recorder {
     })
   }
 
-  /** undefined until the monitors have answered, or have been silent for a while. */
+  /** Undefined until the monitors have responded or timed out. */
   get picture(): Picture | undefined {
     return this.#picture
   }
-  /** undefined: neither the recording nor the monitors' maps reach back so far. */
+  /** Returns undefined if neither the recording nor the monitors' maps cover that time. */
   async pictureAt(ms: number): Promise<Picture | undefined> {
     const recorded = this.#history.at(ms)
     if (recorded) return recorded
@@ -79,7 +79,7 @@ export class Recorder {
     return map ? pictureOfMap(map, ms) : undefined
   }
 
-  /** Calls `onNews` whenever there may be any, until the signal aborts. */
+  /** Calls `onNews` whenever there may be an update, until the signal aborts. */
   watch(onNews: () => void, signal: AbortSignal): void {
     if (signal.aborted) return
     this.#viewers.add(onNews)
@@ -117,7 +117,7 @@ export class Recorder {
     journal.add(lines)
     if (!this.#heldLines) this.events.add(lines.flatMap(damageInLine))
   }
-  /** Fills in what has happened before the monitors first answered. */
+  /** Fetches the log entries and epochs from before the monitors' first response. */
   async #catchUp(rados: Rados, epoch: number, held: Journal<Line>): Promise<void> {
     const earlier = await lastLines(rados)
     const epochs = await this.#epochs.upTo(rados, epoch)
@@ -128,7 +128,7 @@ export class Recorder {
   }
 
   async #askMonitors(): Promise<void> {
-    this.#unanswered ??= { sinceMs: Date.now(), cause: 'no monitor in a quorum answers' }
+    this.#unanswered ??= { sinceMs: Date.now(), cause: 'no monitor in a quorum is responding' }
     const { sinceMs } = this.#unanswered
     try {
       const rados = await this.#connected()
@@ -167,7 +167,7 @@ export class Recorder {
   #silence(): MonitorOutage | undefined {
     const waitedMs = this.#unanswered ? Date.now() - this.#unanswered.sinceMs : 0
     const patienceMs = Math.max(MONITOR_TIMEOUT_MS, this.#parts.pgs.length * REST_MS.perPg)
-    // Ours may be the only one that is frozen: the connection then turns to another.
+    // Only our monitor may be paused, so let the client try another one.
     if (waitedMs > patienceMs / 3) this.#rados?.monClient.doubt()
     return waitedMs > patienceMs ? this.#unanswered : undefined
   }

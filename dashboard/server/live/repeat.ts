@@ -1,4 +1,4 @@
-// Repeats a piece of work, never two runs at once. It does not keep the process alive.
+// Runs a task periodically, never concurrently with itself. Its timers do not keep the process alive.
 import { clearTimeout, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterHost } from '../host.ts'
@@ -6,22 +6,22 @@ import type { ClusterHost } from '../host.ts'
 type Host = Pick<ClusterHost, 'signal' | 'log'>
 
 export interface Pace {
-  /** From the start of one run to that of the next. */
+  /** The interval between the starts of two runs. */
   readonly everyMs: number
-  /** The least time between the end of one and the start of the next, however often it is woken. */
+  /** The minimum time between the end of one run and the start of the next, even if the task is woken early. */
   readonly restMs: number
 }
 
-/** For work that nobody waits for: its failure is logged, unless the server stops. */
+/** Runs a background task and logs its failure, unless the server is stopping. */
 export async function guarded(work: () => Promise<void> | void, { signal, log }: Host): Promise<void> {
   try {
     await work()
   } catch (error) {
-    if (!signal.aborted) log.warn({ error: String(error) }, 'the live views have missed something')
+    if (!signal.aborted) log.warn({ error: String(error) }, 'failed to update the live views')
   }
 }
 
-/** Until the server stops. @returns what brings the next run forward. */
+/** Repeats `work` until the server stops. @returns a function that triggers the next run early. */
 export function repeat(work: () => Promise<void> | void, pace: () => Pace, host: Host): () => void {
   let woken = Promise.withResolvers<void>()
   async function run(): Promise<void> {

@@ -1,8 +1,8 @@
-// The samples of the last hour, packed: four bytes a value.
+// Series: the samples of the last hour, stored as 32-bit floats.
 import { withSharedParts } from '../../contract/patch.ts'
 import { MEASURES, type Point, SAMPLES_KEPT_MS, type Sample } from '../../contract/recording.ts'
 
-/** Without the digits that packing and division add. */
+/** Removes the rounding noise of 32-bit storage and division. */
 export const rounded = (value: number): number | null => (Number.isFinite(value) ? Number(value.toPrecision(6)) : null)
 
 export class Series {

@@ -1,10 +1,10 @@
-// Remembers what one viewer has been sent. Nothing is queued for it: whenever it can take more, one update brings it to the present.
+// Tracks what has been sent to one viewer. Nothing is queued: when the viewer can receive more, one update brings it up to date.
 import type { Picture } from '../../contract/live.ts'
 import { diff } from '../../contract/patch.ts'
 import type { Sample, Update } from '../../contract/recording.ts'
 import type { Recorder } from './recorder.ts'
 
-/** @returns what gives the next update, or undefined when there is no news. */
+/** @returns a function that returns the next update, or undefined if nothing has changed. */
 export function updatesOf(recorder: Pick<Recorder, 'picture' | 'lines' | 'events' | 'series'>): () => Update | undefined {
   let sent: { picture?: Picture; sample?: Sample; line: number; event: number } = { line: 0, event: 0 }
   return () => {

@@ -1,4 +1,4 @@
-// Prometheus' text format, version 0.0.4. Samples come in any order, and are written family by family.
+// The Prometheus text format, version 0.0.4. Samples can be added in any order, and are written by metric family.
 import type { PerfLatency } from '../../../src/base/mod.ts'
 
 export const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
@@ -6,7 +6,7 @@ export const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 export type Labels = Readonly<Record<string, string | number | undefined>>
 type Type = 'gauge' | 'counter' | 'untyped' | 'summary' | 'histogram'
 
-/** `promtool check metrics` refuses these endings of Ceph's names, whatever their type. */
+/** `promtool check metrics` rejects these suffixes of Ceph's names for any metric type. */
 const ABBREVIATED_UNIT = /_(b|ms|sec)$/
 
 const escaped = (value: Labels[string]): string => String(value ?? '').replace(/[\\"\n]/g, (one) => (one === '\n' ? '\\n' : `\\${one}`))
@@ -14,11 +14,11 @@ const escaped = (value: Labels[string]): string => String(value ?? '').replace(/
 export class Exposition {
   readonly #families = new Map<string, { readonly head: string; readonly samples: Map<string, number> }>()
 
-  /** It is declared untyped where Ceph's name ends as only that of a counter or a summary may. */
+  /** Declared as untyped if Ceph's name has a suffix that is reserved for counters and summaries. */
   gauge(name: string, help: string, labels: Labels, value: number): void {
     this.#family(name, /_(total|count)$/.test(name) ? 'untyped' : 'gauge', help)('', labels, value)
   }
-  /** It is declared untyped where Ceph's name lacks the ending of a counter. */
+  /** Declared as untyped if Ceph's name lacks the `_total` suffix. */
   counter(name: string, help: string, labels: Labels, value: number): void {
     this.#family(name, name.endsWith('_total') ? 'counter' : 'untyped', help)('', labels, value)
   }
@@ -41,7 +41,7 @@ export class Exposition {
     add('_count', labels, all.avgcount)
   }
 
-  /** @param hasAllNames with those that the linter refuses. */
+  /** @param hasAllNames includes the names that promtool rejects. */
   text(hasAllNames: boolean): string {
     return [...this.#families]
       .filter(([name]) => hasAllNames || !ABBREVIATED_UNIT.test(name))
@@ -49,7 +49,7 @@ export class Exposition {
       .join('')
   }
 
-  /** One bad line would cost the whole scrape, so what is no number is left out. */
+  /** Non-finite values are omitted, because one invalid line would fail the whole scrape. */
   #family(name: string, type: Type, help: string): (suffix: string, labels: Labels, value: number) => void {
     const family = this.#families.get(name) ?? { head: `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`, samples: new Map() }
     this.#families.set(name, family)

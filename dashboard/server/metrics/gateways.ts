@@ -4,7 +4,7 @@ import type { Exposition, Labels } from './exposition.ts'
 import { type Metadata, metadataLabels, type Scrape } from './scrape.ts'
 
 interface ServiceDump {
-  /** Beside the daemons stands a `summary`, which is a text. */
+  /** `daemons` also contains a `summary` key with a string value. */
   readonly services: { readonly rgw?: { readonly daemons: Readonly<Record<string, { metadata?: Metadata & { id?: string } }>> } }
 }
 
@@ -19,7 +19,7 @@ const GROUPS = {
   del_bucket: ['DeleteBucket'],
 }
 
-/** Ceph 19 has renamed those of gets and puts: both names are served. */
+/** Ceph 19 renamed the GET and PUT metrics, so both names are exported. */
 function putCephs(out: Exposition, labels: Labels, { qactive, operations }: RgwPerfDump): void {
   const total = (names: readonly string[], of: (one: RgwOperationCounters) => number): number =>
     names.flatMap((name) => operations[name] ?? []).reduce((sum, one) => sum + of(one), 0)
@@ -32,10 +32,10 @@ function putCephs(out: Exposition, labels: Labels, { qactive, operations }: RgwP
   const all = Object.keys(operations)
   out.counter('ceph_rgw_req', 'Requests', labels, latencyOf(all).avgcount)
   out.counter('ceph_rgw_failed_req', 'Requests that ended with a status of 400 or more', labels, total(all, failed))
-  out.gauge('ceph_rgw_qactive', 'Requests under way', labels, qactive)
+  out.gauge('ceph_rgw_qactive', 'Requests in progress', labels, qactive)
   const putGroup = (count: string, latency: string, names: readonly string[]): void => {
-    out.counter(count, `Requests of ${names.join(', ')}`, labels, latencyOf(names).avgcount)
-    out.summary(latency, `Seconds for ${names.join(', ')}`, labels, latencyOf(names))
+    out.counter(count, `Number of ${names.join(', ')} requests`, labels, latencyOf(names).avgcount)
+    out.summary(latency, `Latency of ${names.join(', ')} requests in seconds`, labels, latencyOf(names))
   }
   for (const [group, names] of Object.entries(GROUPS)) putGroup(`ceph_rgw_op_${group}_ops`, `ceph_rgw_op_${group}_lat`, names)
   for (const way of ['get', 'put'] as const) {
@@ -43,23 +43,23 @@ function putCephs(out: Exposition, labels: Labels, { qactive, operations }: RgwP
     const bytes = total(names, (one) => (way === 'get' ? one.sent_bytes : one.received_bytes))
     putGroup(`ceph_rgw_${way}`, `ceph_rgw_${way}_initial_lat`, names)
     for (const name of [`ceph_rgw_${way}_b`, `ceph_rgw_op_${way}_obj_bytes`])
-      out.counter(name, `Bytes of ${names.join(', ')}`, labels, bytes)
+      out.counter(name, `Bytes transferred by ${names.join(', ')} requests`, labels, bytes)
   }
 }
 
 function putOperation(out: Exposition, labels: Labels, counted: RgwOperationCounters): void {
   const buckets = RGW_LATENCY_BOUNDS.map((bound, at) => [bound, counted.within[at] ?? 0] as const)
   for (const [status, count] of Object.entries(counted.statuses))
-    out.counter('sepiola_s3_requests_total', 'Requests by their HTTP status', { ...labels, status }, count)
+    out.counter('sepiola_s3_requests_total', 'Requests by HTTP status', { ...labels, status }, count)
   out.histogram(
     'sepiola_s3_request_duration_seconds',
-    'From the head of a request to the end of its answer',
+    'Time from receiving the request headers to the end of the response',
     labels,
     counted.latency,
     buckets,
   )
-  out.counter('sepiola_s3_received_bytes_total', 'Bytes of the bodies of requests', labels, counted.received_bytes)
-  out.counter('sepiola_s3_sent_bytes_total', 'Bytes of the bodies of answers that are no errors', labels, counted.sent_bytes)
+  out.counter('sepiola_s3_received_bytes_total', 'Bytes received in request bodies', labels, counted.received_bytes)
+  out.counter('sepiola_s3_sent_bytes_total', 'Bytes sent in response bodies, excluding errors', labels, counted.sent_bytes)
 }
 
 export async function scrapeGateways(scrape: Scrape): Promise<void> {
@@ -71,10 +71,10 @@ export async function scrapeGateways(scrape: Scrape): Promise<void> {
   for (const { metadata } of Object.values(dump?.services.rgw?.daemons ?? {})) {
     if (metadata?.id === undefined) continue
     const [instance_id, ceph_daemon] = [metadata.id, `rgw.${metadata.id}`]
-    out.gauge('ceph_rgw_metadata', 'An S3 gateway', { ...metadataLabels(ceph_daemon, metadata), instance_id }, 1)
+    out.gauge('ceph_rgw_metadata', 'S3 gateway metadata', { ...metadataLabels(ceph_daemon, metadata), instance_id }, 1)
     const counted = counters?.[ceph_daemon] ?? (counters && { qactive: 0, operations: {} })
     if (!counted) continue
-    // Any client may call itself a gateway: counters of another shape fail this source alone.
+    // Any client can register as a gateway, so malformed counters must fail only this source.
     await scrape.from(ceph_daemon, async () => {
       putCephs(out, { instance_id }, counted)
       for (const [operation, one] of Object.entries(counted.operations)) putOperation(out, { ceph_daemon, operation }, one)

@@ -1,4 +1,5 @@
-// /metrics: the cluster for Prometheus, by the names and labels of Ceph's exporter. Each scrape asks anew; scrapes that overlap share their answers.
+// /metrics: Prometheus metrics with the names and labels of Ceph's exporter. Each scrape queries the cluster; overlapping scrapes share one
+// result.
 import type { ClusterHost } from '../host.ts'
 import { HttpError, type Routes } from '../http/route.ts'
 import { CONTENT_TYPE, type Exposition } from './exposition.ts'
@@ -13,7 +14,7 @@ import { Scrape } from './scrape.ts'
 export function routes(host: ClusterHost): Routes {
   const work = new OsdCounters()
   const checksSeen = new Map<string, string>()
-  let underWay: Promise<Exposition> | undefined
+  let inProgress: Promise<Exposition> | undefined
 
   async function scrapeAll(): Promise<Exposition> {
     const scrape = new Scrape(host)
@@ -30,11 +31,11 @@ export function routes(host: ClusterHost): Routes {
   return {
     'GET metrics': async ({ query, response }) => {
       const names = query.get('names')
-      if (names !== null && names !== 'all') throw new HttpError(400, "the parameter 'names' takes only 'all'")
-      underWay ??= scrapeAll().finally(() => {
-        underWay = undefined
+      if (names !== null && names !== 'all') throw new HttpError(400, `invalid value '${names}' for the parameter 'names': expected 'all'`)
+      inProgress ??= scrapeAll().finally(() => {
+        inProgress = undefined
       })
-      const text = (await underWay).text(names === 'all')
+      const text = (await inProgress).text(names === 'all')
       response.writeHead(200, { 'content-type': CONTENT_TYPE }).end(text)
     },
   }

@@ -14,11 +14,11 @@ interface Quorum {
 
 const STATUSES = ['HEALTH_OK', 'HEALTH_WARN', 'HEALTH_ERR']
 const putStatus = (out: Exposition, status: string): void =>
-  out.gauge('ceph_health_status', '0 is HEALTH_OK, 1 HEALTH_WARN, 2 HEALTH_ERR', {}, STATUSES.indexOf(status))
+  out.gauge('ceph_health_status', 'Cluster health: 0 is HEALTH_OK, 1 is HEALTH_WARN, 2 is HEALTH_ERR', {}, STATUSES.indexOf(status))
 const putMember = (out: Exposition, name: string, isIn: boolean): void =>
   out.gauge('ceph_mon_quorum_status', 'Whether a monitor is in the quorum', { ceph_daemon: `mon.${name}` }, Number(isIn))
 
-/** @param seen the severity of each code that a scrape has met: it is 0 from when it has cleared. */
+/** @param seen the severity of each code that any scrape has seen. A code that has cleared is exported as 0. */
 export async function scrapeHealth(scrape: Scrape, seen: Map<string, string>): Promise<void> {
   const health = await scrape.monitors<Health>('health')
   if (!health) return
@@ -28,10 +28,10 @@ export async function scrapeHealth(scrape: Scrape, seen: Map<string, string>): P
   for (const [name, { severity }] of Object.entries(checks)) seen.set(name, severity)
   for (const [name, severity] of seen)
     out.gauge('ceph_health_detail', 'Whether a health check is raised', { name, severity }, Number(name in checks))
-  out.gauge('ceph_healthcheck_slow_ops', 'Operations that are slow', {}, checks['SLOW_OPS']?.summary.count ?? 0)
+  out.gauge('ceph_healthcheck_slow_ops', 'Number of slow operations', {}, checks['SLOW_OPS']?.summary.count ?? 0)
 }
 
-/** Each monitor answers for itself. No quorum is the worst health, though no monitor can say so. */
+/** Queries each monitor directly. A lost quorum is exported as HEALTH_ERR, although no monitor can report that. */
 async function askEach(scrape: Scrape, names: readonly string[]): Promise<void> {
   const areIn = await Promise.all(
     names.map(async (name) => {
@@ -51,10 +51,15 @@ export async function scrapeQuorum(scrape: Scrape, names: readonly string[]): Pr
   ])
   if (!quorum || !metadata) return askEach(scrape, names)
   const { out } = scrape
-  out.gauge('sepiola_mon_election_epoch', 'Rises with each election', {}, quorum.election_epoch)
+  out.gauge('sepiola_mon_election_epoch', 'Monitor election epoch', {}, quorum.election_epoch)
   for (const { name, rank, public_addr } of quorum.monmap.mons) {
     const said = metadata.find((one) => one.name === name)
     putMember(out, name, quorum.quorum_names.includes(name))
-    out.gauge('ceph_mon_metadata', 'A monitor', { ...metadataLabels(`mon.${name}`, said), public_addr: hostOf(public_addr), rank }, 1)
+    out.gauge(
+      'ceph_mon_metadata',
+      'Monitor metadata',
+      { ...metadataLabels(`mon.${name}`, said), public_addr: hostOf(public_addr), rank },
+      1,
+    )
   }
 }

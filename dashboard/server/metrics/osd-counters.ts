@@ -1,4 +1,4 @@
-// Metrics of what the OSDs have counted: by OSD, by pool and by RBD image.
+// Metrics from the OSDs' performance counters: by OSD, by pool and by RBD image.
 import type { OsdPerfDump, PerfOps, PerfWork } from '../../../src/base/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { Exposition, Labels } from './exposition.ts'
@@ -6,28 +6,28 @@ import type { Scrape } from './scrape.ts'
 import { Totals } from './totals.ts'
 
 const COUNTERS = [
-  ['op', "Clients' operations"],
-  ['op_in_bytes', 'Bytes that clients have written'],
-  ['op_out_bytes', 'Bytes that clients have read'],
-  ['op_r', "Clients' reads"],
-  ['op_r_out_bytes', 'Bytes that clients have read'],
-  ['op_w', "Clients' writes"],
-  ['op_w_in_bytes', 'Bytes that clients have written'],
+  ['op', 'Client operations'],
+  ['op_in_bytes', 'Bytes written by clients'],
+  ['op_out_bytes', 'Bytes read by clients'],
+  ['op_r', 'Client reads'],
+  ['op_r_out_bytes', 'Bytes read by clients'],
+  ['op_w', 'Client writes'],
+  ['op_w_in_bytes', 'Bytes written by clients'],
   ['recovery_ops', 'Objects recovered'],
   ['recovery_bytes', 'Bytes recovered'],
 ] as const
 const GAUGES = [
-  ['op_wip', "Clients' operations under way"],
+  ['op_wip', 'Client operations in progress'],
   ['numpg', 'PGs on the OSD'],
-  ['numpg_primary', 'PGs of which the OSD is the primary'],
-  ['stat_bytes', 'Room on the OSD'],
-  ['stat_bytes_used', 'Room that is taken on the OSD'],
+  ['numpg_primary', 'PGs for which the OSD is the primary'],
+  ['stat_bytes', 'Capacity of the OSD in bytes'],
+  ['stat_bytes_used', 'Bytes used on the OSD'],
 ] as const
 const OF_POOLS = [
-  ['rd', 'read_ops', "Clients' reads"],
-  ['rd_bytes', 'read_bytes', 'Bytes that clients have read'],
-  ['wr', 'write_ops', "Clients' writes"],
-  ['wr_bytes', 'write_bytes', 'Bytes that clients have written'],
+  ['rd', 'read_ops', 'Client reads'],
+  ['rd_bytes', 'read_bytes', 'Bytes read by clients'],
+  ['wr', 'write_ops', 'Client writes'],
+  ['wr_bytes', 'write_bytes', 'Bytes written by clients'],
   ['num_objects_recovered', 'recovery_ops', 'Objects recovered'],
   ['num_bytes_recovered', 'recovery_bytes', 'Bytes recovered'],
 ] as const
@@ -50,9 +50,9 @@ function putOsd(out: Exposition, labels: Labels, { osd, objectstore }: OsdPerfDu
   for (const [name, help] of COUNTERS) out.counter(`ceph_osd_${name}`, help, labels, osd[name])
   for (const [name, help] of GAUGES) out.gauge(`ceph_osd_${name}`, help, labels, osd[name])
   for (const name of ['op_latency', 'op_r_latency', 'op_w_latency'] as const)
-    out.summary(`ceph_osd_${name}`, 'Seconds from arrival to answer', labels, osd[name])
-  out.gauge('ceph_daemon_health_metrics', 'Operations of a daemon that are slow', { type: 'SLOW_OPS', ...labels }, osd.op_slow)
-  const [help, seconds] = ['The time that a transaction has lately taken to be durable', objectstore.commit_lat.avgtime]
+    out.summary(`ceph_osd_${name}`, 'Latency of client operations in seconds', labels, osd[name])
+  out.gauge('ceph_daemon_health_metrics', 'Slow operations of a daemon', { type: 'SLOW_OPS', ...labels }, osd.op_slow)
+  const [help, seconds] = ['Recent average commit latency of a transaction', objectstore.commit_lat.avgtime]
   out.gauge('sepiola_osd_commit_latency_seconds', help, labels, seconds)
   for (const step of ['apply', 'commit']) out.gauge(`ceph_osd_${step}_latency_ms`, help, labels, seconds * 1000)
 }
@@ -60,9 +60,9 @@ function putOsd(out: Exposition, labels: Labels, { osd, objectstore }: OsdPerfDu
 function putImage(out: Exposition, labels: Labels, row: Row): void {
   for (const way of ['read', 'write'] as const) {
     const latency = { avgcount: row[`${way}_ops`], sum: row[`${way}_seconds`] * 1e9 }
-    out.counter(`ceph_rbd_${way}_ops`, `The ${way}s of an image's objects`, labels, latency.avgcount)
-    out.counter(`ceph_rbd_${way}_bytes`, `Bytes of the ${way}s of an image's objects`, labels, row[`${way}_bytes`])
-    out.summary(`ceph_rbd_${way}_latency`, 'Nanoseconds from arrival at the OSD to answer', labels, latency)
+    out.counter(`ceph_rbd_${way}_ops`, `Number of ${way}s on the objects of an image`, labels, latency.avgcount)
+    out.counter(`ceph_rbd_${way}_bytes`, `Bytes transferred by ${way}s on the objects of an image`, labels, row[`${way}_bytes`])
+    out.summary(`ceph_rbd_${way}_latency`, 'Latency at the OSD in nanoseconds', labels, latency)
   }
 }
 
@@ -80,7 +80,7 @@ export class OsdCounters {
   readonly #pools = new Totals<keyof Row>()
   readonly #images = new Totals<keyof Row>()
 
-  /** By the last map that has come: OSDs answer without a quorum too. */
+  /** Uses the last known map, because OSDs also respond without a quorum. */
   async scrape(scrape: Scrape): Promise<void> {
     const map = await scrape.from('monitors', async ({ osdMap }) => osdMap)
     if (!map) return
@@ -103,7 +103,7 @@ export class OsdCounters {
     this.#images.add(id, life, rowsOf(dump.images))
   }
 
-  /** OSDs know images by id; the names are in the directories of their pools. */
+  /** OSDs report images by ID. The names come from the RBD directory of each pool. */
   async #scrapeImages(scrape: Scrape): Promise<void> {
     const sums = this.#images.sums()
     const places = new Set([...sums.keys()].map((key) => key.slice(0, key.lastIndexOf('/'))))

@@ -1,4 +1,4 @@
-// Metrics of space and of PGs, as the OSDs have last reported them to the monitors.
+// Capacity and PG metrics, as last reported by the OSDs to the monitors.
 import type { Scrape } from './scrape.ts'
 
 type Numbers = Readonly<Record<string, number>>
@@ -13,24 +13,24 @@ interface PgMap {
 }
 
 const OF_CLUSTER = {
-  total_bytes: 'Room on all OSDs',
-  total_used_bytes: 'Room that is taken',
-  total_used_raw_bytes: 'Room that is taken, with what the stores keep for themselves',
+  total_bytes: 'Total capacity of all OSDs in bytes',
+  total_used_bytes: 'Bytes used',
+  total_used_raw_bytes: 'Bytes used, including object store overhead',
 }
 const OF_POOLS = {
-  stored: "Bytes of users' data",
-  stored_raw: "Bytes of users' data in all copies",
-  bytes_used: 'Bytes that the pool takes on the OSDs',
-  percent_used: 'How full the pool is, from 0 to 1',
-  max_avail: "Bytes of users' data that still fit",
-  avail_raw: 'Bytes that still fit, in all copies',
+  stored: 'Bytes of user data',
+  stored_raw: 'Bytes of user data, including all replicas',
+  bytes_used: 'Bytes that the pool uses on the OSDs',
+  percent_used: 'Fraction of the pool that is used, from 0 to 1',
+  max_avail: 'Bytes available for user data',
+  avail_raw: 'Raw bytes available, including all replicas',
   objects: 'Objects in the pool',
-  quota_bytes: 'The quota of bytes; 0 is none',
-  quota_objects: 'The quota of objects; 0 is none',
-  compress_bytes_used: 'Bytes after compression: no pool compresses',
-  compress_under_bytes: 'Bytes before compression: no pool compresses',
+  quota_bytes: 'Byte quota; 0 means no quota',
+  quota_objects: 'Object quota; 0 means no quota',
+  compress_bytes_used: 'Bytes after compression (compression is not supported)',
+  compress_under_bytes: 'Bytes before compression (compression is not supported)',
 }
-/** Ceph's. Each has its series at all times, so that sums over them are never empty. */
+/** Ceph's PG states. Each is always exported, so that sums over them are never empty. */
 const PG_STATES =
   `active activating backfill_toofull backfill_unfound backfill_wait backfilling clean creating deep degraded down failed_repair
   forced_backfill forced_recovery incomplete inconsistent laggy peered peering premerge recovering recovery_toofull recovery_unfound recovery_wait
@@ -63,12 +63,12 @@ export async function scrapePgs(scrape: Scrape): Promise<void> {
   }
   for (const { pool_id, recovery_rate } of rates) {
     const pgs = pg_stats.filter(({ pgid }) => pgid.startsWith(`${pool_id}.`)).map(({ state }) => state.split('+'))
-    out.gauge('ceph_pg_total', 'PGs of the pool', { pool_id }, pgs.length)
+    out.gauge('ceph_pg_total', 'PGs in the pool', { pool_id }, pgs.length)
     for (const state of PG_STATES)
       out.gauge(`ceph_pg_${state}`, `PGs in the state ${state}`, { pool_id }, pgs.filter((pg) => pg.includes(state)).length)
     for (const what of ['objects', 'bytes', 'keys']) {
       const name = `recovering_${what}_per_sec`
-      out.gauge(`ceph_pool_${name}`, `The pace of recovery in ${what}`, { pool_id }, recovery_rate[name] ?? 0)
+      out.gauge(`ceph_pool_${name}`, `Recovery rate in ${what} per second`, { pool_id }, recovery_rate[name] ?? 0)
     }
   }
 }

@@ -1,13 +1,13 @@
-// One scrape: asks monitors and daemons, each for a bounded time, and notes who has not answered.
+// Scrape: queries monitors and daemons with a timeout, and records which sources did not respond.
 import { clearTimeout, setTimeout } from 'node:timers'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { ClusterHost } from '../host.ts'
 import { Exposition } from './exposition.ts'
 
-/** No part asks more than three times in a row, so a scrape ends well within Prometheus' 10 s. */
+/** No part sends more than three consecutive queries, so a scrape finishes well within Prometheus' 10 s timeout. */
 const TIMEOUT_MS = 2000
 
-/** A daemon's own words of itself. */
+/** The metadata that a daemon reports about itself. */
 export interface Metadata {
   readonly hostname?: string
   readonly ceph_version?: string
@@ -17,7 +17,7 @@ export const metadataLabels = (daemon: string, said: Metadata | undefined) => ({
   hostname: said?.hostname,
   ceph_version: said?.ceph_version,
 })
-/** Of "host:port/nonce". */
+/** Extracts the host from "host:port/nonce". */
 export const hostOf = (addr: string): string => addr.replace(/:\d+(\/\d+)?$/, '')
 
 export class Scrape {
@@ -29,7 +29,7 @@ export class Scrape {
     this.#host = host
   }
 
-  /** Undefined: the source has failed, or was too slow. */
+  /** Returns undefined if the source fails or times out. */
   async from<T>(source: string, ask: (rados: Rados, signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
     const late = new AbortController()
     const timer = setTimeout(() => late.abort(), TIMEOUT_MS).unref()
@@ -43,7 +43,7 @@ export class Scrape {
     clearTimeout(timer)
     this.out.gauge(
       'sepiola_scrape_answered',
-      'Whether a source has answered this scrape in time',
+      'Whether a source responded to this scrape before the timeout',
       { source },
       Number(!this.#silent.has(source)),
     )

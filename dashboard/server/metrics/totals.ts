@@ -1,5 +1,5 @@
-// Sums of counters over all OSDs that never fall. A plain sum falls when one OSD is silent or starts anew; Prometheus takes that for a count
-// from zero, and draws a peak.
+// Monotonic sums of counters over all OSDs. A plain sum drops when an OSD restarts or does not respond, and Prometheus would treat that as
+// a counter reset and show a spike.
 
 type Row<F extends string> = Readonly<Record<F, number>>
 
@@ -7,7 +7,7 @@ export class Totals<F extends string> {
   readonly #last = new Map<number, { readonly life: number; readonly rows: ReadonlyMap<string, Row<F>> }>()
   readonly #sums = new Map<string, Record<F, number>>()
 
-  /** @param life another one for each start of the OSD. */
+  /** @param life identifies the OSD's process instance, and changes on each restart. */
   add(osd: number, life: number, rows: ReadonlyMap<string, Row<F>>): void {
     const last = this.#last.get(osd)
     this.#last.set(osd, { life, rows })
@@ -19,12 +19,12 @@ export class Totals<F extends string> {
       }
       const fields = Object.keys(row) as F[]
       const before = last?.life === life ? last.rows.get(key) : undefined
-      const goesOn = before && fields.every((field) => row[field] >= before[field])
-      for (const field of fields) sum[field] += row[field] - (goesOn ? before[field] : 0)
+      const continues = before && fields.every((field) => row[field] >= before[field])
+      for (const field of fields) sum[field] += row[field] - (continues ? before[field] : 0)
     }
   }
 
-  /** A sum that no OSD counts for any more is forgotten. */
+  /** Returns the sums, and drops any key that no OSD reports any more. */
   sums(): ReadonlyMap<string, Row<F>> {
     const reports = [...this.#last.values()]
     for (const key of this.#sums.keys()) if (!reports.some(({ rows }) => rows.has(key))) this.#sums.delete(key)

@@ -56,6 +56,6 @@ test('a typed path is resolved from its folder', () => {
 test('work that gets no answer is given up with its cause', async () => {
   let given: AbortSignal | undefined
   const work = (signal: AbortSignal) => new Promise(() => (given = signal))
-  await expect(withTimeout(1, 'nobody answers', undefined, work)).rejects.toMatchObject({ status: 504, message: 'nobody answers' })
+  await expect(withTimeout(1, 'no response', undefined, work)).rejects.toMatchObject({ status: 504, message: 'no response' })
   expect(given?.aborted).toBe(true)
 })

@@ -7,11 +7,11 @@ const pointOf = (pair: string): Point => ({ x: Number(pair.split(',')[0]), y: Nu
 const wall = (a: string, b: string): Point[] => wallBetween(places.get(a) as Point, places.get(b) as Point, places.values())
 
 test.each([
-  ['a short line goes on at both ends', '150,120 150,170', 'ad'],
+  ['a short line is extended at both ends', '150,120 150,170', 'ad'],
   ['a bent line cuts off a corner', '250,60 250,150 330,150', 'c'],
   ['a loop need not be closed', '150,150 250,150 250,250 150,250 150,180', 'e'],
-  ['a line beside all nodes cuts off nobody', '20,20 300,20', ''],
-  ['a slip of the hand cuts off nobody', '150,120 150,130', ''],
+  ['a line beside all nodes isolates no node', '20,20 300,20', ''],
+  ['a slip of the hand isolates no node', '150,120 150,130', ''],
 ])('%s', (_, stroke, names) => {
   expect(cutOff(borderOf(stroke.split(' ').map(pointOf)), places).join('')).toBe(names)
 })

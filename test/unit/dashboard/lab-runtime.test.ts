@@ -47,5 +47,5 @@ test('base64url and CRC-32 are as in Node', () => {
 })
 
 test('what is missing fails by its name', () => {
-  expect(() => ours.createHash('sha3-256')).toThrow('the hash sha3-256 does not run in the laboratory')
+  expect(() => ours.createHash('sha3-256')).toThrow('the hash sha3-256 is not available in the laboratory')
 })

@@ -87,7 +87,7 @@ describe('rates', () => {
   test('add up over OSDs, weigh latency by operations, and outlast a reset', () => {
     expect(sampleOf([steady, reset], BLANK, 1).of.cluster).toEqual([0, 4, 0, 400, 0, null, 2, 0])
   })
-  test('are unknown, not 0, when nobody has answered', () => {
+  test('are unknown, not 0, when no OSD has responded', () => {
     expect(new Set(sampleOf([], { ...BLANK, silence: { sinceMs: 0, cause: '' } }, 1).of.cluster)).toEqual(new Set([null]))
   })
   test('make a flow of what has arrived since the last reading', () => {

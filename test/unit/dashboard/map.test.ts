@@ -65,7 +65,7 @@ test("a daemon's machine is believed before the monitors' last word", () => {
   expect(Object.fromEntries(named)).toEqual({ 'mon.a': 'noQuorum', 'osd.0': 'down', 'osd.1': 'out' })
 })
 
-test('a disk is mended before its daemon starts, and monitors run before they are asked', () => {
+test('a disk fault is cleared before its daemon starts, and monitors start before they get commands', () => {
   const daemons = [daemon('mon.a', 'stopped'), daemon('osd.0', 'dead', 'disk-error')]
   expect(repairStepsOf({ ...BLANK, daemons, osds: [osd(0, { isIn: false })] }).map(({ words }) => words.join(' '))).toEqual([
     'cluster inject osd.0 clear disk-error',

@@ -11,7 +11,7 @@ test('labels stay text, a family stays together, and what is no number is left o
   expect(out.text(false)).toBe('# HELP a A\n# TYPE a gauge\na{name="\\"\\\\\\n池"} 1\na{name="x"} 2\n# HELP b B\n# TYPE b untyped\n')
 })
 
-test('a sum over OSDs never falls when one starts anew or is reset, and ends with its pool', () => {
+test('a sum over OSDs never falls when one restarts or is reset, and ends with its pool', () => {
   const totals = new Totals<'ops'>()
   const after = (osd: number, life: number, ops?: number): number | undefined => {
     totals.add(osd, life, new Map(ops === undefined ? [] : [['pool', { ops }]]))

@@ -80,7 +80,7 @@ test('a daemon that a fault on purpose keeps from starting is not said to need a
   ])
 })
 
-test("the page goes on when it is blocklisted, and when the administrator's key is replaced", async () => {
+test("the dashboard keeps working when it is blocklisted, and when the administrator's key is replaced", async () => {
   const listing = async () => (await api('browse/objects/list?pool=plain')).status
   expect(await listing()).toBe(200)
   const sessions = (await rados.tellMon('a', { prefix: 'sessions' })).json as { entity_name: string; addr: string }[]

@@ -53,7 +53,7 @@ describe('clients without a session', () => {
 })
 
 describe('commands', () => {
-  test('daemons inside the program are broken, mended and added, and the program knows of it', async () => {
+  test('daemons inside the program are faulted, restored and added, and the program sees the changes', async () => {
     for (const line of [
       'kill osd.0 --signal TERM',
       'start osd.0',
@@ -125,7 +125,7 @@ describe('origins', () => {
     }
     expect((await post('cluster ls', { origin: 'https://store.example' })).status).toBe(200)
   })
-  test('it serves no file beside the page', async () => {
+  test('it serves no files other than its own', async () => {
     for (const path of ['/../sepiola.js', '/%2e%2e/sepiola.js', '//sepiola.js', '/..\\sepiola.js', '/constructor'])
       expect(await statusOf(path)).toBe(404)
   })
@@ -135,7 +135,7 @@ describe('options', () => {
   test('its address is found by the directory', async () => {
     expect(await findDashboard(cluster.dir)).toEqual(cluster.dashboard)
   })
-  test('those that cannot be are refused by name', async () => {
+  test('invalid settings are rejected with their cause', async () => {
     await expect(Cluster.start({ dashboard: { password: 'short' } })).rejects.toThrow('8 characters')
     await expect(Cluster.start({ dashboard: { host: '127.0.0.1:80' } })).rejects.toThrow('without a port')
     await expect(Cluster.start({ dashboard: { origins: ['store.example'] } })).rejects.toThrow('https://NAME')

@@ -1,4 +1,4 @@
-// A cluster to act on: monitors, OSDs with memory stores, one pool, two clients and an administrator. It runs for ever.
+// Sandbox: an interactive cluster with monitors, OSDs on memory stores, one pool, two clients and an administrator. It runs indefinitely.
 
 import { SimCluster, split } from '../../../../cluster/simulation/sim-cluster.ts'
 import { fromUtf8, SepiolaError, utf8 } from '../../../../src/base/mod.ts'
@@ -14,7 +14,7 @@ export const ADMIN = 'client.admin'
 const POOL = 'lab'
 const COMMIT_MS = 3
 const BOOT_MS_MAX = 60_000
-/** After a split all data moves at once, and not in many small rounds. */
+/** Moves all data in a single round after a split, instead of many small rounds. */
 const OPTIONS = { target_max_misplaced_ratio: 1 }
 
 export interface Setup extends LabShape {
@@ -56,7 +56,7 @@ export class Sandbox implements Simulation {
   async #settle(): Promise<void> {
     const { world } = this.#cluster
     while (this.#cluster.unconverged) {
-      if (world.nowMs > BOOT_MS_MAX) throw new Error(`the cluster does not boot: ${this.#cluster.unconverged}`)
+      if (world.nowMs > BOOT_MS_MAX) throw new Error(`the cluster did not finish booting: ${this.#cluster.unconverged}`)
       await world.run(TICK_MS)
     }
   }

@@ -1,4 +1,4 @@
-// Actions and their outcomes in words.
+// Event texts for actions and their outcomes.
 import type { LabAction, LabOperation, LocalizedText } from '../../../../src/lab-contract/types.ts'
 
 export function actionText(action: LabAction): LocalizedText {
@@ -26,17 +26,20 @@ export function actionText(action: LabAction): LocalizedText {
       return { en: `Partition: ${groups}`, zh: `网络分区：${groups}` }
     }
     case 'heal':
-      return { en: 'Heal the network', zh: '修复网络' }
+      return { en: 'Restore the network', zh: '恢复网络' }
     case 'add-osd':
       return { en: 'Add an OSD', zh: '添加一个 OSD' }
     case 'split':
-      return { en: 'Double the PGs', zh: '将 PG 数量加倍' }
+      return { en: 'Double the number of PGs', zh: '将 PG 数量加倍' }
   }
 }
 
 export function outcomeText({ client, kind, object, value, error }: LabOperation): LocalizedText {
   if (error) return { en: `${client} gets ${error} for ${object}`, zh: `${client} 的操作失败（${object}）：${error}` }
   if (kind === 'command') return { en: `Done: ${object}`, zh: `已完成：${object}` }
-  if (kind === 'read') return { en: `${client} has read "${value}" from ${object}`, zh: `${client} 从 ${object} 读到“${value}”` }
-  return { en: `${client} is told that "${value}" is safe in ${object}`, zh: `${client} 得到确认：“${value}”已安全写入 ${object}` }
+  if (kind === 'read') return { en: `${client} read "${value}" from ${object}`, zh: `${client} 从 ${object} 读到“${value}”` }
+  return {
+    en: `${client} receives the acknowledgement for writing "${value}" to ${object}`,
+    zh: `${client} 得到确认：“${value}”已安全写入 ${object}`,
+  }
 }

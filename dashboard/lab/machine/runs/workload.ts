@@ -1,9 +1,9 @@
-// A run of `npm run sim`. The workloads bring images, files and S3 with them, so they are loaded only when such a run is opened.
+// Wraps a run of `npm run sim`. The workloads import RBD, CephFS and S3, so they are loaded only when such a run is opened.
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type LabOrigin, LabRefusal } from '../../../../src/lab-contract/types.ts'
 import type { Simulation } from './types.ts'
 
-/** The real time in a run's line, which here would count every pause. */
+/** Matches the wall-clock time in a run's summary line, which would include the user's pauses here. */
 const WALL_TIME = / in [\d.]+ s(?=,)/
 
 export async function workloadOf(origin: LabOrigin & { kind: 'sim' }): Promise<Simulation> {
@@ -11,7 +11,7 @@ export async function workloadOf(origin: LabOrigin & { kind: 'sim' }): Promise<S
   const workload = origin.workload === 'all' ? mixed(origin.seed) : workloadNames.find((name) => name === origin.workload)
   if (!workload) {
     throw new LabRefusal(
-      `There is no such workload. There are: ${workloadNames.join(', ')}.`,
+      `Unknown workload. The available workloads are: ${workloadNames.join(', ')}.`,
       `没有这种负载。可选：${workloadNames.join('、')}。`,
     )
   }
@@ -19,7 +19,7 @@ export async function workloadOf(origin: LabOrigin & { kind: 'sim' }): Promise<S
   return {
     isReady: true,
     async run(watch) {
-      // Every workload makes its cluster before it first waits.
+      // Every workload creates its cluster before its first await.
       SimCluster.onMade = watch
       const running = runJob(job)
       SimCluster.onMade = undefined

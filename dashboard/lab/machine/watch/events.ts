@@ -1,10 +1,10 @@
-// Events in words: the differences between two views of a process, of the map or of the network.
+// Derives events and their texts from the differences between two views of a process, the map or the network.
 import type { LabCopy, LabEvent, LabNode, LocalizedText } from '../../../../src/lab-contract/types.ts'
 import { areAlike, type MapView, type ProcessView } from './views.ts'
 
 export type EventDraft = Omit<LabEvent, 'step' | 'timeMs'>
 
-/** For what is all in Ceph's words. */
+/** For a text that consists only of Ceph's terms. */
 export const untranslated = (text: string): LocalizedText => ({ en: text, zh: text })
 
 export function* processEvents(before: ProcessView | undefined, { node, copies }: ProcessView): Iterable<EventDraft> {
@@ -31,23 +31,23 @@ const nameOf = ({ pg, shard }: LabCopy): string => (shard === undefined ? pg : `
 const displayStateOf = ({ phase, state }: LabCopy): string => (phase === 'active' ? state : phase)
 
 function processText({ name, process }: LabNode, was: LabNode['process']): LocalizedText {
-  if (process === 'dead') return { en: `${name} is gone`, zh: `${name} 已终止` }
-  if (process === 'paused') return { en: `${name} stands still`, zh: `${name} 已暂停` }
-  return was === 'paused' ? { en: `${name} goes on`, zh: `${name} 继续运行` } : { en: `${name} starts`, zh: `${name} 启动` }
+  if (process === 'dead') return { en: `${name} has exited`, zh: `${name} 已终止` }
+  if (process === 'paused') return { en: `${name} is paused`, zh: `${name} 已暂停` }
+  return was === 'paused' ? { en: `${name} resumes`, zh: `${name} 继续运行` } : { en: `${name} starts`, zh: `${name} 启动` }
 }
 
 function roleText(name: string, role: string, quorum: readonly string[]): LocalizedText {
   switch (role) {
     case 'leader':
-      return { en: `${name} leads the quorum of ${quorum.join(', ')}`, zh: `${name} 成为领导者，法定人数成员为 ${quorum.join('、')}` }
+      return { en: `${name} is the leader of quorum ${quorum.join(', ')}`, zh: `${name} 成为领导者，仲裁成员为 ${quorum.join('、')}` }
     case 'peon':
-      return { en: `${name} follows ${quorum[0]}`, zh: `${name} 跟随 ${quorum[0]}` }
+      return { en: `${name} is a peon of ${quorum[0]}`, zh: `${name} 跟随 ${quorum[0]}` }
     case 'electing':
-      return { en: `${name} takes part in an election`, zh: `${name} 参加选举` }
+      return { en: `${name} joins an election`, zh: `${name} 参加选举` }
     case 'probing':
-      return { en: `${name} looks for other monitors`, zh: `${name} 正在寻找其他监视器` }
+      return { en: `${name} probes for other monitors`, zh: `${name} 正在寻找其他监视器` }
     default:
-      return { en: `${name} copies another monitor's store`, zh: `${name} 正在从其他监视器同步数据` }
+      return { en: `${name} synchronises its store from another monitor`, zh: `${name} 正在从其他监视器同步数据` }
   }
 }
 
@@ -63,16 +63,16 @@ export function mapEvent(before: MapView, map: MapView): EventDraft {
   }
   const members = new Map(before.pgs.map((pg) => [pg.id, pg]))
   const moved = map.pgs.filter((pg) => !areAlike(members.get(pg.id) ?? pg, pg)).length
-  if (moved > 0) changes.push({ en: `other members for ${moved} of ${map.pgs.length} PGs`, zh: `${moved} 个 PG 的成员有变` })
-  if (changes.length === 0) changes.push({ en: 'all PGs keep their members', zh: '各 PG 的成员不变' })
-  const en = `Map ${map.epoch}: ${changes.map((change) => change.en).join(', ')}`
+  if (moved > 0) changes.push({ en: `new mapping for ${moved} of ${map.pgs.length} PGs`, zh: `${moved} 个 PG 的映射有变化` })
+  if (changes.length === 0) changes.push({ en: 'no PG mapping changed', zh: '各 PG 的映射不变' })
+  const en = `Map epoch ${map.epoch}: ${changes.map((change) => change.en).join(', ')}`
   return { kind: 'map', text: { en, zh: `集群图 ${map.epoch}：${changes.map((change) => change.zh).join('，')}` } }
 }
 
 export function networkEvent({ size }: ReadonlySet<string>): EventDraft {
-  if (size === 0) return { kind: 'network', text: { en: 'The network is whole again', zh: '网络已恢复' } }
+  if (size === 0) return { kind: 'network', text: { en: 'The network is restored', zh: '网络已恢复' } }
   return {
     kind: 'network',
-    text: { en: `The network is cut in ${size} ${size > 1 ? 'directions' : 'direction'}`, zh: `网络有 ${size} 个方向被切断` },
+    text: { en: `${size} one-way network ${size > 1 ? 'links are' : 'link is'} blocked`, zh: `网络有 ${size} 个方向被切断` },
   }
 }

@@ -1,16 +1,16 @@
-// The last operations of clients: as their callers tell them, or as they show on the wire.
+// The list of recent client operations, either reported by their callers or observed on the network.
 import { errorCodeOf } from '../../../../src/base/mod.ts'
 import type { LabOperation } from '../../../../src/lab-contract/types.ts'
 import type { Flight } from './traffic.ts'
 
 const LISTED = 50
-/** A client may give up in silence: the oldest request is forgotten. */
+/** A client can abandon a request without a message, so the oldest request is dropped beyond this limit. */
 const UNANSWERED_MAX = 1000
 
 export type OperationStart = Pick<LabOperation, 'client' | 'kind' | 'object' | 'pg' | 'value'>
 
 export class Operations {
-  /** Another array after every change. */
+  /** Replaced by a new array on every change. */
   list: readonly LabOperation[] = []
   readonly #nowMs: () => number
   readonly #unanswered = new Map<string, LabOperation>()
@@ -38,7 +38,7 @@ export class Operations {
     return ended
   }
 
-  /** A message has left or ended. A request that is sent again is the same operation. */
+  /** Records a message that was sent, delivered or lost. A resent request belongs to the same operation. */
   observe({ from, to, message: { request, answer }, end }: Flight): void {
     if (answer && end?.fate === 'delivered') this.#settle(`${to} ${answer.tid}`, answer.result < 0 ? errorCodeOf(answer.result) : undefined)
     if (!request || end || this.#unanswered.has(`${from} ${request.tid}`)) return

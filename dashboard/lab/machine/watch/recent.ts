@@ -1,4 +1,4 @@
-// The last items of a growing list, as a value. Versions share their memory, so that every step can keep its own.
+// RecentList: an immutable view of the last items of a growing list. Versions share memory, so every step can keep its own.
 
 export class RecentList<T> {
   readonly #kept: number
@@ -13,7 +13,7 @@ export class RecentList<T> {
   get items(): T[] {
     return this.#shared.slice(Math.max(0, this.#length - this.#kept), this.#length)
   }
-  /** Only the newest version may be added to. */
+  /** Must be called on the newest version only. */
   with(item: T): RecentList<T> {
     const shared = this.#length < 2 * this.#kept ? this.#shared : this.items
     shared.push(item)

@@ -1,4 +1,4 @@
-// The cluster at one step, as a frame shows it.
+// Scene: the state of the cluster at one step, in the form that a frame uses.
 import type { LabFrame, LabMessage, LabMessageDetail, LabNode, LabPg } from '../../../../src/lab-contract/types.ts'
 import { fieldsOf } from '../wire/values.ts'
 import { type Flight, flightsOf } from './traffic.ts'
@@ -67,7 +67,7 @@ function messageOf(at: Step, flight: Flight): LabMessage {
   }
 }
 
-/** Undefined where the step does not list the message. */
+/** Returns undefined if the step does not list the message. */
 export function detailOf(at: Step, id: number): LabMessageDetail | undefined {
   const flight = [...flightsOf(at.notable), ...flightsOf(at.all)].find((one) => one.id === id)
   return flight && { ...messageOf(at, flight), about: flight.message.meaning.about, fields: fieldsOf(flight.message.body) }

@@ -1,4 +1,4 @@
-// A list of messages: those that last left or ended, and those on their way.
+// Traffic: the messages that are in flight or were recently sent, delivered or lost.
 import type { DecodedMessage } from '../wire/types.ts'
 import { RecentList } from './recent.ts'
 
@@ -8,7 +8,7 @@ export interface Moment {
   readonly step: number
   readonly timeMs: number
 }
-/** One record serves all steps: an earlier step ignores `end`. */
+/** All steps share one record per message. A step before `end` ignores that field. */
 export interface Flight {
   readonly id: number
   readonly from: string
@@ -20,13 +20,13 @@ export interface Flight {
 export interface TrafficView {
   readonly moved: RecentList<Flight>
   readonly inFlight: readonly Flight[]
-  /** The last step at which a message left or ended. */
+  /** The last step at which a message was sent, delivered or lost. */
   readonly movedAt: number
 }
 
 export class Traffic {
   readonly #inFlight = new Set<Flight>()
-  // A message is entered when it leaves and when it ends.
+  // Each message is added twice: when it is sent, and when it is delivered or lost.
   #moved = new RecentList<Flight>(2 * LISTED)
   #movedAt = -1
   #view: TrafficView | undefined
@@ -44,7 +44,7 @@ export class Traffic {
   }
 }
 
-export function flightsOf({ moved, inFlight: underWay }: TrafficView): Flight[] {
+export function flightsOf({ moved, inFlight }: TrafficView): Flight[] {
   const latest = [...new Set(moved.items.reverse())].slice(0, LISTED)
-  return [...new Set([...latest, ...underWay])].sort((a, b) => a.id - b.id)
+  return [...new Set([...latest, ...inFlight])].sort((a, b) => a.id - b.id)
 }

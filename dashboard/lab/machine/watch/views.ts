@@ -1,4 +1,4 @@
-// Views of processes and maps: plain values, read from the running daemons without touching them.
+// Views of processes and maps: plain values read from the running daemons without side effects.
 
 import { type SimCluster, split } from '../../../../cluster/simulation/sim-cluster.ts'
 import { eversionString } from '../../../../src/base/mod.ts'
@@ -27,7 +27,7 @@ export function processOf({ world }: SimCluster, name: string): LabNode['process
   return world.paused(name) ? 'paused' : world.alive(name) ? 'running' : 'dead'
 }
 
-/** The OSDMap that a monitor or an OSD goes by. */
+/** Returns the current OSDMap of a monitor or an OSD. */
 export function mapOf(cluster: SimCluster, name: string): OSDMap | undefined {
   const { kind, id } = split(name)
   if (kind === 'mon') return cluster.monitors.get(id)?.daemon.services.osdmap.map
@@ -56,7 +56,7 @@ export function viewOfProcess(cluster: SimCluster, name: string, epoch: number |
 function copyOf(osd: string, { core, recovery }: Pg, nowMs: number): LabCopy {
   const { info, phase, isPrimary, readableUntil, priorReadableUntil } = core
   const ownMs = core.clock()
-  // Rounded, or a drifting clock would make every look a change.
+  // Rounded, because a drifting clock would otherwise make every inspection look like a change.
   const behindMs = Math.round(nowMs - ownMs)
   const isBackfilling = info.lastBackfill !== 'max'
   return {
@@ -87,7 +87,7 @@ export function viewOfMap(map: OSDMap): MapView {
   return { epoch: map.epoch, osds: new Map(map.osds.map(({ id }) => [`osd.${id}`, { up: map.isUp(id), in: map.isIn(id) }])), pools, pgs }
 }
 
-/** Whether two plain values of one type are alike. */
+/** Compares two plain values of the same type deeply. */
 export function areAlike<T>(a: T, b: T): boolean {
   if (a === b) return true
   if (typeof a !== 'object' || typeof b !== 'object' || !a || !b) return false

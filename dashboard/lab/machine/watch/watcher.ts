@@ -1,5 +1,5 @@
-// Watches a simulated cluster between its events, and makes a step of each moment at which something can be seen.
-// It draws no random number, schedules nothing and changes no daemon: a watched run is the run that nobody watches.
+// Watcher: inspects a simulated cluster between events, and creates a step for each visible change.
+// It draws no random numbers, schedules nothing and changes no daemon, so watching does not affect the run.
 
 import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import type { LabEvent, LabOperation } from '../../../../src/lab-contract/types.ts'
@@ -13,11 +13,11 @@ import { RecentList } from './recent.ts'
 import { type Flight, type Moment, Traffic, type TrafficView } from './traffic.ts'
 import { areAlike, kindOf, type MapView, mapOf, NO_MAP, type ProcessView, processOf, viewOfMap, viewOfProcess } from './views.ts'
 
-/** Leases end without an event, so all processes are looked at this often. */
+/** The interval between inspections of all processes. Leases expire without an event. */
 export const TICK_MS = 100
 const EVENTS_LISTED = 100
 
-/** All that a frame is made of. A step shares with the one before it whatever has not changed. */
+/** The data from which a frame is built. A step shares its unchanged parts with the previous step. */
 export interface Step extends Moment {
   readonly processes: readonly ProcessView[]
   readonly map: MapView
@@ -32,7 +32,7 @@ export interface Step extends Moment {
 
 export class Watcher {
   readonly operations: Operations
-  /** Clients that tell of their operations themselves. Those of all others are overheard. */
+  /** Clients that report their own operations. The operations of other clients are observed on the network. */
   readonly clients = new Map<string, { readonly osdMap: OSDMap }>()
   /** The step of the first violation. */
   failedStep: number | undefined
@@ -54,14 +54,14 @@ export class Watcher {
     this.operations = new Operations(() => world.nowMs)
     world.network.tap = (from, to) => new MessageTap((message) => this.#sent(from, to, message))
     cluster.onFault = (kind) => this.addEvent({ kind: 'fault', text: { en: `Fault: ${kind}`, zh: `注入故障：${kind}` } })
-    // At once, for the next life may begin in the same event.
+    // Inspect immediately, because the process may restart within the same event.
     world.onDeath((name) => {
       this.operations.died(name)
       if (this.#views.has(name)) this.#lookAt(name)
     })
   }
 
-  /** Of the step that is in the making. */
+  /** The number and time of the step being built. */
   get now(): Moment {
     return { step: (this.#last?.step ?? -1) + 1, timeMs: this.#cluster.world.nowMs }
   }
@@ -69,7 +69,7 @@ export class Watcher {
     this.#events = this.#events.with({ ...news, ...this.now })
   }
 
-  /** The next step, if there is anything new. The first is when a daemon has started. */
+  /** Returns the next step if anything has changed. The first step is the start of the first daemon. */
   look(): Step | undefined {
     const { world, monitors, osds } = this.#cluster
     const last = this.#last

@@ -1,4 +1,4 @@
-// Reads a stream of Ceph's messenger v2 in crc mode, as the `ceph-*` workloads speak it.
+// Decodes a stream of Ceph's messenger v2 in crc mode, as used by the `ceph-*` workloads.
 import { Reader } from '../../../../src/ceph/encoding/mod.ts'
 import { CrcMode } from '../../../../src/ceph/messenger/crc-mode.ts'
 import { type Frame, Tag } from '../../../../src/ceph/messenger/frames.ts'

@@ -1,4 +1,4 @@
-// Reads a stream of Sepiola's messenger, with the parser and the codecs that the daemons use.
+// Decodes a stream of Sepiola's messenger with the daemons' own parser and codecs.
 import { OpFlag, pb } from '../../../../proto/mod.ts'
 import { decodeMessage } from '../../../../src/mon/requests/nested-messages.ts'
 import { BANNER, FrameParser, FrameType, PREAMBLE_BYTES } from '../../../../src/msg/frame.ts'

@@ -1,4 +1,4 @@
-// One line for each message of Sepiola's protocol: its main values, in the protocol's own words.
+// One-line summaries of Sepiola's protocol messages, with their main fields in the protocol's notation.
 import {
   BackfillReserveKind,
   CapOp,
@@ -27,7 +27,7 @@ function epochParts({ full, incremental }: pb.OsdMaps): Parts {
 }
 const leaseParts = ({ items }: pb.PgLeaseAck | pb.PgLease): Parts => items.map(({ pg }) => pgText(pg))
 
-/** Behind the PG and the object, which every message that has them begins with. */
+/** The type-specific parts of a summary. They follow the PG and the object name, if the message has those. */
 const partsOf: { readonly [N in MessageName]?: (body: MessageBody<N>) => Parts } = {
   OsdOp: (op) => [stepsOf(op)],
   OsdOpReply: ({ retarget, result, version }) => [retarget ? 'retarget' : resultText(result), !!version?.version && versionText(version)],

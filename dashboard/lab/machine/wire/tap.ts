@@ -1,4 +1,4 @@
-// Turns one direction of a simulated connection into messages. A message leaves with its last byte, and arrives with it.
+// MessageTap: decodes one direction of a simulated connection into messages. A message is sent and delivered with its last byte.
 import type { StreamTap } from '../../../../src/env/sim/mod.ts'
 import { BANNER } from '../../../../src/msg/frame.ts'
 import { CephReader } from './ceph.ts'
@@ -7,7 +7,7 @@ import { SepiolaReader } from './sepiola.ts'
 import type { DecodedMessage, StreamReader } from './types.ts'
 import { bytesText } from './values.ts'
 
-/** Told once how a message's way has ended. */
+/** Called once, when a message is delivered or lost. */
 export type Settle = (fate: 'delivered' | 'lost') => void
 
 export class MessageTap implements StreamTap {

@@ -1,7 +1,7 @@
-// A message as it is read from a tapped stream, whatever its protocol.
+// Protocol-independent types for messages decoded from a tapped stream.
 import type { LabTopic, LocalizedText } from '../../../../src/lab-contract/types.ts'
 
-/** All that messages of one type have in common. */
+/** The properties that all messages of one type share. */
 export interface Meaning {
   readonly topic: LabTopic
   readonly isRoutine: boolean
@@ -21,9 +21,9 @@ export interface DecodedMessage {
   readonly type: string
   readonly meaning: Meaning
   readonly summary: string
-  /** Holds no view into the stream, and of the data only the beginning. */
+  /** Contains no views into the stream's buffers, and only the start of the payload. */
   readonly body: object
-  /** Of the stream, since the message before. */
+  /** The number of stream bytes since the previous message. */
   readonly bytes: number
   readonly request?: Request
   /** `result`: 0 or a negative errno. */
@@ -32,6 +32,6 @@ export interface DecodedMessage {
 
 export interface StreamReader {
   push(bytes: Uint8Array): void
-  /** Undefined: more bytes are needed. @throws where the stream cannot be read, now or later. */
+  /** Returns undefined if more bytes are needed. @throws if the stream cannot be decoded; the failure is permanent. */
   next(): DecodedMessage | undefined
 }

@@ -1,4 +1,5 @@
-// Decoded values as people read them: PGs and versions in Ceph's notation, bytes as text or hex, nothing empty and nothing long.
+// Formats decoded values for display: PGs and versions in Ceph's notation, bytes as text or hex. Omits empty values and truncates long
+// ones.
 import { errorCodeOf, fromUtf8 } from '../../../../src/base/mod.ts'
 import type { LabValue } from '../../../../src/lab-contract/types.ts'
 
@@ -22,7 +23,7 @@ export function bytesText(bytes: Uint8Array): string {
   if (bytes.length === 0) return ''
   const isCut = bytes.length > BYTES_MAX
   const first = bytes.subarray(0, BYTES_MAX)
-  // The cut may go through a character.
+  // Truncation may split a character.
   const text = isCut ? fromUtf8(first).slice(0, -1) : fromUtf8(first)
   const shown = /[\p{Cc}\ufffd]/u.test(text) ? `0x${Buffer.from(first).toString('hex')}` : text
   return isCut ? `${shown}… (${bytes.length} B)` : shown

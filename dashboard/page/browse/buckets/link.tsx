@@ -1,4 +1,4 @@
-// Presigned links: the dialog that makes one, for a download or for an upload.
+// The dialog that creates a presigned URL for a download or an upload.
 import { useState } from 'preact/hooks'
 import { LINK_SECONDS_MAX, type PresignedLink } from '../../../contract/browse.ts'
 import { CommandLine, CopyButton, Dialog, Field, formatDate, formatDuration, Loaded, request, useFetched } from '../../kit/mod.ts'
@@ -10,7 +10,7 @@ const LIFETIMES = [60, 900, 3600, 43_200, 86_400, LINK_SECONDS_MAX]
 
 interface Props {
   readonly method: 'GET' | 'PUT'
-  /** For PUT its key is the folder. */
+  /** For PUT, the key is the folder's prefix. */
   readonly target: Key
 }
 

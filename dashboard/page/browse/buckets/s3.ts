@@ -1,4 +1,4 @@
-// Changes of buckets: each is a call to the server, with the `aws` command that does the same.
+// Bucket operations. Each pairs a server call with the equivalent `aws` command.
 import { signal } from '@preact/signals'
 import type { Pair, Versioning } from '../../../contract/browse.ts'
 import { type Query, request } from '../../kit/mod.ts'

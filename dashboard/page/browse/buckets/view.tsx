@@ -1,4 +1,4 @@
-// The browser of buckets: all of them, or a folder of one. #/buckets?bucket=B&prefix=P&key=K&version=V
+// The bucket browser: the list of buckets, or one folder of a bucket. #/buckets?bucket=B&prefix=P&key=K&version=V
 import { signal } from '@preact/signals'
 import type { BucketEntry, Entry, Versioning } from '../../../contract/browse.ts'
 import { Action, Badge, Card, type Column, formatDate, get, go, href, Loaded, route, useFetched } from '../../kit/mod.ts'

@@ -43,7 +43,7 @@ function Changes({ path, isFolder }: { path: string; isFolder?: boolean }) {
     const to = resolve(parentOf(path), name)
     const words = ['fs', 'mv', path, to]
     const perform = async (): Promise<void> => {
-      // The command would replace it without a question.
+      // The command would overwrite the target without asking.
       if (await exists(itemAt(to))) throw new Error(fsText.taken(to))
       await run(words)
     }

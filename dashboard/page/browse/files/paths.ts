@@ -1,4 +1,4 @@
-// Paths of the file system, as the page puts them together.
+// Path helpers for the file browser.
 
 /** Absolute, without `.`, `..` and empty parts. */
 export function resolve(folder: string, path = ''): string {

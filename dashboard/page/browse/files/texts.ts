@@ -1,22 +1,22 @@
-// The words of the browser of files.
+// Texts of the file browser.
 import { texts } from '../../kit/mod.ts'
 
 export const fsText = texts(
   {
     root: 'File system',
-    none: 'This cluster has no file system. It comes with the first metadata server.',
+    none: 'This cluster has no file system. Adding the first metadata server creates one.',
     addMds: 'Add a metadata server',
     newLink: 'New link',
     target: 'Points to',
-    openTarget: 'Go to its target',
-    dangling: 'This link leads nowhere.',
+    openTarget: 'Open target',
+    dangling: 'The target of this link does not exist.',
     mode: 'Permissions',
     inode: 'Inode',
     links: 'Hard links',
     rename: 'Rename',
-    renameHint: 'A path moves it: ../old/notes.txt',
-    taken: (path: string) => `“${path}” exists already. Choose another name, or delete it first.`,
-    snapshotHint: 'A snapshot keeps this folder and all below it as they are now.',
+    renameHint: 'To move it, enter a path, such as ../old/notes.txt',
+    taken: (path: string) => `“${path}” already exists. Choose another name, or delete it first.`,
+    snapshotHint: 'A snapshot preserves the current state of this folder and everything in it.',
   },
   {
     root: '文件系统',

@@ -1,4 +1,4 @@
-// The browser of the file tree. #/files?path=FOLDER&name=N; a path that is no folder leads to its folder, with it chosen.
+// The file browser. #/files?path=FOLDER&name=N. If `path` is a file, the browser opens its folder and selects the file.
 import { useEffect } from 'preact/hooks'
 import type { Entry, FileDetails } from '../../../contract/browse.ts'
 import { Action, go, href, Loaded, Notice, route } from '../../kit/mod.ts'

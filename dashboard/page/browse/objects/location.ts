@@ -1,10 +1,10 @@
-// Place: the parameters of #/objects, with names as a URL carries them, and the `rados` commands for it.
+// ObjectLocation: the parameters of #/objects, with URL-encoded names, and the `rados` commands for them.
 import { nameFromUrl } from '../../../contract/browse.ts'
 import { operands, option } from '../item.ts'
 
 export type ObjectLocation = {
   readonly pool: string
-  /** The one namespace that is listed; absent: all. */
+  /** The namespace to list; absent for all namespaces. */
   readonly only?: string
   readonly object?: string
   readonly namespace?: string

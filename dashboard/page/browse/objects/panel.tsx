@@ -1,4 +1,4 @@
-// The panel of a RADOS object, now or at a snapshot.
+// The panel of a RADOS object, at the head or at a snapshot.
 import { nameFromUrl, type ObjectDetails, type Value } from '../../../contract/browse.ts'
 import { Facts, formatBytes, formatDate, go, href, Loaded, Notice } from '../../kit/mod.ts'
 import { type Item, useBrowseQuery } from '../item.ts'
@@ -14,7 +14,7 @@ import { radosText } from './texts.ts'
 interface Props {
   readonly place: ObjectLocation
   readonly name: string
-  /** Says whose data a change would damage. */
+  /** Warns about the application data that a change would damage. */
   readonly warning: string | undefined
 }
 
@@ -28,7 +28,7 @@ function Details({ place, name, of }: Props & { of: ObjectDetails }) {
     after: () => go('objects', { ...place, snap: undefined }),
   })
   const namespace = place.namespace && nameFromUrl(place.namespace)
-  // The way of a byte is found by a name alone, and one that is text.
+  // The data path view accepts only valid Unicode names without a locator key.
   const canFollow = !place.locator && name.isWellFormed()
   return (
     <>

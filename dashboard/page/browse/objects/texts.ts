@@ -1,16 +1,16 @@
-// The words of the browser of RADOS objects.
+// Texts of the RADOS object browser.
 import { texts } from '../../kit/mod.ts'
 
 export const radosText = texts(
   {
     all: 'All pools',
-    intro: 'Buckets, files and images all end up as RADOS objects in these pools.',
+    intro: 'Buckets, files and images are all stored as RADOS objects in these pools.',
     manage: 'Manage pools',
-    holds: 'Holds',
-    doors: { rgw: 'S3 buckets', cephfs: 'CephFS files', rbd: 'RBD images' },
-    belongsTo: (door: string) => `This pool holds ${door}. Replacing or deleting its objects here can damage them.`,
-    orderHint: 'A pool has no folders and no index. The hash of its name places each object, and decides the page on which it is listed.',
-    showPgs: 'Show its placement groups',
+    holds: 'Application',
+    applications: { rgw: 'S3 buckets', cephfs: 'CephFS files', rbd: 'RBD images' },
+    belongsTo: (application: string) => `This pool stores ${application}. Overwriting or deleting its objects here can corrupt them.`,
+    orderHint: 'A pool has no folders and no index. The hash of an object’s name determines its placement and the order of this listing.',
+    showPgs: 'Show placement groups',
     empty: 'No objects here.',
     namespace: 'Namespace',
     allNamespaces: 'All namespaces',
@@ -24,18 +24,18 @@ export const radosText = texts(
     none: 'None',
     omap: 'Keys and values (omap)',
     omapHeader: 'Header',
-    showNow: 'Show it as it is now',
+    showNow: 'Show the current version',
     rollback: 'Roll back',
-    askRollback: (name: string) => `Make the object what it was at “${name}”? Its present content is lost.`,
+    askRollback: (name: string) => `Roll the object back to snapshot “${name}”? Its current content will be lost.`,
   },
   {
     all: '全部存储池',
-    intro: '存储桶、文件和镜像最终都以 RADOS 对象的形式存放在这些存储池中。',
+    intro: '存储桶、文件和映像最终都以 RADOS 对象的形式存放在这些存储池中。',
     manage: '管理存储池',
     holds: '用途',
-    doors: { rgw: 'S3 存储桶', cephfs: 'CephFS 文件', rbd: 'RBD 镜像' },
-    belongsTo: (door) => `此存储池存放 ${door}，在此替换或删除对象可能损坏这些数据。`,
-    orderHint: '存储池没有文件夹，也没有索引。名称的哈希值决定对象存放的位置，也决定它出现在哪一页。',
+    applications: { rgw: 'S3 存储桶', cephfs: 'CephFS 文件', rbd: 'RBD 映像' },
+    belongsTo: (application) => `此存储池存放 ${application}，在此替换或删除对象可能损坏这些数据。`,
+    orderHint: '存储池没有文件夹，也没有索引。对象名称的哈希值决定它的存放位置，以及在此列表中的顺序。',
     showPgs: '查看其归置组',
     empty: '这里没有对象。',
     namespace: '命名空间',

@@ -1,4 +1,4 @@
-// The browser of RADOS objects: all pools, or the objects of one.
+// The RADOS object browser: the list of pools, or the objects of one pool.
 import { nameFromUrl, nameInUrl, OBJECT_UPLOAD_BYTES_MAX, type ObjectEntry, type PoolEntry } from '../../../contract/browse.ts'
 import { Card, type Column, go, href, Loaded, Notice, route, Table } from '../../kit/mod.ts'
 import { useBrowseQuery } from '../item.ts'
@@ -12,9 +12,9 @@ import { type ObjectLocation, rados } from './location.ts'
 import { ObjectPanel } from './panel.tsx'
 import { radosText } from './texts.ts'
 
-/** The door that keeps its data in a pool, in words. */
+/** Returns the label of the application that stores its data in a pool. */
 const applicationLabel = (pool: PoolEntry | undefined): string | undefined =>
-  Object.entries(radosText.doors).find(([name]) => pool?.applications.includes(name))?.[1]
+  Object.entries(radosText.applications).find(([name]) => pool?.applications.includes(name))?.[1]
 
 function Pools({ pools }: { pools: readonly PoolEntry[] }) {
   const columns: Column<PoolEntry>[] = [
@@ -42,7 +42,7 @@ function PoolPanel({ of, warning }: { of: PoolEntry; warning: string | undefined
     <Card title={<Name of={of.name} />}>
       <p class="muted">{radosText.orderHint}</p>
       <a href={href('pgs', { pool: of.name })}>{radosText.showPgs}</a>
-      {/* After one snapshot of the pool, images and files could make none of their own. */}
+      {/* A pool snapshot would permanently prevent RBD and CephFS from taking self-managed snapshots. */}
       {warning ? (
         <Notice tone="warn">{warning}</Notice>
       ) : (
@@ -56,8 +56,8 @@ function PoolPanel({ of, warning }: { of: PoolEntry; warning: string | undefined
 
 function Pool({ place, entry }: { place: ObjectLocation; entry: PoolEntry | undefined }) {
   const { pool, only, object } = place
-  const door = applicationLabel(entry)
-  const warning = door && radosText.belongsTo(door)
+  const application = applicationLabel(entry)
+  const warning = application && radosText.belongsTo(application)
   const crumbs: Crumb[] = [
     [radosText.all, href('objects')],
     [pool, href('objects', { pool })],

@@ -1,4 +1,4 @@
-// The layout of a browser: a listing, and beside it a panel on the chosen item or on the folder. On a phone the item takes the listing's place.
+// The layout of a browser: a listing, and a panel for the selected item or the folder. On a phone, the item replaces the listing.
 import '../browse.css'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
@@ -14,7 +14,7 @@ export type Crumb = readonly [name: string, link: string]
 
 export function Browser(props: {
   crumbs: readonly Crumb[]
-  /** Absent: nothing can be uploaded here. */
+  /** Absent if uploads are not possible here. */
   destination?: Destination
   tools?: ComponentChildren
   panel?: ComponentChildren
@@ -23,7 +23,7 @@ export function Browser(props: {
   const { crumbs, destination } = props
   const here = useRef<HTMLAnchorElement>(null)
   const isDropping = useDrop(destination)
-  // The link that led here is gone, and the focus with it.
+  // The link that led here has been removed, so the focus was lost.
   useEffect(() => {
     if (document.activeElement === document.body) here.current?.focus()
   }, [])
@@ -54,7 +54,7 @@ export function Browser(props: {
   )
 }
 
-/** Takes the focus, and gives it back to its row. @param back the address without the item. */
+/** The panel of the selected item. Takes the focus and returns it to the row on close. @param back the URL without the item. */
 export function ItemPanel({
   name,
   back,
@@ -97,7 +97,7 @@ export const Section = ({ title, children }: { title?: string; children: Compone
   </div>
 )
 
-/** @param follow the parameters of the view that follows a byte. */
+/** @param follow the parameters for the data path view. */
 export const ItemLinks = ({ item, follow, children }: { item: Item; follow?: Query; children?: ComponentChildren }) => (
   <div class="row">
     <a class="button primary" href={apiUrl(`browse/${item.browser}/content`, item.query)} download>

@@ -44,7 +44,7 @@ export function Listing<T extends { name: string; namespace?: string; locator?: 
   columns: readonly Column<T>[]
   empty: string
   isCurrent?(entry: T): boolean
-  /** Further filters. */
+  /** Additional filters. */
   children?: ComponentChildren
 }) {
   const [typed, setTyped] = useState('')

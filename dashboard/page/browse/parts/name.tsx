@@ -1,4 +1,4 @@
-// Name: a user's name as text. Control characters, marks of direction and bytes that are not UTF-8 stand out as escapes.
+// Name: displays a user-supplied name. Control characters, bidirectional marks and non-UTF-8 bytes are shown as escapes.
 import type { Entry } from '../../../contract/browse.ts'
 import { text } from '../texts.ts'
 

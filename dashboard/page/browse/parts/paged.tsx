@@ -1,4 +1,4 @@
-// Paged: one page of a listing of any length, with the way to the next and back. The browser holds no more than that page.
+// Paged: one page of a listing, with Previous and Next buttons. Only the current page is kept in memory.
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
@@ -6,7 +6,7 @@ import { get, Loaded, type Query, useFetched } from '../../kit/mod.ts'
 import { changes } from '../item.ts'
 import { text } from '../texts.ts'
 
-/** For so long short answers are gathered into one page: a few objects in many PGs come in several. */
+/** How long short responses are merged into one page. A few objects spread over many PGs arrive in several responses. */
 const GATHER_MS = 1500
 
 interface Props<T> {
@@ -31,7 +31,7 @@ function Pages<T>({ route, query, children }: Props<T>) {
       setSearching(isLate)
     }
   }
-  // The last page stays until the next has come, and the buttons with it.
+  // The previous page and its buttons remain until the next page has loaded.
   const page = useFetched(load, [], `${changes.value} ${cursors.length}`)
   const next = page.value?.next
   return (

@@ -1,4 +1,4 @@
-// Prompt: a button whose dialog asks for a name or two, or only whether one is sure, and shows the command while one types.
+// Prompt: a button whose dialog asks for names or for confirmation, and shows the resulting command during typing.
 import { useState } from 'preact/hooks'
 import { Action, Dialog, Field } from '../../kit/mod.ts'
 import { type Command, changed } from '../item.ts'
@@ -14,7 +14,7 @@ interface Props {
   readonly label: string
   readonly class?: string
   readonly fields?: readonly PromptField[]
-  /** Says what will be lost. */
+  /** Describes what will be lost. */
   readonly warning?: string
   /** Without `perform` the server runs the command. */
   change(...values: string[]): Command & { perform?(): Promise<unknown>; after?(): void }
@@ -26,7 +26,7 @@ function Form({ label, fields = [], warning, change, close }: Props & { close():
   const [openedAt] = useState(location.hash)
   const done = (): void => {
     close()
-    // A change may end long after its user has gone to another view.
+    // The user may have switched to another view before the change completes.
     if (location.hash === openedAt) after?.()
     changed()
   }

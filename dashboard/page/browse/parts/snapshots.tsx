@@ -1,4 +1,4 @@
-// The snapshots of a directory or of a pool, with the ways to make and remove one.
+// The snapshots of a directory or pool, with buttons to create and delete them.
 import { text } from '../texts.ts'
 import { Name } from './name.tsx'
 import { Prompt } from './prompt.tsx'

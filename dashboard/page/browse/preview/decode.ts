@@ -1,7 +1,7 @@
-// Makes the first bytes of a file readable: as text in the encoding that it seems to have, or as a hex dump.
+// Decodes the first bytes of a file for preview, as text in a detected encoding or as a hex dump.
 import { analyse } from 'chardet'
 
-/** Those that are guessed and offered, as TextDecoder names them. */
+/** The encodings that are detected and offered, by their TextDecoder names. */
 export const ENCODINGS: readonly string[] = [
   'utf-8',
   'utf-16le',
@@ -24,10 +24,10 @@ export const ENCODINGS: readonly string[] = [
   'macintosh',
 ]
 const SAMPLE_BYTES = 8192
-/** Of chardet's 100. Below it a guess says little more than that the bytes are possible. */
+/** The minimum chardet confidence, out of 100. A lower value means little more than that the bytes are valid. */
 const CONFIDENCE_MIN = 20
 
-/** @param isCut the file goes on, perhaps in the middle of a character. */
+/** @param isCut the bytes are truncated, possibly in the middle of a character. */
 export const decode = (bytes: Uint8Array, encoding: string, isCut: boolean): string =>
   new TextDecoder(encoding).decode(bytes, { stream: isCut }).replace(/\r\n?/g, '\n')
 
@@ -48,7 +48,7 @@ function* candidates(bytes: Uint8Array): Generator<string> {
   const isHigh = (byte = 0): boolean => byte >= 0x80
   const from = Math.max(0, bytes.findIndex(isHigh) - 256)
   const sample = bytes.subarray(from, from + SAMPLE_BYTES)
-  // Accented letters stand alone among ASCII; other scripts come in runs.
+  // Accented letters appear singly among ASCII; other scripts appear in runs.
   const hasRuns = sample.filter((byte, at) => isHigh(byte) && isHigh(sample[at + 1])).length * 2 > sample.filter(isHigh).length
   const guesses = analyse(sample)
     .filter(({ confidence }) => confidence >= CONFIDENCE_MIN)
@@ -59,16 +59,16 @@ function* candidates(bytes: Uint8Array): Generator<string> {
   yield 'windows-1252'
 }
 
-/** undefined: the bytes are no text. */
+/** Returns undefined if the bytes are not text. */
 export function encodingOf(bytes: Uint8Array, isCut: boolean): string | undefined {
   for (const encoding of candidates(bytes)) {
     try {
       const text = new TextDecoder(encoding, { fatal: true }).decode(bytes, { stream: isCut })
-      // Logs have escapes for colours, and files from DOS a mark at their end.
+      // Allow colour escapes in logs, and the end-of-file mark of DOS files.
       const odd = text.match(/[^\P{Cc}\s]/gu)?.filter((control) => !'\x1b\x1a'.includes(control)) ?? []
       return odd.length * 100 > text.length ? undefined : encoding
     } catch {
-      // The bytes are impossible in this encoding.
+      // The bytes are invalid in this encoding.
     }
   }
   return undefined

@@ -1,4 +1,4 @@
-// Preview: an image, a sound or a film in the browser's own elements, which run no scripts; anything else as text or as hex.
+// Preview: shows images, audio and video in native elements, which run no scripts, and anything else as text or hex.
 import { useState } from 'preact/hooks'
 import { isMediaType, mediaTypes } from '../../../contract/browse.ts'
 import { apiUrl, formatBytes, Loaded, request, useFetched } from '../../kit/mod.ts'
@@ -14,7 +14,7 @@ interface Props {
   readonly item: Item
   readonly name: string
   readonly size: number
-  /** Changes with the bytes. */
+  /** Changes whenever the content changes. */
   readonly stamp: string | number
   readonly type?: string
 }

@@ -1,4 +1,4 @@
-// The files of a drop, with those in its folders, each under its path.
+// Collects dropped files, including the contents of dropped folders, with their relative paths.
 
 export interface PickedFile {
   readonly name: string
@@ -16,7 +16,7 @@ async function* below(entry: FileSystemEntry): AsyncGenerator<PickedFile> {
   for (let children = await read(); children.length > 0; children = await read()) for (const child of children) yield* below(child)
 }
 
-/** Stops when it has more than `max`. */
+/** Stops after collecting more than `max` files. */
 export async function droppedFiles({ items }: DataTransfer, max: number): Promise<PickedFile[]> {
   // A drop is readable only during its event.
   const roots = [...items].map((item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }))

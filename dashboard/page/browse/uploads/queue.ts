@@ -1,8 +1,8 @@
-// The queue of uploads, which goes on while other views are shown.
+// The upload queue, which keeps running while other views are shown.
 //
 //   waiting -> sending -> done | failed | cancelled
 //      ^          |
-//      +------ asking      the name is taken: replace?
+//      +------ asking      the name exists: overwrite?
 import { signal } from '@preact/signals'
 import { ApiError, apiUrl, formatBytes, notify } from '../../kit/mod.ts'
 import { type Command, changed, exists, type Item } from '../item.ts'
@@ -10,7 +10,7 @@ import { text } from '../texts.ts'
 import type { PickedFile } from './dropped.ts'
 
 export const UPLOADS_MAX = 10_000
-/** A browser has six connections to the server, for everything. */
+/** A browser allows only six connections to the server in total. */
 const CONCURRENT_UPLOADS = 2
 const RELOAD_MS = 3000
 
@@ -18,7 +18,7 @@ interface Target extends Item {
   readonly command: Command
   readonly bytesMax?: number
 }
-/** Says where a file of this name goes. */
+/** Returns the upload target for a file name. */
 export type Destination = (name: string) => Target
 
 export interface Upload extends PickedFile {
@@ -42,12 +42,12 @@ addEventListener('beforeunload', (event) => {
   if (sending > 0) event.preventDefault()
 })
 
-/** `fetch` tells nothing of an upload's progress. */
+/** Uses XMLHttpRequest, because `fetch` does not report upload progress. */
 function put(upload: Upload, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted()
-  const { browser: door, query } = upload.target
+  const { browser, query } = upload.target
   const request = new XMLHttpRequest()
-  request.open('PUT', apiUrl(`browse/${door}/content`, { ...query, replace: upload.mayReplace }))
+  request.open('PUT', apiUrl(`browse/${browser}/content`, { ...query, replace: upload.mayReplace }))
   request.responseType = 'json'
   request.upload.onprogress = ({ loaded }) => {
     upload.sent = loaded
@@ -69,7 +69,7 @@ async function send(upload: Upload): Promise<Upload['state']> {
   const { signal } = (upload.attempt = new AbortController())
   try {
     if (target.bytesMax && file.size > target.bytesMax) throw new Error(text.tooLarge(formatBytes(target.bytesMax)))
-    // The server refuses too, but only after all bytes have been sent.
+    // The server also checks this, but its error arrives only after the whole file has been sent.
     if (!upload.mayReplace && (await exists(target, signal))) return 'asking'
     await put(upload, signal)
     return 'done'
@@ -108,7 +108,7 @@ export function enqueue(picked: readonly PickedFile[], destination: Destination)
   advance()
 }
 
-/** For one that asks, this is the yes. */
+/** Queues uploads again. For an upload in the `asking` state, this confirms the overwrite. */
 export function sendAgain(some: readonly Upload[]): void {
   for (const upload of some) {
     upload.mayReplace ||= upload.state === 'asking'

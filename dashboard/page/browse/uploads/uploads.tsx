@@ -1,4 +1,4 @@
-// Uploads in the page: the picker, the drop, and the card that shows each one's progress.
+// The upload UI: the file picker, the drop target and the progress card.
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Badge, Card, CommandLine, formatBytes, Meter, Notice, notify, type Tone } from '../../kit/mod.ts'
 import { Name } from '../parts/name.tsx'
@@ -8,7 +8,7 @@ import { cancel, type Destination, enqueue, isOpen, sendAgain, UPLOADS_MAX, type
 
 const ROWS_IN_SIGHT = 3
 const ROWS_MAX = 20
-/** In the order in which they deserve a row. Questions come first, so that their buttons stay in place. */
+/** In display order. Confirmations come first, so that their buttons do not move. */
 const tones: Readonly<Record<Upload['state'], Tone>> = {
   asking: 'warn',
   sending: 'info',
@@ -23,7 +23,7 @@ export function UploadButton({ destination }: { destination: Destination }) {
   function take(input: HTMLInputElement): void {
     const picked = [...(input.files ?? [])].map((file) => ({ name: file.name, file }))
     enqueue(picked, destination)
-    // Else the same file, picked again, would be no change.
+    // Otherwise, selecting the same file again would fire no change event.
     input.value = ''
   }
   return (
@@ -36,7 +36,9 @@ export function UploadButton({ destination }: { destination: Destination }) {
   )
 }
 
-/** Takes files that are dropped anywhere on the page, which the browser would else open. @returns whether some are held over it. */
+/**
+ * Handles files dropped anywhere in the window, which the browser would otherwise open. @returns whether files are being dragged over it.
+ */
 export function useDrop(destination: Destination | undefined): boolean {
   const [isOver, setOver] = useState(false)
   useEffect(() => {

@@ -1,35 +1,36 @@
-// The words of a timed read or write.
+// Texts of the latency section.
 import { texts } from '../../kit/mod.ts'
 
 export const text = texts(
   {
-    title: 'How long it takes',
-    why: 'The client talks to the primary alone. A read ends there. A write goes on to all other copies at once, and is answered when the slowest has made it durable.',
+    title: 'Latency',
+    why: 'The client communicates only with the primary, which serves reads itself. It sends a write to all other replicas in parallel, and replies when the slowest has committed it to disk.',
     shardsWhy:
-      'The client talks to the primary alone. For a read the primary fetches shards. For a write it computes them, sends each OSD its own, and answers when the slowest has made it durable.',
+      'The client communicates only with the primary. For a read, the primary fetches shards. For a write, it computes the shards, sends one to each OSD, and replies when the slowest has committed it to disk.',
     take: { read: 'Time a read', write: 'Time a write' },
     took: { read: (time: string) => `The read took ${time}.`, write: (time: string) => `The write took ${time}.` },
     probe: (size: string, namespace: string) =>
-      `Your data is never written to. A write puts ${size} into a probe object in the same PG (namespace ${namespace}), which is then removed.`,
-    removed: (oid: string) => `${oid} has been removed again.`,
-    notRemoved: (oid: string) => `The removal of ${oid} has not been confirmed yet.`,
-    found: 'It found',
-    noData: 'No data is stored at this place.',
-    old: 'The map has changed since.',
-    unanswered: (pg: string) => `PG ${pg} has not answered in time. A client gets no error here: it waits until the PG serves again.`,
+      `Your data is never modified. A timed write stores ${size} in a probe object in the same PG (namespace ${namespace}), which is then deleted.`,
+    removed: (oid: string) => `${oid} has been deleted.`,
+    notRemoved: (oid: string) => `The deletion of ${oid} has not been confirmed yet.`,
+    found: 'Data read:',
+    noData: 'No data is stored at this offset.',
+    old: 'The map has changed since this measurement.',
+    unanswered: (pg: string) =>
+      `The request to PG ${pg} timed out. A normal client would get no error: it would wait until the PG is available again.`,
     client: 'Client',
     stages: {
-      request: 'to the primary',
-      queue: 'waits its turn',
-      read: 'reads',
-      prepare: 'prepares and orders',
-      forward: 'from the primary',
-      commit: 'makes durable',
-      ack: 'acknowledges',
-      reply: 'the answer',
+      request: 'request',
+      queue: 'queued',
+      read: 'read',
+      prepare: 'prepare',
+      forward: 'replicate',
+      commit: 'commit',
+      ack: 'acknowledge',
+      reply: 'reply',
     },
-    clocks: 'Each daemon measures by its own clock. The rest of a round trip is shown as half there, half back.',
-    noStages: 'The OSDs have not told their stages.',
+    clocks: 'Each daemon measures with its own clock. The remaining round-trip time is split equally between the two directions.',
+    noStages: 'The OSDs did not report any stage timings.',
   },
   {
     title: '耗时',

@@ -1,4 +1,4 @@
-// Actions: reads and writes of the two clients, and changes of the whole cluster.
+// Actions: the form for client reads and writes, and the buttons for cluster-wide changes.
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { labClients, labLimits } from '../../../../src/lab-contract/types.ts'
 import { Card, Field, Segmented } from '../../kit/mod.ts'

@@ -1,4 +1,4 @@
-// The lists of what has happened up to this step, newest first: events, and the clients' operations.
+// The lists of events and client operations up to the current step, newest first.
 import type { LabOperation } from '../../../../src/lab-contract/types.ts'
 import { Badge, Card, Empty, formatDuration } from '../../kit/mod.ts'
 import { clock, shortName } from '../appearance.ts'

@@ -1,4 +1,4 @@
-// Lesson: the chapter that is shown, the way to the others, and the way out of the script.
+// Lesson: the current chapter, chapter navigation, and the button to take control.
 import type { LabLesson } from '../../../../src/lab-contract/types.ts'
 import { lessonCatalogue } from '../../../lab/lessons/catalogue.ts'
 import { Card, go, Notice } from '../../kit/mod.ts'

@@ -1,4 +1,4 @@
-// NodePanel: what the chosen node believes, and what one can do to it.
+// NodePanel: the state of the selected node, and its actions.
 import type { LabNode } from '../../../../src/lab-contract/types.ts'
 import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'

@@ -1,4 +1,4 @@
-// Scroll: a long list that is one stop for Tab. The arrows up and down go through its lines.
+// Scroll: a long list with a single tab stop. The up and down arrow keys move between its rows.
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 

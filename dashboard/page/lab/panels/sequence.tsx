@@ -1,4 +1,4 @@
-// Sequence: the last messages as a sequence diagram, a line for each; or as a list, where the lanes would not fit.
+// Sequence: the recent messages as a sequence diagram, or as a list if the lanes would not fit.
 import { useState } from 'preact/hooks'
 import type { LabMessage } from '../../../../src/lab-contract/types.ts'
 import { Card, Empty, Segmented } from '../../kit/mod.ts'
@@ -9,7 +9,7 @@ import { Scroll } from './scroll.tsx'
 
 function Arrow({ message, lanes }: { message: LabMessage; lanes: readonly string[] }) {
   const [from, to] = [lanes.indexOf(message.from), lanes.indexOf(message.to)]
-  // The lanes that are free on each side: the summary takes the wider.
+  // The number of free lanes on each side. The summary is placed on the wider side.
   const [before, after] = [Math.min(from, to) + 0.5, lanes.length - Math.max(from, to) - 0.5]
   const percent = (count: number): string => `${(100 * count) / lanes.length}%`
   return (

@@ -1,11 +1,11 @@
-// Verdict: how a run of `npm run sim` has ended, and whether it is the run that its link was made of.
+// Verdict: the result of a run of `npm run sim`, and whether its trace hash matches the link's.
 import { Badge, Card, CopyButton, Facts, Field, Notice } from '../../kit/mod.ts'
 import { clock } from '../appearance.ts'
 import type { RunProps } from '../player.ts'
 import { text } from '../texts.ts'
 import { Scroll } from './scroll.tsx'
 
-/** Reports and logs name moments in milliseconds, and a check at the end finds what went wrong long before. */
+/** Jumps to a time. Reports and logs give times in milliseconds, and a final check can detect a much earlier failure. */
 function GoToTime({ player, frame }: RunProps) {
   function go(event: Event & { currentTarget: HTMLFormElement }): void {
     event.preventDefault()

@@ -1,11 +1,11 @@
-// Flights: the messages on the stage, those on their way and those that the last move has ended. The sequence diagram lists them all.
+// Flights: draws the messages that are in flight or that ended during the last move. The sequence diagram lists all messages.
 import type { LabMessage } from '../../../../src/lab-contract/types.ts'
 import { fateSigns, messageName, messageTone } from '../appearance.ts'
 import type { RunProps } from '../player.ts'
 import { curveOf } from './geometry.ts'
 import type { Places } from './places.ts'
 
-/** More would hide each other. */
+/** More would overlap. */
 const [CURVES_MAX, LABELS_MAX] = [30, 8]
 
 export function Flights({ player, frame, places }: RunProps & { places: Places }) {

@@ -1,4 +1,4 @@
-// The stage's geometry: the sides of a stroke, the wall between nodes that are cut off, and the curve of a message. In pixels, y downwards.
+// Stage geometry: the two sides of a stroke, the wall between partitioned nodes, and message curves. In pixels, with y pointing down.
 
 export interface Point {
   readonly x: number
@@ -9,9 +9,9 @@ export interface Place extends Point {
   readonly height: number
 }
 
-/** Beyond every stage. */
+/** A distance larger than any stage. */
 const FAR = 10_000
-/** A stroke's end points the way of its last so many pixels. A shorter stroke is a slip of the hand. */
+/** The number of pixels at each end of a stroke that determine its direction. Shorter strokes are ignored. */
 const AIM = 40
 
 const distance = (a: Point, b: Point): number => Math.hypot(a.x - b.x, a.y - b.y)
@@ -22,7 +22,7 @@ const along = (a: Point, b: Point, part: number): Point => ({ x: a.x + (b.x - a.
 
 export const pathOf = (points: readonly Point[]): string => points.map(({ x, y }, i) => `${i ? 'L' : 'M'}${x} ${y}`).join('')
 
-/** The border that a stroke means: a loop if it comes back towards its start, else a line that goes on at both ends. */
+/** Converts a stroke to a border: a loop if it returns towards its start, otherwise a line extended at both ends. */
 export function borderOf(stroke: readonly Point[]): Point[] {
   const [first, last] = [stroke[0], stroke.at(-1)]
   if (!first || !last) return []
@@ -44,14 +44,14 @@ export function cutOff(border: readonly Point[], places: ReadonlyMap<string, Poi
   return sides[0].length < sides[1].length ? sides[0] : sides[1]
 }
 
-/** The ends of the line that is equally far from `a` and `b`, where no other node is nearer. None: they are no neighbours. */
+/** Returns the ends of the segment that is equidistant from `a` and `b` with no other node nearer. Empty if they are not neighbours. */
 export function wallBetween(a: Point, b: Point, all: Iterable<Point>): Point[] {
   const middle = along(a, b, 0.5)
   const onward = { x: middle.x + (a.y - b.y) / distance(a, b), y: middle.y + (b.x - a.x) / distance(a, b) }
   let [from, to] = [-FAR, FAR]
   for (const other of all) {
     if (other === a || other === b) continue
-    // This difference changes evenly along the line, and must not fall below 0.
+    // This difference is linear along the line, and must not fall below 0.
     const lead = (point: Point): number => distance(point, other) ** 2 - distance(point, a) ** 2
     const slope = lead(onward) - lead(middle)
     if (slope >= 0) from = Math.max(from, -lead(middle) / slope)
@@ -60,7 +60,7 @@ export function wallBetween(a: Point, b: Point, all: Iterable<Point>): Point[] {
   return from < to ? [along(middle, onward, from), along(middle, onward, to)] : []
 }
 
-/** From edge to edge. Within a row it is an arc; there and back never share a curve. */
+/** Returns a curve from edge to edge, or an arc within a row. The two directions never share a curve. */
 export function curveOf(from: Place, to: Place, arcsUp: boolean): string {
   const isLevel = Math.abs(from.y - to.y) < from.height / 2
   const leaves = isLevel ? (arcsUp ? -1 : 1) : Math.sign(to.y - from.y)

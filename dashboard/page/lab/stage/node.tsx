@@ -1,9 +1,9 @@
-// StageNode: a monitor, OSD or client on the stage. An OSD has a slot for every PG, so that the copies of one PG stand in a line.
+// StageNode: a monitor, OSD or client on the stage. An OSD has a slot for every PG, so that the replicas of one PG line up.
 import type { LabFrame, LabNode } from '../../../../src/lab-contract/types.ts'
 import { roleOf, roles, shortName } from '../appearance.ts'
 import { text } from '../texts.ts'
 
-/** With more PGs than these, a slot loses its phase, then its id. */
+/** Above these PG counts, a slot omits its phase, then its ID. */
 const [WITH_PHASE_MAX, WITH_ID_MAX] = [6, 12]
 
 function stateOf({ name, kind, process, state, osd }: LabNode, { operations }: LabFrame): string {
@@ -17,7 +17,7 @@ function stateOf({ name, kind, process, state, osd }: LabNode, { operations }: L
 function Slots({ osd, frame: { pgs }, focus }: { osd: string; frame: LabFrame; focus: readonly string[] }) {
   const detail = pgs.length <= WITH_PHASE_MAX ? 'phase' : pgs.length <= WITH_ID_MAX ? 'id' : 'sign'
   return (
-    // The table of phases says the same to a screen reader.
+    // Screen readers get the same information from the table of phases.
     <span class="lab-slots" data-detail={detail} aria-hidden="true">
       {pgs.map(({ id, copies }) => {
         const copy = copies.find((one) => one.osd === osd)

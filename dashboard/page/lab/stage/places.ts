@@ -1,11 +1,11 @@
-// Measures where the browser has laid the stage's nodes, so that lines can be drawn between them.
+// Measures the positions of the stage's nodes, so that lines can be drawn between them.
 import type { RefObject } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import type { Place } from './geometry.ts'
 
 export type Places = ReadonlyMap<string, Place>
 
-/** @param names of the nodes: they are measured anew when these change, or any size does. */
+/** @param names the node names. The nodes are measured again when these or any sizes change. */
 export function usePlaces(stage: RefObject<HTMLElement | null>, names: readonly string[]): Places {
   const [places, setPlaces] = useState<Places>(new Map())
   useLayoutEffect(() => {

@@ -1,5 +1,5 @@
-// Stage: the nodes in rows, the messages between them, and the partitions that one draws.
-// A mouse draws at any time. A finger scrolls the page until "Partition" is pressed; then it draws, and nodes can be picked one by one as well.
+// Stage: the nodes in rows, the messages between them, and the partitions that the user draws.
+// A mouse can always draw. Touch scrolls until "Partition" is pressed; then it draws, and nodes can also be selected individually.
 import './stage.css'
 import { useSignal } from '@preact/signals'
 import { useRef, useState } from 'preact/hooks'
@@ -15,14 +15,14 @@ import { type Places, usePlaces } from './places.ts'
 
 const STROKE_POINTS_MAX = 2000
 
-/** Follows a pointer over the stage. `onDrawn` gets the border that it has drawn. */
+/** Tracks a pointer over the stage, and calls `onDrawn` with the resulting border. */
 function useStroke(mayDraw: (event: PointerEvent) => boolean, onDrawn: (border: Point[]) => void) {
   const stroke = useSignal<readonly Point[]>([])
   function extend(event: PointerEvent): void {
     const floor = event.currentTarget as HTMLElement
     const { left, top } = floor.getBoundingClientRect()
     stroke.value = [...stroke.value.slice(-STROKE_POINTS_MAX), { x: event.clientX - left, y: event.clientY - top }]
-    // Not sooner: a short stroke is a click on a node.
+    // Capture only now, because a short stroke is a click on a node.
     if (borderOf(stroke.value).length > 0) floor.setPointerCapture(event.pointerId)
   }
   const drop = (): void => {
@@ -73,7 +73,7 @@ export function Stage({ player, frame }: RunProps) {
 
   function separate(side: readonly string[]): void {
     const others = names.filter((name) => !side.includes(name))
-    if (side.length === 0 || others.length === 0) notify(text.nobodyCutOff, 'info')
+    if (side.length === 0 || others.length === 0) notify(text.emptySide, 'info')
     else {
       setPicked(undefined)
       void player.act({ kind: 'partition', groups: [side, others] })
@@ -123,7 +123,7 @@ export function Stage({ player, frame }: RunProps) {
         </svg>
         {[...Map.groupBy(frame.nodes, ({ kind }) => kind)].map(([kind, nodes]) => (
           <fieldset key={kind} aria-label={text.kinds[kind]} data-kind={kind}>
-            {/* Lessons cut Bob off together with the first daemons, so he stands below them. */}
+            {/* Lessons isolate Bob together with the first daemons, so he is placed below them. */}
             {(kind === 'client' && frame.lesson ? nodes.toReversed() : nodes).map((node) => (
               <StageNode
                 key={node.name}

@@ -1,4 +1,4 @@
-// Images and their snapshots as `rbd ls -l` lists them, and the fields that name new ones.
+// ImageEntry: an image or snapshot as listed by `rbd ls -l`. Also defines the name and size fields of the forms.
 
 import { imageSpec } from '../command-args.ts'
 import type { Input } from '../form.tsx'

@@ -1,18 +1,18 @@
-// One block image, and what can be done with it.
+// The details and actions of one block image.
 import { ask, Card, CommandLine, Facts, formatBytes, href, Loaded, useFetched } from '../../kit/mod.ts'
 import { type ImageLocation, imageSpec, rbdWords } from '../command-args.ts'
 import { FormButton } from '../form.tsx'
 import { text } from '../texts.ts'
 import { type ImageEntry, nameInput, parentOf, sizeInput } from './image-entry.ts'
 
-/** Of `rbd info`. */
+/** The output of `rbd info`. */
 interface Info {
   readonly objects: number
   readonly object_size: number
   readonly features: readonly string[]
 }
 
-/** @param show lists the images anew, and shows that one. */
+/** @param show reloads the list of images and selects the given image. */
 export function Image({ place, listed, show }: { place: ImageLocation; listed: ImageEntry; show(image?: string): void }) {
   const { image } = listed
   const rbd = (verb: string, ...flags: string[]): string[] => rbdWords(verb, place, [image], flags)

@@ -1,4 +1,4 @@
-// The view of block images: those of one pool and namespace.
+// The images view: the block images of one pool and namespace.
 import type { Pool } from '../../../contract/live.ts'
 import { Action, ask, Card, Field, formatBytes, go, href, Loaded, route, Table, useFetched } from '../../kit/mod.ts'
 import { latest } from '../../live/store.ts'

@@ -22,7 +22,7 @@ import { text } from '../texts.ts'
 
 export const PG_RANGE = [1, 65_536] as const
 
-/** Of `osd pool ls detail`. */
+/** The output of `osd pool ls detail`. */
 interface Detail {
   readonly pool: number
   readonly flags_names: string
@@ -96,7 +96,7 @@ function Settings({ pool, detail: { quota_max_bytes: maxBytes, quota_max_objects
 }
 
 function Snapshots({ pool, detail, reload }: Props) {
-  // One snapshot of the pool would keep images and files from ever having their own.
+  // A pool snapshot would permanently prevent RBD and CephFS from taking self-managed snapshots.
   const hasOwn = detail.flags_names.includes('selfmanaged_snaps') || pool.applications.some((one) => one === 'rbd' || one === 'cephfs')
   if (hasOwn && detail.pool_snaps.length === 0)
     return (

@@ -1,4 +1,4 @@
-// The view of pools: their list, and the form that makes one.
+// The pools view: the list of pools, and the form that creates a pool.
 
 import type { Picture, Pool } from '../../../contract/live.ts'
 import { RedundancyEditor } from '../../follow/mod.ts'

@@ -1,4 +1,4 @@
-// The clients that have a key from the monitors, and what each may do.
+// The Ceph users (client keys in the monitors' auth database) and their capabilities.
 import { ask, Card, Loaded, Table, useFetched } from '../../kit/mod.ts'
 import { withNames } from '../command-args.ts'
 import { FormButton } from '../form.tsx'
@@ -6,7 +6,7 @@ import { text } from '../texts.ts'
 import { Secret } from './secret.tsx'
 
 type Caps = Readonly<Record<string, string>>
-/** Of `auth ls`. */
+/** An entry of `auth ls`. */
 interface Entity {
   readonly entity: string
   readonly key: string
@@ -21,7 +21,7 @@ const capsInputs = (caps: Caps) => ({
 })
 
 function Changes({ user: { entity, caps }, reload }: { user: Entity; reload(): void }) {
-  // Without client.admin nobody could mend anything any more.
+  // Without client.admin, the cluster could no longer be administered.
   if (/^client\.(admin$|rgw\.)/.test(entity)) return <small>{text.ofCluster}</small>
   return (
     <div class="row">

@@ -5,7 +5,7 @@ import { SelectionCards } from '../selection.tsx'
 import { text } from '../texts.ts'
 import { Secret } from './secret.tsx'
 
-/** Of `user info`. */
+/** The output of `user info`. */
 interface Info {
   readonly display_name: string
   readonly email: string

@@ -1,4 +1,4 @@
-// A secret: it can be copied, and is on the screen only when asked for.
+// Secret: a value that can be copied, and is displayed only on request.
 import { useState } from 'preact/hooks'
 import { CopyButton } from '../../kit/mod.ts'
 import { text } from '../texts.ts'

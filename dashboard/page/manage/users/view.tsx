@@ -1,4 +1,4 @@
-// The view of users: those of the S3 gateway, and those with a key from the monitors.
+// The users view: S3 users and Ceph users.
 import { latest } from '../../live/store.ts'
 import { RadosUsers } from './rados.tsx'
 import { S3Users } from './s3.tsx'

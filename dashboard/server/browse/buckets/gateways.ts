@@ -1,4 +1,5 @@
-// An S3 client of the cluster's own gateways, as its first user. It stays with the one that answered last, and tries the others when that fails.
+// An S3 client for the cluster's own gateways, acting as the first S3 user. It prefers the gateway that responded last, and fails over to
+// the others.
 import { hash, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
@@ -21,12 +22,12 @@ interface S3Response {
   readonly headers: IncomingHttpHeaders
   readonly body: Buffer
 }
-/** @throws HttpError with the gateway's status and words; 503 when none answers. */
+/** Sends an S3 request. @throws HttpError with the gateway's status and message, or 503 if no gateway responds. */
 export type SendS3 = (request: S3Request) => Promise<S3Response>
 
 export const field = (element: XmlElement, name: string): string => element.one(name)?.text ?? ''
 
-/** A user's certificate need not name the address that the gateway listens on, so the certificate itself is what is trusted. */
+/** Pins the certificate, because a user-supplied certificate may not cover the address that the gateway listens on. */
 function pinnedAgent(dir: string): https.Agent {
   const ca = readFileSync(paths.s3TlsFile(dir, 'cert'))
   const { raw } = new X509Certificate(ca)
@@ -34,13 +35,14 @@ function pinnedAgent(dir: string): https.Agent {
     keepAlive: true,
     ca,
     allowPartialTrustChain: true,
-    checkServerIdentity: (_name, peer) => (peer.raw.equals(raw) ? undefined : new Error("its certificate is not the cluster's")),
+    checkServerIdentity: (_name, peer) =>
+      peer.raw.equals(raw) ? undefined : new Error("its TLS certificate does not match the cluster's"),
   })
 }
 
 function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Response): HttpError | undefined {
   const hasError = body.subarray(0, 64).includes('<Error>')
-  // Copies and completions may fail behind a status of 200.
+  // Copies and multipart completions can fail with status 200.
   if (status < 300 && (method === 'GET' || !hasError)) return undefined
   if (!hasError) return new HttpError(status, `s3://${bucket}/${key}: ${http.STATUS_CODES[status]}`)
   const error = parseTrustedXml(body, 'Error')
@@ -57,7 +59,7 @@ export class Gateways {
     host.onStop(() => this.#agent?.destroy())
   }
 
-  /** In the order in which they are tried. */
+  /** Returns the gateways in the order in which they are tried. */
   #all(): { id: string; host: string; access: S3Access }[] {
     const layout = this.#host.layout()
     if (layout.rgws.length === 0) throw new HttpError(404, 'this cluster has no S3 gateway')
@@ -66,7 +68,7 @@ export class Gateways {
       .sort((a, b) => Number(b.id === this.#preferred) - Number(a.id === this.#preferred))
   }
 
-  /** The gateway that answered last, as a browser reaches it that knows this machine as `hostname`. */
+  /** Returns the access details of the preferred gateway, for a browser that reaches this machine as `hostname`. */
   seenFrom(hostname: string): S3Access {
     const { host, access } = this.#all()[0]!
     const { tls, domains: [domain] = [] } = this.#host.layout().s3
@@ -88,7 +90,7 @@ export class Gateways {
   async #askAny(request: S3Request, signal: AbortSignal): Promise<S3Response> {
     const isRead = request.method === 'GET' || request.method === 'HEAD'
     const waitMs = request.waitMs ?? (isRead ? READ_MS : WRITE_MS)
-    const silence = `silent for ${waitMs / 1000} s: it is paused, or waits for PGs that are not active`
+    const silence = `no response for ${waitMs / 1000} s; the gateway is paused or is waiting for inactive PGs`
     const failures: string[] = []
     for (const { id, access } of this.#all()) {
       try {
@@ -97,14 +99,14 @@ export class Gateways {
         return answer
       } catch (error) {
         signal.throwIfAborted()
-        // Done by another gateway too, the change would come a second time when this one wakes, over whatever is there by then.
+        // Do not retry a change on another gateway: this gateway could apply it again when it resumes, overwriting newer data.
         if (error instanceof HttpError && !isRead && !request.query?.['partNumber'])
-          throw new HttpError(504, `rgw.${id} is ${silence}. It may still make the change`)
+          throw new HttpError(504, `rgw.${id}: ${silence}. The change may still be applied later`)
         const { code, message } = error as NodeJS.ErrnoException
         failures.push(`rgw.${id}: ${code === 'ECONNREFUSED' ? 'not running' : message}`)
       }
     }
-    throw new HttpError(503, `no S3 gateway answers (${failures.join('; ')})`)
+    throw new HttpError(503, `no S3 gateway is responding (${failures.join('; ')})`)
   }
 
   async #askOne(access: S3Access, request: S3Request, signal: AbortSignal): Promise<S3Response> {

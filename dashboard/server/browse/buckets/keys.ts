@@ -1,4 +1,4 @@
-// Objects of a bucket: their details and bytes, uploads, and the removal of a whole folder.
+// Operations on S3 objects: details, downloads, uploads and the deletion of a whole folder.
 import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml/mod.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
@@ -14,7 +14,7 @@ const PARTS_MAX = 10_000
 const METADATA =
   /^(cache-control|expires|content-(disposition|encoding|language)|x-amz-(meta-|storage-class|server-side-|object-lock-|expiration|restore|website-))/
 
-/** Beyond ASCII, user metadata comes as a word of RFC 2047, and the other headers as bytes. */
+/** Decodes a non-ASCII header value. User metadata is an RFC 2047 encoded word; other headers are raw bytes. */
 function headerText(value: string): string {
   const word = /^=\?UTF-8\?B\?([^?]*)\?=$/.exec(value)?.[1]
   return (word ? Buffer.from(word, 'base64') : Buffer.from(value, 'latin1')).toString()
@@ -22,7 +22,7 @@ function headerText(value: string): string {
 
 export async function keyDetails(ask: SendS3, target: S3Target): Promise<KeyDetails> {
   const { headers } = await ask({ method: 'HEAD', ...target }).catch(async (error: HttpError) => {
-    // The answer to a HEAD has no words for its cause.
+    // A HEAD response has no error body, so a GET fetches the cause.
     if (error.status < 500) await ask({ method: 'GET', ...target, headers: { range: 'bytes=0-0' } })
     throw error
   })
@@ -38,7 +38,7 @@ export async function keyDetails(ask: SendS3, target: S3Target): Promise<KeyDeta
   }
 }
 
-/** Each piece is a request of its own, so a download outlives its gateway and a browser that pauses. */
+/** Reads each piece with a separate request, so that a download survives a gateway failure or a paused browser. */
 export async function keyContent(ask: SendS3, target: S3Target & { key: string }): Promise<Content> {
   const { headers } = await ask({ method: 'HEAD', ...target })
   const etag = headers.etag ?? ''
@@ -58,7 +58,7 @@ export async function keyContent(ask: SendS3, target: S3Target & { key: string }
   }
 }
 
-/** @param askAfterwards works when the upload's own request has ended. */
+/** @param askAfterwards sends requests that are not cancelled with the upload's own request. */
 export async function putKey(ask: SendS3, askAfterwards: SendS3, target: S3Target, type: string, upload: Upload): Promise<void> {
   const condition = upload.mayReplace ? undefined : { 'if-none-match': '*' }
   const typed = { 'content-type': type }
@@ -67,7 +67,7 @@ export async function putKey(ask: SendS3, askAfterwards: SendS3, target: S3Targe
     for await (const body of upload.pieces(partBytes)) await ask({ method: 'PUT', ...target, headers: { ...typed, ...condition }, body })
     return
   }
-  // Not given up half way: without its id nobody could abort it.
+  // Must not be cancelled: without the upload ID, the multipart upload could not be aborted.
   const begun = await askAfterwards({ method: 'POST', ...target, query: { uploads: '' }, headers: typed })
   const query = { uploadId: field(parseTrustedXml(begun.body, 'InitiateMultipartUploadResult'), 'UploadId') }
   try {
@@ -79,14 +79,15 @@ export async function putKey(ask: SendS3, askAfterwards: SendS3, target: S3Targe
     }
     await ask({ method: 'POST', ...target, query, headers: condition, body: xmlDocument('CompleteMultipartUpload', { Part: parts }) })
   } catch (error) {
-    // The first failure is the one to tell.
+    // Report the original error, not a failure of the cleanup.
     askAfterwards({ method: 'DELETE', ...target, query }).catch(() => {})
     throw error
   }
 }
 
 export async function removeFolder(ask: SendS3, bucket: string, prefix: string): Promise<void> {
-  if (!prefix.endsWith('/')) throw new HttpError(400, `a folder ends with a slash: '${prefix}' would mean all keys that begin so`)
+  if (!prefix.endsWith('/'))
+    throw new HttpError(400, `invalid folder '${prefix}': it must end with a slash, or it would match every key with that prefix`)
   for (let cursor: string | undefined = ''; cursor !== undefined; ) {
     const { keys, next } = await keysBelow(ask, bucket, prefix, cursor)
     cursor = next

@@ -1,4 +1,4 @@
-// Listings of S3: the buckets of all users, a folder of one, and the versions of a key.
+// S3 listings: the buckets of all users, a folder of a bucket, and the versions of a key.
 import type { Rados } from '../../../../src/librados/mod.ts'
 import { openStore } from '../../../../src/rgw/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml/mod.ts'
@@ -10,7 +10,7 @@ const keyIn = (element: XmlElement, name: string): string => decodeURIComponent(
 const isSo = (element: XmlElement, name: string): boolean => field(element, name) === 'true'
 const modified = (element: XmlElement): number => Date.parse(field(element, 'LastModified'))
 
-/** From the buckets' own records, as `sepiola bucket list` has them: S3 lists only those of whoever asks. */
+/** Reads the bucket records directly, like `sepiola bucket list`, because S3 lists only the caller's own buckets. */
 export async function listBuckets(rados: Rados, search: string, after: string): Promise<Page<BucketEntry>> {
   const store = await openStore(rados.env, rados)
   try {
@@ -62,7 +62,7 @@ export async function listFolder(ask: SendS3, { bucket, prefix, search, cursor, 
     ),
     ...latest('DeleteMarker').map((one): Entry => ({ kind: 'deleted', ...common(one) })),
   ]
-  // An empty object of the folder's own name only keeps the folder there.
+  // Hide the empty object that only serves as the folder's placeholder.
   return { entries: entries.filter(({ name, size }) => name !== '' || size !== 0), next }
 }
 
@@ -81,7 +81,7 @@ export async function listVersions(ask: SendS3, bucket: string, key: string, cur
         modifiedMs: modified(one),
       })),
   )
-  // The parser keeps no order between the two kinds, and times may be equal.
+  // The parser loses the order between versions and delete markers, and timestamps may be equal.
   const place = ({ id }: KeyVersion): number => body.indexOf(`<VersionId>${id}<`)
   return { entries: entries.sort((a, b) => place(a) - place(b)), next: keyIn(result, 'NextKeyMarker') === key ? next : undefined }
 }

@@ -1,4 +1,4 @@
-// The routes of the browser of buckets.
+// The routes of the bucket browser.
 import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml/mod.ts'
 import { LINK_SECONDS_MAX, type Pair, type PresignedLink } from '../../../contract/browse.ts'
 import type { ClusterHost } from '../../host.ts'
@@ -13,14 +13,14 @@ import { keysBelow, listBuckets, listFolder, listVersions } from './listings.ts'
 import { pathOf, presigned } from './signature.ts'
 
 const COPY_MS = 500_000
-/** Listings of buckets cannot be given up, so only so many may wait. */
+/** The maximum number of pending bucket listings. They cannot be cancelled. */
 const LISTINGS_MAX = 16
-const RECORDS_SILENT = "the buckets' records cannot be read: PGs of the gateway's pools are not active"
+const RECORDS_SILENT = "cannot read the bucket records: some PGs of the gateway's pools are inactive"
 
 function bucketOf(call: Call): string {
   const bucket = nonEmpty(call, 'bucket')
-  // The gateway would take the rest for a key.
-  if (bucket.includes('/')) throw new HttpError(400, "a bucket's name has no slash")
+  // The gateway would parse the rest as a key.
+  if (bucket.includes('/')) throw new HttpError(400, 'a bucket name must not contain a slash')
   return bucket
 }
 const targetOf = (call: Call) => ({ bucket: bucketOf(call), key: nonEmpty(call, 'key'), version: optional(call, 'version') || undefined })
@@ -36,7 +36,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
   return {
     'GET buckets/endpoint': (call) => (host.layout().rgws.length > 0 ? accessFor(call).endpoint : null),
     'GET buckets/all': async (call) => {
-      // Opening the records would make the gateway's pools.
+      // Opening the store would create the gateway's pools.
       if (host.layout().rgws.length === 0) return { entries: [] }
       const rados = await host.rados()
       if (listings >= LISTINGS_MAX) throw new HttpError(503, RECORDS_SILENT)
@@ -79,7 +79,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
     'DELETE buckets/content': (call) => change(call, { method: 'DELETE', ...targetOf(call) }),
     'PUT buckets/tags': async (call) => {
       const { tags } = await jsonBody(call)
-      if (!Array.isArray(tags) || !tags.every(isPair)) throw new HttpError(400, 'tags are a list of names, each with its value')
+      if (!Array.isArray(tags) || !tags.every(isPair)) throw new HttpError(400, "invalid 'tags': expected a list of [name, value] pairs")
       const body = xmlDocument('Tagging', { TagSet: { Tag: tags.map(([Key, Value]) => ({ Key, Value })) } })
       await change(call, { method: 'PUT', ...targetOf(call), query: { tagging: '' }, body })
     },
@@ -92,9 +92,11 @@ export function bucketRoutes(host: ClusterHost): Routes {
     },
     'POST buckets/link': async (call): Promise<PresignedLink> => {
       const [method, seconds] = [nonEmpty(call, 'method'), count(call, 'seconds')]
-      if (method !== 'GET' && method !== 'PUT') throw new HttpError(400, 'a link is for GET or for PUT')
-      if (seconds < 1 || seconds > LINK_SECONDS_MAX) throw new HttpError(400, 'a link lasts from one second to seven days')
-      // Finds a gateway that is alive.
+      if (method !== 'GET' && method !== 'PUT')
+        throw new HttpError(400, `invalid method '${method}' for a presigned URL: expected GET or PUT`)
+      if (seconds < 1 || seconds > LINK_SECONDS_MAX)
+        throw new HttpError(400, 'the lifetime of a presigned URL must be between one second and seven days')
+      // Selects a gateway that is running.
       await s3(call)({ method: 'HEAD', bucket: bucketOf(call) })
       return { url: presigned(accessFor(call), { method, ...targetOf(call) }, seconds), expiresMs: Date.now() + seconds * 1000 }
     },

@@ -1,4 +1,4 @@
-// Signs requests to the gateway with Signature Version 4: in a header, or in a link that others can use.
+// Signs gateway requests with Signature Version 4, in a header or as a presigned URL.
 import type { S3Access } from '../../../../cluster/mod.ts'
 import {
   canonicalQuery,
@@ -64,6 +64,6 @@ export function presigned(access: S3Access, head: S3Head, seconds: number): stri
     'X-Amz-SignedHeaders': 'host',
   }
   const { path, signature } = signHead({ ...head, query })
-  // Clients would resolve . and .. between slashes, and ask for another key. An escaped slash is signed as a plain one.
+  // Clients would normalise . and .. segments and request another key. An escaped slash has the same signature as a plain one.
   return `${access.endpoint}${path.replace(/\/(\.\.?)\//g, '/$1%2F').replace(/\/(\.\.?)\?/, '%2F$1?')}&X-Amz-Signature=${signature}`
 }

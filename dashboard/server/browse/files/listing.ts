@@ -1,22 +1,22 @@
-// Directories page by page, and the details of one name. A small directory is sorted; a large one is read only as far as a page needs.
+// Paged directory listings and file details. A small directory is sorted; a large one is read only as far as the requested page.
 import { posix } from 'node:path'
 import type { Dir, Dirent, FileSystem, Stats } from '../../../../src/cephfs/mod.ts'
 import { type Entry, type FileDetails, PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
 import { shownValue } from '../values.ts'
 
 const SORTED_MAX = 1000
-/** Names that one request reads, beside the first SORTED_MAX. */
+/** The maximum number of names that one request reads, in addition to the first SORTED_MAX. */
 const READ_MAX = 5000
 const PAUSED_MAX = 8
 const collator = new Intl.Collator('en', { numeric: true })
 
 interface Reader {
   readonly dir: Dir
-  /** Read, and not yet passed. */
+  /** Entries that have been read but not yet consumed. */
   readonly ahead: Dirent[]
   position: number
 }
-/** Readers by the cursor and path at which they go on. They hold nothing of the cluster, and go with their mount. */
+/** Paused readers, keyed by cursor and path. They hold no cluster resources and are collected with their mount. */
 const pausedOf = new WeakMap<FileSystem, Map<string, Reader>>()
 
 export function unlessMissing(error: NodeJS.ErrnoException): undefined {
@@ -43,14 +43,14 @@ async function entryOf(fs: FileSystem, path: string, stats: Stats): Promise<Entr
   return stats.isDirectory() ? { ...common, kind: 'folder' } : { ...common, kind: 'file', size: stats.size }
 }
 
-/** @param from so many names of the directory lie before the page. */
+/** @param from the number of directory entries to skip. */
 export async function listDirectory(fs: FileSystem, path: string, search: string, from: number): Promise<Page<Entry>> {
   const paused = pausedOf.get(fs) ?? new Map<string, Reader>()
   pausedOf.set(fs, paused)
   const kept = paused.get(`${from} ${path}`)
   paused.delete(`${from} ${path}`)
   const reader = kept ?? (await openReader(fs, path))
-  // The very name that is searched for is found at once, wherever it lies.
+  // Look up an exact match directly, wherever it is in the directory.
   const names = from === 0 && !/^\.{0,2}$|[/\0]/.test(search) ? [search] : []
   for (const end = reader.position + READ_MAX; reader.position < end && names.length < PAGE_ENTRIES && (await peek(reader)); ) {
     const { name } = reader.ahead.shift() as Dirent

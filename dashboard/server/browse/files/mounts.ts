@@ -1,8 +1,9 @@
-// The dashboard's mount of the file system: made at the first request, shared, and let go when idle.
+// The dashboard's CephFS mount. It is created on the first request, shared, and unmounted when idle.
 //
-// - It has a connection of its own: evicting a session fences its connection, which must not be the whole dashboard's.
-// - One that was evicted, or has a call that got no answer, serves no new request and ends with its last. So nothing piles up.
-// - It is let go only when a metadata server answers: the next one would make all clients wait for a session that has left unheard.
+// - It has its own connection, because evicting a session blocklists the connection, which must not affect the rest of the dashboard.
+// - A mount that was evicted or has a timed-out call accepts no new requests and closes after its last one, so calls do not pile up.
+// - It is unmounted only while a metadata server responds. Otherwise, the next server would make all clients wait for the abandoned
+//   session.
 import { clearTimeout, setTimeout } from 'node:timers'
 import { currentFsMap, FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
@@ -12,7 +13,7 @@ import { READ_MS, withTimeout } from '../../timeouts.ts'
 
 const IDLE_MS = 5000
 const INODES_MAX = 4096
-export const TIMEOUT_MESSAGE = 'the file system does not answer: no metadata server is active, or some of its PGs are not'
+export const TIMEOUT_MESSAGE = 'the file system is not responding: no metadata server is active, or some of its PGs are inactive'
 
 type Host = Pick<ClusterHost, 'connect' | 'signal' | 'onStop'>
 interface MountedFileSystem {
@@ -59,7 +60,7 @@ export class Mounts {
     } catch (error) {
       const { code, status } = error as { code?: string; status?: number }
       if (!fs || status === 504 || code === 'ESHUTDOWN' || code === 'EIO') this.#retire(mount)
-      throw fs && code === 'ESHUTDOWN' ? new HttpError(503, "the metadata server has evicted the dashboard's session: try again") : error
+      throw fs && code === 'ESHUTDOWN' ? new HttpError(503, "the metadata server has evicted the dashboard's session; try again") : error
     } finally {
       if (--mount.users === 0) mount.idle = setTimeout(() => this.#endWhenMdsResponds(mount), mount === this.#current ? IDLE_MS : 0).unref()
     }
@@ -71,12 +72,12 @@ export class Mounts {
 
   async #endWhenMdsResponds(mount: Mount): Promise<void> {
     this.#retire(mount)
-    // No cache answers this call. It fails where there is no session to end.
+    // This call always reaches the metadata server. It fails if there is no session to close.
     await mount.ready.then(({ fs }) => fs.statfs('/')).catch(() => {})
     await this.#end(mount)
   }
 
-  /** Failures lose nothing: what was acknowledged is durable, and each request has been told its own. */
+  /** Errors are ignored: acknowledged data is durable, and each request has already received its own error. */
   async #end(mount: Mount): Promise<void> {
     this.#retire(mount)
     clearTimeout(mount.idle)

@@ -1,4 +1,4 @@
-// Uploads a file: it is written under a hidden name beside its place, and takes that place only when it is whole and durable.
+// Uploads a file atomically: writes it under a hidden name in the same directory, syncs it, and renames it into place.
 import { randomUUID } from 'node:crypto'
 import { posix } from 'node:path'
 import type { FileSystem, Stats } from '../../../../src/cephfs/mod.ts'
@@ -10,7 +10,7 @@ import { TIMEOUT_MESSAGE } from './mounts.ts'
 
 const PIECE_BYTES = 4 << 20
 
-/** The file that an upload would replace. @throws HttpError where it may not. */
+/** Returns the file that an upload would replace. @throws HttpError if it must not be replaced. */
 async function replaced(fs: FileSystem, path: string, mayReplace: boolean): Promise<Stats | undefined> {
   const stats = await fs.lstat(path).catch(unlessMissing)
   if (stats?.isDirectory()) throw new HttpError(409, `${path} is a directory`)
@@ -19,7 +19,7 @@ async function replaced(fs: FileSystem, path: string, mayReplace: boolean): Prom
 }
 
 export async function putFile(fs: FileSystem, given: string, upload: Upload): Promise<void> {
-  // A step that has begun is waited for, so that the cleaning comes after it.
+  // A step that has started is never cancelled, so the cleanup always runs after it.
   const step = <T>(work: () => Promise<T>): Promise<T> => {
     upload.signal.throwIfAborted()
     return withTimeout(WRITE_MS, TIMEOUT_MESSAGE, undefined, work)
@@ -48,7 +48,7 @@ export async function putFile(fs: FileSystem, given: string, upload: Upload): Pr
       await directory.sync()
     })
   } catch (error) {
-    // The first failure is the one to tell.
+    // Report the original error, not a failure of the cleanup.
     await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => Promise.allSettled([file.close(), fs.unlink(hidden)])).catch(() => {})
     throw error
   }

@@ -1,4 +1,4 @@
-// The routes of the browser of files. Changes other than uploads are commands.
+// The routes of the file browser. Changes other than uploads run as commands.
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, type Routes } from '../../http/route.ts'
@@ -12,7 +12,7 @@ import { putFile } from './put.ts'
 
 function pathOf(call: Call): string {
   const path = nonEmpty(call, 'path')
-  if (!path.startsWith('/') || path.includes('\0')) throw new HttpError(400, 'a path begins with / and has no NUL')
+  if (!path.startsWith('/') || path.includes('\0')) throw new HttpError(400, 'a path must start with / and must not contain NUL')
   return path
 }
 
@@ -26,17 +26,17 @@ async function sendFile(call: Call, fs: FileSystem, path: string): Promise<void>
   }
   try {
     const stats = await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => file.stat())
-    if (!stats.isFile()) throw new HttpError(400, `${path} is no file`)
+    if (!stats.isFile()) throw new HttpError(400, `${path} is not a regular file`)
     await download(call, { name: path, size: stats.size, etag: `"${stats.ino}-${stats.size}-${stats.mtimeMs}"`, read })
   } finally {
-    // Closing waits for a read that has got no answer.
+    // Not awaited, because closing waits for any read that has timed out.
     file.close().catch(() => {})
   }
 }
 
 export function fileRoutes(host: ClusterHost): Routes {
   const mounts = new Mounts(host)
-  // Not given up with the caller: the mount must learn of a call that gets no answer.
+  // Not cancelled with the request, because the mount must detect a call that times out.
   const look = <T>(work: (fs: FileSystem) => Promise<T>): Promise<T> =>
     mounts.use((fs) => withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => work(fs)))
   return {

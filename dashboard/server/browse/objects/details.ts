@@ -1,4 +1,4 @@
-// The details of a RADOS object: its place, attributes, omap, locks, watchers and snapshots.
+// The details of a RADOS object: its placement, attributes, omap, locks, watchers and snapshots.
 import { pb } from '../../../../proto/mod.ts'
 import { pgIdString } from '../../../../src/base/mod.ts'
 import { isCode, type Rados, type RadosIoCtx } from '../../../../src/librados/mod.ts'

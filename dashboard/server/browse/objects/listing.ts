@@ -1,8 +1,8 @@
-// The objects of a pool page by page, in the order of their hashes: a search has to read all names.
+// Paged listings of a pool. Objects are listed in hash order, so a search has to read all names.
 import { isCode, type ListedObject, type RadosIoCtx } from '../../../../src/librados/mod.ts'
 import { type ObjectEntry, PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
 
-/** Listings that one request asks OSDs for. */
+/** The maximum number of list operations for one request. */
 const ROUNDS_MAX = 32
 const SEARCH_NAMES = 1000
 
@@ -18,7 +18,7 @@ async function entryOf(io: RadosIoCtx, { oid, namespace, locatorKey = '' }: List
     const { size, mtime } = await io.withNamespace(namespace).withLocatorKey(locatorKey).stat(oid, { signal, timeoutMs: 3000 })
     return [{ ...entry, size, modifiedMs: mtime.getTime() }]
   } catch (error) {
-    // An object that is damaged or unfound is listed all the same.
+    // A damaged or unfound object is still listed.
     return isCode(error, 'ENOENT', 'ENAMETOOLONG') ? [] : [entry]
   }
 }
@@ -28,16 +28,16 @@ export async function listObjects(
   { allNamespaces, search, cursor }: ObjectQuery,
   signal: AbortSignal,
 ): Promise<Page<ObjectEntry>> {
-  // The very name that is searched for is found at once, wherever it lies.
+  // Look up an exact match directly, wherever it is in the pool.
   const found: ListedObject[] = search !== '' && cursor === undefined ? [{ oid: search, namespace: io.namespace }] : []
   const fits = ({ oid, namespace, locatorKey }: ListedObject): boolean =>
     oid.startsWith(search) && (oid !== search || namespace !== io.namespace || locatorKey !== undefined)
   let next = cursor
   for (let round = 0; round < ROUNDS_MAX && found.length < PAGE_ENTRIES; round++) {
-    const room = PAGE_ENTRIES - found.length
+    const remaining = PAGE_ENTRIES - found.length
     const read = (pageSize: number) => io.listPage({ allNamespaces, cursor: next, pageSize, signal })
-    let page = await read(search === '' ? room : SEARCH_NAMES)
-    const tooMany = page.objects.filter(fits)[room]
+    let page = await read(search === '' ? remaining : SEARCH_NAMES)
+    const tooMany = page.objects.filter(fits)[remaining]
     if (tooMany) page = await read(page.objects.indexOf(tooMany))
     found.push(...page.objects.filter(fits))
     next = page.cursor

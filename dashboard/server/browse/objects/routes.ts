@@ -1,4 +1,4 @@
-// The routes of the browser of RADOS objects. Changes other than uploads are commands.
+// The routes of the RADOS object browser. Changes other than uploads run as commands.
 
 import { absent, isCode, type RadosIoCtx } from '../../../../src/librados/mod.ts'
 import { RBD } from '../../../../src/rbd/mod.ts'
@@ -13,12 +13,12 @@ import { objectDetails, omapPage } from './details.ts'
 import { listObjects } from './listing.ts'
 
 const SHORT_TIMEOUT_MS = 1000
-const TIMEOUT_MESSAGE = 'the pool does not answer: a PG of it is not active, an OSD is paused or full, or the monitors have no quorum'
+const TIMEOUT_MESSAGE = 'the pool is not responding: a PG is inactive, an OSD is paused or full, or the monitors have no quorum'
 
 const nameOf = (call: Call, parameter: string): string => nameFromUrl(optional(call, parameter))
 const oidOf = (call: Call): string => nameFromUrl(nonEmpty(call, 'object'))
 
-/** Images may lie in a pool that nobody has marked as theirs, and one snapshot of the pool would end their own for good. */
+/** Also detects images in a pool without an application tag, because a pool snapshot would permanently disable their snapshots. */
 async function poolEntry(io: RadosIoCtx): Promise<PoolEntry> {
   const marked = io.applicationList()
   const images = marked.length > 0 ? [] : await RBD.list(io, AbortSignal.timeout(SHORT_TIMEOUT_MS)).catch(() => [])
@@ -37,7 +37,7 @@ export function objectRoutes(host: ClusterHost): Routes {
   return {
     'GET objects/pools': async (call): Promise<PoolEntry[]> => {
       const rados = await host.rados()
-      // Without a quorum the map at hand serves.
+      // Without a quorum, use the cached map.
       await withTimeout(
         SHORT_TIMEOUT_MS,
         TIMEOUT_MESSAGE,
@@ -67,7 +67,7 @@ export function objectRoutes(host: ClusterHost): Routes {
           (io, signal) => io.operateRead(name, (op) => op.stat().read(offset, length), { signal }),
           WRITE_MS,
         )
-        if (now.version !== version) throw new HttpError(409, `${name} was changed while it was read`)
+        if (now.version !== version) throw new HttpError(409, `${name} was modified during the download`)
         return bytes
       }
       await download(call, { name, size, etag: `"${version}"`, read })
@@ -75,7 +75,7 @@ export function objectRoutes(host: ClusterHost): Routes {
     'PUT objects/content': async (call) => {
       const [oid, { size, mayReplace, pieces }] = [oidOf(call), uploadOf(call)]
       if (size > OBJECT_UPLOAD_BYTES_MAX)
-        throw new HttpError(413, `one write to an object takes at most ${OBJECT_UPLOAD_BYTES_MAX >> 20} MiB`)
+        throw new HttpError(413, `the upload is too large: a RADOS object upload is limited to ${OBJECT_UPLOAD_BYTES_MAX >> 20} MiB`)
       try {
         for await (const whole of pieces(OBJECT_UPLOAD_BYTES_MAX))
           await inPool(

@@ -6,7 +6,7 @@ import { lastOperation, nodeOf, pgOf, TestLab } from './support.ts'
 const seeds = Array.from({ length: Number(process.env['LAB_SEEDS'] ?? 1) }, (_, i) => i + 1)
 const namesIn = (text: string): Set<string> => new Set(text.match(/(osd|mon)\.\w/g))
 
-/** Plays a lesson as the page does. Chapters count from 1. */
+/** Plays a lesson as the dashboard does. Chapters count from 1. */
 async function played(lesson: LessonId, seed: number) {
   const lab = new TestLab()
   let frame = await lab.open({ kind: 'lesson', lesson, seed })

@@ -72,7 +72,7 @@ describe('a cluster', () => {
   test('refuses bad actions and links with their cause, and stays as it was', async () => {
     const lab = new TestLab()
     const frame = await lab.open(SMALL)
-    await expect(lab.act({ kind: 'kill', daemon: 'osd.7' })).rejects.toThrow('no daemon osd.7')
+    await expect(lab.act({ kind: 'kill', daemon: 'osd.7' })).rejects.toThrow('Daemon osd.7 does not exist')
     await expect(lab.act({ kind: 'out', daemon: 'mon.a' })).rejects.toThrow('not an OSD')
     await expect(lab.act({ ...WRITE, object: 'x'.repeat(1000) })).rejects.toThrow('1 to 64')
     await expect(lab.act({ kind: 'partition', groups: [['osd.0'], ['osd.0']] })).rejects.toThrow('two groups')
@@ -130,11 +130,11 @@ describe('a run of npm run sim', () => {
     expect(events.map(({ kind }) => kind)).toContain('fault')
   })
 
-  test('takes no actions, and leaves nothing behind when it is closed halfway', async () => {
+  test('does not accept actions, and leaves nothing behind when it is closed halfway', async () => {
     const listeners = process.listenerCount('unhandledRejection')
     const lab = new TestLab()
     await lab.open({ kind: 'sim', ...job })
-    await expect(lab.act({ kind: 'heal' })).rejects.toThrow('takes no actions')
+    await expect(lab.act({ kind: 'heal' })).rejects.toThrow('does not accept actions')
     await lab.close()
     expect(process.listenerCount('unhandledRejection')).toBe(listeners)
   })
