@@ -1,4 +1,4 @@
-// Starts the S3 gateway: pools, zone record, first user, HTTP.
+// S3 gateway startup: the HTTP server, the pools, the zone record and the initial users.
 
 import { checkOptions, checkOverrides, type Logger, Options, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
@@ -34,54 +34,60 @@ export interface RgwOptions {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground' | 'digests'>
   readonly rados: RgwRados
   readonly host: string
-  /** 0: a free one. 'none': it does not listen, and is asked by `answer` alone. */
+  /** The port to listen on. 0 selects a free port. With 'none' the gateway does not listen, and serves requests only through `answer`. */
   readonly port: number | 'none'
-  /** PEM. HTTPS instead of HTTP. */
+  /** A certificate and key in PEM format. If set, the gateway uses HTTPS. */
   readonly tls?: { readonly cert: string; readonly key: string } | undefined
-  /** Default us-east-1. */
+  /** The region that the gateway reports. Default: us-east-1. */
   readonly region?: string | undefined
-  /** Host names below which buckets are addressed as BUCKET.NAME, beside localhost. */
+  /** The domains for virtual-hosted-style requests (BUCKET.DOMAIN), in addition to localhost. */
   readonly domains?: readonly string[] | undefined
   readonly options?: Options | undefined
   readonly log: Logger
-  /** Frees the port of a gateway that still waits for the cluster. */
+  /** Aborting this signal releases the port of a gateway that is still waiting for the cluster. */
   readonly givenUp?: AbortSignal | undefined
-  /** Traces requests. With the same one in `rados`, their operations on objects are part of the traces. */
+  /** Traces requests. If `rados` uses the same tracer, the traces include the RADOS operations. */
   readonly tracer?: Tracer | undefined
-  /** Made when it is not there yet; its keys are those given here afterwards. */
+  /** An admin user that is created if it does not exist. An existing user receives the given key. */
   readonly initialUser?: InitialUser | undefined
-  /** Whoever does not sign is the initial user, everywhere or for the objects of the buckets named; pages of other origins are not. */
+  /**
+   * Treats unsigned requests as requests of the initial user, in all buckets or for the objects of the listed buckets. Cross-site browser
+   * requests remain anonymous.
+   */
   readonly unsignedIsInitialUser?: boolean | readonly string[] | undefined
-  /** Users beside the first, made in the same way; they are no admins. */
+  /** Further users, which are created like the initial user but are not admins. */
   readonly users?: readonly InitialUser[] | undefined
-  /** Buckets of the initial user's, made when they are not there. */
+  /** Buckets that are created for the initial user if they do not exist. */
   readonly buckets?: readonly string[] | undefined
-  /** Hears of every change in every bucket, at least once, and of each key in order. One that throws is called again. */
+  /** Receives every change in every bucket at least once, in order for each key. If it throws, it is called again with the same event. */
   readonly onEvent?: S3EventListener | undefined
-  /** Called as each request comes, which waits for what it returns. */
+  /** Called when a request arrives. The request waits for the returned promise. */
   readonly beforeRequest?: (() => Promise<void> | undefined) | undefined
   readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
 }
 
 export interface Rgw {
-  /** http://host:port */
+  /** The URL of the gateway, such as http://host:port. */
   readonly endpoint: string
   readonly users: UserStore
   readonly store: Store
   readonly counters: RgwCounters
-  /** Answers a request that has come by another way than its port. */
+  /** Serves a request in-process, without HTTP. */
   answer(request: InProcessRequest): Promise<InProcessResponse>
-  /** Errors on demand, in place of those in force. @param onUse of one with `times`, before the request is answered. */
+  /** Replaces the injected faults. @param onUse called before the response for each request that matches a fault with `times`. */
   setFaults(faults: readonly S3Fault[], onUse: (fault: S3Fault) => void): void
-  /** It has made its first users and buckets. */
+  /** Whether the initial users and buckets have been created. */
   readonly isReady: boolean
-  /** Holds new requests back until `renew`, and ends its work once the others are answered. To be asked again until it says that it has. */
+  /**
+   * Holds new requests until `renew`, and stops background work once the other requests have finished. Call it repeatedly until it returns
+   * true.
+   */
   comeToRest(): boolean
-  /** Serves again, and remembers nothing: its pools have been put back to a state in which it had served. */
+  /** Resumes serving with empty caches, after the pools have been restored from a snapshot. */
   renew(): void
-  /** Lets requests under way end, completes the index, closes the port. */
+  /** Closes the port, waits up to 5 seconds for requests in progress, and flushes pending index updates. */
   stop(): Promise<void>
-  /** Cuts its HTTP connections at once, which do not go through the Env: for whoever kills the Env of a daemon in its own process. */
+  /** Destroys the HTTP connections immediately. They bypass the Env, so call this when you kill the Env of an in-process daemon. */
   abandon(): Promise<void>
 }
 
@@ -89,8 +95,9 @@ const STARTUP_WAIT_MS = 5000
 const STOP_GRACE_MS = 5000
 
 /**
- * Resolves once it listens and its pools are there. Records are checked and the first user made as soon as the OSDs answer;
- * requests wait for that. @throws SepiolaError EBUSY for a port that is taken, EIO for pools that a newer version wrote.
+ * Starts an S3 gateway, and resolves once it is listening and its pools exist. The gateway checks its records and creates the initial users
+ * as soon as the OSDs respond. Requests wait until then. @throws SepiolaError EBUSY if the port is in use, EIO if a newer version wrote the
+ * pools.
  */
 export async function startRgw(given: RgwOptions): Promise<Rgw> {
   checkOptions(given, {
@@ -121,11 +128,11 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
   const counters = new RgwCounters()
   const memory = new MemoryBudget(env, limits.memoryBytesMax)
-  const door = new RequestGate(given.beforeRequest)
+  const gate = new RequestGate(given.beforeRequest)
   const wanted = given.port === 'none' ? 0 : given.port
-  const shell = new HttpServer({ env, gateway: door, host, port: wanted, tls, log, limits, counters, tracer, memory })
-  const port = given.port === 'none' ? 0 : await shell.listen()
-  const freePort = (): void => void shell.stop(0)
+  const server = new HttpServer({ env, gateway: gate, host, port: wanted, tls, log, limits, counters, tracer, memory })
+  const port = given.port === 'none' ? 0 : await server.listen()
+  const freePort = (): void => void server.stop(0)
   given.givenUp?.addEventListener('abort', freePort)
   try {
     given.givenUp?.throwIfAborted()
@@ -135,53 +142,53 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       region,
       memory,
     }
-    let life = new GatewayInstance(given, parts, true)
-    door.open(life.ready)
-    await Promise.race([life.ready, sleep(env.timers, STARTUP_WAIT_MS)])
+    let instance = new GatewayInstance(given, parts, true)
+    gate.open(instance.ready)
+    await Promise.race([instance.ready, sleep(env.timers, STARTUP_WAIT_MS)])
     const shown = host.includes(':') ? `[${host}]` : host
     log.info({ host, port, region }, 'S3 gateway is listening')
     return {
       endpoint: `${tls ? 'https' : 'http'}://${shown}:${port}`,
       get users() {
-        return life.store.users
+        return instance.store.users
       },
       get store() {
-        return life.store
+        return instance.store
       },
       counters,
-      answer: (request) => serveInProcess(door, env.random, memory, request),
+      answer: (request) => serveInProcess(gate, env.random, memory, request),
       setFaults: (next, onUse) => parts.faults.set(next, onUse),
       get isReady() {
-        return life.isReady
+        return instance.isReady
       },
       comeToRest(): boolean {
-        door.close()
-        if (shell.requests === door.waiting) void life.stop()
-        return life.hasStopped
+        gate.close()
+        if (server.requests === gate.waiting) void instance.stop()
+        return instance.hasStopped
       },
       renew(): void {
-        life = new GatewayInstance(given, parts, false)
-        door.open(life.ready)
+        instance = new GatewayInstance(given, parts, false)
+        gate.open(instance.ready)
       },
       async stop(): Promise<void> {
-        life.giveUp()
-        await shell.stop(STOP_GRACE_MS)
-        await Promise.race([life.stop(), sleep(env.timers, STOP_GRACE_MS)])
+        instance.giveUp()
+        await server.stop(STOP_GRACE_MS)
+        await Promise.race([instance.stop(), sleep(env.timers, STOP_GRACE_MS)])
       },
       async abandon(): Promise<void> {
-        life.giveUp()
-        await shell.stop(0)
+        instance.giveUp()
+        await server.stop(0)
       },
     }
   } catch (error) {
-    await shell.stop(0)
+    await server.stop(0)
     throw error
   } finally {
     given.givenUp?.removeEventListener('abort', freePort)
   }
 }
 
-/** All that a gateway remembers of its pools, and its work in the background. */
+/** The caches and background tasks of a gateway. `Rgw.renew` replaces the instance. */
 class GatewayInstance {
   readonly store: Store
   readonly ready: Promise<Gateway>
@@ -191,7 +198,7 @@ class GatewayInstance {
   #isGivenUp = false
   #stopping: Promise<void> | undefined
 
-  /** @param isFirst the zone, the first users and their buckets may be missing. */
+  /** @param isFirst whether the zone record, the initial users and their buckets may need to be created. */
   constructor(
     given: RgwOptions,
     { context, faults, region, memory }: { context: StoreContext; faults: FaultPoint; region: string; memory: MemoryBudget },
@@ -223,21 +230,21 @@ class GatewayInstance {
     this.store = store
     this.#logs = logs
     this.ready = prepare()
-    this.ready.catch((error: unknown) => log.error({ err: String(error) }, 'the gateway cannot serve'))
+    this.ready.catch((error: unknown) => log.error({ err: String(error) }, 'the gateway failed to start'))
   }
 
-  /** It waits for the cluster no longer. */
+  /** Stops waiting for the cluster. */
   giveUp(): void {
     this.#isGivenUp = true
   }
-  /** What was acknowledged is complete afterwards. */
+  /** Stops background work, and flushes access logs and index updates. */
   stop(): Promise<void> {
     if (this.#stopping) return this.#stopping
     this.#stopping = this.#logs.stop().then(async () => {
       await this.store.stop()
       this.hasStopped = true
     })
-    this.#stopping.catch(() => {}) // nobody may be waiting
+    this.#stopping.catch(() => {}) // the caller may not await it
     return this.#stopping
   }
 }
@@ -249,7 +256,7 @@ async function ensureRecords(store: Store, given: RgwOptions): Promise<void> {
   await ensureBuckets(store, given)
 }
 
-/** Whoever has the access key by now, whatever the user's name is, keeps it. */
+/** If a user already has the access key, that user keeps it, regardless of its name. */
 async function ensureUser(users: UserStore, { uid, displayName, accessKey, secretKey }: InitialUser, admin: boolean): Promise<void> {
   const holder = await users.byAccessKey(accessKey)
   if (holder?.keys.some((key) => key.accessKey === accessKey && key.secretKey === secretKey)) return
@@ -262,7 +269,7 @@ async function ensureUser(users: UserStore, { uid, displayName, accessKey, secre
   }
 }
 
-/** One that somebody else has is left to them. */
+/** Creates the initial buckets. A bucket that another user owns is left unchanged. */
 async function ensureBuckets({ buckets, users, context }: Store, { buckets: names = [], initialUser }: RgwOptions): Promise<void> {
   const owner = names.length > 0 && initialUser ? await users.byAccessKey(initialUser.accessKey) : undefined
   for (const name of owner ? names : []) {
@@ -270,7 +277,8 @@ async function ensureBuckets({ buckets, users, context }: Store, { buckets: name
       if (!(await buckets.find(name))) await buckets.create(name, owner?.uid ?? '', 0)
     } catch (error) {
       if (!(error instanceof S3Error)) throw error
-      if (error.code !== 'BucketAlreadyOwnedByYou') context.log.warn({ bucket: name, err: error.message }, 'a bucket could not be made')
+      if (error.code !== 'BucketAlreadyOwnedByYou')
+        context.log.warn({ bucket: name, err: error.message }, 'cannot create an initial bucket')
     }
   }
 }

@@ -1,4 +1,4 @@
-// The gateway's store put together: buckets, objects, uploads, users and the collector over one set of pools.
+// The gateway's store: connects buckets, objects, uploads, identities, events and garbage collection on one set of pools.
 
 import { pb } from '../../proto/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
@@ -44,7 +44,7 @@ export class Store {
   readonly sessions: Sessions
   readonly providers: Providers
 
-  /** @param given.region what events of lifecycle rules name. @param given.send takes events to their receivers. */
+  /** @param given.region the region in lifecycle events. @param given.send delivers events to push endpoints. */
   constructor(context: StoreContext, given: { readonly region?: string; readonly send?: Push; readonly memory?: MemoryBudget } = {}) {
     const { region = 'us-east-1', send = push, memory = new MemoryBudget(context.env, context.limits.memoryBytesMax) } = given
     const budget = new ByteBudget(context.limits.uploadBytesMax)
@@ -77,7 +77,7 @@ export class Store {
     this.providers = new Providers(context.env, context.pools)
   }
 
-  /** Writes the zone's record once, and checks that this gateway understands what is stored. @throws SepiolaError EIO. */
+  /** Creates the zone record if it is missing, and checks that this gateway can read the stored format. @throws SepiolaError EIO. */
   async checkZone(): Promise<void> {
     const { root } = this.context.pools
     try {
@@ -86,11 +86,12 @@ export class Store {
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
       const zone = decodeRecord(pb.RgwZone, await root.read(ZONE_OBJECT), 'the zone record')
-      if (zone.name !== 'default') throw new SepiolaError('EIO', `these pools belong to zone '${zone.name}'`)
+      if (zone.name !== 'default')
+        throw new SepiolaError('EIO', `the gateway's pools belong to zone '${zone.name}', but only the zone 'default' is supported`)
     }
   }
 
-  /** What was acknowledged is complete afterwards. */
+  /** Stops background work, and flushes pending index updates. */
   async stop(): Promise<void> {
     await this.lifecycle.stop()
     await this.events.stop()

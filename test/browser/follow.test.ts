@@ -119,8 +119,8 @@ describe('the server', () => {
   })
 
   test.each([
-    [{ name: 'photos/film' }, /^400 .*begins with no door"/],
-    [{ name: 's3://photos/none' }, /^404 .*has no object 'none'/],
+    [{ name: 'photos/film' }, /^400 .*needs a prefix: /],
+    [{ name: 's3://photos/none' }, /^404 .*object 'none' does not exist in bucket 'photos'/],
     [{ name: 'rados:data/none', byte: 1 }, /^400 .*beyond the end/],
     [{ name: 'rados:data/none', byte: -1 }, /^400 .*non-negative integer/],
   ])('refuses %j', (query, why) => expect(call('GET way', query)).rejects.toThrow(why))

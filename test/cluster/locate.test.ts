@@ -128,11 +128,11 @@ test('a file: dentries, layout and objects; and an OSD that is gone has no copy 
 
 test('what is not there is named', async () => {
   for (const [name, sentence] of [
-    ['s3://nowhere/k', "there is no bucket 'nowhere'"],
-    ['s3://photos/none', "bucket 'photos' has no object 'none'"],
+    ['s3://nowhere/k', "bucket 'nowhere' does not exist"],
+    ['s3://photos/none', "object 'none' does not exist in bucket 'photos'"],
     ['rbd:none', 'image rbd/none does not exist'],
     ['rbd:img@none', "has no snapshot 'none'"],
-    ['rbd:img+1T', 'is beyond the end of'],
+    ['rbd:img+1T', 'is past the end of'],
     ['cephfs:/none', 'ENOENT: no such file or directory'],
     ['rados:none/x', "pool 'none' does not exist"],
   ] as const) {

@@ -1,9 +1,9 @@
-// Access control lists (S3 user guide, "Access control list (ACL) overview"): who is granted what on a bucket or an object.
+// Access control lists (S3 user guide, "Access control list (ACL) overview"): grants on buckets and objects, and canned ACLs.
 import type { Requester } from './principals.ts'
 
-/** READ_OBJECTS is Swift's grant on a bucket to read the objects in it. S3 has no word for it, and FULL_CONTROL does not include it. */
+/** READ_OBJECTS is Swift's permission to read the objects in a bucket. S3 has no equivalent, and FULL_CONTROL does not include it. */
 export type Permission = 'READ' | 'WRITE' | 'READ_ACP' | 'WRITE_ACP' | 'FULL_CONTROL' | 'READ_OBJECTS'
-/** Those that S3 knows. */
+/** The permissions that S3 defines. */
 export const permissions: readonly Permission[] = ['READ', 'WRITE', 'READ_ACP', 'WRITE_ACP', 'FULL_CONTROL']
 export type Group = 'AllUsers' | 'AuthenticatedUsers' | 'LogDelivery'
 
@@ -16,7 +16,7 @@ const uris: Readonly<Record<Group, string>> = {
 export const groupUri = (group: Group): string => uris[group]
 export const groupOf = (uri: string): Group | undefined => (Object.keys(uris) as Group[]).find((group) => uris[group] === uri)
 
-/** To a user by id, or to a group. */
+/** A permission granted to a user (by ID) or to a group. */
 export interface Grant {
   readonly id?: string | undefined
   readonly group?: Group | undefined
@@ -37,13 +37,13 @@ const canned: Readonly<Record<string, (bucketOwner: string) => readonly Grant[]>
     { group: 'LogDelivery', permission: 'WRITE' },
     { group: 'LogDelivery', permission: 'READ_ACP' },
   ],
-  // For machine images: there is no EC2 here that it would let in.
+  // This ACL grants EC2 access to machine images. The gateway has no EC2, so it adds no grant.
   'aws-exec-read': () => [],
   'bucket-owner-read': (id) => [{ id, permission: 'READ' }],
   'bucket-owner-full-control': (id) => [ofOwner(id)],
 }
 
-/** What a canned ACL grants; undefined when there is none of this name. */
+/** Returns the grants of a canned ACL, or undefined if the name is unknown. */
 export function cannedAcl(name: string, owner: string, bucketOwner: string): Grant[] | undefined {
   if (!Object.hasOwn(canned, name)) return undefined
   const others = canned[name]?.(bucketOwner) ?? []
@@ -51,10 +51,10 @@ export function cannedAcl(name: string, owner: string, bucketOwner: string): Gra
 }
 
 const isPublicGrant = ({ group }: Grant): boolean => group === 'AllUsers' || group === 'AuthenticatedUsers'
-/** Lets in people whom nobody has named. */
+/** Whether an ACL grants access to all users or to all authenticated users. */
 export const isPublicAcl = (grants: readonly Grant[]): boolean => grants.some(isPublicGrant)
 
-/** @param ignorePublic as if nothing were granted to everybody. */
+/** Whether an ACL grants a permission to the requester. @param ignorePublic ignores grants to the public groups. */
 export const grants = (list: readonly Grant[], permission: Permission, who: Requester, ignorePublic: boolean): boolean =>
   list.some(
     (grant) =>
@@ -81,5 +81,5 @@ const rules = new Map(
     names.split(' ').map((name): [string, AclRule] => [`s3:${name}`, rule.split(' ') as unknown as AclRule]),
   ),
 )
-/** The grant that allows an action. Undefined: no grant does, and the action is reserved for the bucket's owner. */
+/** Returns the grant that allows an action, or undefined if the action is reserved for the bucket owner. */
 export const aclRuleOf = (action: string): AclRule | undefined => rules.get(action)

@@ -1,11 +1,11 @@
-// IP addresses and ranges of them (CIDR), as conditions on aws:SourceIp name them.
+// IP addresses and CIDR ranges, for policy conditions on aws:SourceIp.
 
 export interface Address {
   readonly bits: 32 | 128
   readonly value: bigint
 }
 
-/** The longest IPv6 address with a zone. */
+/** The length of the longest IPv6 address with a zone. */
 const ADDRESS_MAX = 64
 
 function parseV4(text: string): bigint | undefined {
@@ -30,7 +30,7 @@ function parseV6(text: string): bigint | undefined {
   return groups.reduce((sum, group) => (sum << 16n) | BigInt(Number.parseInt(group, 16)), 0n)
 }
 
-/** An address of IPv4 inside IPv6 is that of IPv4. */
+/** Parses an IP address. An IPv4-mapped IPv6 address is returned as an IPv4 address. */
 export function parseAddress(text: string): Address | undefined {
   if (text.length > ADDRESS_MAX) return undefined
   const v4 = parseV4(text)
@@ -46,7 +46,7 @@ export interface AddressRange extends Address {
   readonly prefix: number
 }
 
-/** `192.0.2.0/24`, or an address alone; undefined when it is neither. */
+/** Parses a range such as `192.0.2.0/24`, or a single address. Returns undefined for any other text. */
 export function parseRange(text: string): AddressRange | undefined {
   const [name = '', length, extra] = text.trim().split('/')
   const address = parseAddress(name)

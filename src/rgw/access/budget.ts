@@ -1,14 +1,14 @@
-// Bounds the work of evaluating policies. Wildcards and variables cost the product of the policy's size and the request's, and the gateway
-// has one thread for all users. A step is one comparison of two characters.
+// A budget that limits the cost of evaluating policies. Wildcards and variables cost the product of the policy size and the request size,
+// and the gateway serves all users on one thread. One step is one comparison of two characters.
 import { EvaluationError } from './policy-error.ts'
 
-/** For one pass over a set of policies. A policy of 20 KiB whose patterns all share a long prefix needs a tenth. */
+/** The step limit for one pass over a set of policies. A 20 KiB policy whose patterns all share a long prefix needs a tenth of it. */
 const PASS_STEPS = 200_000
-/** For all decisions of one request: enough for that policy and the 1,000 keys of DeleteObjects. */
+/** The step limit for all decisions of one request. It is enough for such a policy and the 1,000 keys of DeleteObjects. */
 export const REQUEST_STEPS = 25_000_000
 
-/** One instance: a stack trace would cost more than the work that was refused. */
-const exceeded = new EvaluationError('evaluating it takes too many steps')
+/** A shared instance, because capturing a stack trace would cost more than the refused evaluation. */
+const exceeded = new EvaluationError('the evaluation exceeds the step limit')
 
 export class Budget {
   #left: number

@@ -21,11 +21,11 @@ const tagging = [
 ]
 const onObject = 'GetObject GetObjectAcl GetObjectAttributes GetObjectTagging PutObjectAcl PutObjectTagging DeleteObjectTagging'
 const onVersion = onObject.replaceAll('Object', 'ObjectVersion')
-/** AWS lists neither the version nor the tags for these. The gateway has both at hand. */
+/** AWS lists neither the version key nor the tag keys for these actions. The gateway provides both. */
 const onLock = 'GetObjectRetention PutObjectRetention GetObjectLegalHold PutObjectLegalHold RestoreObject'
 const onTaggedEntity = [...iamActions.filter((action) => !/^iam:List(?:User|Role|OpenIDConnectProvider)s$/.test(action)), ...assumingRole]
 
-/** Keys that only a request of the gateway itself carries, when it delivers an access log. Only a bucket policy sees such a request. */
+/** Keys that are set only when the gateway itself delivers an access log. Only bucket policies are evaluated for such a request. */
 export const serviceKeys: readonly string[] = [
   'aws:sourcearn',
   'aws:sourceaccount',
@@ -33,7 +33,7 @@ export const serviceKeys: readonly string[] = [
   'aws:principalservicenameslist',
 ]
 
-/** In lower case. A name that ends with a slash is followed by the key of a tag. */
+/** The actions of each key, by key name in lower case. A name that ends with a slash is followed by a tag key. */
 export const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
   ...each('aws:currenttime aws:epochtime aws:sourceip aws:securetransport aws:referer aws:useragent aws:requestedregion', 'any'),
   ...each('aws:username aws:userid aws:principalarn aws:principalaccount aws:principaltype aws:principaltag/', 'any'),
@@ -76,16 +76,18 @@ export const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
 /** Keys with a list of values. They cannot be policy variables. */
 export const multivaluedKeys: readonly string[] = ['aws:tagkeys', 's3:requestobjecttagkeys', 'aws:principalservicenameslist']
 
-/** The claims of a web identity that stay with its session. Other claims are known only to the role's trust policy. */
+/** The claims of a web identity that are kept in its session. Other claims are available only to the role's trust policy. */
 export const sessionClaims: readonly string[] = ['sub', 'aud', 'app_id', 'azp', 'amr', 'email']
 
-/** The prefixes of other keys; `jwt` and `ldap` are MinIO's. Before a port number, such a word is the name of a provider's host. */
+/**
+ * The prefixes of keys that are not claims (`jwt` and `ldap` are MinIO's). If a port number follows, the prefix is a provider's host name.
+ */
 const otherPrefix = /^(?:aws|s3|iam|sts|sns|saml|jwt|ldap|https?):(?!\d{1,5}[/:])/
 
 /** Whether a key has the form PROVIDER:CLAIM, where PROVIDER is the URL of an identity provider without its scheme. */
 export const isClaimKey = (key: string): boolean => key.includes(':') && !otherPrefix.test(key)
 
-/** What precedes the name of a claim in a key. Some issuers' URLs end with a slash, which policies written for AWS keep. */
+/** The prefixes of a provider's claim keys. Some issuer URLs end with a slash, and policies written for AWS keep that slash. */
 export const claimPrefixes = (provider: string): string[] => [':', '/:'].map((end) => `${provider.toLowerCase()}${end}`)
 
 /** A web identity's claims (by name in lower case) as condition keys. */
@@ -97,7 +99,7 @@ export function actionsOfKey(key: string): KeyActions | undefined {
   if (isClaimKey(key)) return sessionClaims.includes(key.slice(key.lastIndexOf(':') + 1)) ? 'any' : ['sts:AssumeRoleWithWebIdentity']
   const slash = key.indexOf('/')
   if (slash >= 0) return slash < key.length - 1 ? conditionKeys.get(key.slice(0, slash + 1)) : undefined
-  // Beyond AWS, every x-amz- header of an S3 request is a key.
+  // As an extension to AWS, every x-amz- header of an S3 request is a condition key.
   return conditionKeys.get(key) ?? (/^s3:x-amz-[\w.-]+$/.test(key) ? knownActions : undefined)
 }
 

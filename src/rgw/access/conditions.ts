@@ -1,20 +1,20 @@
-// The condition block of a policy's statement: an operator, a key, and the values that it may have (IAM user guide, "Condition operators").
+// The Condition element of a policy statement: an operator, a key and the accepted values (IAM user guide, "Condition operators").
 //
-//   a key that the request has not   fails a condition, but holds for operators that negate, with ...IfExists and with ForAllValues
-//   several values of the policy     any of them does; for operators that negate none of them may
-//   several values of the request    ForAllValues: each must hold; ForAnyValue, or nothing: one must
+// - If the request lacks the key, the condition is false. It is true for negated operators, ...IfExists and ForAllValues.
+// - If the policy lists several values, any of them may match. For a negated operator, none may match.
+// - If the request has several values, ForAllValues requires all of them to match. Otherwise one is enough.
 import { isInside, parseAddress, parseRange } from './address.ts'
 import type { Budget } from './budget.ts'
 import { arnParts, type Keys, Pattern } from './pattern.ts'
 import { EvaluationError, PolicyError, quote } from './policy-error.ts'
 
 export interface Condition {
-  /** As the policy has it. */
+  /** The operator as written in the policy. */
   readonly operator: string
   /** In lower case. */
   readonly key: string
   readonly values: readonly string[]
-  /** The keys that variables in its values name, in lower case. */
+  /** The keys that the policy variables in its values refer to, in lower case. */
   readonly variables: readonly string[]
   /** @throws EvaluationError. */
   readonly holds: (keys: Keys, budget: Budget) => boolean
@@ -25,17 +25,17 @@ type Test = (given: string, keys: Keys, budget: Budget) => boolean
 /** @throws PolicyError. */
 type Operator = (values: readonly string[], variables: boolean) => Test
 
-/** Characters of a number or a date. */
+/** The maximum length of a number or a date. */
 const SCALAR_MAX = 64
-/** What comparing two addresses costs, in steps of the budget. */
+/** The cost of comparing two addresses, in budget steps. */
 const RANGE_STEPS = 20
 
-/** Otherwise a client could pass a Deny with a spelling that the operation accepts and the comparison does not. */
-const unreadable = new EvaluationError("a value of the request is not of its operator's type")
+/** An unparsable value is an error. Otherwise a client could evade a Deny with a spelling that only the operation accepts. */
+const unreadable = new EvaluationError('a value in the request has the wrong type for the condition operator')
 
 const number = (text: string): number =>
   text.length <= SCALAR_MAX && /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i.test(text.trim()) ? Number(text) : Number.NaN
-/** ISO 8601, or seconds since 1970. A time without a zone is UTC, wherever the gateway runs. */
+/** Parses ISO 8601 or seconds since 1970. A time without a zone is UTC, regardless of the gateway's time zone. */
 function date(text: string): number {
   if (text.length > SCALAR_MAX) return Number.NaN
   if (/^\d+(?:\.\d+)?$/.test(text)) return Number(text) * 1000
@@ -79,7 +79,7 @@ const like: Operator = (values, variables) => {
   const patterns = values.map((value) => new Pattern(value, variables))
   return (given, keys, budget) => patterns.some((one) => one.matches(given, keys, budget))
 }
-/** Each of an ARN's six parts by itself: '*' does not reach over a colon. */
+/** Matches each of the six parts of an ARN separately, so '*' does not match across a colon. */
 const arnLike: Operator = (values, variables) => {
   const arns = values
     .filter((value) => value !== '*')
@@ -97,7 +97,7 @@ const arnLike: Operator = (values, variables) => {
 
 function booleans(values: readonly string[]): Set<string> {
   const other = values.find((value) => !/^(?:true|false)$/i.test(value))
-  if (other !== undefined) throw new PolicyError(`${quote(other)} is neither true nor false`)
+  if (other !== undefined) throw new PolicyError(`${quote(other)} is not true or false`)
   return new Set(values.map((value) => value.toLowerCase()))
 }
 
@@ -113,7 +113,7 @@ const operators: Readonly<Record<string, Operator>> = {
   },
   BinaryEquals: (values) => {
     const other = values.find((value) => Buffer.from(value, 'base64').toString('base64') !== value)
-    if (other !== undefined) throw new PolicyError(`${quote(other)} is not Base64`)
+    if (other !== undefined) throw new PolicyError(`${quote(other)} is not valid Base64`)
     const wanted = new Set(values)
     // The request's value is either Base64 itself, as a header with a digest is, or text.
     return (given) => wanted.has(given) || wanted.has(Buffer.from(given).toString('base64'))
@@ -121,7 +121,7 @@ const operators: Readonly<Record<string, Operator>> = {
   IpAddress: (values) => {
     const ranges = values.map((value) => {
       const range = parseRange(value)
-      if (!range) throw new PolicyError(`${quote(value)} is not an address or a range of addresses`)
+      if (!range) throw new PolicyError(`${quote(value)} is not an IP address or a CIDR range`)
       return range
     })
     return (given, _keys, budget) => {
@@ -145,7 +145,7 @@ const negated: Readonly<Record<string, string>> = {
   ArnNotLike: 'ArnLike',
 }
 export const operatorNames: readonly string[] = [...Object.keys(operators), ...Object.keys(negated), 'Null']
-/** As IAM, whatever the case of an operator's letters. */
+/** Operator names are case-insensitive, as in IAM. */
 const spelled = new Map(operatorNames.map((name) => [name.toLowerCase(), name]))
 
 /** @throws PolicyError. */
@@ -159,20 +159,20 @@ export function parseOperator(operator: string): { name: string; quantifier: str
   return { name, quantifier, ifExists }
 }
 
-/** Whether the key may be used is for the caller to check (condition-keys.ts). @throws PolicyError. */
+/** Parses one condition. The caller checks whether the key is allowed (condition-keys.ts). @throws PolicyError. */
 export function parseCondition(operator: string, key: string, values: readonly string[], variables: boolean): Condition {
   const { name, quantifier, ifExists } = parseOperator(operator)
   const wanted = key.toLowerCase()
   if (!/^[^\s:]+:./.test(key)) throw new PolicyError(`invalid condition key: ${quote(key)}`)
   const base = { operator, key: wanted, values, variables: values.flatMap((value) => new Pattern(value, variables).variables) }
   if (name === 'Null') {
-    if (values.length === 0) throw new PolicyError('the values of a Null condition are true or false')
+    if (values.length === 0) throw new PolicyError('the value of a Null condition must be true or false')
     const isNull = booleans(values)
     return { ...base, holds: (keys) => isNull.has(String(!keys(wanted)?.length)) }
   }
   const isNegated = Object.hasOwn(negated, name)
   const test = (operators[isNegated ? (negated[name] as string) : name] as Operator)(values, variables)
-  // A negated operator without a quantifier refuses whichever value is named.
+  // A negated operator without a quantifier is false if any value of the request matches.
   const needsAll = quantifier === 'forallvalues:' || (isNegated && !quantifier)
   return {
     ...base,

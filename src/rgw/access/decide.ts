@@ -1,27 +1,26 @@
-// Decides whether a request may do what it asks for. In this order, as AWS decides:
+// The access decision for an S3 request. The checks run in the same order as in AWS:
 //
-//   1. a policy denies it, the bucket's or the requester's own     refused, whoever asks
-//   2. the bucket's policy allows it, or one of the requester's    allowed
-//   3. the requester owns the bucket or the object, or an ACL has  allowed
-//      a grant for it
-//   4. else                                                        refused
+// 1. If the bucket policy or a policy of the requester denies the action, the request is denied.
+// 2. If the bucket policy or a policy of the requester allows the action, the request is allowed.
+// 3. If the requester owns the bucket or the object, or an ACL grants the action, the request is allowed.
+// 4. Otherwise the request is denied.
 //
-// Pure and synchronous: whoever asks has the bucket's record and the object's head at hand.
+// The decision is pure and synchronous. The caller supplies the bucket record and the object's head.
 import { type AclRule, aclRuleOf, type Grant, grants } from './acl.ts'
 import { type AccessQuery, explain, findStatement, type Policy, type StatementMatch, supportedPart } from './policy.ts'
 import type { Requester } from './principals.ts'
 
 export type Ownership = 'ObjectWriter' | 'BucketOwnerPreferred' | 'BucketOwnerEnforced'
 
-/** What a bucket's record says about access. */
+/** The access settings of a bucket. */
 export interface BucketAccess {
   readonly owner: string
   readonly policy: Policy | undefined
-  /** The policy lets in people whom it does not name. */
+  /** Whether the policy grants access to principals that it does not name. */
   readonly isPolicyPublic: boolean
-  /** Its owner has confirmed that the policy may keep it from changing the policy. */
+  /** Whether the owner has confirmed that the policy may prevent the owner from changing it. */
   readonly bindsOwner?: boolean
-  /** Undefined: the owner's alone. */
+  /** Undefined if only the owner has access. */
   readonly acl: readonly Grant[] | undefined
   readonly ownership: Ownership
   readonly ignorePublicAcls: boolean
@@ -29,16 +28,16 @@ export interface BucketAccess {
 }
 export interface ObjectAccess {
   readonly owner: string
-  /** Undefined: open to its owner and to the bucket's. */
+  /** Undefined if the object owner and the bucket owner have access. */
   readonly acl: readonly Grant[] | undefined
 }
 
-/** The requester is creating the object in question, initiated the multipart upload in question, or writes to another user's upload. */
+/** The requester's relation to the resource: it is creating the object, it initiated the upload, or it writes to another user's upload. */
 export type Relation = 'creator' | 'initiator' | 'stranger'
 
 export interface Decision {
   readonly allowed: boolean
-  /** For people. */
+  /** A human-readable explanation. */
   readonly reason: string
   readonly by?: StatementMatch | undefined
 }
@@ -48,7 +47,7 @@ const isObjectOwner: Decision = { allowed: true, reason: 'the requester owns the
 const isAdmin: Decision = { allowed: true, reason: 'the requester is an admin' }
 
 const owns = ({ uid, role }: Requester, owner: string): boolean => uid !== undefined && !role && uid === owner
-/** Whoever locks itself out by a policy can still take the policy away, unless it has confirmed that. Then another user who is an admin can. */
+/** An owner that a policy locks out can still use these actions, unless it confirmed the lockout. In that case another admin user can. */
 const policyActions = new Set(['s3:GetBucketPolicy', 's3:PutBucketPolicy', 's3:DeleteBucketPolicy'])
 
 const statementDecision = (allowed: boolean, found: StatementMatch): Decision => ({
@@ -57,16 +56,16 @@ const statementDecision = (allowed: boolean, found: StatementMatch): Decision =>
   by: found,
 })
 
-/** @param object undefined: there is none yet, or the bucket itself is meant. */
+/** Decides a request. @param object undefined if the object does not exist yet, or if the request is for the bucket. */
 export function decide(question: AccessQuery, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
   const { who, action } = question
   const ownsBucket = bucket !== undefined && owns(who, bucket.owner)
   if (ownsBucket && !bucket.policy && !bucket.acl && !object?.acl && who.policies.length === 0 && !who.sessionPolicies) return isOwner
   const own = [...who.policies, ...(who.sessionPolicies ?? [])]
   const ofBucket = bucket?.policy ? [bucket.policy] : []
-  const mayMend = bucket?.bindsOwner ? who.admin && !ownsBucket : ownsBucket
-  // The owner has not confirmed the wider effect that an unsupported statement has now.
-  const binding = !policyActions.has(action) ? ofBucket : mayMend ? [] : ownsBucket ? ofBucket.map(supportedPart) : ofBucket
+  const mayReplacePolicy = bucket?.bindsOwner ? who.admin && !ownsBucket : ownsBucket
+  // An unsupported statement has a wider effect than when it was stored, and the owner has not confirmed that effect.
+  const binding = !policyActions.has(action) ? ofBucket : mayReplacePolicy ? [] : ownsBucket ? ofBucket.map(supportedPart) : ofBucket
   const denied = findStatement(own, 'Deny', question) ?? findStatement(binding, 'Deny', question)
   if (denied) return statementDecision(false, denied)
   for (const policy of who.sessionPolicies ?? []) {
@@ -79,7 +78,7 @@ export function decide(question: AccessQuery, bucket: BucketAccess | undefined, 
   if (open && !restricted) return statementDecision(true, open)
   const rest = byOwnerOrAcl(who, action, bucket, object, relation)
   if (rest.allowed || !restricted) return rest
-  return { allowed: false, reason: "the bucket's policy is public, which its public access block restricts to the owner" }
+  return { allowed: false, reason: 'the bucket policy is public, and RestrictPublicBuckets limits access to the bucket owner' }
 }
 
 /** The action whose ACL grant also allows `action` in this situation. */
@@ -97,23 +96,25 @@ function byOwnerOrAcl(
   relation: Relation | undefined,
 ): Decision {
   if (!bucket) {
-    // The service itself: making buckets, listing one's own.
+    // A request to the service itself: CreateBucket or ListBuckets.
     if (who.uid === undefined) return { allowed: false, reason: 'the request is not signed' }
-    return who.role ? { allowed: false, reason: 'no policy of the role allows it' } : { allowed: true, reason: 'every user may' }
+    return who.role
+      ? { allowed: false, reason: 'no policy of the role allows it' }
+      : { allowed: true, reason: 'every authenticated user is allowed to do this' }
   }
   const ownsBucket = owns(who, bucket.owner)
-  // In buckets of its own an admin is a user like others: what ACLs and policies do can be tried out there.
+  // In its own buckets an admin is treated as an ordinary user, so that it can test ACLs and policies there.
   if (who.admin && !who.role && !ownsBucket) return isAdmin
   if (relation === 'initiator') return { allowed: true, reason: 'the requester initiated the upload' }
-  if (relation === 'stranger' && !ownsBucket) return implicitDeny(who, "an ACL grants nothing on another user's upload")
+  if (relation === 'stranger' && !ownsBucket) return implicitDeny(who, "ACL grants do not apply to another user's upload")
   const rule = aclRuleOf(grantedWith(action, ownsBucket, relation))
-  if (!rule) return ownsBucket ? isOwner : implicitDeny(who, 'only the owner of the bucket may do it')
+  if (!rule) return ownsBucket ? isOwner : implicitDeny(who, 'only the bucket owner can perform this action')
   const [of, permission] = rule
-  if (of === 'object' && !object) return ownsBucket ? isOwner : implicitDeny(who, 'there is no such object')
+  if (of === 'object' && !object) return ownsBucket ? isOwner : implicitDeny(who, 'the object does not exist')
   const owner = of === 'object' ? (object as ObjectAccess).owner : bucket.owner
   const list = of === 'object' ? (object as ObjectAccess).acl : bucket.acl
-  if (bucket.ownership === 'BucketOwnerEnforced') return ownsBucket ? isOwner : implicitDeny(who, 'the bucket has no ACLs')
-  // What an ACL lets nobody do any more, its owner can still let somebody do.
+  if (bucket.ownership === 'BucketOwnerEnforced') return ownsBucket ? isOwner : implicitDeny(who, 'ACLs are disabled for the bucket')
+  // The owner can always read and change an ACL, even if the ACL grants the owner nothing.
   if (owns(who, owner) && (!list || permission.endsWith('_ACP'))) return of === 'object' && !ownsBucket ? isObjectOwner : isOwner
   if (of === 'object' && !list && ownsBucket) return isOwner
   if (action === 's3:GetObject' && readsContainer(who, bucket, list)) return { allowed: true, reason: 'X-Container-Read grants it' }
@@ -122,7 +123,7 @@ function byOwnerOrAcl(
     : implicitDeny(who, `the ACL of the ${of} does not grant ${permission}`)
 }
 
-/** A container's readers get the objects that its owner may read: nobody passes on more than they have. */
+/** A container's readers can read only the objects that the container's owner can read. */
 const readsContainer = (
   who: Requester,
   { acl, owner, ignorePublicAcls, restrictPublicBuckets }: BucketAccess,
@@ -134,7 +135,7 @@ const readsContainer = (
 
 const implicitDeny = ({ role }: Requester, reason: string): Decision => ({
   allowed: false,
-  reason: `no policy allows it, and ${role ? 'a role has nothing but its policies' : reason}`,
+  reason: `no policy allows it, and ${role ? 'a role has only the permissions in its policies' : reason}`,
 })
 
 /** Actions on an existing object that no ACL grants. Conditions on the object's tags still apply to them. */

@@ -1,9 +1,9 @@
-// Finds members that a JSON object has twice. JSON.parse keeps only the last, which would drop a condition or a statement without a word.
+// Finds duplicate keys in JSON objects. JSON.parse keeps only the last one, which would silently drop a condition or a statement.
 
 /** Member names and array indexes from the root. */
 export type JsonPath = readonly (string | number)[]
 
-/** How many leading steps of a path are reported. It bounds the work for deeply nested documents. */
+/** The number of leading path steps that are reported. The limit bounds the cost for deeply nested documents. */
 const PATH_MAX = 3
 
 /** @param text valid JSON. @returns each repeated name, with the path of its object. */

@@ -4,11 +4,11 @@ import { type Requester, roleArn, type Tag, userArn } from './principals.ts'
 export interface RequestContext {
   readonly who: Requester
   readonly nowMs: number
-  /** Undefined: the request does not come over the network. */
+  /** Undefined if the request did not arrive over the network. */
   readonly peer?: { readonly address: string | undefined; readonly secure: boolean } | undefined
   readonly headers?: ReadonlyMap<string, string> | undefined
   readonly region?: string | undefined
-  /** The owner of the bucket or topic. Undefined for other resources, which count as the caller's. */
+  /** The owner of the bucket or topic. Undefined for other resources, which are treated as the caller's. */
   readonly resourceOwner?: string | undefined
 }
 
@@ -46,14 +46,14 @@ const sources = new Map<string, (context: RequestContext) => string | undefined>
   ['aws:principalservicenameslist', ({ who }) => who.service],
   ['aws:viaawsservice', () => 'false'],
   ['aws:tokenissuetime', ({ who }) => who.token && new Date(who.token.issuedMs).toISOString()],
-  // No credentials come with MFA. As with AWS, long-term keys do not carry the key at all.
+  // The gateway does not support MFA. As in AWS, requests with long-term keys do not carry this key.
   ['aws:multifactorauthpresent', ({ who }) => who.token && 'false'],
   ['aws:federatedprovider', ({ who }) => who.provider ?? who.token?.provider],
   ['sts:authentication', ({ who }) => String(who.token !== undefined)],
 ])
 
 type LooseTag = { readonly [field in keyof Tag]?: string | null }
-/** The values for a key such as `aws:requesttag/team`. Key names ignore case, so tags that differ only in case all count. */
+/** The values for a key such as `aws:requesttag/team`. Key names are case-insensitive, so tags that differ only in case all match. */
 export function tagValues(tags: readonly LooseTag[] | null | undefined, key: string): string[] {
   const name = key.slice(key.indexOf('/') + 1)
   return (tags ?? []).filter((tag) => tag.name?.toLowerCase() === name).map((tag) => tag.value ?? '')

@@ -1,4 +1,4 @@
-// The rights that a user or a role brings along wherever it goes: policies of its own, AWS's that are attached to it, and bounds of subusers.
+// Identity-based policies: the inline and AWS managed policies of users and roles, and the permission limits of subusers.
 import { knownActions } from './known-actions.ts'
 import { parsePolicy, parseStoredPolicy } from './parse-policy.ts'
 import type { Policy } from './policy.ts'
@@ -8,7 +8,7 @@ const documentOf = (statements: object): string => JSON.stringify({ Version: '20
 const managed = (actions: string | readonly string[]): string => documentOf(allow(actions))
 
 const PREFIX = 'arn:aws:iam::aws:policy/'
-/** AWS's own policies that say something about this gateway. */
+/** The AWS managed policies that apply to this gateway. */
 const managedPolicies: Readonly<Record<string, string>> = {
   AdministratorAccess: managed('*'),
   AmazonS3FullAccess: managed('s3:*'),
@@ -37,7 +37,7 @@ const reads = ['s3:Get*', 's3:List*']
 const writes = knownActions.filter((action) => /^s3:(?:Put|Delete|Create|Abort|Restore|TagResource|Bypass)/.test(action))
 /** With these actions a subuser that may only write could open existing objects to everyone, and then read them. */
 const isSharing = (action: string): boolean => /(?:Acl|BucketPolicy|PublicAccessBlock|OwnershipControls)$/.test(action)
-/** It still chooses the ACL of an object that it uploads. Only uploads carry this key. */
+/** A write-only subuser can still set the ACL of an object that it uploads. Only uploads carry this key. */
 const uploadWithAcl = { ...allow(['s3:PutObject', 's3:PutObjectAcl']), Condition: { Null: { 's3:ObjectCreationOperation': 'false' } } }
 const bounds: Readonly<Record<string, Policy>> = Object.fromEntries(
   Object.entries({
@@ -47,10 +47,11 @@ const bounds: Readonly<Record<string, Policy>> = Object.fromEntries(
     full: allow('*'),
   }).map(([permission, statements]) => [
     permission,
-    parsePolicy(documentOf(statements), { kind: 'identity' }, `the subuser's permission ${permission}`),
+    parsePolicy(documentOf(statements), { kind: 'identity' }, `the subuser's '${permission}' access level`),
   ]),
 )
 export const subuserPermissions = Object.keys(bounds)
-/** What a subuser may do at most; nothing, if it has no permission. */
+/** Returns the policy that limits a subuser. A subuser without an access level is denied everything. */
 export const subuserBound = (permission: string): Policy =>
-  bounds[permission] ?? parsePolicy(managed('*').replace('Allow', 'Deny'), { kind: 'identity' }, "the subuser's missing permission")
+  bounds[permission] ??
+  parsePolicy(managed('*').replace('Allow', 'Deny'), { kind: 'identity' }, 'the default policy for a subuser without an access level')

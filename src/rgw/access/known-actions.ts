@@ -1,5 +1,5 @@
-// The actions that policies are evaluated for (service authorization reference): S3's on buckets and objects, and those of IAM, STS and SNS
-// that the gateway serves.
+// The actions that policies are evaluated for (service authorization reference): the S3 actions on buckets and objects, and the IAM, STS
+// and SNS actions that the gateway implements.
 import type { Pattern } from './pattern.ts'
 
 const objects =
@@ -12,7 +12,7 @@ const buckets =
   'CreateBucket CreateBucketMetadataTableConfiguration DeleteBucket DeleteBucketMetadataTableConfiguration DeleteBucketPolicy ' +
   'DeleteBucketWebsite DeleteReplicationConfiguration ListAllMyBuckets ListBucket ListBucketMultipartUploads ListBucketVersions CreateSession ' +
   'GetBucketPolicyStatus GetBucketMetadataTableConfiguration TagResource UntagResource ListTagsForResource'
-/** Each with Get and with Put before it. */
+/** Each of these has a Get action and a Put action. */
 const settings =
   'AccelerateConfiguration AnalyticsConfiguration BucketAbac BucketAcl BucketCORS BucketLocation BucketLogging BucketNotification ' +
   'BucketObjectLockConfiguration BucketOwnershipControls BucketPolicy BucketPublicAccessBlock BucketRequestPayment BucketTagging ' +
@@ -25,7 +25,7 @@ export const knownActions: readonly string[] = [
 ].map((name) => `s3:${name}`)
 const lower = knownActions.map((name) => name.toLowerCase())
 
-/** Whether a pattern in lower case stands for at least one. */
+/** Whether a lower-case pattern matches at least one S3 action. */
 export const isKnownAction = (pattern: Pattern): boolean => lower.some((name) => pattern.matches(name))
 
 const of = (service: string, names: string): string[] => names.split(' ').map((name) => `${service}:${name}`)
@@ -42,7 +42,7 @@ export const iamActions: readonly string[] = [
 ]
 export const snsActions: readonly string[] = of('sns', 'CreateTopic ListTopics GetTopic GetTopicAttributes SetTopicAttributes DeleteTopic')
 
-/** The actions that each kind of policy is asked about. */
+/** The actions that each kind of policy is evaluated for. */
 export const evaluatedActions: Readonly<Record<'bucket' | 'identity' | 'trust', readonly string[]>> = {
   bucket: knownActions,
   identity: [...knownActions, ...iamActions, ...snsActions, 'sts:AssumeRole', 'sts:GetSessionToken'],

@@ -13,7 +13,10 @@ import type { Policy, Statement } from './policy.ts'
 import { PolicyError, quote } from './policy-error.ts'
 import { LOG_SERVICE, type Principal, type Principals, parsePrincipals } from './principals.ts'
 
-/** `bucket`: names principals, and resources of one bucket, if that is named. `identity`: a user's or a role's own. `trust`: who may act in a role. */
+/**
+ * The kind of a policy. A `bucket` policy names principals and, if `bucket` is set, only resources of that bucket. An `identity` policy
+ * belongs to a user or a role. A `trust` policy names the principals that can assume a role.
+ */
 export type PolicyKind = { readonly kind: 'bucket'; readonly bucket?: string } | { readonly kind: 'identity' | 'trust' }
 
 interface ParseContext {
@@ -30,7 +33,7 @@ function onlyKnown(value: Json, known: readonly string[], where: string): void {
   for (const name of Object.keys(value)) if (!known.includes(name)) throw new PolicyError(`Unknown field ${quote(name)} in ${where}`)
 }
 
-/** One text or several. */
+/** Reads a string or a list of strings. */
 function texts(value: unknown, what: string): string[] {
   const list: unknown[] = Array.isArray(value) ? value : [value]
   if (!list.every((one) => typeof one === 'string')) throw new PolicyError(`Policy has invalid ${what}`)
@@ -38,10 +41,10 @@ function texts(value: unknown, what: string): string[] {
   return list as string[]
 }
 
-/** Of two elements of which a statement has one. */
+/** Reads an element or its negated form, such as Action or NotAction. A statement may have only one of them. */
 function either(statement: Json, name: string): { value: unknown; not: boolean } | undefined {
   const [has, hasNot] = [Object.hasOwn(statement, name), Object.hasOwn(statement, `Not${name}`)]
-  if (has && hasNot) throw new PolicyError(`A statement has ${name} or Not${name}, not both`)
+  if (has && hasNot) throw new PolicyError(`A statement cannot contain both ${name} and Not${name}`)
   return has || hasNot ? { value: statement[has ? name : `Not${name}`], not: hasNot } : undefined
 }
 
@@ -58,7 +61,7 @@ function parseActions(value: unknown, not: boolean, { kind }: PolicyKind): State
   }
 }
 
-/** Remembers the answers: there are few actions, and every request asks. */
+/** Caches the results, because there are few actions and every request checks them. */
 function memoized(covers: Statement['covers']): Statement['covers'] {
   const answers = new Map<string, boolean>()
   return (action) => {
@@ -69,15 +72,15 @@ function memoized(covers: Statement['covers']): Statement['covers'] {
 }
 
 /**
- * @param restricts whether a match takes rights away. Calls accept an ARN with any region and account, so such a pattern also matches
- * without its own.
+ * @param restricts whether a match removes permissions. Calls accept an ARN with any region and account, so such a pattern also matches
+ * without its region and account.
  */
 function parseResources(value: unknown, restricts: boolean, { of, variables }: ParseContext): Pattern[] {
   return texts(value, 'resource').flatMap((one) => {
     if (one === '*') return [new Pattern(one)]
     const [arn, partition = '', service, region, account, name] = arnParts(one, variables)
     if (arn !== 'arn' || !name) throw new PolicyError('Policy has invalid resource')
-    // Another partition's ARNs mean the same here.
+    // ARNs of other AWS partitions are treated as ARNs of the `aws` partition.
     const head = `arn:${partition.startsWith('aws-') ? 'aws' : partition}:${service}`
     const pattern = new Pattern(`${head}:${region}:${account}:${name}`, variables)
     if (of.kind === 'bucket' && of.bucket !== undefined) {
@@ -90,7 +93,7 @@ function parseResources(value: unknown, restricts: boolean, { of, variables }: P
   })
 }
 
-/** As in a Principal element, a caller's ARN that takes rights away matches whatever account it names: the gateway's ARNs have none. */
+/** Adds each ARN without its account. The gateway's ARNs have no account, so a restricting ARN must match whichever account it names. */
 function withoutAccounts(arns: readonly string[], variables: boolean): string[] {
   return arns.flatMap((one) => {
     const [arn, , service, region, account, name] = arnParts(one, variables)
@@ -122,17 +125,17 @@ interface Scope extends Pick<Statement, 'covers' | 'principals'> {
 const namesOnly = (principals: Principals | undefined, test: (principal: Principal) => boolean): boolean =>
   principals !== undefined && !principals.not && !principals.anybody && principals.named.every(test)
 
-/** Why no request that a statement covers carries a key; undefined if one does. */
+/** Returns the reason why no request that the statement covers carries the key, or undefined if such a request exists. */
 function keyProblem(key: string, { covers, principals, kind }: Scope): string | undefined {
   const actions = actionsOfKey(key)
-  if (actions === undefined) return 'is not supported: no request carries it'
-  if (kind !== 'bucket' && serviceKeys.includes(key)) return 'applies only in a bucket policy'
+  if (actions === undefined) return 'is not supported'
+  if (kind !== 'bucket' && serviceKeys.includes(key)) return 'can be used only in a bucket policy'
   if (actions !== 'any' && !actions.some((action) => covers(action) && evaluatedActions[kind].includes(action)))
-    return 'does not apply to any action of its statement'
+    return 'does not apply to any action in the statement'
   const isOfOther =
     isClaimKey(key) &&
     namesOnly(principals, (one) => one.type === 'provider' && !claimPrefixes(one.name).some((prefix) => key.startsWith(prefix)))
-  return isOfOther ? 'is not a claim of the identity provider that its statement names' : undefined
+  return isOfOther ? 'is not a claim of the identity provider that the statement names' : undefined
 }
 
 /** A statement about other services is never evaluated, and may use any key. */
@@ -143,15 +146,16 @@ const isEvaluated = ({ covers, principals, kind }: Scope): boolean =>
 function checkKeys(scope: Scope, key: string | undefined, variables: readonly string[]): void {
   for (const one of new Set(key === undefined ? variables : [key, ...variables])) {
     const isList = multivaluedKeys.includes(one) && variables.includes(one)
-    const problem = isList ? 'has several values and cannot be a policy variable' : keyProblem(one, scope)
+    const problem = isList ? 'has multiple values and cannot be used as a policy variable' : keyProblem(one, scope)
     if (problem && isEvaluated(scope)) throw new PolicyError(`The condition key ${quote(one)} ${problem}`)
   }
 }
 
 const fields = ['Sid', 'Effect', 'Principal', 'NotPrincipal', 'Action', 'NotAction', 'Resource', 'NotResource', 'Condition']
-const duplicate = (name: string): PolicyError => new PolicyError(`An object of the policy has the key ${quote(name)} twice; merge the two`)
+const duplicate = (name: string): PolicyError =>
+  new PolicyError(`The policy contains the key ${quote(name)} twice in the same JSON object; merge the two entries`)
 
-/** @param repeated a key that its Condition element has twice. */
+/** @param repeated a key that occurs twice in the statement's Condition element. */
 function parseStatement(value: unknown, index: number, parsing: ParseContext, repeated: string | undefined): Statement {
   const { of, variables, isStored } = parsing
   if (!isObject(value)) throw new PolicyError('Policy has an invalid statement')
@@ -163,13 +167,13 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
   const [principal, action, resource] = ['Principal', 'Action', 'Resource'].map((name) => either(value, name))
   if (!principal === (of.kind !== 'identity'))
     throw new PolicyError(principal ? 'Policy document should not specify a principal.' : 'Missing required field Principal')
-  if (principal?.not && effect === 'Allow') throw new PolicyError('NotPrincipal goes with the effect Deny alone')
+  if (principal?.not && effect === 'Allow') throw new PolicyError('NotPrincipal can be used only with the effect Deny')
   if (!action) throw new PolicyError('Missing required field Action')
   if (!resource === (of.kind !== 'trust'))
     throw new PolicyError(resource ? 'Has prohibited field Resource' : 'Missing required field Resource')
 
   let unsupported: string | undefined
-  /** Undefined for an unsupported part of a stored policy. A statement without a part matches every request in that respect. */
+  /** Returns undefined for an unsupported part of a stored policy. The omitted part then matches every request. */
   const part = <T>(parse: () => T): T | undefined => {
     try {
       return parse()
@@ -181,7 +185,7 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
   }
   const covers = parseActions(action.value, action.not, of)
   const principals = principal && part(() => parsePrincipals(principal.value, principal.not, of.kind === 'trust'))
-  // Its answers are dropped after parsing, so that a cached policy holds only those that requests have asked for.
+  // This cache is dropped after parsing, so that a cached policy holds only the results that requests have needed.
   const scope = { covers: memoized(covers), principals, kind: of.kind }
   const resources =
     resource &&
@@ -259,6 +263,6 @@ export function parseStoredPolicy(text: string, kind: PolicyKind['kind'], name: 
     if (!(error instanceof PolicyError)) throw error
     const everything = { principals: undefined, covers: () => true, resources: undefined, notResources: false, conditions: [] }
     const statement = { number: 1, sid: undefined, effect: 'Deny', ...everything, unsupported: error.message, source: {} } as const
-    return { name: `${name}, which cannot be read,`, statements: [statement] }
+    return { name: `${name}, which cannot be parsed,`, statements: [statement] }
   }
 }

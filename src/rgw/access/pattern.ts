@@ -1,14 +1,14 @@
-// Texts of policies: '*' and '?' that stand for others, and variables such as ${aws:username} that a request fills in.
+// String patterns in policies: the wildcards '*' and '?', and policy variables such as ${aws:username}.
 import type { Budget } from './budget.ts'
 import { EvaluationError, PolicyError, quote } from './policy-error.ts'
 
-/** What a request says under a name (in lower case); undefined when it says nothing. */
+/** Returns the request's values for a lower-case condition key, or undefined if the request has none. */
 export type Keys = (name: string) => readonly string[] | undefined
 
-/** Parts between '*'; -1 in one stands for any letter. */
+/** The parts of a pattern between its '*' wildcards. Within a part, -1 matches any character. */
 type Glob = readonly (readonly number[])[]
 const ANY = -1
-/** What copying a character into a glob costs, in steps of the budget. */
+/** The cost of copying a character into a glob, in budget steps. */
 const COPY_STEPS = 4
 
 type Token = { readonly text: string } | { readonly wild: '*' | '?' } | { readonly key: string; readonly fallback: string | undefined }
@@ -30,7 +30,7 @@ function tokensOf(source: string, variables: boolean): Token[] {
     const name = written.trim()
     plain(source.slice(at, start))
     at = start + all.length
-    // ${*}, ${?} and ${$} are the letters themselves.
+    // ${*}, ${?} and ${$} are the literal characters.
     tokens.push(/^[*?$]$/.test(name) ? { text: name } : { key: name.toLowerCase(), fallback })
   }
   plain(source.slice(at))
@@ -59,7 +59,7 @@ function globOf(tokens: readonly Token[], keys?: Keys, budget?: Budget): Glob | 
   return parts
 }
 
-const ambiguous = new EvaluationError('a policy variable has several values')
+const ambiguous = new EvaluationError('a policy variable has multiple values')
 
 function filled({ key, fallback }: { readonly key: string; readonly fallback: string | undefined }, keys?: Keys): string | undefined {
   const values = keys?.(key)
@@ -67,10 +67,10 @@ function filled({ key, fallback }: { readonly key: string; readonly fallback: st
   return values?.[0] ?? fallback
 }
 
-/** '?' stands for a whole character, which can be two UTF-16 units. */
+/** '?' matches a whole character, which can be two UTF-16 units. */
 const unitsAt = (text: string, at: number): number => ((text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1)
 
-/** Where the part ends if it matches the text from `start`, or else Infinity. */
+/** Returns the end of the part if it matches the text at `start`, and Infinity otherwise. */
 function endOf(part: readonly number[], text: string, start: number, budget: Budget | undefined): number {
   let i = 0
   let at = start
@@ -83,7 +83,7 @@ function endOf(part: readonly number[], text: string, start: number, budget: Bud
   return i === part.length ? at : Number.POSITIVE_INFINITY
 }
 
-/** Where the part starts if it matches the end of the text, or else -1. */
+/** Returns the start of the part if it matches the end of the text, and -1 otherwise. */
 function startOfLast(part: readonly number[], text: string, budget: Budget | undefined): number {
   let i = part.length
   let at = text.length
@@ -116,11 +116,11 @@ export class Pattern {
   /** The condition keys that its variables name, in lower case. */
   readonly variables: readonly string[]
   readonly #tokens: readonly Token[]
-  /** There once and for all, unless a request has to fill something in. */
+  /** Precomputed, unless the pattern contains variables. */
   readonly #glob: Glob | undefined
   readonly #text: string | undefined
 
-  /** @param variables whether ${...} stands for something: policies of version 2008-10-17 have none. @throws PolicyError. */
+  /** @param variables whether ${...} is a variable. Policies of version 2008-10-17 have no variables. @throws PolicyError. */
   constructor(source: string, variables = false) {
     this.source = source
     this.#tokens = tokensOf(source, variables)
@@ -130,13 +130,13 @@ export class Pattern {
     this.#text = fixed ? this.#join() : undefined
   }
 
-  /** Whether a text is one that this stands for; never where a variable has no value. @throws EvaluationError. */
+  /** Whether the pattern matches a text. It never matches if a variable has no value. @throws EvaluationError. */
   matches(text: string, keys?: Keys, budget?: Budget): boolean {
     const glob = this.#glob ?? globOf(this.#tokens, keys, budget)
     return glob !== undefined && matches(glob, text, budget)
   }
 
-  /** The text with its variables filled in, in which '*' is a letter like others; undefined where one has no value. @throws EvaluationError. */
+  /** The pattern as literal text with its variables substituted, or undefined if a variable has no value. @throws EvaluationError. */
   text(keys?: Keys, budget?: Budget): string | undefined {
     return this.#text ?? this.#join(keys, budget)
   }

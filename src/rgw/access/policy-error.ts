@@ -1,4 +1,4 @@
-/** A policy that says what no policy can say. */
+/** A policy is invalid or uses an unsupported feature. */
 export class PolicyError extends Error {
   override readonly name = 'PolicyError'
 }

@@ -1,4 +1,4 @@
-// Evaluates policies: which statement allows or denies a request. parse-policy.ts reads them.
+// Policy evaluation: finds the statement that allows or denies a request. parse-policy.ts parses the policies.
 import { Budget } from './budget.ts'
 import type { Condition } from './conditions.ts'
 import type { Keys, Pattern } from './pattern.ts'
@@ -6,43 +6,43 @@ import { EvaluationError } from './policy-error.ts'
 import { includes, type Principals, type Requester } from './principals.ts'
 
 export interface Statement {
-  /** From 1. */
+  /** The position in the policy, starting at 1. */
   readonly number: number
   readonly sid: string | undefined
   readonly effect: 'Allow' | 'Deny'
-  /** Of policies that belong to a bucket or a role; undefined in those of users. */
+  /** Set in bucket policies and trust policies. Undefined in identity-based policies. */
   readonly principals: Principals | undefined
   /** Whether its Action or NotAction includes an action. */
   readonly covers: (action: string) => boolean
-  /** Undefined: a role's trust, which is about the role itself. */
+  /** Undefined in a trust policy, which applies to the role itself. */
   readonly resources: readonly Pattern[] | undefined
   readonly notResources: boolean
   readonly conditions: readonly Condition[]
-  /** Set in a stored policy: why the statement would be refused today. The part in question is left out of the fields above. */
+  /** For a stored policy, the reason why this statement would be rejected today. The unsupported part is omitted from the fields above. */
   readonly unsupported: string | undefined
-  /** As it was written. */
+  /** The statement as written. */
   readonly source: object
 }
 export interface Policy {
-  /** What it is called where a decision is explained. */
+  /** The name that explanations of decisions use. */
   readonly name: string
   readonly statements: readonly Statement[]
 }
 
 export interface AccessQuery {
   readonly who: Requester
-  /** s3:GetObject */
+  /** For example, s3:GetObject. */
   readonly action: string
-  /** arn:aws:s3:::bucket/key */
+  /** For example, arn:aws:s3:::bucket/key. */
   readonly resource: string
   /** Another name of the resource. A Deny whose Resource matches it applies too. */
   readonly alias?: string | undefined
   readonly keys: Keys
-  /** The requester's own policies allow the action. Only then does an Allow for an account include the sessions of roles. */
+  /** Whether the requester's own policies allow the action. Only then does an Allow for an account include role sessions. */
   readonly hasOwnAllow?: boolean | undefined
-  /** Shared by the questions of one request. */
+  /** Shared by all queries of one request. */
   readonly budget?: Budget | undefined
-  /** Set for a preliminary question, which is answered as favourably as the values that are still unknown could make it. */
+  /** Set for a preliminary check. Values that are still unknown are assumed to favour the requester. */
   readonly pending?: PendingValues | undefined
 }
 export interface PendingValues {
@@ -52,7 +52,7 @@ export interface PendingValues {
   readonly isObject: boolean
 }
 
-/** What looking up a condition's key costs. */
+/** The cost of looking up a condition key, in budget steps. */
 const CONDITION_STEPS = 50
 
 function coversResource({ effect, resources, notResources }: Statement, question: AccessQuery, budget: Budget): boolean {
@@ -68,7 +68,7 @@ function coversResource({ effect, resources, notResources }: Statement, question
   return notResources || (effect === 'Deny' && alias !== undefined && resources.some((one) => one.matches(alias, keys, budget)))
 }
 
-/** Why a statement says nothing about a question; undefined when it does. A statement that cannot be evaluated fails closed. */
+/** Returns the reason why a statement does not apply, or undefined if it applies. A statement that cannot be evaluated fails closed. */
 export const mismatch = (statement: Statement, question: AccessQuery): string | undefined =>
   Budget.pass(question.budget, (budget) => mismatchWithin(statement, question, budget))
 
@@ -76,18 +76,19 @@ function mismatchWithin(statement: Statement, question: AccessQuery, budget: Bud
   const { who, action, keys, pending, hasOwnAllow } = question
   const { effect, principals, covers, resources, conditions, unsupported } = statement
   const isDeny = effect === 'Deny'
-  if (!covers(action)) return 'another action'
-  if (unsupported !== undefined && !isDeny) return 'it is not supported'
-  // Throwing for each of the remaining statements would be work too.
-  if (budget.isSpent) return isDeny ? undefined : 'the budget for evaluation is spent'
+  if (!covers(action)) return 'the action does not match'
+  if (unsupported !== undefined && !isDeny) return 'the statement is not supported'
+  // Throwing an error for each remaining statement would also be expensive.
+  if (budget.isSpent) return isDeny ? undefined : 'the evaluation exceeds the step limit'
   try {
     budget.spend(1 + (principals?.named.length ?? 0) + (resources?.length ?? 0) + conditions.length * CONDITION_STEPS)
-    if (principals && !includes(principals, who, isDeny ? 'broad' : hasOwnAllow ? 'narrow' : 'direct', budget)) return 'another principal'
-    if (!coversResource(statement, question, budget)) return 'another resource'
+    if (principals && !includes(principals, who, isDeny ? 'broad' : hasOwnAllow ? 'narrow' : 'direct', budget))
+      return 'the principal does not match'
+    if (!coversResource(statement, question, budget)) return 'the resource does not match'
     const unmet = conditions.find(({ key, variables, holds }) =>
       pending && (pending.isKey(key) || variables.some(pending.isKey)) ? isDeny : !holds(keys, budget),
     )
-    return unmet && `${unmet.operator} of ${unmet.key} does not hold`
+    return unmet && `the condition ${unmet.operator} on ${unmet.key} is not met`
   } catch (error) {
     if (!(error instanceof EvaluationError)) throw error
     return isDeny ? undefined : error.message
@@ -99,7 +100,7 @@ export interface StatementMatch {
   readonly statement: Statement
 }
 
-/** The first statement with this effect that speaks of the question. */
+/** Returns the first statement with this effect that applies to the query. */
 export function findStatement(policies: readonly Policy[], effect: Statement['effect'], question: AccessQuery): StatementMatch | undefined {
   if (policies.length === 0) return undefined
   return Budget.pass(question.budget, (budget) => {
@@ -112,13 +113,13 @@ export function findStatement(policies: readonly Policy[], effect: Statement['ef
   })
 }
 
-/** The reason for a decision, for people. */
+/** Returns a human-readable reason for a decision. */
 export function explain({ policy, statement: { effect, sid, number, unsupported } }: StatementMatch): string {
   const reason = `${policy.name} ${effect === 'Allow' ? 'allows' : 'denies'} it in statement ${sid || number}`
   return unsupported === undefined ? reason : `${reason}, which cannot be evaluated and must be replaced (${unsupported})`
 }
 
-/** A stored policy without its unsupported statements. These must not keep the policy's owner from replacing it. */
+/** Returns a stored policy without its unsupported statements, which must not prevent the owner from replacing the policy. */
 export const supportedPart = ({ name, statements }: Policy): Policy => ({
   name,
   statements: statements.filter(({ unsupported }) => unsupported === undefined),

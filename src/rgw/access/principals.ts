@@ -1,7 +1,7 @@
-// Principals: ARNs of users, roles and their sessions, and the Principal element of a policy, which names some of them.
+// Principals: the ARNs of users, roles and role sessions, and the Principal element of a policy.
 //
-// ARNs have no account here, and every user is an account of its own. Where a principal is ambiguous (another account number, another path),
-// a Deny reads it broadly and an Allow narrowly.
+// The gateway's ARNs have no account ID, and every user is its own account. If a principal is ambiguous (it has another account ID or
+// path), a Deny interprets it broadly and an Allow narrowly.
 import { trimTrailing } from '../../base/mod.ts'
 import type { Budget } from './budget.ts'
 import { arnParts, Pattern } from './pattern.ts'
@@ -13,7 +13,7 @@ export interface Tag {
   readonly value: string
 }
 
-/** What temporary credentials tell about their origin. */
+/** The origin of temporary credentials. */
 export interface TokenInfo {
   readonly issuedMs: number
   /** The ARN of the identity provider, for the session of a web identity. */
@@ -22,45 +22,45 @@ export interface TokenInfo {
   readonly claims?: ReadonlyMap<string, readonly string[]> | undefined
 }
 
-/** Who sends a request. */
+/** The identity that sends a request. */
 export interface Requester {
-  /** Whose are the buckets and objects that it makes; undefined: it has not signed. */
+  /** The user that owns the buckets and objects that the requester creates. Undefined for an anonymous request. */
   readonly uid: string | undefined
-  /** The user's IAM path; undefined: '/'. */
+  /** The user's IAM path. Default: '/'. */
   readonly path?: string | undefined
-  /** May do everything in buckets of others that no policy denies. */
+  /** An admin can perform any action in other users' buckets, unless a policy denies it. */
   readonly admin: boolean
-  /** Set: it acts in a role, and may do what the role may; what its user owns gives it nothing. */
+  /** Set for a role session. The session has only the role's permissions, and gains none from what its user owns. */
   readonly role?: { readonly name: string; readonly path?: string; readonly id: string; readonly session: string } | undefined
-  /** Set: a provider of web identities vouches for it; the provider's ARN. */
+  /** For a web identity, the ARN of its identity provider. */
   readonly provider?: string | undefined
-  /** Set: the gateway itself asks, under this name of a service of AWS's. */
+  /** For a request of the gateway itself, the name of the AWS service that it acts as. */
   readonly service?: string | undefined
-  /** One of the user's names under its own. */
+  /** The name of the subuser, if a subuser sends the request. */
   readonly subuser?: string | undefined
-  /** The access key of the subuser, if it signs with one. */
+  /** The subuser's access key, if the request is signed with one. */
   readonly subuserKey?: string | undefined
-  /** The tags of its role, or else of its user. */
+  /** The tags of the role for a role session, and of the user otherwise. */
   readonly tags?: readonly Tag[] | undefined
-  /** Set: it signs with temporary credentials. */
+  /** Set if the request is signed with temporary credentials. */
   readonly token?: TokenInfo | undefined
-  /** What it is allowed and denied wherever it goes. */
+  /** The identity-based policies. */
   readonly policies: readonly Policy[]
-  /** Each must allow a thing, too, where a session was opened with them. */
+  /** Policies that limit the session. Each of them must also allow the action. */
   readonly sessionPolicies?: readonly Policy[] | undefined
 }
 
-/** The only service that makes requests here: the gateway itself, when it delivers access logs. */
+/** The only service principal. The gateway uses it to deliver access logs. */
 export const LOG_SERVICE = 'logging.s3.amazonaws.com'
 export const PROVIDER_ARN = 'arn:aws:iam:::oidc-provider/'
 export const userArn = (uid: string, path = '/'): string => `arn:aws:iam:::user${path}${uid}`
 export const roleArn = (name: string, path = '/'): string => `arn:aws:iam:::role${path}${name}`
 export const sessionArn = (role: string, session: string): string => `arn:aws:sts:::assumed-role/${role}/${session}`
-/** Undefined for one who has not signed. */
+/** Returns the requester's ARN, or undefined for an anonymous request. */
 export const arnOf = ({ uid, path, role }: Requester): string | undefined =>
   role ? sessionArn(role.name, role.session) : uid === undefined ? undefined : userArn(uid, path)
 
-/** An empty `account` stands for every account. */
+/** An empty `account` matches every account. */
 export type Principal =
   | { readonly type: 'account'; readonly account: string }
   | { readonly type: 'user' | 'role'; readonly account: string; readonly path: string; readonly name: string }
@@ -68,7 +68,7 @@ export type Principal =
   | { readonly type: 'canonical' | 'provider' | 'service'; readonly name: string }
 
 export interface Principals {
-  /** NotPrincipal. */
+  /** Whether the element is NotPrincipal. */
   readonly not: boolean
   readonly anybody: boolean
   readonly named: readonly Principal[]
@@ -107,40 +107,42 @@ function principalOf(kind: string, given: string): Principal | undefined {
   if (kind === 'CanonicalUser') return { type: 'canonical', name: value }
   if (kind === 'Service') return /^[a-z0-9.-]+$/.test(value) ? { type: 'service', name: value } : undefined
   if (kind === 'Federated') return /\s|:\/\//.test(value) ? undefined : { type: 'provider', name: value }
-  // An account's number, or a user's id, which stands for an account here.
+  // An account ID or a user ID. Every user is its own account.
   return kind === 'AWS' && !/[/\s]/.test(value) ? { type: 'account', account: value } : undefined
 }
 
 const invalid = (why: string): PolicyError => new PolicyError(`Invalid principal in policy: ${why}`)
 
-/** @param federated whether identity providers may be named: they sign in only through a role's trust policy. @throws PolicyError. */
+/** @param federated whether identity providers are allowed, which is the case only in a trust policy. @throws PolicyError. */
 export function parsePrincipals(value: unknown, not: boolean, federated: boolean): Principals {
   if (value === '*') return { not, anybody: true, named: [] }
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw invalid('it must be "*" or an object')
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw invalid('the principal must be "*" or an object')
   const named: Principal[] = []
   let anybody = false
   for (const [kind, given] of Object.entries(value)) {
     const list: unknown[] = Array.isArray(given) ? given : [given]
     if (list.length === 0) throw invalid(`${quote(kind)} is empty`)
     for (const one of list) {
-      if (typeof one !== 'string' || one === '') throw invalid(`${quote(kind)} must hold strings that are not empty`)
+      if (typeof one !== 'string' || one === '') throw invalid(`${quote(kind)} must contain non-empty strings`)
       if (kind === 'AWS' && one === '*') {
         anybody = true
         continue
       }
       const principal = principalOf(kind, one)
-      if (!principal) throw invalid(`${quote(kind)} with ${quote(one)} is not supported`)
-      if (principal.type === 'provider' && !federated) throw invalid("Federated belongs in a role's trust policy; name the role here")
+      if (!principal) throw invalid(`the value ${quote(one)} is not supported for ${quote(kind)}`)
+      if (principal.type === 'provider' && !federated)
+        throw invalid("Federated can be used only in a role's trust policy; specify the role instead")
       named.push(principal)
     }
   }
-  if (named.length === 0 && !anybody) throw invalid('it is empty')
+  if (named.length === 0 && !anybody) throw invalid('the principal is empty')
   return { not, anybody, named }
 }
 
 /**
- * `broad`: whoever may be meant. `narrow`: only who is certainly meant.
- * `direct`: as narrow, but an account does not stand for sessions of roles. Naming an account only delegates to their own policies.
+ * How an ambiguous principal is matched. `broad` includes every requester that it may refer to. `narrow` includes only requesters that it
+ * certainly refers to. `direct` is like `narrow`, but an account does not include role sessions, because naming an account only delegates
+ * to their policies.
  */
 export type MatchMode = 'broad' | 'narrow' | 'direct'
 
@@ -169,7 +171,7 @@ function isNamed(principal: Principal, who: Requester, reading: MatchMode, budge
       const { type, account, path, name } = principal
       if (name === '*') return !role && isOwnAccount(account)
       if (type === 'role' ? name !== role?.name : !isOwnName(name)) return false
-      // Names are unique whatever the path, so the path may be left out.
+      // Names are unique across all paths, so the path may be omitted.
       return isBroad || (isOwnAccount(account) && (path === '/' || path === (role ?? who).path))
     }
     default:
@@ -177,11 +179,11 @@ function isNamed(principal: Principal, who: Requester, reading: MatchMode, budge
   }
 }
 
-/** Whether a statement speaks of this requester. An exemption by NotPrincipal is always read narrowly. @throws EvaluationError. */
+/** Whether the element includes the requester. An exemption by NotPrincipal is always matched narrowly. @throws EvaluationError. */
 export const includes = ({ not, anybody, named }: Principals, who: Requester, reading: MatchMode, budget: Budget): boolean =>
   (anybody || named.some((one) => isNamed(one, who, not ? 'narrow' : reading, budget))) !== not
 
-/** Whether it names a fixed set of users and roles, and not everyone who can sign. */
+/** Whether the element names a fixed set of users and roles, as opposed to every authenticated user. */
 export const isFixed = ({ not, anybody, named }: Principals): boolean =>
   !not &&
   !anybody &&

@@ -1,10 +1,10 @@
-// Tells whether a policy is public: it lets in people whom it does not name (S3 user guide, "The meaning of 'public'").
+// Public policies: detects a policy that grants access to principals that it does not name (S3 user guide, "The meaning of 'public'").
 import { type AddressRange, parseRange } from './address.ts'
 import type { Condition } from './conditions.ts'
 import type { Policy, Statement } from './policy.ts'
 import { isFixed } from './principals.ts'
 
-/** Keys that, held to fixed values, name those who come in. */
+/** Keys that identify the requester if a condition restricts them to fixed values. */
 const naming = new Set([
   'aws:sourceip',
   'aws:sourcearn',
@@ -16,7 +16,7 @@ const naming = new Set([
 ])
 const fixing = /^(ForAnyValue:)?(StringEquals|StringEqualsIgnoreCase|StringLike|ArnEquals|ArnLike|IpAddress)$/i
 
-/** AWS takes a range of more than a 256th of all addresses for everybody. */
+/** AWS treats a range as public if it is wider than /8 (IPv4) or /32 (IPv6). */
 const isNarrow = ({ bits, prefix }: AddressRange): boolean => prefix >= (bits === 32 ? 8 : 32)
 
 function names({ operator, key, values }: Condition): boolean {

@@ -1,4 +1,4 @@
-// Access explained to administrators: ACLs as radosgw-admin shows them, and a decision with its reasons.
+// Admin commands for access control: ACLs in radosgw-admin's format, and a test that explains an access decision.
 
 import { checkOptions, parseJsonFile, SepiolaError, textOf } from '../../base/mod.ts'
 import { type Grant, ofOwner, type Permission } from '../access/acl.ts'
@@ -18,10 +18,10 @@ import { displayName } from './buckets.ts'
 import { inBucket } from './open-store.ts'
 
 const flags: Readonly<Record<Permission, number>> = { READ: 1, WRITE: 2, READ_ACP: 4, WRITE_ACP: 8, FULL_CONTROL: 15, READ_OBJECTS: 16 }
-/** Ceph's numbers of groups; a grant to one is of type 2, to a user of type 0. */
+/** Ceph's group numbers. A grant has type 2 for a group and type 0 for a user. */
 const groups = { AllUsers: 1, AuthenticatedUsers: 2, LogDelivery: 3 } as const
 
-/** @param given undefined: the private ACL. */
+/** @param given the grants, or undefined for the private ACL. */
 async function aclJson(store: Store, owner: string, given: readonly Grant[] | undefined): Promise<object> {
   const grants = given ?? [ofOwner(owner)]
   const sum = (of: (grant: Grant) => boolean): number => grants.filter(of).reduce((all, { permission }) => all | flags[permission], 0)
@@ -51,7 +51,7 @@ async function aclJson(store: Store, owner: string, given: readonly Grant[] | un
 
 export const objectPolicy = (store: Store, head: Head): Promise<object> => aclJson(store, head.owner, grantsOf(head.acl))
 
-/** The ACL of a bucket, or of an object in it. @throws SepiolaError ENOENT. */
+/** Returns the ACL of a bucket or, if `key` is given, of an object, as `radosgw-admin policy` prints it. @throws SepiolaError ENOENT. */
 export function policy(store: Store, bucketName: string, key: string | undefined): Promise<object> {
   return inBucket(
     bucketName,
@@ -66,17 +66,17 @@ export function policy(store: Store, bucketName: string, key: string | undefined
 
 export interface AccessTest {
   readonly bucket: string
-  /** Undefined: the bucket itself is asked for. */
+  /** The object key. If undefined, the request is for the bucket itself. */
   readonly key: string | undefined
-  /** With or without `s3:` before it. */
+  /** The action, with or without the `s3:` prefix. */
   readonly action: string
-  /** Undefined: somebody who has not signed. */
+  /** The ID of the requesting user. If undefined, the request is anonymous. */
   readonly uid: string | undefined
-  /** Set: somebody who acts in this role. */
+  /** If set, the request comes from a session of this role. */
   readonly role?: string | undefined
-  /** KEY=VALUE, as a request would say them. */
+  /** The request's condition keys, each as KEY=VALUE. */
   readonly conditions: readonly string[]
-  /** In place of the policy that the bucket has. */
+  /** A policy to evaluate instead of the stored bucket policy. */
   readonly document: Uint8Array | undefined
 }
 
@@ -84,7 +84,7 @@ function keysOf(given: readonly string[], context: RequestContext, head: Head | 
   const values = new Map<string, string[]>()
   for (const one of given) {
     const at = one.indexOf('=')
-    if (at < 1) throw new SepiolaError('EINVAL', `'${one}' is no condition: KEY=VALUE, as in aws:SourceIp=192.0.2.1`)
+    if (at < 1) throw new SepiolaError('EINVAL', `invalid condition '${one}': expected KEY=VALUE, for example aws:SourceIp=192.0.2.1`)
     const name = one.slice(0, at).toLowerCase()
     values.set(name, [...(values.get(name) ?? []), one.slice(at + 1)])
   }
@@ -113,7 +113,9 @@ async function requesterFor(store: Store, { uid, role: name }: AccessTest): Prom
   return store.roles.requesterOf(role, uid ?? '', 'test')
 }
 
-/** What the gateway would decide, and why. @throws SepiolaError ENOENT (bucket or user), EINVAL. */
+/**
+ * Returns the gateway's decision for a hypothetical request, with the reason. @throws SepiolaError ENOENT (bucket, user or role), EINVAL.
+ */
 export async function testAccess(store: Store, test: AccessTest): Promise<object> {
   checkOptions(test, {
     bucket: 'string',
@@ -127,7 +129,8 @@ export async function testAccess(store: Store, test: AccessTest): Promise<object
   return inBucket(test.bucket, async () => {
     const bucket = await store.buckets.get(test.bucket)
     const action = test.action.includes(':') ? test.action : `s3:${test.action}`
-    if (!isKnownAction(new Pattern(action.toLowerCase()))) throw new SepiolaError('EINVAL', `'${test.action}' is no action of S3`)
+    if (!isKnownAction(new Pattern(action.toLowerCase())))
+      throw new SepiolaError('EINVAL', `unknown S3 action '${test.action}': expected an action such as s3:GetObject`)
     const who = await requesterFor(store, test)
     const head = test.key === undefined ? undefined : await store.objects.peek(bucket, test.key)
     const object: ObjectAccess | undefined = head && { owner: head.owner, acl: grantsOf(head.acl) }

@@ -1,4 +1,4 @@
-// Buckets as a whole: removed with all that is in them, given to other users, renamed, listed.
+// Admin commands for buckets: remove, link, unlink, change the owner, and list. Also renames and checks users.
 import { checkOptions, forEachLimit, SepiolaError } from '../../base/mod.ts'
 import type { Version } from '../bucket/history.ts'
 import { type Bucket, ownedBy } from '../bucket/layout.ts'
@@ -12,13 +12,13 @@ import { inBucket } from './open-store.ts'
 import { objectsOf } from './usage.ts'
 
 export interface BulkOptions {
-  /** How many objects at once. */
+  /** The number of objects to process concurrently. Default: 32. */
   readonly atOnce?: number | undefined
   readonly signal?: AbortSignal | undefined
   readonly onProgress?: ((done: number) => void) | undefined
 }
 const CONCURRENCY = 32
-/** Clients may write while a bucket is being emptied. */
+/** The maximum number of attempts to empty a bucket. Clients may write to it in the meantime. */
 const ROUNDS = 5
 
 async function forEachObject(
@@ -39,7 +39,10 @@ async function forEachObject(
   return done
 }
 
-/** Its unfinished uploads go with it. @returns its id. @throws SepiolaError ENOENT, ENOTEMPTY. */
+/**
+ * Removes a bucket and aborts its incomplete multipart uploads. With `purge`, also deletes its objects. @returns the bucket ID. @throws
+ * SepiolaError ENOENT, ENOTEMPTY.
+ */
 export async function removeBucket(store: Store, name: string, options: BulkOptions & { readonly purge: boolean }): Promise<string> {
   checkOptions(options, { atOnce: 'number', signal: 'signal', onProgress: 'function', purge: 'boolean' })
   const { purge, ...work } = options
@@ -64,28 +67,38 @@ export async function removeBucket(store: Store, name: string, options: BulkOpti
         return bucket.id
       } catch (error) {
         if (!(error instanceof S3Error && error.code === 'BucketNotEmpty')) throw error
-        if (!purge) throw new SepiolaError('ENOTEMPTY', `bucket '${name}' has objects: --purge-objects removes them, too`)
+        if (!purge)
+          throw new SepiolaError(
+            'ENOTEMPTY',
+            `cannot remove bucket '${name}': it is not empty; use --purge-objects to delete its objects too`,
+          )
         if (round === ROUNDS)
           throw new SepiolaError(
             'ENOTEMPTY',
-            `bucket '${name}' is being written to: new objects come as others go; 'sepiola user suspend' stops its owner`,
+            `cannot remove bucket '${name}': clients are still writing to it; stop them, or suspend its owner with 'sepiola user suspend'`,
           )
       }
     }
   })
 }
 
-/** @throws SepiolaError ENOENT (bucket or user), EEXIST, EINVAL. */
+/** Makes a user the owner of a bucket, and optionally renames the bucket. @throws SepiolaError ENOENT (bucket or user), EEXIST, EINVAL. */
 export function linkBucket(store: Store, name: string, uid: string, newName?: string): Promise<Bucket> {
   return inBucket(name, async () => {
     await store.users.info(uid)
-    if (newName !== undefined && !isBucketName(newName)) throw new SepiolaError('EINVAL', `'${newName}' is no name for a bucket`)
+    if (newName !== undefined && !isBucketName(newName))
+      throw new SepiolaError(
+        'EINVAL',
+        `invalid bucket name '${newName}': expected 3 to 63 lower-case letters, digits, '.' or '-' that follow S3's naming rules`,
+      )
     const bucket = await store.buckets.give(name, uid)
     return newName === undefined || newName === name ? bucket : store.buckets.rename(name, newName)
   })
 }
 
-/** Takes a bucket out of the user's list; it stays theirs. @throws SepiolaError ENOENT, EINVAL when it is another's. */
+/**
+ * Removes a bucket from a user's bucket list. The owner does not change. @throws SepiolaError ENOENT, or EINVAL if another user owns it.
+ */
 export function unlinkBucket(store: Store, name: string, uid: string): Promise<void> {
   return inBucket(name, async () => {
     await store.users.info(uid)
@@ -96,7 +109,10 @@ export function unlinkBucket(store: Store, name: string, uid: string): Promise<v
   })
 }
 
-/** Links a bucket and makes its objects the user's; those after `marker`. @returns how many objects it has looked at. @throws as linkBucket. */
+/**
+ * Makes a user the owner of a bucket and of its objects after the key `marker`. @returns the number of objects examined. @throws the errors
+ * of `linkBucket`.
+ */
 export async function chownBucket(store: Store, name: string, uid: string, marker: string, work: BulkOptions): Promise<number> {
   checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return inBucket(name, async () => {
@@ -116,23 +132,26 @@ export async function chownBucket(store: Store, name: string, uid: string, marke
 const givenTo = (version: Version, owner: string): Version => ({ ...version, entry: { ...version.entry, owner } }) as Version
 const isGone = (error: unknown): boolean => error instanceof S3Error && (error.code === 'NoSuchKey' || error.code === 'NoSuchVersion')
 
-/** Gives a user another id, with its keys, buckets and objects; requests may be refused meanwhile. @throws SepiolaError ENOENT, EEXIST, EINVAL. */
+/**
+ * Changes a user's ID, keeping its keys, buckets and objects. Requests may be denied during the rename. @throws SepiolaError ENOENT,
+ * EEXIST, EINVAL.
+ */
 export async function renameUser(store: Store, uid: string, newUid: string, work: BulkOptions): Promise<User> {
   checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return store.users.rename(uid, newUid, async () => {
     await store.events.topics.rename(await store.users.info(uid), newUid)
-    // Also what the new id has: an earlier attempt may have come no further than the bucket itself.
+    // Include the buckets of the new ID: an interrupted attempt may have transferred a bucket but not its objects.
     const owned = [...(await store.buckets.list(uid)), ...(await store.buckets.list(newUid))]
     for (const name of new Set(owned.map((bucket) => bucket.name))) await chownBucket(store, name, newUid, '', work)
   })
 }
 
-// As Ceph's index has them.
+// The flags of Ceph's bucket index entries.
 const VERSION_FLAG = 1
 const CURRENT_FLAG = 2
 const MARKER_FLAG = 4
 
-/** As radosgw-admin bucket list --bucket prints it. @throws SepiolaError ENOENT. */
+/** Lists up to about `max` objects after a key, as `radosgw-admin bucket list --bucket` prints them. @throws SepiolaError ENOENT. */
 export function listBucket(
   store: Store,
   name: string,
@@ -150,7 +169,7 @@ export function listBucket(
     const objects: object[] = []
     let last = ''
     for await (const { key, id, marker, latest, entry } of objectsOf(store, bucket, after)) {
-      // The next page begins behind a key: all versions of one are on the same.
+      // The next page starts after a key, so all versions of a key must be on the same page.
       if (objects.length >= max && key !== last) return { objects, next: last }
       last = key
       const { size, mtimeMs, etag, owner } = entry
@@ -180,7 +199,7 @@ export function listBucket(
   })
 }
 
-/** A user's name for people; the uid when the user is gone. */
+/** Returns a user's display name, or the user ID if the user no longer exists. */
 export async function displayName(store: Store, uid: string): Promise<string> {
   try {
     return (await store.users.info(uid)).displayName
@@ -190,7 +209,7 @@ export async function displayName(store: Store, uid: string): Promise<string> {
   }
 }
 
-/** The RADOS objects that a bucket's objects are in. @throws SepiolaError ENOENT. */
+/** Lists the RADOS objects that store a bucket's objects. @throws SepiolaError ENOENT. */
 export async function* radosObjectsOf(store: Store, name: string): AsyncGenerator<string> {
   const bucket = await inBucket(name, () => store.buckets.get(name))
   for await (const { key, id, marker } of objectsOf(store, bucket)) {
@@ -209,7 +228,10 @@ export interface BucketListMismatch {
   readonly bucket: string
   readonly what: 'is not there' | 'belongs to another' | 'is not listed'
 }
-/** Compares a user's list with the buckets' own records. @throws SepiolaError ENOENT. */
+/**
+ * Compares a user's bucket list with the bucket records, and returns the differences. With `fix`, repairs the list. @throws SepiolaError
+ * ENOENT.
+ */
 export async function checkUser(store: Store, uid: string, fix: boolean): Promise<BucketListMismatch[]> {
   await store.users.info(uid)
   const wrong: BucketListMismatch[] = []

@@ -1,4 +1,4 @@
-// Compares a bucket's index with its heads, and mends it after them.
+// `radosgw-admin bucket check`: compares a bucket index with the head objects, and repairs the index from them.
 
 import { pb } from '../../../proto/mod.ts'
 import { checkOptions, forEachLimit } from '../../base/mod.ts'
@@ -14,13 +14,13 @@ import { count, newTally, objectsOf, type Tally, uploadsOf, uploadUsage, usageJs
 const CONCURRENCY = 32
 
 export interface CheckOptions extends BulkOptions {
-  /** Mend what is wrong. */
+  /** Whether to repair the problems that are found. */
   readonly fix: boolean
-  /** Look at every head, also at those that the index does not name: reads the names of all objects in the pool. */
+  /** Whether to check every head object, including unindexed ones. This lists all objects in the data pool. */
   readonly heads: boolean
 }
 
-/** As radosgw-admin bucket check prints it: what the index counts, and what there is. @throws SepiolaError ENOENT. */
+/** Returns the totals in the index and the calculated totals, as `radosgw-admin bucket check` prints them. @throws SepiolaError ENOENT. */
 export async function checkBucket(store: Store, name: string, options: CheckOptions): Promise<object> {
   checkOptions(options, { fix: 'boolean', heads: 'boolean', atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return inBucket(name, async () => {
@@ -45,7 +45,7 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
   })
 }
 
-/** Entries of delete markers as well. */
+/** Lists all index entries, including delete markers. */
 async function* indexEntries({ context }: Store, bucket: Bucket): AsyncGenerator<[string, DirEntry]> {
   for (let shard = 0; shard < bucket.shards; shard++) {
     for (const prefix of bucket.versioning === '' ? ['k'] : ['k', 'o']) {
@@ -55,7 +55,7 @@ async function* indexEntries({ context }: Store, bucket: Bucket): AsyncGenerator
   }
 }
 
-/** Counts a key's newest version, and those that are behind it. */
+/** Adds all versions of a key to the tally. */
 async function countKey(
   { context }: Store,
   bucket: Bucket,
@@ -72,7 +72,7 @@ async function countKey(
   }
 }
 
-/** Uploads that the index names and that are not there: a crash may leave such. */
+/** Finds uploads that are in the index but have no record, which can happen after a crash. */
 async function danglingUploads(store: Store, bucket: Bucket, fix: boolean): Promise<string[]> {
   const found: string[] = []
   for await (const { key, uploadId } of uploadsOf(store, bucket)) {
@@ -83,7 +83,7 @@ async function danglingUploads(store: Store, bucket: Bucket, fix: boolean): Prom
   return found
 }
 
-/** @returns the keys on which index and heads disagree, in order. */
+/** @returns the sorted keys whose index entry differs from the head. */
 async function compareHeads(
   store: Store,
   bucket: Bucket,

@@ -1,14 +1,14 @@
-// `radosgw-admin gc`: lists and removes what deleted objects have left.
+// `radosgw-admin gc list`: lists the data of deleted objects that awaits garbage collection.
 import { extentsOf } from '../bucket/stripes.ts'
 import type { Store } from '../store.ts'
 
-/** @param all also what has yet to wait, for the sake of its readers. */
+/** Lists the garbage that is due for collection. @param all also lists garbage whose grace period for readers has not ended. */
 export async function garbageList(store: Store, all: boolean): Promise<object[]> {
   const data = store.context.pools.data.poolName
   const found: object[] = []
   for await (const { name, dueMs, entry } of store.gc.entries()) {
     const isDue = dueMs <= store.context.env.clock.now()
-    // A claim on stripes that are being written is no garbage, unless nobody has renewed it.
+    // Stripes that are being written are not garbage, unless their lease has expired.
     if (!isDue && !(all && entry.garbage)) continue
     const pieces = entry.pieces ?? []
     const size = pieces.reduce((sum, piece) => sum + (piece.size ?? 0), 0)

@@ -1,4 +1,4 @@
-// Lifecycle rules, as radosgw-admin lc shows them and carries them out.
+// `radosgw-admin lc`: lists and runs lifecycle rules.
 import { SepiolaError } from '../../base/mod.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { activeRules, invalidRules, type LifecycleRule, type Transition } from '../lifecycle/rules.ts'
@@ -8,7 +8,7 @@ import { inBucket } from './open-store.ts'
 /** Stored rules that do not run, each with the reason. The field is absent if all rules are valid. */
 const invalidJson = (bucket: Bucket): object => (invalidRules(bucket).length > 0 ? { invalid_rules: invalidRules(bucket) } : {})
 
-/** The buckets that have enabled or invalid rules. */
+/** Lists the buckets that have enabled or invalid lifecycle rules. */
 export async function lifecycleList(store: Store): Promise<object[]> {
   return (await store.lifecycle.bucketsWithRules()).map((bucket) => ({
     bucket: bucket.name,
@@ -45,7 +45,7 @@ const ruleJson = ({ id, prefix, tags, largerThan, smallerThan, ...rule }: Lifecy
   },
 })
 
-/** The rules in force. @throws SepiolaError ENOENT. */
+/** Returns a bucket's enabled lifecycle rules. @throws SepiolaError ENOENT. */
 export function lifecycleGet(store: Store, name: string): Promise<object> {
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
@@ -53,10 +53,13 @@ export function lifecycleGet(store: Store, name: string): Promise<object> {
   })
 }
 
-/** Carries out the rules of one bucket or of all, as they stand now or on a day. @throws SepiolaError ENOENT, EINVAL. */
+/**
+ * Runs the lifecycle rules of one bucket or of all buckets. @param at the date to evaluate the rules at. Default: now. @throws SepiolaError
+ * ENOENT, EINVAL.
+ */
 export async function lifecycleProcess(store: Store, name?: string, at?: string): Promise<object[]> {
   const atMs = at === undefined ? store.context.env.clock.now() : Date.parse(at)
-  if (Number.isNaN(atMs)) throw new SepiolaError('EINVAL', `'${at}' is no date, like 2027-02-01, or 2027-02-01T12:00Z`)
+  if (Number.isNaN(atMs)) throw new SepiolaError('EINVAL', `invalid date '${at}': expected a date such as 2027-02-01 or 2027-02-01T12:00Z`)
   const names = name === undefined ? (await store.lifecycle.bucketsWithRules()).map((bucket) => bucket.name) : [name]
   const done: object[] = []
   for (const one of names) {

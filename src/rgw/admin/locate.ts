@@ -1,4 +1,4 @@
-// Finds all places of an S3 object: the bucket's record, the index entry, the head with the first bytes, the stripes with the others.
+// Locates the RADOS objects of an S3 object: the bucket record, the index entry, the head and the stripes.
 import { SepiolaError } from '../../base/mod.ts'
 import { entryKey, historyName, shardName, shardOf } from '../bucket/layout.ts'
 import { extentsOf } from '../bucket/stripes.ts'
@@ -9,7 +9,7 @@ import type { Store } from '../store.ts'
 export interface S3ObjectExtent {
   readonly pool: string
   readonly oid: string
-  /** Bytes: within the RADOS object, and where they lie in the S3 object. */
+  /** The byte range within the RADOS object. `at` is its offset within the S3 object. */
   readonly offset: number
   readonly length: number
   readonly at: number
@@ -17,15 +17,15 @@ export interface S3ObjectExtent {
 export interface S3ObjectLocation {
   readonly bucketId: string
   readonly record: { readonly pool: string; readonly namespace: string; readonly oid: string }
-  /** Where a listing finds the key; `listed`: it is there now. */
+  /** The index entry of the key. `listed` is true if the entry currently exists. */
   readonly index: { readonly pool: string; readonly oid: string; readonly shard: number; readonly key: string; readonly listed: boolean }
-  /** What names the newest version: of a key with a history. */
+  /** The history object and the version ID, if the key has a version history. */
   readonly history?: { readonly pool: string; readonly oid: string; readonly version: string } | undefined
   readonly head: { readonly pool: string; readonly oid: string; readonly size: number; readonly etag: string; readonly parts: number }
   readonly extents: readonly S3ObjectExtent[]
 }
 
-/** @throws SepiolaError ENOENT naming what is not there. */
+/** Returns the RADOS objects that store an S3 object. @throws SepiolaError ENOENT if the bucket, object or version does not exist. */
 export async function whereIsS3Object(store: Store, bucketName: string, key: string, versionId?: string): Promise<S3ObjectLocation> {
   const { pools } = store.context
   try {
@@ -55,8 +55,8 @@ export async function whereIsS3Object(store: Store, bucketName: string, key: str
     if (!(error instanceof S3Error)) throw error
     const what =
       error.code === 'NoSuchBucket'
-        ? `there is no bucket '${bucketName}'`
-        : `bucket '${bucketName}' has no object '${key}'${versionId === undefined ? '' : ` of version '${versionId}'`}`
+        ? `bucket '${bucketName}' does not exist`
+        : `${versionId === undefined ? '' : `version '${versionId}' of `}object '${key}' does not exist in bucket '${bucketName}'`
     throw new SepiolaError('ENOENT', what, { cause: error })
   }
 }

@@ -1,4 +1,4 @@
-// Single objects of the gateway, as radosgw-admin shows, writes and removes them.
+// `radosgw-admin object`: inspects, writes, removes and reindexes single objects.
 
 import { SepiolaError } from '../../base/mod.ts'
 import { newTag } from '../bucket/context.ts'
@@ -12,7 +12,7 @@ import { whereIsS3Object } from './locate.ts'
 import { inBucket } from './open-store.ts'
 import { noPlacement } from './usage.ts'
 
-/** Each piece is a rule: tails are named by the tag in `override_prefix`. */
+/** Builds a manifest in Ceph's format. Each piece becomes a rule whose `override_prefix` is the tag in the names of its stripes. */
 function manifestOf(bucket: Bucket, head: Head, pieces: readonly Piece[]): object {
   let at = head.headSize
   const rules = pieces.map(({ number, size, stripeSize, tag }) => {
@@ -63,7 +63,7 @@ function attrsOf({ metadata, checksum }: Head): Record<string, string> {
   return Object.fromEntries(all.filter(([, value]) => value !== '').map(([name, value]) => [`user.rgw.${name}`, value]))
 }
 
-/** @throws SepiolaError ENOENT. */
+/** Returns an object's metadata, as `radosgw-admin object stat` prints it. @throws SepiolaError ENOENT. */
 export function objectStat(store: Store, bucketName: string, key: string, versionId?: string): Promise<object> {
   return inBucket(
     bucketName,
@@ -86,7 +86,7 @@ export function objectStat(store: Store, bucketName: string, key: string, versio
   )
 }
 
-/** The RADOS objects that the data is in, in order. @throws SepiolaError ENOENT. */
+/** Lists the RADOS objects that store an object's data, in order. @throws SepiolaError ENOENT. */
 export async function objectManifest(store: Store, bucketName: string, key: string, versionId?: string): Promise<object> {
   const { head, extents } = await whereIsS3Object(store, bucketName, key, versionId)
   return {
@@ -95,7 +95,7 @@ export async function objectManifest(store: Store, bucketName: string, key: stri
   }
 }
 
-/** @throws SepiolaError ENOENT. */
+/** Deletes an object or one version of it. @throws SepiolaError ENOENT. */
 export function removeObject(store: Store, bucketName: string, key: string, versionId?: string): Promise<void> {
   const mustBeThere = (head: Head | undefined): void => {
     if (!head) throw new S3Error('NoSuchKey')
@@ -106,17 +106,18 @@ export function removeObject(store: Store, bucketName: string, key: string, vers
   return inBucket(bucketName, remove, key)
 }
 
-/** The owner is the bucket's. @throws SepiolaError ENOENT, EINVAL. */
+/** Writes an object that belongs to the bucket owner. @throws SepiolaError ENOENT, EINVAL. */
 export function putObject(store: Store, bucketName: string, key: string, data: Uint8Array): Promise<void> {
   return inBucket(bucketName, async () => {
     const bytes = Buffer.byteLength(key)
-    if (bytes === 0 || bytes > KEY_MAX_BYTES) throw new SepiolaError('EINVAL', `an object's name has 1 to ${KEY_MAX_BYTES} bytes`)
+    if (bytes === 0 || bytes > KEY_MAX_BYTES)
+      throw new SepiolaError('EINVAL', `invalid object name: expected 1 to ${KEY_MAX_BYTES} bytes, got ${bytes}`)
     const bucket = await store.buckets.get(bucketName)
     await store.objects.put(bucket, key, uploadOfBytes(data), { metadata: {}, owner: bucket.owner })
   })
 }
 
-/** Makes the index say of a key what its head says. @throws SepiolaError ENOENT. */
+/** Rebuilds the index entry of a key from its head object. @throws SepiolaError ENOENT. */
 export function reindexObject(store: Store, bucketName: string, key: string): Promise<void> {
   return inBucket(bucketName, async () => store.index.reconcile(await store.buckets.get(bucketName), key, newTag(store.context)))
 }

@@ -1,4 +1,4 @@
-// The gateway's store without a gateway, for the command line, and S3's errors as commands tell them.
+// Opens the gateway's store for admin commands, without a running gateway, and converts S3 errors to command errors.
 import { type ErrorCode, Options, SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { defaultLimits } from '../bucket/context.ts'
@@ -6,7 +6,7 @@ import { type S3Code, S3Error } from '../common/errors.ts'
 import { ensurePools, type RgwRados } from '../common/rados.ts'
 import { Store } from '../store.ts'
 
-/** The store over a connection. It collects no garbage by itself; `stop` completes the index. */
+/** Opens the store on a RADOS connection, without background garbage collection. Call `stop` to flush pending index updates. */
 export async function openStore(env: Pick<Env, 'clock' | 'timers' | 'random'>, rados: RgwRados): Promise<Store> {
   const store = new Store({ env, pools: await ensurePools(rados), options: new Options(), log: silentLogger, limits: defaultLimits })
   await store.checkZone()
@@ -25,7 +25,7 @@ const codes: Partial<Record<S3Code, ErrorCode>> = {
   SlowDown: 'EAGAIN',
 }
 
-/** @throws SepiolaError in place of S3Error. */
+/** Runs an action on a bucket. @throws SepiolaError instead of S3Error. */
 export async function inBucket<T>(bucket: string, act: () => Promise<T>, key = ''): Promise<T> {
   try {
     return await act()
@@ -33,9 +33,9 @@ export async function inBucket<T>(bucket: string, act: () => Promise<T>, key = '
     if (!(error instanceof S3Error)) throw error
     const { code, message } = error
     const texts: Partial<Record<S3Code, string>> = {
-      NoSuchBucket: `there is no bucket '${bucket}'`,
-      NoSuchKey: `bucket '${bucket}' has no object '${key}'`,
-      BucketAlreadyExists: `there is a bucket '${error.fields['BucketName']}' already`,
+      NoSuchBucket: `bucket '${bucket}' does not exist`,
+      NoSuchKey: `object '${key}' does not exist in bucket '${bucket}'`,
+      BucketAlreadyExists: `bucket '${error.fields['BucketName']}' already exists`,
     }
     throw new SepiolaError(codes[code] ?? 'EINVAL', texts[code] ?? message, { cause: error })
   }

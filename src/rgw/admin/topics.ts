@@ -1,4 +1,4 @@
-// Topics and buckets' notifications, as radosgw-admin shows and removes them.
+// Admin commands that show topics and bucket notifications in radosgw-admin's format.
 import { SepiolaError } from '../../base/mod.ts'
 import { notificationsOf } from '../events/configuration.ts'
 import { type Topic, topicArn } from '../events/topics.ts'
@@ -15,14 +15,14 @@ const topicJson = ({ name, owner, attributes }: Topic): object => ({
 
 export const topicList = async ({ events }: Store): Promise<object> => ({ topics: (await events.topics.all()).map(topicJson) })
 
-/** @throws SepiolaError ENOENT. */
+/** Returns a topic, as `radosgw-admin topic get` prints it. @throws SepiolaError ENOENT. */
 export async function topicGet({ events }: Store, name: string): Promise<object> {
   const topic = await events.topics.find(name)
-  if (!topic) throw new SepiolaError('ENOENT', `there is no topic '${name}'`)
+  if (!topic) throw new SepiolaError('ENOENT', `topic '${name}' does not exist`)
   return topicJson(topic)
 }
 
-/** @throws SepiolaError ENOENT. */
+/** Lists a bucket's notifications. @throws SepiolaError ENOENT. */
 export const notificationList = ({ buckets }: Store, name: string): Promise<object> =>
   inBucket(name, async () => ({
     notifications: notificationsOf(await buckets.get(name)).map(({ id, topicArn, events, ...filter }) => {

@@ -1,4 +1,4 @@
-// Statistics of buckets and users as radosgw-admin prints them, counted from the index at each call.
+// Bucket and user statistics in radosgw-admin's format. Every call computes them from the bucket index.
 import { forEachLimit } from '../../base/mod.ts'
 import { type Bucket, shardName } from '../bucket/layout.ts'
 import { listUploads } from '../bucket/list.ts'
@@ -6,16 +6,16 @@ import { allVersions, type ListedVersion } from '../bucket/list-versions.ts'
 import type { Store } from '../store.ts'
 import { inBucket } from './open-store.ts'
 
-/** Of one kind of entries. */
+/** The totals for one kind of index entry. */
 export interface Tally {
   objects: number
   bytes: number
-  /** Each object's size rounded up to whole blocks. */
+  /** The sum of the object sizes, each rounded up to whole blocks. */
   rounded: number
 }
 export interface Usage {
   readonly main: Tally
-  /** Uploads that are not finished, with the parts that they have. */
+  /** Incomplete multipart uploads and their parts. */
   readonly uploads: Tally
 }
 
@@ -29,7 +29,7 @@ export function count(tally: Tally, size: number): void {
   tally.rounded += Math.ceil(size / BLOCK) * BLOCK
 }
 
-/** Every object, or every version of each, in the order of keys; `after` this one. */
+/** Lists every version of every object in key order, starting after the key `after`. */
 export const objectsOf = ({ context, index }: Store, bucket: Bucket, after = ''): AsyncGenerator<ListedVersion> =>
   allVersions(context, index, bucket, { after })
 
@@ -49,7 +49,7 @@ export async function usageOf(store: Store, bucket: Bucket): Promise<Usage> {
   return { main, uploads: await uploadUsage(store, bucket) }
 }
 
-/** Unfinished uploads, and the bytes of the parts that they have. */
+/** Counts the incomplete multipart uploads and the bytes of their parts. */
 export async function uploadUsage(store: Store, bucket: Bucket): Promise<Tally> {
   const uploads = newTally()
   const open: { key: string; uploadId: string }[] = []
@@ -82,7 +82,7 @@ export const usageJson = ({ main, uploads }: Usage): object => ({
 export const noQuota = { enabled: false, check_on_raw: false, max_size: -1, max_size_kb: 0, max_objects: -1 }
 export const noPlacement = { data_pool: '', data_extra_pool: '', index_pool: '' }
 
-/** As radosgw-admin bucket stats prints it. @throws SepiolaError ENOENT. */
+/** Returns a bucket's statistics, as `radosgw-admin bucket stats` prints them. @throws SepiolaError ENOENT. */
 export function bucketStats(store: Store, name: string): Promise<object> {
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
@@ -119,7 +119,7 @@ export function bucketStats(store: Store, name: string): Promise<object> {
   })
 }
 
-/** Those of a user's list that are there. */
+/** Lists the buckets in a user's bucket list that still exist. */
 async function* bucketsOf({ buckets }: Store, uid: string): AsyncGenerator<Bucket> {
   for (const { name } of await buckets.list(uid)) {
     const bucket = await buckets.find(name)
@@ -127,7 +127,7 @@ async function* bucketsOf({ buckets }: Store, uid: string): AsyncGenerator<Bucke
   }
 }
 
-/** As radosgw-admin user stats prints it. @throws SepiolaError ENOENT. */
+/** Returns a user's statistics, as `radosgw-admin user stats` prints them. @throws SepiolaError ENOENT. */
 export async function userStats(store: Store, uid: string): Promise<object> {
   await store.users.info(uid)
   const total = newTally()
@@ -151,11 +151,11 @@ export async function userStats(store: Store, uid: string): Promise<object> {
   }
 }
 
-/** Above it, a shard of the index is said to be full; rgw_safe_max_objects_per_shard. */
+/** The number of objects above which an index shard is reported as full (Ceph's rgw_safe_max_objects_per_shard). */
 const SAFE_PER_SHARD = 100 * 1024
 const WARN_PERCENT = 90
 
-/** How full the indexes are, user by user, as radosgw-admin bucket limit check prints it. */
+/** Reports how full each user's bucket indexes are, as `radosgw-admin bucket limit check` prints it. */
 export async function limitCheck(store: Store, uids: readonly string[], warningsOnly: boolean): Promise<object[]> {
   const found: object[] = []
   for (const uid of uids) {

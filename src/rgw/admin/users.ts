@@ -1,4 +1,4 @@
-// Subusers and capabilities of users, as radosgw-admin gives and takes them.
+// Admin commands for users: subusers, capabilities and attached policies, as in radosgw-admin.
 import { checkOptions, SepiolaError } from '../../base/mod.ts'
 import { managedPolicy, subuserPermissions } from '../access/identity.ts'
 import type { AccessKey, NameValue, User } from '../identity/users.ts'
@@ -11,7 +11,7 @@ const capTypes =
     ' ',
   )
 
-/** `users=read, write; roles=*` */
+/** Parses capabilities such as `users=read, write; roles=*`. */
 function parseCaps(text: string): NameValue[] {
   return text
     .split(';')
@@ -19,16 +19,16 @@ function parseCaps(text: string): NameValue[] {
     .map((part) => {
       const [name = '', given = '*'] = part.split('=').map((one) => one.trim())
       const all = given.split(/[\s,]+/).filter((one) => one !== '')
-      if (!capTypes.includes(name)) throw invalid(`'${name}' is no capability: ${capTypes.join(', ')}`)
+      if (!capTypes.includes(name)) throw invalid(`unknown capability '${name}': expected one of ${capTypes.join(', ')}`)
       if (all.length === 0 || all.some((one) => !['*', 'read', 'write'].includes(one)))
-        throw invalid(`${name}=${given}: it is read, write or *`)
+        throw invalid(`invalid permission '${given}' for capability '${name}': expected read, write or *`)
       return { name, value: all.includes('*') || new Set(all).size === 2 ? '*' : (all[0] as string) }
     })
 }
 const bits = (value: string | undefined): number => (value === '*' ? 3 : value === 'read' ? 1 : value === 'write' ? 2 : 0)
 const capOf = (sum: number): string => ['', 'read', 'write', '*'][sum] as string
 
-/** @throws SepiolaError ENOENT, EINVAL. */
+/** Adds or removes a user's capabilities, such as `users=read; roles=*`. @throws SepiolaError ENOENT, EINVAL. */
 export function changeCaps(store: Store, uid: string, text: string, add: boolean): Promise<User> {
   const given = parseCaps(text)
   return store.users.update(uid, (user) => {
@@ -42,26 +42,27 @@ export function changeCaps(store: Store, uid: string, text: string, add: boolean
   })
 }
 
-/** `alice:reader`, or `reader` beside the user's id. */
+/** Parses a subuser name: `alice:reader`, or `reader` if `uid` is given. @throws SepiolaError EINVAL. */
 export function subuserNames(uid: string | undefined, text: string): { uid: string; name: string } {
   const at = text.indexOf(':')
   const [owner, name] = at < 0 ? [uid, text] : [text.slice(0, at), text.slice(at + 1)]
-  if (!owner || (uid !== undefined && uid !== owner)) throw invalid(`'${text}' is no subuser: UID:NAME`)
-  if (!/^[\w.-]{1,64}$/.test(name)) throw invalid(`'${name}' is no name for a subuser: 1 to 64 letters, digits and . _ -`)
+  if (!owner || (uid !== undefined && uid !== owner)) throw invalid(`invalid subuser '${text}': expected ${uid ?? 'UID'}:NAME`)
+  if (!/^[\w.-]{1,64}$/.test(name)) throw invalid(`invalid subuser name '${name}': expected 1 to 64 letters, digits, '.', '_' or '-'`)
   return { uid: owner, name }
 }
 
 export interface SubuserChange {
-  /** read, write, readwrite or full; undefined leaves it, or gives none. */
+  /** The access level: read, write, readwrite or full. If undefined, an existing subuser keeps its level and a new one has no access. */
   readonly access?: string | undefined
   readonly key?: Pick<Partial<AccessKey>, 'accessKey' | 'secretKey'> | undefined
   readonly swiftKey?: Pick<Partial<AccessKey>, 'secretKey'> | undefined
 }
-/** Makes a subuser, or changes it. @throws SepiolaError ENOENT, EINVAL. */
+/** Creates or modifies a subuser. @throws SepiolaError ENOENT, EINVAL. */
 export async function setSubuser(store: Store, uid: string, name: string, options: SubuserChange, mustBeThere = false): Promise<User> {
   checkOptions(options, { access: 'string', key: 'object', swiftKey: 'object' })
   const { access, key, swiftKey } = options
-  if (access !== undefined && !subuserPermissions.includes(access)) throw invalid(`--access is ${subuserPermissions.join(', ')}`)
+  if (access !== undefined && !subuserPermissions.includes(access))
+    throw invalid(`invalid value '${access}' for --access: expected one of ${subuserPermissions.join(', ')}`)
   const user = await store.users.update(uid, (current) => {
     const before = current.subusers.find((one) => one.name === name)
     if (mustBeThere && !before) throw new SepiolaError('ENOENT', `user '${uid}' has no subuser '${name}'`)
@@ -71,17 +72,17 @@ export async function setSubuser(store: Store, uid: string, name: string, option
   if (swiftKey) return store.users.setSwiftKey(uid, name, swiftKey.secretKey)
   return key ? store.users.addKey(uid, { ...key, subuser: name }) : user
 }
-/** With its keys. @throws SepiolaError ENOENT. */
+/** Removes a subuser and its keys. @throws SepiolaError ENOENT. */
 export async function removeSubuser(store: Store, uid: string, name: string): Promise<User> {
   const { keys, subusers } = await store.users.info(uid)
   if (!subusers.some((one) => one.name === name)) throw new SepiolaError('ENOENT', `user '${uid}' has no subuser '${name}'`)
   for (const key of keys.filter((one) => one.subuser === name)) await store.users.removeKey(uid, key.accessKey)
   return store.users.update(uid, (user) => ({ ...user, subusers: without(user.subusers, name), swiftKeys: without(user.swiftKeys, name) }))
 }
-/** @throws SepiolaError ENOENT. */
+/** Removes a subuser's Swift key. @throws SepiolaError ENOENT. */
 export function removeSwiftKey(store: Store, uid: string, name: string): Promise<User> {
   return store.users.update(uid, (user) => {
-    if (!user.swiftKeys.some((one) => one.name === name)) throw new SepiolaError('ENOENT', `'${uid}:${name}' has no Swift key`)
+    if (!user.swiftKeys.some((one) => one.name === name)) throw new SepiolaError('ENOENT', `subuser '${uid}:${name}' has no Swift key`)
     return { ...user, swiftKeys: without(user.swiftKeys, name) }
   })
 }
@@ -90,9 +91,10 @@ const without = (list: readonly NameValue[], name: string): NameValue[] => list.
 interface AttachedPolicyHolder {
   readonly attached: readonly string[]
 }
-/** The holder with one of AWS's own policies more, or less. @throws SepiolaError ENOENT. */
+/** Returns a copy of a user or role with an AWS managed policy attached or detached. @throws SepiolaError ENOENT. */
 export function attach<T extends AttachedPolicyHolder>(holder: T, arn: string, add: boolean): T {
-  if (add ? managedPolicy(arn) === undefined : !holder.attached.includes(arn)) throw new SepiolaError('ENOENT', `there is no policy ${arn}`)
+  if (add ? managedPolicy(arn) === undefined : !holder.attached.includes(arn))
+    throw new SepiolaError('ENOENT', `policy '${arn}' ${add ? 'does not exist' : 'is not attached'}`)
   const others = holder.attached.filter((one) => one !== arn)
   return { ...holder, attached: add ? [...others, arn] : others }
 }

@@ -1,4 +1,4 @@
-// The one zone that there is, and records by their keys, as radosgw-admin zone, zonegroup and metadata print them.
+// `radosgw-admin zone`, `zonegroup` and `metadata`: shows the single zone, and metadata records by key.
 
 import { SepiolaError } from '../../base/mod.ts'
 import { settingOf } from '../bucket/settings.ts'
@@ -76,9 +76,9 @@ export const zonegroupList = { default_info: ZONE, zonegroups: [ZONE] }
 
 const sections = ['bucket', 'bucket.instance', 'user']
 const noSection = (section: string): SepiolaError =>
-  new SepiolaError('ENOENT', `there is no section '${section}' of metadata: it is one of ${sections.join(', ')}`)
+  new SepiolaError('ENOENT', `unknown metadata section '${section}': expected one of ${sections.join(', ')}`)
 
-/** The sections, or the keys of one. @throws SepiolaError ENOENT. */
+/** Lists the metadata sections, or the keys in one section. @throws SepiolaError ENOENT. */
 export async function metadataList(store: Store, section: string | undefined): Promise<string[]> {
   if (section === undefined) return sections
   if (section === 'user') return store.users.ls()
@@ -89,7 +89,7 @@ export async function metadataList(store: Store, section: string | undefined): P
   return buckets.flatMap((bucket) => (bucket ? [`${bucket.name}:${bucket.id}`] : []))
 }
 
-/** @param key user:UID, bucket:NAME, bucket.instance:NAME:ID. @throws SepiolaError ENOENT. */
+/** Returns a metadata record. @param key user:UID, bucket:NAME or bucket.instance:NAME:ID. @throws SepiolaError ENOENT. */
 export async function metadataGet(store: Store, key: string): Promise<object> {
   const [section = '', name = '', id] = key.split(':')
   if (!sections.includes(section)) throw noSection(section)
@@ -110,7 +110,8 @@ export async function metadataGet(store: Store, key: string): Promise<object> {
       const linked = String((await store.users.bucketNames(bucket.owner)).includes(name))
       return record(buckets, name, { bucket: place, owner: bucket.owner, creation_time: createdAt, linked, has_bucket_info: 'false' })
     }
-    if (id !== bucket.id) throw new SepiolaError('ENOENT', `bucket '${name}' has the id '${bucket.id}'`)
+    if (id !== bucket.id)
+      throw new SepiolaError('ENOENT', `metadata key '${key}' does not exist: bucket '${name}' has the ID '${bucket.id}'`)
     const info = {
       bucket: place,
       creation_time: createdAt,

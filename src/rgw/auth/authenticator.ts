@@ -1,4 +1,4 @@
-// Identifies the sender of a request: by its signature, in any of its forms, or as anonymous.
+// Request authentication: identifies the sender by any form of signature, or as anonymous.
 import type { Policy } from '../access/policy.ts'
 import type { Requester } from '../access/principals.ts'
 import type { Bucket } from '../bucket/layout.ts'
@@ -17,11 +17,11 @@ import { boundTo, isCrossSiteRequest } from './unsigned-requests.ts'
 
 export interface AuthenticatorOptions {
   readonly store: Store
-  /** Host names below which a first label is a bucket. */
+  /** The domains for virtual-hosted-style requests. */
   readonly domains: readonly string[]
-  /** The access key of whoever requests without a signature are taken for; undefined: they are nobody's. */
+  /** The access key of the user that unsigned requests act as. If undefined, they are anonymous. */
   readonly unsigned?: string | undefined
-  /** Set: that holds in these buckets alone. */
+  /** If set, `unsigned` applies only in these buckets. */
   readonly unsignedIn?: readonly string[] | undefined
 }
 
@@ -29,11 +29,11 @@ export type Sender = Pick<S3Call, 'user' | 'verified' | 'headers'> & { readonly 
 
 const anonymousHolder: KeyHolder = { user: anonymous, requester: requesterOf(anonymous), secret: '' }
 
-/** Undefined where it is not there, or has no right name: such a request has an answer too. */
+/** Returns the request's bucket, or undefined if it does not exist or its name is invalid. */
 export const bucketOf = async ({ buckets }: Store, { bucket }: ParsedRequest): Promise<Bucket | undefined> =>
   isContainerName(bucket) ? buckets.find(bucket) : undefined
 
-/** Each method throws S3Error for a signature that does not hold. */
+/** Each method throws S3Error for an invalid signature. */
 export class Authenticator {
   readonly #options: AuthenticatorOptions
   readonly #unsignedBound: Policy | undefined
@@ -44,7 +44,9 @@ export class Authenticator {
     this.#unsignedBound = options.unsignedIn?.length ? boundTo(options.unsignedIn) : undefined
   }
 
-  /** Undefined: S3's. A client cannot know the time of a clock that a test has moved. */
+  /**
+   * The allowed clock skew, or undefined for S3's default. There is no limit after a test has moved the clock, which clients cannot follow.
+   */
   get #skewMaxMs(): number | undefined {
     return this.#options.store.context.env.clock.isMoved ? Number.POSITIVE_INFINITY : undefined
   }
@@ -74,7 +76,7 @@ export class Authenticator {
     return { user, requester, verified, headers: claim.presigned ? headersOfSignedUrl(request, 4) : request.headers }
   }
 
-  /** A browser's form brings its own signature. */
+  /** Authenticates a browser-based POST upload by the signature in its form. */
   async ofForm(request: ParsedRequest, fields: ReadonlyMap<string, string>): Promise<Omit<Sender, 'headers'>> {
     const claim = formClaim(fields)
     const signer = claim && (await holderOf(this.#options.store, claim.accessKey, fields.get('x-amz-security-token')))
@@ -83,7 +85,7 @@ export class Authenticator {
     return { user, requester, verified: claim ? withoutPayload(claim) : unsigned('') }
   }
 
-  /** Of a call of IAM, STS or SNS. @param hash of its body. */
+  /** Authenticates an IAM, STS or SNS call. @param hash the SHA-256 of its body. */
   async ofServiceCall(request: ParsedRequest, hash: string): Promise<KeyHolder & { readonly region?: string }> {
     const { store } = this.#options
     const claim = parseClaim(request, request.signersNowMs ?? store.context.env.clock.now(), hash, this.#skewMaxMs)
@@ -98,7 +100,7 @@ export class Authenticator {
     const { store, unsigned, unsignedIn, domains } = this.#options
     if (unsigned === undefined || unsignedIn?.includes(request.bucket) === false) return anonymousHolder
     const { headers } = request
-    // Rules count for the request's own method alone, not for one that it asks about.
+    // CORS rules are evaluated only for the request's own method, not for one in Access-Control-Request-Method.
     const rules =
       headers.has('origin') && !headers.has('access-control-request-method')
         ? corsHeaders({ ...request, bucket: await bucketOf(store, request), openToAll: false })

@@ -1,4 +1,4 @@
-// Checks who signed a form's policy document: Signature Version 4 or 2, in the form's fields.
+// The signature of a browser-based POST upload: Signature Version 4 or 2 over the form's policy document.
 import { createHmac } from 'node:crypto'
 import { S3Error } from '../common/errors.ts'
 import { parseAmzDate, type Scope, sign } from '../signatures/canonical.ts'
@@ -6,7 +6,7 @@ import { equalSignatures, parseCredential, type SigningKeys } from '../signature
 
 export interface FormClaim {
   readonly accessKey: string
-  /** Of version 4 only. */
+  /** Set for Signature Version 4 only. */
   readonly amzDate?: string
   readonly scope?: Scope
   /** @throws S3Error SignatureDoesNotMatch. */
@@ -23,7 +23,7 @@ const missing = (name: string): S3Error =>
     },
   )
 
-/** What a form claims; undefined for one that nobody has signed. @throws S3Error for half a claim. */
+/** Returns the signature in a form's fields, or undefined for an unsigned form. @throws S3Error if a signature field is missing. */
 export function formClaim(fields: ReadonlyMap<string, string>): FormClaim | undefined {
   const need = (name: string, shown = name): string => {
     const value = fields.get(name.toLowerCase())
@@ -58,7 +58,7 @@ export function formClaim(fields: ReadonlyMap<string, string>): FormClaim | unde
     const expected = (secret: string): string => createHmac('sha1', secret).update(policy, 'utf8').digest('base64')
     return { accessKey, verify: (secret) => matches(accessKey, policy, expected(secret), signature) }
   }
-  // A policy that nobody has signed binds nobody.
+  // An unsigned policy would restrict nothing.
   if (fields.has('policy')) throw missing('X-Amz-Signature')
   return undefined
 }

@@ -1,4 +1,4 @@
-// Whose an access key is: a user's, one of its subusers', or a session's.
+// Resolves an access key to its holder: a user, a subuser or a session.
 import { claimKeys } from '../access/condition-keys.ts'
 import { subuserBound } from '../access/identity.ts'
 import { parseStoredPolicy } from '../access/parse-policy.ts'
@@ -15,7 +15,7 @@ export interface KeyHolder {
   readonly requester: Requester
 }
 
-/** Before the id of somebody whom a provider of web identities vouches for: no user's id has a '$'. */
+/** The prefix of the user ID of a web identity. The ID of a regular user cannot contain '$'. */
 export const WEB_IDENTITY = 'oidc$'
 
 const TOKEN = 'x-amz-security-token'
@@ -25,9 +25,9 @@ export const tokenOf = ({ headers, query }: Pick<SignedHead, 'headers' | 'query'
 
 const unknown = (accessKey: string): S3Error => new S3Error('InvalidAccessKeyId', undefined, { AWSAccessKeyId: accessKey })
 
-/** @throws S3Error InvalidAccessKeyId, InvalidToken, ExpiredToken, AccessDenied for one who is suspended. */
+/** @throws S3Error InvalidAccessKeyId, InvalidToken, ExpiredToken, or AccessDenied for a suspended user. */
 export async function holderOf(store: Store, accessKey: string, token: string | undefined): Promise<KeyHolder> {
-  // Test setups leave a made-up token beside a user's own key.
+  // Test setups often send a dummy session token with a user's long-term key.
   const holder =
     token === undefined || (await store.users.byAccessKey(accessKey))
       ? await ofUser(store, accessKey)
@@ -45,7 +45,7 @@ async function ofUser({ users }: Store, accessKey: string): Promise<KeyHolder> {
   return { user, secret: key.secretKey, requester }
 }
 
-/** A subuser may do what its user may, as far as its permission goes. */
+/** A subuser has its user's permissions, limited by its access level. */
 export function subuserRequester(user: User, subuser: string): Requester {
   const permission = user.subusers.find(({ name }) => name === subuser)?.value ?? ''
   return { ...requesterOf(user), subuser, sessionPolicies: [subuserBound(permission)] }
@@ -63,12 +63,12 @@ async function ofSession({ users, roles, sessions }: Store, accessKey: string, t
     : await users.byUid(uid)
   if (!user || (userId !== undefined && userId !== uniqueIdOf(user))) throw unknown(accessKey)
   if (subuser !== undefined && !user.keys.some((key) => key.subuser === subuser && key.accessKey === session.subuserKey))
-    throw new S3Error('AccessDenied', 'The subuser key that opened this session was removed.')
+    throw new S3Error('AccessDenied', 'The subuser key that created this session has been removed.')
   const token = factsOf(session)
   if (roleName === undefined)
     return { user, secret, requester: { ...(subuser === undefined ? requesterOf(user) : subuserRequester(user, subuser)), token } }
   const role = await roles.brief(roleName)
-  if (!role || (roleId !== undefined && roleId !== role.id)) throw new S3Error('AccessDenied', 'The role of this session was deleted.')
-  const sessionPolicies = session.policies?.map((policy) => parseStoredPolicy(policy, 'identity', 'the policy of the session'))
+  if (!role || (roleId !== undefined && roleId !== role.id)) throw new S3Error('AccessDenied', 'The role of this session has been deleted.')
+  const sessionPolicies = session.policies?.map((policy) => parseStoredPolicy(policy, 'identity', 'the session policy'))
   return { user, secret, requester: { ...roles.requesterOf(role, uid, name), token, sessionPolicies } }
 }

@@ -1,6 +1,6 @@
-// Requests without a signature that count as the first user's: whoever reaches the port may send them, but not a page that a browser has from
-// somewhere else. Three things tell such a page: its origin, what browsers say of where a request comes from, and a host name that is none of the gateway's
-// and was made to point here (DNS rebinding).
+// Guards for unsigned requests that act as the initial user. Any client that reaches the port may send them, but a web page from another
+// site may not. Such a page is detected by its Origin header, by the Sec-Fetch-* headers, or by a foreign host name that resolves to the
+// gateway (DNS rebinding).
 
 import { isAddress } from '../access/address.ts'
 import { parsePolicy } from '../access/parse-policy.ts'
@@ -21,11 +21,11 @@ function isSameOrigin(origin: string, host: string): boolean {
   try {
     return new URL(origin).host === new URL(`${new URL(origin).protocol}//${host}`).host
   } catch {
-    return false // 'null', of a page in a file or a sandbox
+    return false // the origin 'null' of a local file or a sandboxed page
   }
 }
 
-/** @param isLetIn the bucket's own CORS rules name the page's origin, and not just any. */
+/** @param isLetIn the bucket's own CORS rules allow the page's origin by name, not only by '*'. */
 export function isCrossSiteRequest(headers: ReadonlyMap<string, string>, domains: readonly string[], isLetIn: boolean): boolean {
   const host = headers.get('host')
   const origin = headers.get('origin')
@@ -33,12 +33,15 @@ export function isCrossSiteRequest(headers: ReadonlyMap<string, string>, domains
   if (isLetIn) return false
   if (origin !== undefined) return !isSameOrigin(origin, host ?? '')
   const site = headers.get('sec-fetch-site') ?? 'none'
-  // A link that somebody follows shows what it leads to, and not to the page that it was on.
+  // Following a link shows the response to the user, but not to the linking page.
   const isLink = headers.get('sec-fetch-mode') === 'navigate' && headers.get('sec-fetch-dest') === 'document'
   return site !== 'none' && site !== 'same-origin' && !isLink
 }
 
-/** Keeps such requests to the objects of some buckets: a copy's source, or a setting such as the target of a log, could reach others. */
+/**
+ * Returns a policy that limits unsigned requests to the objects of some buckets. A copy source or a logging target could otherwise reach
+ * other buckets.
+ */
 export function boundTo(buckets: readonly string[]): Policy {
   const arns = buckets.map((name) => `arn:aws:s3:::${name}`)
   const Statement = [

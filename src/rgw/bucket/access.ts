@@ -1,4 +1,4 @@
-// Turns the records of buckets and objects into the terms in which access is decided. A bucket's policy is read once per record, not per request.
+// Converts bucket and object records to the input of an access decision. A bucket policy is parsed once per record, not per request.
 import type { pb } from '../../../proto/mod.ts'
 import type { Grant, Group, Permission } from '../access/acl.ts'
 import type { BucketAccess, Ownership } from '../access/decide.ts'
@@ -22,10 +22,10 @@ export const aclRecord = (grants: readonly Grant[]): pb.RgwAcl.$Properties => ({
 
 function policyOf(bucket: Bucket): Policy | undefined {
   const document = settingOf(bucket, 'policy')
-  return document && parseStoredPolicy(new TextDecoder().decode(document), 'bucket', "the bucket's policy")
+  return document && parseStoredPolicy(new TextDecoder().decode(document), 'bucket', 'the bucket policy')
 }
 
-/** A setting beside the policy: it came with x-amz-confirm-remove-self-bucket-access. */
+/** The setting that records that the policy was set with x-amz-confirm-remove-self-bucket-access. */
 export const BINDS_OWNER = 'policy-binds-owner'
 
 export const blocks = ['BlockPublicAcls', 'IgnorePublicAcls', 'BlockPublicPolicy', 'RestrictPublicBuckets'] as const

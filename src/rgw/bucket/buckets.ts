@@ -1,7 +1,8 @@
-// Buckets: their records, their index shards, and which user has which.
+// Buckets: their records, their index shards and their owners' bucket lists.
 //
-// A bucket is there from the moment its record is; its index comes before and goes before. A PUT asserts that the object of pending
-// entries exists, so one that races with the bucket's deletion either keeps the bucket or fails, and never ends in the void.
+// A bucket exists while its record exists. The index is created before the record and deleted before the record. A PUT asserts that the
+// pending-entries object exists. A PUT that races with the deletion of its bucket therefore either prevents the deletion or fails, and is
+// never lost.
 import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL, objectExists, optionsToReplace, type WriteOp } from '../common/rados.ts'
@@ -21,7 +22,7 @@ import {
 } from './layout.ts'
 import { type BucketRange, OwnedBuckets, type UserBucket } from './user-buckets.ts'
 
-/** What a bucket has from the beginning. */
+/** The initial settings of a new bucket. */
 export type BucketSettings = Pick<pb.RgwBucket.$Properties, 'acl' | 'settings' | 'swiftMetadata' | 'versioning' | 'versionedMs'>
 
 export class Buckets {
@@ -37,7 +38,7 @@ export class Buckets {
     this.#owned = new OwnedBuckets(context)
   }
 
-  /** Remembered for a few seconds. */
+  /** Returns a bucket's record. The result is cached for 5 seconds. */
   find(name: string): Promise<Bucket | undefined> {
     return this.#cache.get(name, () => this.#read(name))
   }
@@ -67,7 +68,10 @@ export class Buckets {
       throw error
     }
   }
-  /** Brings a bucket of earlier versions up to date. @returns false when its record has changed meanwhile. */
+  /**
+   * Upgrades a bucket of an earlier release by copying its pending entries out of the shards. @returns false if the record changed
+   * concurrently.
+   */
   async #movePending(bucket: Bucket, version: number): Promise<boolean> {
     const { buckets, index } = this.#context.pools
     const pendings: [string, Uint8Array][] = []
@@ -86,7 +90,7 @@ export class Buckets {
     }
   }
 
-  /** Lets no operation begin any more that knows nothing of versions: gateways remember buckets for a while. */
+  /** Prevents new unversioned operations, which a gateway with a cached record of the bucket could still start. */
   async #close(bucket: Bucket, version: number): Promise<void> {
     const { buckets, index } = this.#context.pools
     await index.operate(pendingName(bucket.id), (op) => op.assertExists().setXattr(CLOSED_XATTR, '1'), EVEN_IF_FULL)
@@ -98,7 +102,10 @@ export class Buckets {
       })
   }
 
-  /** Whether new objects are versions of their own. Once a bucket has kept versions, it can only be told to stop. @throws S3Error NoSuchBucket, and what `check` throws. */
+  /**
+   * Enables or suspends versioning. A bucket never returns to the unversioned state. @throws S3Error NoSuchBucket, and any error from
+   * `check`.
+   */
   async setVersioning(name: string, versioning: 'Enabled' | 'Suspended', check?: (current: Bucket) => void): Promise<Bucket> {
     const nowMs = this.#context.env.clock.now()
     await this.update(name, (bucket) => {
@@ -108,7 +115,7 @@ export class Buckets {
     return this.get(name)
   }
 
-  /** Forgets what it knew of a bucket, after an error that says that it has changed. */
+  /** Drops a bucket's cached record, for example after an error that shows that the record is stale. */
   forget(name: string): void {
     this.#cache.delete(name)
   }
@@ -146,7 +153,7 @@ export class Buckets {
     return created
   }
 
-  /** The owner's second attempt also mends what a crash has left half done. */
+  /** Rejects the creation of an existing bucket. If the caller is the owner, first repairs anything that a crash left incomplete. */
   async #refuse(bucket: Bucket, owner: string): Promise<never> {
     if (bucket.owner !== owner) throw new S3Error('BucketAlreadyExists', undefined, { BucketName: bucket.name })
     await this.#createShards(bucket.id, bucket.shards)
@@ -168,10 +175,10 @@ export class Buckets {
     }
   }
 
-  /** A bucket as it is now, and its record's version. @throws S3Error NoSuchBucket. */
+  /** Reads a bucket's current record and its RADOS version, bypassing the cache. @throws S3Error NoSuchBucket. */
   async #current(name: string): Promise<{ bucket: Bucket; version: number }> {
     this.#cache.delete(name)
-    // Brings one of earlier versions up to date.
+    // This read upgrades a record of an earlier release.
     await this.get(name)
     try {
       const [{ version }, bytes] = await this.#context.pools.buckets.operateRead(name, (op) => op.stat().read())
@@ -182,12 +189,14 @@ export class Buckets {
     }
   }
 
-  /** Makes a bucket another user's; of no effect on the owners of its objects. Gateways know of it within seconds. @throws S3Error NoSuchBucket. */
+  /**
+   * Changes the owner of a bucket, but not of its objects. Other gateways see the change within 5 seconds. @throws S3Error NoSuchBucket.
+   */
   async give(name: string, owner: string): Promise<Bucket> {
     for (let attempt = 0; attempt < 20; attempt++) {
       const { bucket, version } = await this.#current(name)
       const given = { ...bucket, owner, acl: ownedBy(bucket.acl, bucket.owner, owner) }
-      // In this order: whoever owns it finds it in the list, whenever a crash comes.
+      // The list is updated first, so that the bucket is in its owner's list after a crash at any point.
       await this.#owned.add(given)
       if (bucket.owner === owner) return given
       try {
@@ -204,7 +213,10 @@ export class Buckets {
     throw new S3Error('OperationAborted')
   }
 
-  /** Changes a bucket's record, whoever else changes it meanwhile. Other gateways know of it within seconds. @throws S3Error NoSuchBucket, and what `change` throws. */
+  /**
+   * Updates a bucket's record, retrying after concurrent changes. Other gateways see the change within 5 seconds. @throws S3Error
+   * NoSuchBucket, and any error from `change`.
+   */
   async update(name: string, change: (bucket: Bucket) => Bucket | Promise<Bucket>): Promise<Bucket> {
     for (let attempt = 0; attempt < 20; attempt++) {
       const { bucket, version } = await this.#current(name)
@@ -223,12 +235,12 @@ export class Buckets {
     throw new S3Error('OperationAborted')
   }
 
-  /** Gives a bucket another name. Gateways know of it within seconds. @throws S3Error NoSuchBucket, BucketAlreadyExists. */
+  /** Renames a bucket. Other gateways see the change within 5 seconds. @throws S3Error NoSuchBucket, BucketAlreadyExists. */
   async rename(name: string, newName: string): Promise<Bucket> {
     const { bucket, version } = await this.#current(name)
     const taken = new S3Error('BucketAlreadyExists', undefined, { BucketName: newName })
     if (await this.#read(newName)) throw taken
-    // From here on whoever reads it goes on with it: the bucket has never two names.
+    // Any gateway that reads this record completes the rename, so the bucket never has two names.
     const renaming = { ...bucket, renamedTo: newName }
     try {
       const record = encodeBucket(renaming)
@@ -241,7 +253,10 @@ export class Buckets {
     return { ...bucket, name: newName }
   }
 
-  /** @returns false when its new name has been taken meanwhile: it keeps the old one. @throws SepiolaError ERANGE when others have changed it. */
+  /**
+   * @returns false if the new name is now taken, in which case the bucket keeps its name. @throws SepiolaError ERANGE after a concurrent
+   * change.
+   */
   async #finishRename(bucket: Bucket, version: number): Promise<boolean> {
     const { buckets } = this.#context.pools
     const renamed = { ...bucket, name: bucket.renamedTo, renamedTo: '' }
@@ -261,7 +276,7 @@ export class Buckets {
       await buckets.operate(bucket.name, (op) => op.assertExists().assertVersion(version).remove())
     } catch (error) {
       if (!isCode(error, 'ENOENT')) throw error
-      // Others have finished it before. Where the bucket has been removed since, its record must not come back.
+      // Another gateway completed the rename first. If the bucket has been deleted since, its record must not reappear.
       if (!(await objectExists(this.#context.pools.index, pendingName(bucket.id)))) await this.#removeRecord(renamed)
     } finally {
       this.#cache.delete(bucket.name)
@@ -270,7 +285,7 @@ export class Buckets {
     return true
   }
 
-  /** Takes a bucket out of a user's list, or puts it there; whose it is stays as it is. */
+  /** Removes a bucket from a user's bucket list (`relist` adds it again). The owner does not change. */
   unlist(name: string, uid: string): Promise<void> {
     return this.#owned.remove({ name, owner: uid })
   }
@@ -278,12 +293,12 @@ export class Buckets {
     return this.#owned.add(bucket)
   }
 
-  /** A user's buckets by name; up to `max`. */
+  /** Lists up to `max` of a user's buckets, sorted by name. */
   list(owner: string, range?: BucketRange, max?: number): Promise<UserBucket[]> {
     return this.#owned.list(owner, range, max)
   }
 
-  /** Every bucket's name, sorted. */
+  /** Lists the names of all buckets, sorted. */
   async names(): Promise<string[]> {
     const names: string[] = []
     for await (const { oid } of this.#context.pools.buckets.list()) names.push(oid)
@@ -291,13 +306,14 @@ export class Buckets {
   }
 
   /**
-   * Removes an empty bucket. `abortUpload` is called for each multipart upload that is still going on.
+   * Removes an empty bucket. `abortUpload` is called for each incomplete multipart upload.
    * @throws S3Error BucketNotEmpty.
    */
   async remove(bucket: Bucket, abortUpload: (key: string, uploadId: string) => Promise<void>): Promise<void> {
     await this.#index.flush(bucket)
     const shards = Array.from({ length: bucket.shards }, (_, n) => shardName(bucket.id, n))
-    // First what every PUT begins with: no key comes afterwards, and all that came before is in the shards, which were empty.
+    // Every PUT starts at the pending-entries object, so it is removed first. No key can be added afterwards, and earlier keys are in the
+    // shards.
     const removed = (await this.#removePending(bucket, () =>
       Promise.all(shards.map((shard) => this.#checkEmpty(bucket, shard, abortUpload))),
     ))
@@ -334,7 +350,10 @@ export class Buckets {
     await this.#owned.remove(bucket)
   }
 
-  /** @returns whether this call removed it. @throws S3Error BucketNotEmpty, and what `check` throws while nothing is pending. */
+  /**
+   * @returns whether this call removed the object. @throws S3Error BucketNotEmpty, and any error from `check`, which runs when no entry is
+   * pending.
+   */
   async #removePending(bucket: Bucket, check: () => Promise<unknown>): Promise<boolean> {
     const { index } = this.#context.pools
     const oid = pendingName(bucket.id)
@@ -351,7 +370,7 @@ export class Buckets {
           }
         }
         if (pending > 0) {
-          // Of another gateway that has yet to say that a key is gone, or of this one.
+          // This gateway or another one has not yet recorded a deletion in the index.
           await this.#index.flush(bucket)
           await sleep(this.#context.env.timers, this.#context.limits.completeLingerMs)
           continue
@@ -367,7 +386,7 @@ export class Buckets {
     throw new S3Error('BucketNotEmpty', undefined, { BucketName: bucket.name })
   }
 
-  /** @returns the version at which the shard was empty; undefined when it is not there. @throws S3Error BucketNotEmpty. */
+  /** @returns the version at which the shard was empty, or undefined if it does not exist. @throws S3Error BucketNotEmpty. */
   async #checkEmpty(
     bucket: Bucket,
     shard: string,
@@ -396,7 +415,7 @@ export class Buckets {
     throw new S3Error('OperationAborted')
   }
 
-  /** @returns whether this call removed it. */
+  /** @returns whether this call removed the shard. */
   async #removeEmpty(bucket: Bucket, shard: string, abortUpload: (key: string, uploadId: string) => Promise<void>): Promise<boolean> {
     for (let attempt = 0; attempt < 20; attempt++) {
       const version = await this.#checkEmpty(bucket, shard, abortUpload)

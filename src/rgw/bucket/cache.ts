@@ -1,5 +1,5 @@
-// Values remembered for a moment, so that every request need not read its user and bucket again. Another gateway's change is
-// seen when the moment is over.
+// A cache with a short time to live, so that requests need not read their user and bucket records every time. A change by another gateway
+// becomes visible when the entry expires.
 import type { Clock } from '../../env/mod.ts'
 
 export class TtlCache<T> {
@@ -14,7 +14,7 @@ export class TtlCache<T> {
     this.#max = max
   }
 
-  /** The value, loaded at most once at a time. Failures are not kept. */
+  /** Returns the cached value or loads it. Concurrent callers share one load, and failures are not cached. */
   get(key: string, load: () => Promise<T>): Promise<T> {
     const now = this.#clock.monotonic()
     const found = this.#entries.get(key)

@@ -1,4 +1,4 @@
-// The context that every part of the bucket layer is given: pools, time, randomness and limits.
+// The context that all parts of the bucket layer share: pools, clock, randomness and limits.
 import type { Logger, Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { toHex } from '../common/hex.ts'
@@ -12,27 +12,27 @@ export interface StoreContext {
   readonly limits: StoreLimits
 }
 
-/** Constants of the bucket layer; tests make them small. */
+/** The limits of the bucket layer. Tests set smaller values. */
 export interface StoreLimits {
-  /** A pending index entry of this age belongs to a gateway that is gone: listing repairs it. */
+  /** The age at which a pending index entry is considered abandoned by its gateway. A listing then repairs it. */
   readonly pendingStaleMs: number
-  /** How long a finished operation may wait to share its index write with others. Listing sees it as pending meanwhile. */
+  /** How long a finished operation may wait to share an index write with others. Listings treat it as pending until then. */
   readonly completeLingerMs: number
-  /** Data that is no longer referenced stays this long, for readers that are still at it. */
+  /** How long unreferenced data is kept for reads that are still in progress. */
   readonly gcWaitMs: number
-  /** How often data due for removal is looked for. */
+  /** The interval between garbage collection runs. */
   readonly gcPeriodMs: number
-  /** A gateway that delivers a topic's events and has not been heard of for so long is replaced by another. */
+  /** The lease of the gateway that delivers a topic's events. Another gateway takes over when it expires. */
   readonly eventLeaseMs: number
-  /** An unfinished upload's claim on its stripes; renewed after a third of it. */
+  /** The lease of an upload in progress on its stripes. It is renewed after a third of this time. */
   readonly intentLeaseMs: number
-  /** Stripe writes in flight per upload, stripe reads ahead per download. */
+  /** The maximum number of stripe writes in flight per upload, and of stripes read ahead per download. */
   readonly window: number
-  /** The memory budget: bytes that all requests together may hold (memory.ts). */
+  /** The memory budget: the number of bytes that all requests together may hold (common/memory-budget.ts). */
   readonly memoryBytesMax: number
-  /** Within the budget: bytes of uploads in flight to RADOS. */
+  /** The part of the budget for upload data in flight to RADOS. */
   readonly uploadBytesMax: number
-  /** Within the budget: bytes of uploads that wait for more. Above this, each upload writes out what it holds. */
+  /** The part of the budget for buffered upload data. Above this, each upload flushes its buffer. */
   readonly heldBytesMax: number
 }
 export const defaultLimits: StoreLimits = {
@@ -48,7 +48,7 @@ export const defaultLimits: StoreLimits = {
   heldBytesMax: 128 << 20,
 }
 
-/** 96 random bits as text without '_' or NUL: a tag of a PUT, a part, an upload. */
+/** Returns a tag for a PUT, a part or an upload: 96 random bits as text without '_' or NUL. */
 export const newTag = (context: Pick<StoreContext, 'env'>): string => toHex(context.env.random.bytes(12))
 
 export const sleep = (timers: Env['timers'], ms: number): Promise<void> => new Promise((resolve) => timers.after(ms, resolve))

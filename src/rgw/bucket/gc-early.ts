@@ -1,16 +1,16 @@
-// Garbage collection before its time, for whoever wants the room back now. Readers that are still at it lose what they read, and nobody else anything:
+// Early garbage collection, which frees space before the grace period ends. Reads in progress may fail, but no live data is lost:
 //
-// - Nothing can refer to what a removed bucket had: every PUT and completion begins with an entry in the bucket's index.
-// - What an object or an upload had goes when the upload has ended, then no change of the key is pending, then the key's head names other pieces. The
-//   order matters: a completion makes its pending entry first, and then looks whether its upload is still there.
-// - Claims on stripes that are being written stay until their time has come.
+// - Nothing can refer to the data of a deleted bucket, because every PUT and every completion starts with an entry in the bucket index.
+// - Other data is removed after three checks: the upload has ended, the key has no pending change, and its head refers to other pieces.
+//   The order matters, because a completion first writes its pending entry and then checks that its upload still exists.
+// - Stripes that are being written are kept until their lease expires.
 import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { objectExists } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { abandonedKey, INDEX_SHARDS, type Piece, pendingKey, pendingName, shardName, shardOf, uploadName } from './layout.ts'
 
-/** One entry of the collector's log. */
+/** An entry of the garbage collection log. */
 export interface GcLogEntry {
   readonly shard: string
   readonly name: string
@@ -19,7 +19,7 @@ export interface GcLogEntry {
   readonly entry: pb.RgwGcEntry
 }
 
-/** What this file needs of the collector (gc.ts). */
+/** The part of the garbage collector (gc.ts) that early collection uses. */
 interface GarbageLog {
   entries(): AsyncIterable<GcLogEntry>
   take(logged: GcLogEntry): Promise<number>
@@ -27,13 +27,16 @@ interface GarbageLog {
 }
 
 export interface GcResult {
-  /** How many stripes went. */
+  /** The number of stripes that were removed. */
   readonly removed: number
-  /** Entries that stay until their time has come. */
+  /** The number of log entries that must wait until they are due. */
   readonly left: number
 }
 
-/** @param onlyBucket of this bucket alone, by its id. */
+/**
+ * Removes unreferenced data without waiting for the grace period. Downloads of deleted objects may fail. @param onlyBucket limits the
+ * collection to the bucket with this ID.
+ */
 export async function collectEarly(context: StoreContext, gc: GarbageLog, onlyBucket?: string): Promise<GcResult> {
   const gone = new Map<string, Promise<boolean>>()
   const isGone = (id: string): Promise<boolean> => {
@@ -51,7 +54,7 @@ export async function collectEarly(context: StoreContext, gc: GarbageLog, onlyBu
   return collected
 }
 
-/** A removal that fails halfway puts back what it took of the index, and never takes all of it. */
+/** Checks every index object, because a failed bucket deletion may remove some of them (never all) before it restores them. */
 async function isBucketGone({ pools }: StoreContext, id: string): Promise<boolean> {
   const names = [pendingName(id), ...Array.from({ length: INDEX_SHARDS }, (_, shard) => shardName(id, shard))]
   for (const name of names) if (await objectExists(pools.index, name)) return false
@@ -67,7 +70,7 @@ async function isUnused(context: StoreContext, gc: GarbageLog, { entry }: GcLogE
   return !(entry.pieces ?? []).some(inUse) && !(entry.version && inUse({ tag: entry.headTag }))
 }
 
-/** Also changes that were taken for abandoned: their holders may yet come. */
+/** Abandoned changes count as pending, because their gateways may still apply them. */
 async function isPending({ pools }: StoreContext, bucketId: string, key: string): Promise<boolean> {
   const has = async (name: string, prefix: string): Promise<boolean> =>
     (await pools.index.omapGet(name, { prefix, max: 1 })).entries.length > 0
@@ -75,7 +78,7 @@ async function isPending({ pools }: StoreContext, bucketId: string, key: string)
   try {
     return (await has(pendingName(bucketId), pendingKey(key, ''))) || (await has(shard, abandonedKey(key, '')))
   } catch (error) {
-    // The bucket is being removed: nobody knows yet how that ends.
+    // The bucket is being deleted, and the deletion may still fail.
     if (isCode(error, 'ENOENT')) return true
     throw error
   }

@@ -1,4 +1,5 @@
-// Garbage collection, where it meets heads: which one refers to logged pieces, and the heads of versions that are gone.
+// The parts of garbage collection that deal with heads: finding the head that refers to logged pieces, and removing heads of deleted
+// versions.
 import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { objectExists } from '../common/rados.ts'
@@ -7,7 +8,7 @@ import { type OpenedObject, openHead, tagValue } from './heads.ts'
 import { headOf, namedIn, readHistory } from './history.ts'
 import { headName, historyName, TAG_XATTR, versionHeadName } from './layout.ts'
 
-/** The head that an entry's pieces belong to, by its tag or its upload: of a key with a history one that this names, else the object's. */
+/** Returns the head that may refer to an entry's pieces. If the key has a history, the head is looked up there by tag or upload ID. */
 export async function referringHead(context: StoreContext, entry: pb.RgwGcEntry): Promise<OpenedObject | undefined> {
   const { bucketId, key, headTag, uploadId } = entry
   const tokens = [headTag, uploadId].filter((token) => token !== '')
@@ -19,11 +20,11 @@ export async function referringHead(context: StoreContext, entry: pb.RgwGcEntry)
     const version = (await readHistory(context, bucketId, key, { id }, 1))?.named
     const opened = version && (await openHead(context, headOf(bucketId, key, version), key))
     if (opened) return opened
-    // It has been removed since: its history says so by now.
+    // The version was removed concurrently. The next read of the history shows that.
   }
 }
 
-/** Removes the head of a version that its key's history does not name, and the history when that was its last. */
+/** Removes the head of a version that is not in its key's history. Also removes the history if it is empty. */
 export async function removeVersionHead(context: StoreContext, { bucketId, key, headTag }: pb.RgwGcEntry): Promise<void> {
   const { data, index } = context.pools
   await quietly(data.remove(versionHeadName(bucketId, key, headTag)))
@@ -33,13 +34,13 @@ export async function removeVersionHead(context: StoreContext, { bucketId, key, 
     await quietly(data.operate(oid, (op) => op.assertExists().cmpXattr(TAG_XATTR, 'eq', tagValue(first.head)).remove()))
   }
   const history = await readHistory(context, bucketId, key, {}, 1)
-  // While the object of before versions is there, a key without a history would have it again.
+  // While the pre-versioning object exists, removing the history would make that object visible again.
   if (!history?.version || history.newest.length > 0 || (await objectExists(data, oid))) return
   const { version } = history
   await quietly(index.operate(historyName(bucketId, key), (op) => op.assertExists().assertVersion(version).remove()))
 }
 
-/** Others may have been faster, or have changed it. */
+/** Ignores the errors that a concurrent removal or change causes. */
 async function quietly(removal: Promise<unknown>): Promise<void> {
   try {
     await removal

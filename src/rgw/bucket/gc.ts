@@ -1,8 +1,8 @@
-// Garbage collection: stripes that no head refers to any more, and those of uploads that never came to their end.
+// Garbage collection: removes stripes that no head refers to, including the stripes of failed uploads.
 //
-// An entry is logged before its stripes are written, or before the head that refers to them goes, so nothing is ever lost track
-// of. When its time has come the collector claims it, looks whether the stripes are in use after all, and removes them if not:
-// an entry too many is harmless. Entries are omap pairs TIME_TAG of a few log objects.
+// A log entry is written before its stripes are written, or before the head that refers to them is replaced, so no data is ever leaked.
+// When an entry is due, the collector claims it, checks whether the stripes are in use, and removes them if they are not. An unnecessary
+// entry is therefore harmless. Entries are omap keys of the form TIME_TAG in a few log objects.
 import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../common/rados.ts'
@@ -17,17 +17,17 @@ const PIECES_PER_ENTRY = 500
 const CLAIM_MS = 10 * 60_000
 const REMOVALS_AT_A_TIME = 8
 
-/** Whose pieces these are. */
+/** The object or upload that pieces belong to. */
 export interface GcOwner {
   readonly bucketId: string
   readonly key: string
-  /** In use while the head with this tag has the piece. */
+  /** A piece is in use while the head with this tag refers to it. */
   readonly headTag?: string | undefined
-  /** In use while this upload, or the head it became, has the piece. */
+  /** A piece is in use while this upload, or the object that it created, refers to it. */
   readonly uploadId?: string | undefined
 }
 
-/** A logged claim on stripes that are being written. */
+/** A logged lease on stripes that are being written. */
 export interface Intent {
   name: string
   readonly shard: string
@@ -45,7 +45,7 @@ interface QueuedWrite {
   readonly resolve: () => void
   readonly reject: (error: unknown) => void
 }
-/** Writes to one log object share operations: while one is under way, the next gathers. */
+/** Batches writes to one log object. While one operation is in flight, new writes are queued for the next. */
 class SharedWriter {
   readonly #context: StoreContext
   readonly #oid: string
@@ -129,8 +129,8 @@ export class GarbageCollector {
   }
 
   /**
-   * Makes sure that the collector leaves the stripes alone for a good while yet; renews the claim when a third of it is over.
-   * @throws S3Error SlowDown when the collector has already taken them.
+   * Renews the lease on the stripes if a third of it has passed, so that the collector does not remove them.
+   * @throws S3Error SlowDown if the collector has already claimed them.
    */
   async renew(intent: Intent): Promise<void> {
     const { env, limits, pools } = this.#context
@@ -156,14 +156,16 @@ export class GarbageCollector {
     intent.dueMs = dueMs
   }
 
-  /** The stripes have found their place (or are gone): the log forgets them. Best effort: a leftover is looked at again later. */
+  /**
+   * Removes the log entry once the stripes are referenced or deleted. Failures are ignored, because the collector checks leftover entries.
+   */
   release(intent: Intent): void {
     this.#writer(intent.shard)
       .write((op) => op.omapRmKeys([intent.name]))
       .catch(() => {})
   }
 
-  /** Logs pieces for removal after the readers' grace. Durable once resolved, to be called before they become unreferenced. */
+  /** Logs pieces for removal after the grace period. Call it before they become unreferenced. Durable once resolved. */
   async defer(owner: GcOwner, pieces: readonly Piece[]): Promise<void> {
     const dueMs = this.#context.env.clock.now() + this.#context.limits.gcWaitMs
     const writes: Promise<void>[] = []
@@ -176,7 +178,10 @@ export class GarbageCollector {
     this.pressure.noteGarbage()
   }
 
-  /** Logs a version's head and pieces for removal, to be called before its history forgets it, or when that may never have named it. */
+  /**
+   * Logs a version's head and pieces for removal. Call it before the history drops the version, or if the history may never have included
+   * it.
+   */
   async deferVersion(owner: GcOwner & { readonly headTag: string }, pieces: readonly Piece[]): Promise<void> {
     const dueMs = this.#context.env.clock.now() + this.#context.limits.gcWaitMs
     const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: [...pieces], garbage: true, version: true })
@@ -184,13 +189,13 @@ export class GarbageCollector {
     this.pressure.noteGarbage()
   }
 
-  /** Removes what a failed upload has written, then its entry. Best effort. */
+  /** Removes the stripes of a failed upload, and then its log entry. Best effort. */
   async discard(bucketId: string, piece: Piece, intent: Intent): Promise<void> {
     await this.#remove(bucketId, piece)
     this.release(intent)
   }
 
-  /** One round over all entries that are due by `nowMs`. @returns how many stripes went. */
+  /** Processes all entries that are due at `nowMs`. @returns the number of stripes removed. */
   async process(nowMs = this.#context.env.clock.now()): Promise<number> {
     if (this.#running) {
       await this.#running
@@ -210,7 +215,7 @@ export class GarbageCollector {
     return removed
   }
 
-  /** The whole log, each shard in the order of time. Ends early when the collector is stopped. */
+  /** Lists the whole log, each shard in time order. Ends early if the collector is stopped. */
   async *entries(): AsyncGenerator<GcLogEntry> {
     for (const shard of shardNames) {
       try {
@@ -224,7 +229,7 @@ export class GarbageCollector {
     }
   }
 
-  /** Removes what an entry names, unless it is in use, and the entry. @returns how many stripes went. */
+  /** Removes an entry and the pieces that are not in use. @returns the number of stripes removed. */
   take({ shard, name, value }: GcLogEntry): Promise<number> {
     return this.#processEntry(shard, name, value, this.#context.env.clock.now())
   }
@@ -279,11 +284,11 @@ export class GarbageCollector {
     return removed
   }
 
-  /** Which of an entry's pieces something refers to now. */
+  /** Returns a test for whether a piece of the entry is still referenced. */
   async inUse(entry: pb.RgwGcEntry): Promise<(piece: Piece) => boolean> {
     const held = new Set<string>()
     if (entry.uploadId !== '') {
-      // The upload first: it goes after its head has come.
+      // The upload is read first, because its record is removed only after its head has been written.
       try {
         const names = (entry.pieces ?? []).map(({ number }) => partKey(number ?? 0))
         const parts = await this.#context.pools.nonEc.omapGetByKeys(uploadName(entry.bucketId, entry.key, entry.uploadId), names)

@@ -1,4 +1,4 @@
-// Heads of objects as they are read: the metadata, the first bytes, and where the others are.
+// Reads head objects, which hold an S3 object's metadata, its first bytes and the location of the remaining bytes.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
@@ -9,18 +9,18 @@ import { extentsOf, type Pacing, readExtents, takePiece } from './stripes.ts'
 
 export interface OpenedObject {
   readonly key: string
-  /** The RADOS object that the head is. */
+  /** The name of the head's RADOS object. */
   readonly oid: string
   readonly head: Head
   readonly version: number
-  /** Where the bytes behind the head's own are. */
+  /** The location of the data that is not stored in the head. */
   readonly pieces: readonly Piece[]
-  /** As they were uploaded; none unless it came in parts. */
+  /** The parts as they were uploaded. Empty unless the object came from a multipart upload. */
   readonly parts: readonly Piece[]
-  /** Bytes of the head's own data from where the read was asked to begin. */
+  /** The requested bytes of the head's data, starting at `dataOffset`. */
   readonly data: Uint8Array
   readonly dataOffset: number
-  /** As clients know it; undefined in a bucket that has never kept versions. */
+  /** The version ID that clients see. Undefined in a bucket that has never had versioning enabled. */
   readonly versionId?: string | undefined
   readonly lock?: Lock | undefined
 }
@@ -31,7 +31,7 @@ export interface ReadRange {
 
 const ATTEMPTS = 20
 
-/** 's' TAG or 't' TAG, as TAG_XATTR has it. It changes whenever the head comes to name other stripes. */
+/** Returns the value of TAG_XATTR: 's' or 't' followed by the tag. It changes whenever the head refers to different stripes. */
 export const tagValue = (head: pb.RgwHead.$Properties): string =>
   `${(head.parts ?? 0) > 0 || (head.size ?? 0) > (head.headSize ?? 0) ? 't' : 's'}${head.tail?.tag ?? head.tag ?? ''}`
 
@@ -41,7 +41,7 @@ function piecesOf(head: Head, parts: readonly Piece[]): readonly Piece[] {
   return [{ number: 1, size: head.size - head.headSize, tag: head.tag, stripeSize: head.stripeSize }]
 }
 
-/** Head and, on request, bytes of its data, in one read; undefined when it is not there. */
+/** Reads a head and, if `want` is given, a range of its data in the same operation. Returns undefined if the head does not exist. */
 export async function openHead(
   { pools: { data: pool } }: StoreContext,
   oid: string,
@@ -89,7 +89,7 @@ export async function* readObject(
     const have = data.subarray(at - dataOffset, inHead - dataOffset)
     if (at >= dataOffset && have.byteLength > 0) {
       at += have.byteLength
-      yield have // whoever takes it may give its memory back
+      yield have // the consumer may release its memory
     }
     while (at < inHead) {
       const length = takePiece(pacing, inHead - at)
@@ -104,7 +104,7 @@ export async function* readObject(
   if (at < to) yield* readExtents(context, extentsOf(bucketId, pieces, head.headSize, at, to), signal, pacing)
 }
 
-/** Bytes of a head's own data, if the head still holds the same object. Its metadata may have changed. @throws S3Error SlowDown. */
+/** Reads a range of a head's data, if the head still holds the same object. Its metadata may have changed. @throws S3Error SlowDown. */
 async function rereadHead(
   { pools }: StoreContext,
   { oid, head }: OpenedObject,
@@ -120,6 +120,6 @@ async function rereadHead(
     })
   const now = decodeRecord(pb.RgwHead, record, 'an object head')
   if (now.tag !== head.tag || now.headSize !== head.headSize) throw replaced()
-  if (bytes.byteLength !== length) throw new SepiolaError('EIO', `${oid} is shorter than it says`)
+  if (bytes.byteLength !== length) throw new SepiolaError('EIO', `RADOS object '${oid}' is shorter than its metadata specifies`)
   return bytes
 }

@@ -1,13 +1,14 @@
-// The versions of a key. In a bucket that keeps versions, one object per key (`history`, in the index pool, for it needs an omap) names them, newest
-// first, and decides: a PUT, a DELETE, the removal of a version is one atomic operation on it, which fails when others have changed it meanwhile.
+// The version history of a key. In a versioned bucket, each key has one history object that lists its versions, newest first. The object is
+// in the index pool, because it needs an omap. It is authoritative: a PUT, a DELETE or the removal of a version is one atomic operation on
+// it, which fails after a concurrent change.
 //
 //   history  v ID -> record   v ID -> record   v ID -> record   n -> the null version
-//                |                |                `-- first: the object of before versions, where it has always been
-//                |                `-- a delete marker: no head
-//                `-- the version's own head, named by the tag of its PUT; written before, never moved
+//                |                |                `-- first: the pre-versioning object, which stays in its original head
+//                |                `-- a delete marker, which has no head
+//                `-- a version with its own head, named by the tag of its PUT; the head is written first and never moved
 //
-// A key without a history has at most the object of before versions: so buckets of before cost nothing to switch over, and those that never keep
-// versions have no histories. Ids sort by their order, so a page of versions begins anywhere without a look at those before it.
+// A key without a history has at most the pre-versioning object. Enabling versioning therefore needs no migration, and unversioned buckets
+// have no histories. Version IDs sort newest first, so a listing can start at any version without reading the earlier ones.
 import { pb } from '../../../proto/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../common/rados.ts'
@@ -17,7 +18,7 @@ import { decodeRecord, encodeRecord, entryOf, headName, historyName, versionHead
 
 export type Version = pb.RgwVersion
 
-/** Above the versions of all heads: what a history says of its key is newer than what the object of before versions said. */
+/** Added to a history's RADOS version in the index, so that any history change is newer than any change of the pre-versioning object. */
 export const HISTORY_BASE = 2 ** 52
 
 const ORDER_DIGITS = 14
@@ -30,20 +31,20 @@ export const versionId = (order: number, tag: string): string =>
   (Number.MAX_SAFE_INTEGER - order).toString(16).padStart(ORDER_DIGITS, '0') + tag
 export const tagOf = ({ id }: Pick<Version, 'id'>): string => id.slice(ORDER_DIGITS)
 const orderOf = ({ id }: Version): number => Number.MAX_SAFE_INTEGER - Number.parseInt(id.slice(0, ORDER_DIGITS), 16)
-/** As clients know it. */
+/** Returns the version ID that clients see. */
 export const clientVersionId = (version: Pick<Version, 'id' | 'isNull'>): string => (version.isNull ? 'null' : version.id)
 export const headOf = (bucketId: string, key: string, version: Version): string =>
   version.first ? headName(bucketId, key) : versionHeadName(bucketId, key, tagOf(version))
 
 export interface History {
-  /** Of the object; undefined: the key has none, and at most the object of before versions. */
+  /** The RADOS version of the history object. Undefined if the key has no history, and thus at most the pre-versioning object. */
   readonly version: number | undefined
-  /** The newest three at most. */
+  /** The newest versions, at most three. */
   readonly newest: readonly Version[]
   readonly nullVersion: Version | undefined
-  /** The version asked for by its id. */
+  /** The version with the requested ID. */
   readonly named: Version | undefined
-  /** The id of what the upload asked for has become. */
+  /** The ID of the version that the requested upload created. */
   readonly uploaded: string | undefined
 }
 export interface HistoryQuery {
@@ -54,7 +55,7 @@ export interface HistoryQuery {
 const decodeVersion = (bytes: Uint8Array): Version => decodeRecord(pb.RgwVersion, bytes, 'a version')
 const encodeVersion = (version: Version): Uint8Array => encodeRecord(pb.RgwVersion, version)
 
-/** Undefined: there is none. */
+/** Reads a key's history. Returns undefined if the key has none. */
 export async function readHistory(
   { pools }: StoreContext,
   bucketId: string,
@@ -85,7 +86,7 @@ export async function readHistory(
   }
 }
 
-/** What a key without a history has: the object of before versions, if any. */
+/** Returns the implicit history of a key that has no history object: the pre-versioning object, if it exists. */
 export async function firstHistory(context: StoreContext, bucketId: string, key: string): Promise<History & { headVersion: number }> {
   const opened = await openHead(context, headName(bucketId, key), key)
   if (!opened) return { version: undefined, newest: [], nullVersion: undefined, named: undefined, uploaded: undefined, headVersion: 0 }
@@ -102,7 +103,7 @@ export async function firstHistory(context: StoreContext, bucketId: string, key:
   return { version: undefined, newest: [first], nullVersion: first, named: undefined, uploaded: undefined, headVersion }
 }
 
-/** Versions after one, newest first. */
+/** Lists the versions that are older than `afterId`, newest first. */
 export async function olderVersions(
   { pools }: StoreContext,
   bucketId: string,
@@ -123,7 +124,7 @@ export async function olderVersions(
   }
 }
 
-/** Which of these tags and uploads a history names, with the ids of what they have become; undefined: there is no history. */
+/** Maps each tag or upload ID that the history contains to its version ID. Returns undefined if the key has no history. */
 export async function namedIn(
   { pools }: StoreContext,
   bucketId: string,
@@ -139,12 +140,12 @@ export async function namedIn(
   }
 }
 
-/** What an operation makes of a history. */
+/** The change that an operation makes to a history. */
 export interface HistoryChange {
-  /** Becomes the newest; its id's order is settled here. */
+  /** The new newest version. `changeHistory` assigns its ID. */
   readonly add?: { readonly tag: string; readonly version: Omit<pb.RgwVersion.$Properties, 'id'> } | undefined
   readonly remove?: Version | undefined
-  /** A version with other attributes. */
+  /** An existing version with changed attributes. */
   readonly replace?: Version | undefined
 }
 
@@ -157,7 +158,7 @@ const namesOf = (version: Version): string[] => [
 const pairsOf = (version: Version): [string, Uint8Array | string][] =>
   namesOf(version).map((name) => [name, name.startsWith('t') ? version.id : encodeVersion(version)])
 
-/** @returns what the key has afterwards; undefined when others were faster. */
+/** Applies a change atomically. @returns the key's new state, or undefined if the history changed concurrently. */
 export async function changeHistory(
   { pools, env }: StoreContext,
   bucketId: string,
@@ -187,6 +188,6 @@ export async function changeHistory(
   }
 }
 
-/** What the index says of a key whose newest versions are these. */
+/** Returns the index entry for a key with these newest versions. */
 export const historyEntry = ([newest, ...older]: readonly Version[]): pb.RgwDirEntry.$Properties | undefined =>
   newest && { ...newest.entry, versionId: clientVersionId(newest), marker: newest.marker, more: older.length > 0 }

@@ -1,10 +1,10 @@
-// One shard of a bucket's index: entries k KEY, each with the version of the head that it tells of, and tombstones d KEY with the
-// version of a deletion. Nothing but the version decides: whatever is older than what is there has no effect, in whatever order it comes.
+// The writer of one bucket index shard. An entry (k KEY) holds the RADOS version of its head, and a tombstone (d KEY) holds the version of
+// a deletion. Only versions order changes. A change that is older than the stored state has no effect, regardless of the order of arrival.
 //
-// A key whose newest version is a delete marker has its entry at o KEY, where listings of objects do not meet it, and a tombstone.
+// If the newest version of a key is a delete marker, the key has a tombstone and an entry at o KEY, which object listings do not read.
 //
-// A tombstone goes when no older change of its key can come any more: none is pending, and none has been ended by somebody else
-// than its holder (x KEY NUL TAG says so, and stays, for nobody knows what became of the holder).
+// A tombstone is removed when no older change of its key can arrive: no change is pending, and none was abandoned. An abandoned change is
+// recorded as x KEY NUL TAG. That record is permanent, because the gateway that started the change may still be running.
 
 import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../common/errors.ts'
@@ -14,13 +14,13 @@ import { HISTORY_BASE } from './history.ts'
 import { BATCH_MAX, type PendingEntry, Progress } from './index-pending.ts'
 import { encodeEntry, entryKey, hiddenKey, shardName, splitTagged, tombstoneKey, versionBytes, versionOf } from './layout.ts'
 
-/** What a head has come to: `entry` undefined: it was removed. */
+/** The new state of a head. `entry` is undefined if the head was removed. */
 export interface Change {
   readonly key: string
   readonly version: number
   readonly entry: pb.RgwDirEntry.$Properties | undefined
 }
-/** Omap keys that are set along with the changes, whatever these come to. */
+/** Omap keys that are set together with the changes, even if the changes are outdated. */
 export interface ExtraKeys {
   readonly abandoned?: readonly string[]
 }
@@ -29,7 +29,7 @@ interface Completion {
   readonly change: Change
 }
 
-/** Where a change of this version looks for newer ones. */
+/** The omap keys that may hold a newer version than this change. */
 const entryNames = (key: string, version: number): string[] => [
   entryKey(key),
   tombstoneKey(key),
@@ -37,18 +37,18 @@ const entryNames = (key: string, version: number): string[] => [
 ]
 
 const RETRIES = 20
-/** Idle for so many times the linger, a shard is rid of tombstones. */
+/** Tombstones are removed once a shard has been idle for this many linger periods. */
 const SWEEP_LINGERS = 50
-/** While its bucket is being written, a shard's completions gather for up to so many times the linger. */
+/** While the bucket is being written, completions are batched for up to this many linger periods. */
 const GATHER_LINGERS = 10
 
-/** What a shard needs of its bucket's pending entries. */
+/** The interface between a shard and its bucket's pending entries. */
 export interface PendingTracker {
-  /** Called for each once its change is durable. */
+  /** Called for each pending entry once its change is durable. */
   end(pending: PendingEntry): void
-  /** Reads the keys for which anything is pending. */
+  /** Reads the keys that have a pending entry. */
   keys(): Promise<Set<string>>
-  /** Changes whenever this gateway begins another. */
+  /** A counter that changes whenever this gateway starts an operation on the bucket. */
   begun(): number
 }
 
@@ -60,7 +60,7 @@ export class EntryWriter {
   readonly #progress = new Progress()
   #flying = false
   #timer: { cancel(): void } | undefined
-  /** The timer is that of waiting completions, not of a sweep. */
+  /** Whether the timer is for batching completions rather than for a sweep. */
   #gathers = false
   #tombstones = false
 
@@ -70,7 +70,7 @@ export class EntryWriter {
     this.#pendings = pendings
   }
 
-  /** Completions that are not durable yet. */
+  /** The number of completions that are not durable yet. */
   get waiting(): number {
     return this.#progress.left
   }
@@ -84,7 +84,7 @@ export class EntryWriter {
     this.#pump()
   }
 
-  /** Resolves once all that has been completed before is in the index. */
+  /** Resolves once all earlier completions are in the index. */
   flush(): Promise<void> {
     const flushed = this.#progress.all()
     this.#pump()
@@ -129,8 +129,11 @@ export class EntryWriter {
       await this.apply([...newest.values()])
       for (const { pending } of batch) this.#pendings.end(pending)
     } catch (error) {
-      // They stay pending: listing looks at their heads, and repairs the entries once they are stale.
-      this.#context.log.warn({ shard: this.#oid, entries: batch.length, err: String(error) }, 'index entries stay pending')
+      // The entries remain pending. Listings read their heads, and repair the entries once they are stale.
+      this.#context.log.warn(
+        { shard: this.#oid, entries: batch.length, err: String(error) },
+        'bucket index update failed; the entries remain pending',
+      )
     } finally {
       this.#flying = false
       this.#progress.finish(batch.length)
@@ -138,7 +141,7 @@ export class EntryWriter {
     }
   }
 
-  /** Durable once resolved. A bucket that is gone needs nothing. */
+  /** Writes changes to the shard. They are durable when the promise resolves. Does nothing if the bucket no longer exists. */
   async apply(changes: readonly Change[], { abandoned = [] }: ExtraKeys = {}): Promise<void> {
     let left = changes
     for (let attempt = 0; attempt < RETRIES; attempt++) {
@@ -153,7 +156,7 @@ export class EntryWriter {
       }
       left = await this.#notOutdated(left)
     }
-    throw new Error('others are always faster')
+    throw new Error('the bucket index update conflicted with concurrent updates too many times')
   }
 
   #write(changes: readonly Change[], abandoned: readonly string[]): Promise<unknown> {
@@ -197,7 +200,8 @@ export class EntryWriter {
     if (this.busy) return
     this.#flying = true
     try {
-      // In this order: what was pending for a key of these tombstones when they were read is either found to be so, or has changed the shard.
+      // The order matters. A change that was pending when the tombstones were read is either still pending, or has changed the shard's
+      // version.
       const [stat, tombs, abandoned] = await this.#context.pools.index.operateRead(this.#oid, (op) =>
         op.stat().omapGet({ prefix: 'd', max: 500 }).omapGet({ prefix: 'x', max: 10_000 }),
       )
@@ -210,7 +214,7 @@ export class EntryWriter {
       }
       this.#tombstones = (dead.length > 0 && tombs.more) || names.some((name) => pending.has(name.slice(1)))
     } catch (error) {
-      // Lost a race, or the bucket is gone: tombstones cost a little room, nothing else.
+      // The sweep lost a race, or the bucket was deleted. Leftover tombstones only use a little space.
       this.#tombstones = isCode(error, 'ERANGE', 'EOVERFLOW')
     } finally {
       this.#flying = false

@@ -1,5 +1,5 @@
-// The object beside a bucket's index shards that names, in its omap, every operation whose entry may not be in the index yet.
-// All shards share it, so that the PUTs of one moment share one write: while one is under way, the next gathers.
+// The writer of a bucket's pending-entries object, whose omap lists every operation that may not be in the index yet. All shards share this
+// object, so concurrent PUTs share one write. While one write is in flight, new entries are queued for the next.
 
 import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
@@ -8,7 +8,7 @@ import type { StoreContext } from './context.ts'
 import { CLOSED_XATTR, encodeRecord, pendingKey, pendingName } from './layout.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 
-/** A durable pending entry: its holder must complete it. */
+/** A durable pending entry. The caller that prepared it must complete it. */
 export interface PendingEntry {
   readonly key: string
   readonly tag: string
@@ -22,15 +22,15 @@ interface QueuedPrepare {
   readonly reject: (error: unknown) => void
 }
 
-/** The `op` of operations that know of versions. */
+/** The `op` value of versioned operations. */
 export const VERSION_KIND = 'version'
-/** The bucket keeps versions now, and whoever does not know it must read its record again. */
+/** Versioning has been enabled on the bucket. The caller must read the bucket's record again. */
 export class VersioningStartedError extends Error {}
 
 export const BATCH_MAX = 200
 export const WAITING_MAX = 10_000
 
-/** Waits until as many things have been dealt with as had been queued when the wait began. */
+/** Counts queued and finished items, so that a caller can wait for all items that are queued now. */
 export class Progress {
   #queued = 0
   #done = 0
@@ -62,7 +62,7 @@ export class PendingWriter {
   #ended: string[] = []
   readonly #ends = new Progress()
   #flying = false
-  /** How many operations have begun: while it grows, the bucket is being written. */
+  /** The number of operations started. It grows while the bucket is being written. */
   begun = 0
   #timer: { cancel(): void } | undefined
 
@@ -76,7 +76,7 @@ export class PendingWriter {
     return this.#flying || this.#prepares.length > 0 || this.#ends.left > 0
   }
 
-  /** Durable once resolved. @throws S3Error NoSuchBucket, SlowDown; VersionsBegun. */
+  /** Durable once resolved. @throws S3Error NoSuchBucket, SlowDown; VersioningStartedError. */
   prepare(key: string, tag: string, kind: string, isDeletion: boolean): Promise<PendingEntry> {
     if (this.#prepares.length >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
     const pending = { key, tag, startedMs: this.#context.env.clock.now() }
@@ -87,14 +87,14 @@ export class PendingWriter {
     })
   }
 
-  /** The index says of the key what its head says, as far as this operation goes. */
+  /** Removes a pending entry. The index must already reflect the result of its operation. */
   end(key: string, tag: string): void {
     this.#ended.push(pendingKey(key, tag))
     this.#ends.add()
     this.#pump()
   }
 
-  /** Resolves once all that has ended before is gone. */
+  /** Resolves once all entries that were passed to `end` have been removed. */
   flush(): Promise<void> {
     const flushed = this.#ends.all()
     this.#pump()
@@ -104,7 +104,7 @@ export class PendingWriter {
   #pump(): void {
     if (this.#flying) return
     if (this.#prepares.length > 0 || (this.#ended.length > 0 && (this.#ends.awaited || this.#ended.length >= BATCH_MAX))) {
-      // With what else this turn brings: requests come in bursts, as their answers left.
+      // Wait for the rest of this event loop turn. Requests arrive in bursts, because the previous responses left in a burst.
       this.#flying = true
       this.#context.env.timers.soon(() => void this.#send())
     } else if (this.#ended.length > 0) {
@@ -128,7 +128,7 @@ export class PendingWriter {
         await this.#write(prepares, ended, !knows && prepares.length > 0)
       } catch (error) {
         if (!isRefusedForSpace(error)) throw error
-        // A full cluster takes no new objects, but deletions go on.
+        // A full cluster rejects new objects but still accepts deletions.
         this.#onRefused(error)
         for (const { isDeletion, reject } of prepares) if (!isDeletion) reject(error)
         prepares = prepares.filter(({ isDeletion }) => isDeletion)
@@ -143,11 +143,14 @@ export class PendingWriter {
       }
       for (const { reject } of prepares)
         reject(isCode(error, 'ENOENT') ? new S3Error('NoSuchBucket', undefined, {}, { cause: error }) : error)
-      // They may be there all the same, and nothing will come of them.
+      // The entries may have been written despite the error, and their operations will not run.
       if (!isCode(error, 'ENOENT')) for (const { pending } of prepares) this.end(pending.key, pending.tag)
-      // They stay: listing looks at their heads, and ends them once they are stale.
+      // The entries remain. Listings read their heads, and remove the entries once they are stale.
       if (ended.length > 0 && !isCode(error, 'ENOENT'))
-        this.#context.log.warn({ bucket: this.#bucketId, entries: ended.length, err: String(error) }, 'index entries stay pending')
+        this.#context.log.warn(
+          { bucket: this.#bucketId, entries: ended.length, err: String(error) },
+          'bucket index update failed; the entries remain pending',
+        )
     } finally {
       this.#flying = false
       this.#ends.finish(ended.length)

@@ -1,11 +1,11 @@
-// The bucket index, kept equal to the heads in two phases, as RGW does.
+// The bucket index. As in RGW, a two-phase update keeps it consistent with the heads:
 //
-// 1. prepare: a pending entry p KEY TAG is durable, in an object beside the shards, before the head changes.
-// 2. the head is written or removed: that alone decides, and its RADOS version orders it.
-// 3. complete: the entry k KEY follows in its shard, and then the end of the pending one. A client does not wait for this: whoever
-//    lists meanwhile sees the pending entry and looks at the head itself, so a listing never misses what was acknowledged.
+// 1. Prepare: a pending entry (p KEY TAG) is made durable in the bucket's pending-entries object before the head changes.
+// 2. The head is written or removed. This step commits the change, and the head's RADOS version orders it.
+// 3. Complete: the entry (k KEY) is written to its shard, and then the pending entry is removed. The client does not wait for this.
+//    A listing reads the head of every pending key, so it never misses an acknowledged change.
 //
-// Completions overtake one another, of one gateway and of several: their versions tell which is the last (index-entries.ts).
+// Completions can arrive out of order, from one gateway or from several. Their versions determine the latest (index-entries.ts).
 
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
@@ -31,7 +31,7 @@ import {
 
 export type { PendingEntry }
 
-/** How an operation on a head came out. `unchanged`: it did not happen. */
+/** The result of an operation on a head. `unchanged` means that the operation did not take effect. */
 export type Outcome =
   | { readonly kind: 'put'; readonly version: number; readonly entry: pb.RgwDirEntry.$Properties }
   | { readonly kind: 'delete'; readonly version: number }
@@ -40,7 +40,7 @@ export type Outcome =
 const RETRIES = 20
 const WRITERS_MAX = 4096
 
-/** The entry that a key calls for, by its history or by its head; undefined when there is neither. A history may have come to its end. */
+/** Derives a key's index entry from its history or its head. Returns undefined if it has neither. An empty history yields no `entry`. */
 export async function readEntry(
   context: StoreContext,
   { id: bucketId, versioning }: Bucket,
@@ -57,7 +57,7 @@ export async function readEntry(
   }
 }
 
-/** Pending entries as they were written: key, tag, record. In the order of keys; all of the range. */
+/** Lists all pending entries in a range, in key order. */
 export async function* pendingEntries(
   context: StoreContext,
   bucketId: string,
@@ -71,7 +71,7 @@ export async function* pendingEntries(
   }
 }
 
-/** The writers of all buckets and shards that this gateway has lately changed. */
+/** The index writers for the buckets and shards that this gateway has changed recently. */
 export class BucketIndex {
   readonly #context: StoreContext
   readonly #onLost: (bucket: Bucket, key: string, tag: string) => Promise<void>
@@ -125,8 +125,8 @@ export class BucketIndex {
   }
 
   /**
-   * Durable once resolved. Every prepare must be followed by `complete`.
-   * @throws S3Error NoSuchBucket, SlowDown. VersionsBegun when the bucket has come to keep versions since its record was read.
+   * Writes a pending entry. Durable once resolved. Every call must be followed by `complete`.
+   * @throws S3Error NoSuchBucket, SlowDown; VersioningStartedError if versioning was enabled after the bucket's record was read.
    */
   prepare(bucket: Bucket, key: string, tag: string, kind: 'put' | 'delete'): Promise<PendingEntry> {
     if (this.#entriesOf(bucket, key).waiting >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
@@ -144,8 +144,8 @@ export class BucketIndex {
   }
 
   /**
-   * Makes the entry of a key say what its head says, then ends pending entry `tag`. For an operation of this gateway's whose outcome
-   * nobody knows; `abandoned`: of one that seems to be gone.
+   * Rebuilds a key's index entry from its head, and then removes the pending entry `tag`. It is used when the outcome of one of this
+   * gateway's operations is unknown or, with `abandoned`, when the gateway that started the operation seems to have exited.
    */
   async reconcile(bucket: Bucket, key: string, tag: string, { abandoned = false } = {}): Promise<void> {
     if (bucket.versioning !== '') await this.#onLost(bucket, key, tag)
@@ -160,20 +160,20 @@ export class BucketIndex {
       if (found) return { key, ...found }
       const { data, index } = this.#context.pools
       try {
-        // Nothing is there, and so no version that could fend off completions of older PUTs: making and removing it in a single step gives one.
+        // A missing object has no version to override the completions of older PUTs. Creating and removing it in one operation yields one.
         const [pool, oid, base] =
           bucket.versioning === '' ? [data, headName(bucket.id, key), 0] : [index, historyName(bucket.id, key), HISTORY_BASE]
         const { version } = await pool.operate(oid, (op) => op.create({ exclusive: true }).remove(), EVEN_IF_FULL)
         return { key, version: base + version, entry: undefined }
       } catch (error) {
-        // A head has come meanwhile; or nobody knows whether one was made and removed, which may be done again.
+        // A head was created concurrently, or the outcome is unknown. The operation is safe to repeat.
         if (!isCode(error, 'EEXIST') && !(error instanceof SepiolaError && error.retriable)) throw error
       }
     }
     throw new S3Error('OperationAborted')
   }
 
-  /** Resolves once every completion queued before for this bucket is in the index. */
+  /** Resolves once all queued completions are in the index, for one bucket or for all. */
   async flush(bucket?: Bucket): Promise<void> {
     const prefix = bucket ? shardName(bucket.id, 0).slice(0, -1) : ''
     await Promise.all([...this.#entries].filter(([name]) => name.startsWith(prefix)).map(([, writer]) => writer.flush()))

@@ -1,5 +1,5 @@
-// Data encrypted on its way to RADOS and back: AES-256 in counter mode, as long as what it hides, so that sizes, ranges and stripes stay what they are.
-// A key serves one run of bytes alone, named by the tag that no other PUT or part has: no two ever meet the same key stream.
+// Encryption of object data with AES-256 in counter mode. The ciphertext is as long as the plaintext, so sizes, ranges and stripes do not
+// change. Each PUT or part derives its own key from its unique tag, so no key stream is ever reused.
 
 import { createCipheriv, createHmac } from 'node:crypto'
 import type { pb } from '../../../proto/mod.ts'
@@ -9,13 +9,13 @@ import type { Piece } from './layout.ts'
 
 const BLOCK = 16
 
-/** An object's key, and what its head says of it. */
+/** An object's encryption key, and the encryption record for its head. */
 export interface ObjectCrypt {
   readonly key: Uint8Array
   readonly record: pb.RgwCrypt.$Properties
 }
 
-/** Encrypts or decrypts the run of bytes that a tag names, from an offset of it on, chunk by chunk. */
+/** Returns a function that encrypts or decrypts the data of a tag chunk by chunk, starting at `offset`. */
 export function keyStream(objectKey: Uint8Array, tag: string, offset = 0): (chunk: Uint8Array) => Uint8Array {
   const key = createHmac('sha256', objectKey).update(`data ${tag}`).digest()
   const counter = Buffer.alloc(BLOCK)
@@ -25,7 +25,7 @@ export function keyStream(objectKey: Uint8Array, tag: string, offset = 0): (chun
   return (chunk) => cipher.update(chunk)
 }
 
-/** A run of an object's bytes with a key stream of its own. */
+/** A range of an object's bytes that has its own key stream. */
 interface Run {
   readonly size: number
   readonly tag: string
@@ -34,7 +34,7 @@ const runsOf = ({ head, parts }: OpenedObject): readonly Run[] =>
   head.parts === 0 ? [{ size: head.size, tag: head.tag }] : runsOfPieces(parts)
 export const runsOfPieces = (pieces: readonly Piece[]): Run[] => pieces.map(({ size, tag }) => ({ size: size ?? 0, tag: tag ?? '' }))
 
-/** Plain bytes out of an object's that begin at `from`. @param used called with each encrypted chunk once it is no longer needed. */
+/** Decrypts an object's bytes, which start at `from`. @param used called with each encrypted chunk once it is no longer needed. */
 export async function* decrypted(
   chunks: AsyncIterable<Uint8Array>,
   object: OpenedObject | readonly Run[],

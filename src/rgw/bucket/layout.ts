@@ -1,21 +1,21 @@
-// Names of RADOS objects and omap keys, and the codecs of what they hold (after RGW's layout; records in proto/rgw.proto).
+// The storage layout, modelled on RGW's: the names of RADOS objects and omap keys, and the codecs of the records in proto/rgw.proto.
 
 import { pb } from '../../../proto/mod.ts'
 import { assert, SepiolaError } from '../../base/mod.ts'
 
 export const HEAD_XATTR = 'user.rgw.head'
-/** 's' TAG for a head without tails, 't' TAG for one with: a guard can then ask for "no tails" and for "this very PUT". */
+/** 's' TAG for a head without tail stripes, and 't' TAG for a head with them. A guard can thus test for "no tail" or for a specific PUT. */
 export const TAG_XATTR = 'user.rgw.tag'
 export const UPLOAD_XATTR = 'user.rgw.upload'
-/** Of the object of pending entries: operations that know nothing of versions come no more. */
+/** Set on the pending-entries object to reject unversioned operations. */
 export const CLOSED_XATTR = 'user.rgw.closed'
 
 export const INDEX_SHARDS = 11
 export const shardName = (bucketId: string, shard: number): string => `.dir.${bucketId}.${shard}`
-/** Beside the shards: what may not be in them yet. */
+/** The pending-entries object, which lists the changes that may not be in the shards yet. */
 export const pendingName = (bucketId: string): string => `.dir.${bucketId}.pending`
 
-/** FNV-1a over UTF-8, spread by a final mix: which index shard a key belongs to. */
+/** Returns the index shard of a key: FNV-1a over its UTF-8 bytes, with a final mixing step. */
 export function shardOf(key: string, shards: number): number {
   let h = 0x811c9dc5
   const bytes = /[\x80-\uffff]/.test(key) ? Buffer.from(key, 'utf8').toString('latin1') : key
@@ -25,10 +25,10 @@ export function shardOf(key: string, shards: number): number {
   return (h >>> 0) % shards
 }
 
-// A key that begins with '_' gets one more, so that no key can name a tail.
+// A leading '_' is doubled, so that no key can collide with the name of a stripe.
 const escaped = (key: string): string => (key.startsWith('_') ? `_${key}` : key)
 export const headName = (bucketId: string, key: string): string => `${bucketId}_${escaped(key)}`
-/** The key whose head this is; undefined: another bucket's, or a stripe. */
+/** Returns the key of a head object, or undefined for a stripe or an object of another bucket. */
 export function keyOfHead(bucketId: string, oid: string): string | undefined {
   if (!oid.startsWith(`${bucketId}_`)) return undefined
   const name = oid.slice(bucketId.length + 1)
@@ -36,7 +36,7 @@ export function keyOfHead(bucketId: string, oid: string): string | undefined {
 }
 /** The head of one version. */
 export const versionHeadName = (bucketId: string, key: string, tag: string): string => `${bucketId}__ver_${tag}_${key}`
-/** In the index pool: a key's versions. */
+/** The object in the index pool that lists a key's versions. */
 export const historyName = (bucketId: string, key: string): string => `.ver.${bucketId}_${key}`
 export const stripeName = (bucketId: string, tag: string, stripe: number): string => `${bucketId}__shadow_${tag}_${stripe}`
 export const uploadName = (bucketId: string, key: string, uploadId: string): string => `${bucketId}_${escaped(key)}.${uploadId}`
@@ -45,9 +45,9 @@ export const entryKey = (key: string): string => `k${key}`
 /** The entry of a key whose newest version is a delete marker. */
 export const hiddenKey = (key: string): string => `o${key}`
 export const pendingKey = (key: string, tag: string): string => `p${key}\u0000${tag}`
-/** A deleted key, so that a slower and older PUT cannot bring its entry back. */
+/** Records a deletion, so that a delayed older PUT cannot restore the entry. */
 export const tombstoneKey = (key: string): string => `d${key}`
-/** An operation that somebody else than its holder has ended: its holder may yet come. */
+/** Records an operation that was treated as abandoned. Its gateway may still apply it. */
 export const abandonedKey = (key: string, tag: string): string => `x${key}\u0000${tag}`
 export const uploadKey = (key: string, uploadId: string): string => `m${key}\u0000${uploadId}`
 /** Splits `x KEY NUL TAG`. */
@@ -58,7 +58,7 @@ export function splitTagged(omapKey: string): { key: string; tag: string } {
 export const partKey = (number: number): string => `part.${String(number).padStart(5, '0')}`
 
 export function versionBytes(version: number): Uint8Array {
-  assert(Number.isSafeInteger(version) && version >= 0, 'an object version is a whole number')
+  assert(Number.isSafeInteger(version) && version >= 0, 'an object version must be a non-negative integer')
   const bytes = new Uint8Array(8)
   for (let at = 7, rest = version; rest > 0; at--, rest = Math.floor(rest / 256)) bytes[at] = rest % 256
   return bytes
@@ -75,7 +75,7 @@ interface Codec<In, Out> {
 }
 
 const RECORD_VERSION = 1
-/** Of buckets that keep versions, which older gateways would overwrite. */
+/** The record version of versioned buckets. Older gateways must reject these records, because they would overwrite versions. */
 const VERSIONS_VERSION = 2
 
 /** A record's bytes, stamped with its version. */
@@ -87,17 +87,18 @@ export const encodeRecord = <In extends object, Out>(
 export const encodeBucket = (bucket: pb.RgwBucket.$Properties): Uint8Array =>
   encodeRecord(pb.RgwBucket, bucket, bucket.versioning ? VERSIONS_VERSION : RECORD_VERSION)
 
-/** @throws SepiolaError EIO for bytes that are no such record or were written for newer gateways only. */
+/** @throws SepiolaError EIO if the bytes are not such a record, or if the record requires a newer gateway. */
 export function decodeRecord<Out extends object>(codec: Codec<never, Out>, bytes: Uint8Array, what: string): Out {
   let record: Out
   try {
     record = codec.decode(bytes)
   } catch (cause) {
-    throw new SepiolaError('EIO', `${what} cannot be read: ${(cause as Error).message}`, { cause })
+    throw new SepiolaError('EIO', `cannot decode ${what}: ${(cause as Error).message}`, { cause })
   }
   const { v, compat } = record as unknown as VersionedRecord
-  if (v === 0) throw new SepiolaError('EIO', `${what} is not what it should be`)
-  if (compat > VERSIONS_VERSION) throw new SepiolaError('EIO', `${what} was written by a newer version (needs at least ${compat})`)
+  if (v === 0) throw new SepiolaError('EIO', `cannot decode ${what}: it has no format version`)
+  if (compat > VERSIONS_VERSION)
+    throw new SepiolaError('EIO', `${what} was written by a newer version of Sepiola (record format ${compat}); upgrade Sepiola to read it`)
   return record
 }
 
@@ -107,7 +108,7 @@ export type DirEntry = pb.RgwDirEntry
 export type Metadata = pb.RgwMetadata.$Properties
 export type Bucket = Readonly<pb.RgwBucket>
 
-/** An ACL when what it belongs to changes hands: what the old owner was granted as such is the new one's. */
+/** Returns the ACL after a change of ownership. Grants to the old owner move to the new owner. */
 export const ownedBy = (acl: pb.RgwAcl.$Properties | null | undefined, from: string, to: string): pb.RgwAcl.$Properties | undefined =>
   acl ? { grants: (acl.grants ?? []).map((grant) => (grant.id === from ? { ...grant, id: to } : grant)) } : undefined
 
@@ -119,7 +120,7 @@ export const recordOf = (value: Uint8Array): Uint8Array => {
   return value.subarray(8)
 }
 
-/** What the index says about a head. */
+/** Returns the index entry for a head. */
 export const entryOf = (head: pb.RgwHead.$Properties): pb.RgwDirEntry.$Properties => ({
   size: head.size ?? 0,
   etag: head.etag ?? '',
@@ -131,5 +132,5 @@ export const entryOf = (head: pb.RgwHead.$Properties): pb.RgwDirEntry.$Propertie
   restoredUntilMs: head.restoredUntilMs ?? 0,
 })
 
-/** How many RADOS objects a piece of this size has. */
+/** Returns the number of RADOS objects in a piece of this size. */
 export const stripesOf = (size: number, stripeSize: number): number => (size === 0 ? 0 : Math.ceil(size / stripeSize))

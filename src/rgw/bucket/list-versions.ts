@@ -1,5 +1,5 @@
-// Listing versions: keys in order as any listing has them, and of each its versions, newest first. The index tells of keys with one version all there
-// is; for others their histories are read, as far as the page goes.
+// Version listings: keys in the usual order, and the versions of each key newest first. The index entry fully describes a key with one
+// version. For other keys, the history is read as far as the page requires.
 import { pb } from '../../../proto/mod.ts'
 import { compareUtf8 } from '../../base/mod.ts'
 import type { StoreContext } from './context.ts'
@@ -10,12 +10,12 @@ import { folderOf, type Listing, type ListQuery, listAllKeys } from './list.ts'
 
 export interface ListedVersion {
   readonly key: string
-  /** As clients know it. */
+  /** The version ID that clients see. */
   readonly id: string
   readonly marker: boolean
   readonly latest: boolean
   readonly entry: DirEntry
-  /** The newer one's, since which this one is not current; undefined for the latest. */
+  /** The time at which a newer version made this one noncurrent. Undefined for the latest version. */
   readonly supersededMs: number | undefined
 }
 export interface VersionListing {
@@ -26,7 +26,7 @@ export interface VersionListing {
   readonly last: { readonly key: string; readonly id: string | undefined }
 }
 export interface VersionQuery extends ListQuery {
-  /** Of `after`: versions of this key that are older than this one come first. */
+  /** If set, the listing starts with the versions of the key `after` that are older than this version. */
   readonly afterId?: string | undefined
 }
 
@@ -51,7 +51,7 @@ const only = (key: string, entry: DirEntry): ListedVersion => ({
   supersededMs: undefined,
 })
 
-/** Up to `max` versions of a key after one of them, and whether there are more. */
+/** Returns up to `max` versions of a key that are older than `after`, and whether there are more. */
 async function versionsOf(
   context: StoreContext,
   bucketId: string,
@@ -63,7 +63,7 @@ async function versionsOf(
   return { found: versions.map((version, n) => listed(key, version, versions[n - 1] ?? after)), more }
 }
 
-/** What is left of the key in which the page before ended. */
+/** Returns the remaining versions of the key at which the previous page ended. */
 async function restOf(
   context: StoreContext,
   bucketId: string,
@@ -72,7 +72,7 @@ async function restOf(
   const isShown = afterId !== undefined && key.startsWith(query.prefix) && folderOf(query, key) === undefined
   const history = isShown ? await readHistory(context, bucketId, key, { id: afterId }, 1) : undefined
   if (!history) return { found: [], more: false }
-  // Without its null version nobody knows where that was: rather twice than not at all.
+  // If the null version was deleted, its position is unknown. Listing versions twice is better than omitting them.
   const after = afterId === 'null' ? history.nullVersion : history.named
   const { versions, more } = await olderVersions(context, bucketId, key, afterId === 'null' ? (after?.id ?? '') : (afterId as string), max)
   const newest = history.newest[0]
@@ -80,7 +80,7 @@ async function restOf(
   return { found: versions.map((version, n) => listed(key, version, version.id === newest?.id ? undefined : newerOf(n))), more }
 }
 
-/** Reads of keys with several versions, in order, a few ahead. */
+/** Reads the keys that have several versions in order, with a few reads in flight. */
 function readAhead<T>({ entries }: Listing, read: (key: string) => Promise<T>): () => Promise<T> {
   const keys = entries.filter(({ entry }) => entry.more).map(({ key }) => key)
   const reads: Promise<T>[] = []
@@ -94,7 +94,7 @@ function readAhead<T>({ entries }: Listing, read: (key: string) => Promise<T>): 
   }
 }
 
-/** As of no single moment, as with objects. @param query.max more than 0. */
+/** Lists one page of versions. Like an object listing, it is not a point-in-time snapshot. @param query.max must be positive. */
 export async function listVersions(
   context: StoreContext,
   index: BucketIndex,
@@ -113,7 +113,7 @@ export async function listVersions(
   }
   if (begun.more) return end(true)
   for (let after = query.after; ; ) {
-    // One more than there is room for: it tells whether the page is the last.
+    // One extra key shows whether this page is the last.
     const keys = await listAllKeys(context, index, bucket, { ...query, after, max: left() + 1 })
     const ahead = readAhead(keys, (key) => versionsOf(context, bucket.id, key, Math.min(FIRST_LOOK, left() + 1)))
     const rows = [...keys.entries, ...keys.commonPrefixes.map((key) => ({ key, entry: undefined }))]
@@ -124,9 +124,9 @@ export async function listVersions(
       else {
         let { found, more } = await ahead()
         if (more && found.length < left()) ({ found, more } = await versionsOf(context, bucket.id, key, left() + 1))
-        const room = left()
-        versions.push(...found.slice(0, room))
-        if (more || found.length > room) return end(true)
+        const remaining = left()
+        versions.push(...found.slice(0, remaining))
+        if (more || found.length > remaining) return end(true)
       }
     }
     if (!keys.truncated) return end(false)
@@ -134,7 +134,7 @@ export async function listVersions(
   }
 }
 
-/** Every version of a bucket, or below a prefix, in the order of a listing. */
+/** Lists every version in a bucket or under a prefix, in listing order. */
 export async function* allVersions(
   context: StoreContext,
   index: BucketIndex,

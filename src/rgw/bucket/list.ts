@@ -1,5 +1,5 @@
-// Listing: the index shards merged into one order, and with them the keys for which anything is pending, resolved by a look at the
-// heads; cut into pages by prefix, delimiter and marker as S3 defines them. Keys are in the order of their UTF-8 bytes.
+// Bucket listings. A listing merges the index shards with the keys that have pending entries, which it resolves by reading their heads. It
+// applies prefix, delimiter and marker as S3 defines them. Keys are sorted by their UTF-8 bytes.
 
 import { pb } from '../../../proto/mod.ts'
 import { compareUtf8 } from '../../base/mod.ts'
@@ -11,7 +11,7 @@ import { type Bucket, type DirEntry, decodeRecord, recordOf, shardName, splitTag
 export interface ListQuery {
   readonly prefix: string
   readonly delimiter: string
-  /** Only keys after this one; a common prefix counts as shown when the marker is it or lies within it. */
+  /** Lists only keys after this marker. A common prefix is skipped if the marker equals it or starts with it. */
   readonly after: string
   readonly max: number
 }
@@ -19,14 +19,14 @@ export interface Listing {
   readonly entries: readonly { readonly key: string; readonly entry: DirEntry }[]
   readonly commonPrefixes: readonly string[]
   readonly truncated: boolean
-  /** The last key or common prefix shown. */
+  /** The last key or common prefix in the page. */
   readonly last: string
 }
 
 const HEADS_AT_A_TIME = 32
 const LAST_CHARACTER = '\u{10ffff}'
 
-/** Records after a key, in order. A page without any is the last. */
+/** Returns the records after a key, in order. An empty page is the last. */
 type Source<T> = (after: string, max: number) => Promise<{ items: { key: string; value: T }[]; more: boolean }>
 
 /** Walks one source, page by page. */
@@ -51,7 +51,7 @@ class Cursor<T> {
   next(): void {
     this.#at++
   }
-  /** Passes over keys up to and including those that begin with the prefix. */
+  /** Skips the keys that start with the prefix. */
   skip(prefix: string): void {
     this.#skipped = prefix
     while (this.item?.key.startsWith(prefix)) this.#at++
@@ -66,13 +66,13 @@ class Cursor<T> {
       this.#more = more
       const last = items.at(-1)
       if (last) this.#after = last.key
-      // Keys may go on with the very last character.
+      // A key may continue with the highest code point, and thus sort after the skip marker.
       if (this.#skipped !== undefined) while (this.item?.key.startsWith(this.#skipped)) this.#at++
     }
   }
 }
 
-/** The common prefix that a key is shown as; undefined when it is shown itself. */
+/** Returns the common prefix that a key is rolled up into, or undefined if the key itself is listed. */
 export function folderOf({ prefix, delimiter }: Pick<ListQuery, 'prefix' | 'delimiter'>, key: string): string | undefined {
   const at = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length)
   return at < 0 ? undefined : key.slice(0, at + delimiter.length)
@@ -80,7 +80,7 @@ export function folderOf({ prefix, delimiter }: Pick<ListQuery, 'prefix' | 'deli
 
 const shardsOf = (bucket: Bucket): string[] => Array.from({ length: bucket.shards }, (_, n) => shardName(bucket.id, n))
 
-/** Merges the sources and cuts a page. */
+/** Merges the sources into one page. */
 async function page<T>(
   query: ListQuery,
   sources: readonly Source<T>[],
@@ -123,10 +123,13 @@ async function page<T>(
   }
 }
 
-/** Objects as of no single moment, but none that was acknowledged before the call is missing, and none that was gone is there. */
+/**
+ * Lists one page of objects. It is not a point-in-time snapshot, but it reflects every write and deletion that was acknowledged before the
+ * call.
+ */
 export const listObjects = (context: StoreContext, index: BucketIndex, bucket: Bucket, query: ListQuery): Promise<Listing> =>
   listKeys(context, index, bucket, query, ['k'])
-/** The same with keys whose newest version is a delete marker. */
+/** Like `listObjects`, but includes keys whose newest version is a delete marker. */
 export const listAllKeys = (context: StoreContext, index: BucketIndex, bucket: Bucket, query: ListQuery): Promise<Listing> =>
   listKeys(context, index, bucket, query, bucket.versioning === '' ? ['k'] : ['k', 'o'])
 
@@ -138,7 +141,7 @@ async function listKeys(
   kinds: readonly ('k' | 'o')[],
 ): Promise<Listing> {
   await index.flush(bucket)
-  // Before the entries: what is completed between the two looks is in these.
+  // Pending keys are read before the shards, so that a change that completes between the two reads is found in the shards.
   const open = await openKeys(context, index, bucket, query)
   const shards = shardsOf(bucket).flatMap((shard) =>
     kinds.map(
@@ -152,7 +155,7 @@ async function listKeys(
   return { ...rest, entries: items.map(({ key, value }) => ({ key, entry: value })) }
 }
 
-/** Keys in the query's range for which anything is pending, in order. What has been pending for too long is repaired meanwhile. */
+/** Returns the sorted keys in the query's range that have a pending entry. Stale entries are repaired in the background. */
 async function openKeys(context: StoreContext, index: BucketIndex, bucket: Bucket, { prefix, after }: ListQuery): Promise<Set<string>> {
   const open = new Set<string>()
   try {
@@ -172,7 +175,10 @@ interface IndexPage {
   readonly entries: readonly { readonly key: string; readonly record: Uint8Array }[]
   readonly more: boolean
 }
-/** Entries (`k`), those of delete markers (`o`) or uploads (`m`) of a shard. With a delimiter the OSD passes over folders: each has its first key here, and no other. */
+/**
+ * Reads the entries (`k`), delete markers (`o`) or uploads (`m`) of a shard. With a delimiter, the OSD returns only the first key of each
+ * common prefix.
+ */
 async function readIndex(
   context: StoreContext,
   shard: string,
@@ -213,7 +219,7 @@ async function readShard(
     for (const { key, record } of entries) {
       if (!open.has(key)) items.push({ key, value: decodeRecord(pb.RgwDirEntry, record, 'an index entry') })
       else {
-        // It is looked up elsewhere. Another key of its folder may stand for the folder all the same.
+        // This key is resolved from its head. Another key with the same common prefix may still represent that prefix.
         const folder = folderOf(query, key)
         const others =
           folder === undefined ? [] : (await readShard(context, shard, kind, { prefix: folder, delimiter: '' }, open, key, 100)).items
@@ -221,7 +227,7 @@ async function readShard(
       }
     }
     const last = entries.at(-1)?.key
-    // A page of nothing but keys that are looked up elsewhere must still get on.
+    // A page that contains only pending keys must still advance the listing.
     if (items.length > 0 || !more || last === undefined) return { items, more }
     from = last
   }
@@ -256,7 +262,7 @@ export interface OpenUpload {
   readonly upload: pb.RgwUpload
 }
 
-/** Multipart uploads under way, by key, then upload id. `after` is a key, or key NUL upload id. */
+/** Lists multipart uploads in progress, sorted by key and upload ID. `after` is a key, or a key followed by NUL and an upload ID. */
 export async function listUploads(
   context: StoreContext,
   bucket: Bucket,
@@ -278,7 +284,7 @@ export async function listUploads(
   return { ...rest, uploads }
 }
 
-/** Objects and bytes of a bucket, counted from its index. */
+/** Counts a bucket's objects and bytes from its index. */
 export async function bucketUsage(context: StoreContext, index: BucketIndex, bucket: Bucket): Promise<{ objects: number; bytes: number }> {
   let objects = 0
   let bytes = 0

@@ -1,5 +1,5 @@
-// Multipart uploads: an object of default.rgw.buckets.non-ec per upload, whose omap lists the parts; each part's data is stripes
-// under a tag of its own. Completing writes a head whose manifest names the parts, and so takes one atomic operation as a PUT does.
+// Multipart uploads. Each upload has an object in default.rgw.buckets.non-ec whose omap lists the parts. Each part is stored as stripes
+// under its own tag. Completion writes a head whose manifest lists the parts, so it is one atomic operation, like a PUT.
 
 import { createHash } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
@@ -39,7 +39,7 @@ const MAX_OBJECT_SIZE = 5 * 2 ** 40
 export interface CompletePart {
   readonly number: number
   readonly etag: string
-  /** As the client knows it, by algorithm. */
+  /** The checksums that the client sent, by algorithm. */
   readonly checksums: ReadonlyMap<ChecksumAlgorithm, string>
 }
 
@@ -86,7 +86,7 @@ export class Multipart {
       checksumType: options.checksum?.type ?? '',
       ...options.placement,
     }
-    // The listing first: an upload that is listed and nothing else can be aborted, one that is not listed would stay for ever.
+    // The index entry is written first. An upload with only an index entry can be aborted, but an unlisted upload would never be removed.
     const shard = shardName(bucket.id, shardOf(key, bucket.shards))
     try {
       await this.#context.pools.index.operate(shard, (op) =>
@@ -155,7 +155,10 @@ export class Multipart {
     return { parts, truncated: false }
   }
 
-  /** Durable once resolved. A part that was there under this number is replaced. @param cryptKey the object's, where it is encrypted. @param pool the upload's. */
+  /**
+   * Stores a part, replacing any part with the same number. Durable once resolved. @param cryptKey the object's key, if it is encrypted.
+   * @param pool the upload's data pool.
+   */
   async putPart(
     bucket: Bucket,
     key: string,
@@ -241,7 +244,7 @@ export class Multipart {
     throw new S3Error('OperationAborted')
   }
 
-  /** Makes the object of the parts named. May be repeated after a lost answer. @throws S3Error. */
+  /** Creates the object from the listed parts. It is safe to repeat after a lost response. @throws S3Error. */
   async complete(
     bucket: Bucket,
     key: string,
@@ -249,13 +252,13 @@ export class Multipart {
     wanted: readonly CompletePart[],
     options: {
       condition?: PutOptions['condition']
-      /** Of the whole object, as the client has computed it. */
+      /** The checksum of the whole object, as computed by the client. */
       checksum?: GivenChecksum | undefined
       readonly checksumType?: string | undefined
       readonly size?: number | undefined
-      /** Looks at the upload first; throws S3Error when it must not be completed. */
+      /** Called first. Throws S3Error if the upload must not be completed. */
       readonly check?: ((upload: pb.RgwUpload) => Promise<void>) | undefined
-      /** The key of an encrypted object: only a checksum that the parts' do not tell needs it. */
+      /** Returns the key of an encrypted object. It is needed only if the checksum cannot be derived from those of the parts. */
       readonly cryptKey?: ((upload: pb.RgwUpload) => Promise<Uint8Array | undefined>) | undefined
     },
   ): Promise<StoredHead> {
@@ -270,7 +273,7 @@ export class Multipart {
     }
     const { checksumType } = options
     if (checksumType !== undefined && checksumType !== (upload.checksumType || 'FULL_OBJECT')) {
-      throw new S3Error('BadDigest', `The upload's checksums are not of type ${checksumType}.`)
+      throw new S3Error('BadDigest', `The checksum type ${checksumType} does not match the checksum type of the upload.`)
     }
     if (size > MAX_OBJECT_SIZE) throw new S3Error('EntityTooLarge')
     const checksum = await checksumOf(upload, parts, wanted, options.checksum, async (algorithm) => {
@@ -303,8 +306,8 @@ export class Multipart {
       manifestSize: chunksLength([manifest]),
     }
     const { bucket: now, pending } = await this.#objects.prepare(bucket, key, head.tag as string, 'put')
-    // Where another completion or an abort has ended the upload meanwhile, its parts may be gone. From here on the pending entry protects them
-    // (gc-early.ts).
+    // If another completion or an abort has ended the upload, its parts may have been deleted. From here on, the pending entry protects
+    // them (gc-early.ts).
     const open = await this.find(bucket, key, uploadId).catch((error) => {
       this.#index.complete(bucket, pending, { kind: 'unchanged' })
       throw error
@@ -327,14 +330,14 @@ export class Multipart {
     return refused instanceof AlreadyCompleteError ? this.#completedHead(now, key, uploadId) : written
   }
 
-  /** What the upload has become. @throws S3Error NoSuchUpload. */
+  /** Returns the head of the object that the upload created. @throws S3Error NoSuchUpload. */
   async #completedHead(bucket: Bucket, key: string, uploadId: string): Promise<StoredHead> {
     const head = uploadId === '' ? undefined : await this.#objects.completed(bucket, key, uploadId)
     if (!head) throw new S3Error('NoSuchUpload', undefined, { UploadId: uploadId })
     return head
   }
 
-  /** Logs an upload's parts for the collector and removes its record, unless a part has come between: then it begins again. */
+  /** Logs an upload's parts for garbage collection and removes its record. Retries if a part is added concurrently. */
   async #removeRecord(bucket: Bucket, key: string, uploadId: string, used: readonly pb.RgwPart[]): Promise<void> {
     const { nonEc } = this.#context.pools
     const name = uploadName(bucket.id, key, uploadId)
@@ -343,7 +346,7 @@ export class Multipart {
       try {
         const { version } = await nonEc.stat(name)
         const left = (await this.listParts(bucket, key, uploadId, 0, MAX_PARTS)).parts.filter(({ tag }) => !known.has(tag))
-        // The collector leaves alone what a head has come to refer to: a completed upload loses nothing by this.
+        // The collector skips pieces that a head refers to, so a completed upload loses no data.
         await this.#gc.defer({ bucketId: bucket.id, key, uploadId }, left.map(pieceOf))
         for (const { tag } of left) known.add(tag)
         await nonEc.operate(name, (op) => op.assertExists().assertVersion(version).remove())
@@ -356,7 +359,10 @@ export class Multipart {
     throw new S3Error('OperationAborted')
   }
 
-  /** Its record, then its place in the listing: a record that is not listed would hold its parts for ever. @param used by the object that it has become. */
+  /**
+   * Removes the record and then the index entry, because an unlisted record would keep its parts permanently. @param used the parts of the
+   * completed object.
+   */
   async #forget(bucket: Bucket, key: string, uploadId: string, used: readonly pb.RgwPart[] = []): Promise<void> {
     await this.#removeRecord(bucket, key, uploadId, used)
     const shard = shardName(bucket.id, shardOf(key, bucket.shards))
@@ -388,7 +394,7 @@ class AlreadyCompleteError extends Error {}
 
 const pieceOf = ({ number, size, tag, stripeSize, pool }: pb.RgwPart): Piece => ({ number, size, tag, stripeSize, pool })
 
-/** The stored parts that the client names. @throws S3Error InvalidPart, InvalidPartOrder, EntityTooSmall, MalformedXML. */
+/** Returns the stored parts that the client lists. @throws S3Error InvalidPart, InvalidPartOrder, EntityTooSmall, MalformedXML. */
 function choose(stored: readonly pb.RgwPart[], wanted: readonly CompletePart[]): pb.RgwPart[] {
   if (wanted.length === 0) throw new S3Error('MalformedXML')
   const byNumber = new Map(stored.map((part) => [part.number, part]))

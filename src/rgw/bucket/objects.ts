@@ -1,6 +1,6 @@
-// S3 objects in RADOS: one head object with the metadata and the first bytes, and stripes named by a tag that no other PUT has.
-// Replacing the head, in one atomic operation, is what makes a PUT happen; stripes never change once written, so whoever has read
-// a head can read all of that object, until garbage collection comes a good while later.
+// S3 objects in RADOS. An object is a head with the metadata and the first bytes, plus stripes that are named by the unique tag of its PUT.
+// A PUT commits by replacing the head in one atomic operation. Stripes are immutable, so a reader that has the head can read the whole
+// object until garbage collection removes the stripes.
 
 import { pb } from '../../../proto/mod.ts'
 import type { ChecksumAlgorithm } from '../checksum/mod.ts'
@@ -22,15 +22,15 @@ import type { RemoveOptions, RemoveResult, StoredHead, Versions } from './versio
 
 export type { OpenedObject }
 
-/** The bytes of an upload, pulled; what they must hash to is checked by the time `next` says the end. */
+/** The bytes of an upload, as a pull stream. The hashes have been verified when `next` reports the end. */
 export interface Upload {
-  /** Declared beforehand, and exact. */
+  /** The exact size, declared in advance. */
   readonly size: number
-  /** But for this one: it may end earlier. */
+  /** If true, `size` is only an upper limit. */
   readonly mayBeShorter?: boolean
-  /** Undefined at the end. @throws S3Error when the body is not what was announced. */
+  /** Returns undefined at the end. @throws S3Error if the body does not match its declared size or hashes. */
   next(): Promise<Uint8Array | undefined>
-  /** Once the end was reached. */
+  /** Available after the end has been reached. */
   digest(): { readonly md5: string; readonly checksum: StoredChecksum | undefined }
 }
 export interface StoredChecksum {
@@ -43,19 +43,19 @@ export interface PutOptions {
   readonly metadata: Metadata
   readonly owner: string
   readonly acl?: pb.RgwAcl.$Properties | undefined
-  /** What keeps the new version from being removed. */
+  /** The Object Lock of the new version. */
   readonly lock?: Lock | undefined
   readonly crypt?: ObjectCrypt | undefined
-  /** Undefined: STANDARD. */
+  /** Default: STANDARD. */
   readonly placement?: Placement | undefined
-  /** Looks at the head that the PUT would replace; throws S3Error when it must not. */
+  /** Called with the head that the PUT would replace. Throws S3Error to reject the PUT. */
   readonly condition?: ((current: Head | undefined) => void) | undefined
   readonly signal?: AbortSignal | undefined
 }
 
 const ATTEMPTS = 20
 
-/** What a head is expected to be when it is replaced. */
+/** The state that a head must be in to be replaced. */
 type ExpectedHead = { readonly kind: 'no tails' } | { readonly kind: 'absent' } | { readonly kind: 'tag'; readonly tag: string }
 
 export class S3Objects {
@@ -67,7 +67,7 @@ export class S3Objects {
   readonly #versions: Versions
   readonly #reread: (bucket: Bucket) => Promise<Bucket>
 
-  /** @param given.reread a bucket as it is now. */
+  /** @param given.reread reads a bucket's current record, bypassing the cache. */
   constructor(
     context: StoreContext,
     given: {
@@ -88,7 +88,7 @@ export class S3Objects {
     this.#reread = given.reread
   }
 
-  /** A pending entry for a change of a key, and the bucket as it is then: it may have come to keep versions a moment ago. */
+  /** Writes a pending entry for a key. Also returns the bucket, which is read again if versioning has just been enabled. */
   async prepare(
     bucket: Bucket,
     key: string,
@@ -113,7 +113,7 @@ export class S3Objects {
     const { placement } = options
     const pool = placement?.pool
     const small = upload.size <= stripeSize
-    // A small body arrives in no time: the index learns of it meanwhile.
+    // A small body arrives quickly, so the pending entry is written concurrently.
     let early = small ? this.#index.prepare(bucket, key, tag, 'put') : undefined
     early?.catch(() => {})
     const begunMs = this.#context.env.clock.now()
@@ -142,7 +142,7 @@ export class S3Objects {
       for (let chunk = await upload.next(); chunk; chunk = await upload.next()) {
         await writer.write(encrypt ? encrypt(chunk) : chunk)
         if (intent) await this.#gc.renew(intent)
-        // But a slow one must not look abandoned: the index learns of it anew at its end.
+        // A slow upload must not appear abandoned. Its pending entry is removed now and written again at the end.
         if (early && this.#context.env.clock.now() - begunMs > this.#context.limits.pendingStaleMs / 4) await leaveIndex()
       }
       if (writer.size !== upload.size && !upload.mayBeShorter) throw new S3Error('IncompleteBody')
@@ -192,8 +192,8 @@ export class S3Objects {
   }
 
   /**
-   * Puts a head in place of whatever is there, logs what that leaves unreferenced, and completes the index entry.
-   * An error that is thrown leaves open whether it happened; `refused` says that it did not.
+   * Replaces a key's head, logs the stripes that become unreferenced, and completes the index entry.
+   * After a thrown error the outcome is unknown. If `refused` is set, the head was not replaced.
    */
   async replaceHead(
     bucket: Bucket,
@@ -233,7 +233,7 @@ export class S3Objects {
           this.#index.complete(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
           return { head }
         }
-        // Somebody else was faster: look again.
+        // The head changed concurrently, so it must be read again.
         expected = undefined
         if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
       }
@@ -250,7 +250,7 @@ export class S3Objects {
     return { head, refused: new S3Error('OperationAborted') }
   }
 
-  /** @returns the head's version; undefined when it is not what was expected. */
+  /** @returns the new head's version, or undefined if the current head is not in the expected state. */
   async #writeHead(
     bucket: Bucket,
     key: string,
@@ -265,7 +265,7 @@ export class S3Objects {
       const { version } = await this.#context.pools.data.operate(name, (op) => {
         if (expected.kind === 'absent') fill(op.create({ exclusive: true }))
         else if (expected.kind === 'tag') fill(op.cmpXattr(TAG_XATTR, 'eq', expected.tag))
-        // Absent and "s..." sort before "t": there are no stripes that would be lost. A guard on an xattr needs an object, new or not.
+        // An absent value and "s..." sort before "t", so no stripes can be leaked. The xattr guard requires the object to exist.
         else fill(op.create().cmpXattr(TAG_XATTR, 'lt', 't'))
       })
       return version
@@ -275,7 +275,7 @@ export class S3Objects {
     }
   }
 
-  /** An answer was lost: the index finds out from the head. */
+  /** After a lost reply, rebuilds the index entry from the head. */
   #settle(bucket: Bucket, pending: PendingEntry): void {
     this.#index.reconcile(bucket, pending.key, pending.tag).catch(() => {})
   }
@@ -284,7 +284,10 @@ export class S3Objects {
     await this.#gc.defer({ bucketId: bucket.id, key, headTag: head.tag, uploadId: head.uploadId || undefined }, pieces)
   }
 
-  /** Head and, on request, bytes of its data; of the newest version, or of one by its id. @throws S3Error NoSuchKey, NoSuchVersion, MethodNotAllowed. */
+  /**
+   * Reads the head of the newest or the given version, and optionally a range of its data. @throws S3Error NoSuchKey, NoSuchVersion,
+   * MethodNotAllowed.
+   */
   async open(bucket: Bucket, key: string, want: ReadRange | undefined, signal?: AbortSignal, versionId?: string): Promise<OpenedObject> {
     const opened = await this.#openMaybe(bucket, key, want, signal, versionId)
     if (opened) return opened
@@ -292,7 +295,7 @@ export class S3Objects {
     throw new S3Error('NoSuchVersion', undefined, { Key: key, VersionId: versionId })
   }
 
-  /** The head that is there now, if any. */
+  /** Returns the current head, or undefined if the key does not exist. */
   async peek(bucket: Bucket, key: string, signal?: AbortSignal): Promise<Head | undefined> {
     try {
       return (await this.#openMaybe(bucket, key, undefined, signal))?.head
@@ -302,7 +305,7 @@ export class S3Objects {
     }
   }
 
-  /** What a multipart upload has become, while it is there. */
+  /** Returns the head of the object that a multipart upload created, if it still exists. */
   async completed(bucket: Bucket, key: string, uploadId: string): Promise<StoredHead | undefined> {
     if (bucket.versioning !== '') return this.#versions.completed(bucket, key, uploadId)
     const head = await this.peek(bucket, key)
@@ -315,7 +318,7 @@ export class S3Objects {
     return openHead(this.#context, headName(bucket.id, key), key, want, signal)
   }
 
-  /** Bytes [from, to) of an opened object, in order, in chunks of up to a stripe. @param key of an encrypted one. */
+  /** Reads bytes [from, to) of an opened object, in order, in chunks of up to a stripe. @param key the key of an encrypted object. */
   read(
     bucket: Bucket,
     opened: OpenedObject,
@@ -330,8 +333,8 @@ export class S3Objects {
   }
 
   /**
-   * Gone once resolved, whether or not it was there. `condition` may throw. In a bucket that keeps versions a delete marker takes its place, unless
-   * `versionId` names what is to go.
+   * Deletes an object, and also succeeds if it does not exist. `condition` may throw. In a versioned bucket, adds a delete marker unless
+   * `versionId` names a version to remove.
    */
   async remove(
     given: Bucket,
@@ -341,7 +344,7 @@ export class S3Objects {
   ): Promise<RemoveResult> {
     const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
     if (bucket.versioning !== '') return this.#versions.remove(bucket, key, pending, { ...options, condition })
-    // The one version that such a bucket has of a key is called null.
+    // In an unversioned bucket, the only version of a key has the ID `null`.
     if ((options.versionId ?? 'null') === 'null') await this.#removeOnly(bucket, key, pending, condition)
     else this.#index.complete(bucket, pending, { kind: 'unchanged' })
     return {}
@@ -393,7 +396,10 @@ export class S3Objects {
     }
   }
 
-  /** Changes an object's head in place; bytes of its own that it no longer counts go. @throws S3Error NoSuchKey, NoSuchVersion, and whatever `change` throws. */
+  /**
+   * Updates a head in place, and truncates its data if `headSize` shrinks. @throws S3Error NoSuchKey, NoSuchVersion, and any error from
+   * `change`.
+   */
   async updateHead(given: Bucket, key: string, change: (head: Head) => pb.RgwHead.$Properties, versionId?: string): Promise<StoredHead> {
     // A full cluster admits this as it does a deletion: it adds no data, and an ACL or a tag may have to change to revoke access.
     const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
@@ -414,7 +420,7 @@ export class S3Objects {
           op.setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head)).setXattr(TAG_XATTR, tagValue(head))
         }
         const written = await this.#context.pools.data.operate(current.oid, rewrite, EVEN_IF_FULL)
-        // A history tells nothing of metadata, and so neither does the index.
+        // A history does not include metadata, so the index of a versioned bucket does not change.
         const isIndexed = bucket.versioning === ''
         this.#index.complete(
           bucket,

@@ -1,4 +1,4 @@
-// The checksum of an object made of parts: what the client names at the end is compared with the parts' own, or with the data itself.
+// The checksum of a multipart object. The checksum that the client sends on completion is verified against the part checksums or the data.
 import type { pb } from '../../../proto/mod.ts'
 import { releaseBuffer } from '../../base/mod.ts'
 import {
@@ -17,7 +17,7 @@ export interface GivenChecksum {
   readonly value: string
 }
 
-/** Of data that nobody else needs. */
+/** Computes the checksum of a stream, and releases each chunk. */
 export async function sumOf(algorithm: ChecksumAlgorithm, chunks: AsyncIterable<Uint8Array>): Promise<string> {
   const sum = startChecksum(algorithm)
   for await (const chunk of chunks) {
@@ -28,8 +28,8 @@ export async function sumOf(algorithm: ChecksumAlgorithm, chunks: AsyncIterable<
 }
 
 /**
- * @param wanted each part's checksums as the client knows them. @param given the whole object's.
- * @param sumOfData reads the object, when the parts' checksums do not tell. @throws S3Error InvalidPart, InvalidRequest, BadDigest.
+ * @param wanted the part checksums that the client sent. @param given the checksum of the whole object.
+ * @param sumOfData reads the object, if the part checksums are not enough. @throws S3Error InvalidPart, InvalidRequest, BadDigest.
  */
 export async function checksumOf(
   upload: pb.RgwUpload,
@@ -61,7 +61,7 @@ export async function checksumOf(
   return { algorithm, type, value }
 }
 
-/** The upload named no algorithm: a checksum that comes with its end is of all the data. */
+/** For an upload without a checksum algorithm, a checksum sent on completion covers the full object. */
 async function verifiedWhole(
   { algorithm, value }: GivenChecksum,
   parts: readonly pb.RgwPart[],
@@ -71,7 +71,7 @@ async function verifiedWhole(
   if (!supportsType(algorithm, type)) {
     throw new S3Error(
       'InvalidRequest',
-      `The upload was created without a checksum algorithm: ${algorithm} cannot be verified for its parts.`,
+      `A ${algorithm} checksum cannot be verified because the upload was created without a checksum algorithm.`,
     )
   }
   const values = valuesOf(algorithm, parts)

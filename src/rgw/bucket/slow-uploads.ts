@@ -9,7 +9,7 @@ const PERIOD_MS = 5000
 const HEADS_SHARE = 1 / 4
 
 export interface BufferingUpload {
-  /** What was held the last time already is to be written out. */
+  /** Flushes data that has been buffered since the previous tick. */
   tick(): void
 }
 
@@ -41,7 +41,7 @@ export class SlowUploads {
     this.#uploads.delete(upload)
   }
 
-  /** Kept heads do not count. */
+  /** Adjusts the number of buffered bytes, which excludes kept heads. */
   hold(change: number): void {
     this.#bytes += change
   }
@@ -49,7 +49,7 @@ export class SlowUploads {
     return this.#bytes > this.#maxBytes
   }
 
-  /** Whether one more may keep a full head in memory until its upload is complete; `dropHead` must follow. */
+  /** Reserves memory to keep a full head until its upload completes. If it returns true, the caller must call `dropHead` later. */
   keepHead(bytes: number): boolean {
     if (this.#headBytes + bytes > HEADS_SHARE * this.memory.maxBytes) return false
     this.#headBytes += bytes

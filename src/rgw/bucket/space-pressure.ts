@@ -26,7 +26,7 @@ export class SpacePressure {
     this.#collect = collect
   }
 
-  /** Takes note of a failed write; other errors than a lack of space are ignored. */
+  /** Records a failed write. Errors other than a lack of space are ignored. */
   noteError(error: unknown): void {
     if (!isRefusedForSpace(error)) return
     this.#refusedMs = this.#context.env.clock.monotonic()
@@ -62,7 +62,7 @@ export class SpacePressure {
       const { left } = await this.#collect()
       if (left === 0 && this.#roundsLeft < ROUNDS) this.#roundsLeft = 0
     } catch (error) {
-      this.#context.log.warn({ err: String(error) }, 'garbage could not be collected early')
+      this.#context.log.warn({ err: String(error) }, 'early garbage collection failed')
     }
   }
 }

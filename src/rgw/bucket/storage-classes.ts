@@ -1,5 +1,6 @@
-// Storage classes: each has a pool for the data of its objects. Heads stay in the pool of STANDARD, where a key is looked for.
-// AWS's classes are always there, and get their pools when they are first used. A piece names its pool itself, so a class may be given another at any time.
+// Storage classes. Each class has a data pool. Heads always stay in the STANDARD pool, where keys are looked up.
+// AWS's classes always exist, and their pools are created on first use. Each piece records its pool, so the pool of a class can change at
+// any time.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
@@ -8,21 +9,21 @@ import type { StoreContext } from './context.ts'
 import { decodeRecord, encodeRecord } from './layout.ts'
 
 export const STANDARD = 'STANDARD'
-/** From warm to cold. */
+/** AWS's classes, from warmest to coldest. */
 const ofAws = [STANDARD, 'REDUCED_REDUNDANCY', 'STANDARD_IA', 'INTELLIGENT_TIERING', 'ONEZONE_IA', 'GLACIER_IR', 'GLACIER', 'DEEP_ARCHIVE']
 const CLASSES_OBJECT = 'storage_classes'
 
-/** Where an object of another class than STANDARD goes. */
+/** The class and data pool of an object that is not in STANDARD. */
 export interface Placement {
   readonly storageClass: string
   readonly pool: string
 }
 
-/** Of a head, an entry or an upload. */
+/** Returns the storage class of a head, an index entry or an upload. */
 export const classOf = ({ storageClass }: { readonly storageClass?: string | null }): string => storageClass || STANDARD
 /** Objects of such a class must be restored before they are read. */
 export const isArchive = (name: string): boolean => name === 'GLACIER' || name === 'DEEP_ARCHIVE'
-/** Lifecycle rules move objects to colder classes alone. A class of one's own counts as colder than any that is no archive. */
+/** Lifecycle rules move objects only to colder classes. A custom class is colder than every class that is not an archive. */
 export const mayMove = (from: string, to: string): boolean =>
   from !== to && (ofAws.includes(to) ? ofAws.indexOf(to) > ofAws.indexOf(from) : !isArchive(from))
 
@@ -49,7 +50,7 @@ export class StorageClasses {
     return found
   }
 
-  /** Its pool is there once this resolves. Remembered for a few seconds. @throws S3Error InvalidStorageClass. */
+  /** Returns the placement of a class, creating its pool if necessary. Cached for 5 seconds. @throws S3Error InvalidStorageClass. */
   placementOf(storageClass: string): Promise<Placement> {
     return this.#cache.get(storageClass, async () => {
       const pool = (await this.all()).get(storageClass)
@@ -59,20 +60,24 @@ export class StorageClasses {
     })
   }
 
-  /** Adds a class, or gives it another pool for new objects. @throws SepiolaError EINVAL. */
+  /** Adds a class, or changes the pool for its new objects. @throws SepiolaError EINVAL. */
   async set(name: string, pool?: string): Promise<void> {
     if (!/^[\w.-]{1,64}$/.test(name))
-      throw new SepiolaError('EINVAL', `'${name}' cannot name a storage class: 1 to 64 letters, digits, '_', '.' or '-'`)
-    if (name === STANDARD) throw new SepiolaError('EINVAL', `${STANDARD} stays in ${this.#pools.data.poolName}`)
+      throw new SepiolaError('EINVAL', `invalid storage class name '${name}': expected 1 to 64 letters, digits, '_', '.' or '-'`)
+    if (name === STANDARD)
+      throw new SepiolaError(
+        'EINVAL',
+        `cannot change the storage class ${STANDARD}: it always uses the pool '${this.#pools.data.poolName}'`,
+      )
     if (pool !== undefined) await this.#pools.ensure(pool)
     const record = encodeRecord(pb.RgwStorageClass, { pool: pool ?? (await this.all()).get(name) ?? usualPool(name) })
     await this.#pools.root.omapSet(CLASSES_OBJECT, [[name, record]])
     this.#cache.delete(name)
   }
 
-  /** Its objects stay where they are; one of AWS's classes gets its usual pool again. @throws SepiolaError ENOENT. */
+  /** Removes a class without moving its objects. An AWS class reverts to its default pool. @throws SepiolaError ENOENT. */
   async remove(name: string): Promise<void> {
-    if (!(await this.all()).has(name)) throw new SepiolaError('ENOENT', `there is no storage class '${name}'`)
+    if (!(await this.all()).has(name)) throw new SepiolaError('ENOENT', `storage class '${name}' does not exist`)
     await this.#pools.root.operate(CLASSES_OBJECT, (op) => op.create().omapRmKeys([name]))
     this.#cache.delete(name)
   }

@@ -1,5 +1,5 @@
-// Object data as RADOS objects of one stripe each: written with several in flight while the client is still sending, read with a
-// few ahead of what the client has taken. Memory stays within the window whatever the object's size, and within the memory budget.
+// Striped object data, with one RADOS object per stripe. Several writes are in flight while the client is still sending, and a few stripes
+// are read ahead of the client. Memory use stays within the window and the memory budget, regardless of the object size.
 import { releaseBuffer, SepiolaError } from '../../base/mod.ts'
 import { ChunkList } from '../common/chunk-list.ts'
 import { type MemoryAccount, MINIMUM_BYTES } from '../common/memory-budget.ts'
@@ -7,7 +7,7 @@ import type { StoreContext } from './context.ts'
 import { type Piece, stripeName, stripesOf } from './layout.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 
-/** Bytes in flight of all uploads together: whoever comes too late waits for a write to end. */
+/** Limits the bytes in flight of all uploads. A caller that would exceed the limit waits for a write to finish. */
 export class ByteBudget {
   #left: number
   readonly #max: number
@@ -17,7 +17,7 @@ export class ByteBudget {
     this.#max = max
   }
   async take(bytes: number): Promise<void> {
-    // One that is larger than everything may go alone.
+    // A write that is larger than the whole budget runs alone.
     const need = Math.min(bytes, this.#max)
     if (this.#waiting.length === 0 && this.#left >= need) {
       this.#left -= need
@@ -38,33 +38,33 @@ export class ByteBudget {
 export interface StripeWriterOptions {
   readonly bucketId: string
   readonly tag: string
-  /** As a piece names it. */
+  /** The data pool. Empty or undefined for the default pool. */
   readonly pool?: string | undefined
   readonly stripeSize: number
-  /** Bytes kept back for the head, unless the client is slow or many others keep theirs. */
+  /** The number of bytes to keep for the head, unless the client is slow or many other uploads keep theirs. */
   readonly headSize: number
   readonly budget: ByteBudget
   readonly slow: SlowUploads
-  /** Called and awaited once, before the first stripe is written: `headSize` is settled by then. */
+  /** Called and awaited once, before the first stripe is written. `headSize` is final by then. */
   readonly beforeStripes: () => Promise<void>
   readonly signal: AbortSignal | undefined
 }
 
-/** Less is not worth an operation of its own, unless memory is short. */
+/** The smallest write that is worth a separate operation, unless memory is short. */
 const WRITE_OUT_MIN = MINIMUM_BYTES
 /** An upload may always keep this much while it waits for the next chunk. */
 const KEPT_MIN = MINIMUM_BYTES / 2
 
-/** Cuts a stream into head and stripes and writes the stripes: each in one go, or by and by when the client is slow. */
+/** Splits a stream into a head and stripes. Each stripe is written in one operation, or in several if the client is slow. */
 export class StripeWriter implements Disposable {
   /** When the writer last sent data, for the memory budget. */
   sinceMs: number
-  /** Pays for the head until the writer is disposed of, and for other data until it is written. */
+  /** Is charged for the head until the writer is disposed of, and for other data until it is written. */
   readonly #memory: MemoryAccount
   readonly #context: StoreContext
   readonly #options: StripeWriterOptions
   readonly #flying = new Set<Promise<void>>()
-  /** Sent for the sake of memory, while the upload waits for its client. */
+  /** Writes that were started to free memory while the upload waits for its client. */
   readonly #sending = new Set<Promise<void>>()
   #headSize: number
   #head = new ChunkList()
@@ -74,7 +74,7 @@ export class StripeWriter implements Disposable {
   /** How much of the current stripe has been sent. */
   #offset = 0
   #begun: Promise<void> | undefined
-  /** Bytes that wait for more, a kept head aside, and whether they did so at the last tick. */
+  /** The number of buffered bytes, excluding a kept head, and whether they were already buffered at the last tick. */
   #held = 0
   #heldBefore = false
   #isWriting = false
@@ -99,12 +99,12 @@ export class StripeWriter implements Disposable {
   get head(): readonly Uint8Array[] {
     return this.#head.chunks
   }
-  /** How many bytes at most the head has; all others are in stripes. */
+  /** The maximum size of the head. All other bytes are in stripes. */
   get headSize(): number {
     return this.#headSize
   }
 
-  /** The chunk must not change afterwards. Resolves when there is room for more. */
+  /** Appends a chunk, which must not change afterwards. Resolves when the writer can accept more. */
   async write(chunk: Uint8Array): Promise<void> {
     this.size += chunk.byteLength
     this.#memory.charge(chunk.byteLength)
@@ -147,14 +147,14 @@ export class StripeWriter implements Disposable {
     await Promise.all(this.#flying)
   }
 
-  /** Tells what this upload holds now; `leaving`: bytes that are on their way out, but not there yet. */
+  /** Reports the number of buffered bytes. @param leaving bytes that have left the buffer but are not in flight yet. */
   #note(leaving = 0): void {
     const held = this.#stripe.bytes + (this.#keepsHead ? 0 : this.#head.bytes)
     this.#options.slow.hold(held + leaving - this.#held)
     this.#held = held
   }
 
-  /** What was to be the head's becomes the beginning of the first stripe. */
+  /** Moves the bytes of the head to the start of the first stripe. */
   #giveUpHead(): void {
     this.#headSize = 0
     this.#stripe = this.#head
@@ -167,7 +167,7 @@ export class StripeWriter implements Disposable {
     else this.#heldBefore = true
   }
 
-  /** Writes out what the upload holds while it waits for its client. */
+  /** Flushes the buffered data while the upload waits for its client. */
   shed(): void {
     if (this.#held === 0 || this.#isWriting) return
     const sending = this.#writeOut()
@@ -183,7 +183,7 @@ export class StripeWriter implements Disposable {
     return this.#send()
   }
 
-  /** Writes what has gathered of the current stripe; `last`: there will be no more. */
+  /** Writes the buffered part of the current stripe. @param last no more data follows. */
   async #send(last = false): Promise<void> {
     const { bucketId, tag, pool, stripeSize, budget, slow, signal } = this.#options
     const { chunks, bytes } = this.#stripe
@@ -233,7 +233,7 @@ export class StripeWriter implements Disposable {
     if (this.#error !== undefined) throw this.#error
   }
 
-  /** Resolves once no write is under way, nor will be; never fails. */
+  /** Stops writing, and resolves once no write is in flight. Never rejects. */
   async settle(): Promise<void> {
     this.#stopHolding()
     if (this.#sending.size > 0) await Promise.all(this.#sending)
@@ -251,16 +251,16 @@ export class StripeWriter implements Disposable {
   }
 }
 
-/** A run of bytes in one RADOS object. */
+/** A byte range in one RADOS object. */
 interface Extent {
-  /** As a piece names it. */
+  /** The data pool, or '' for the default pool. */
   readonly pool: string
   readonly oid: string
   readonly offset: number
   readonly length: number
 }
 
-/** The extents of bytes [from, to) of pieces that begin at `base` of the object. */
+/** Returns the extents of bytes [from, to) of an object whose pieces start at offset `base`. */
 export function* extentsOf(bucketId: string, pieces: readonly Piece[], base: number, from: number, to: number): Generator<Extent, void> {
   let start = base
   for (const piece of pieces) {
@@ -283,9 +283,9 @@ export function* extentsOf(bucketId: string, pieces: readonly Piece[], base: num
 
 /** How a read for a client keeps within the memory budget. */
 export interface Pacing {
-  /** Pays for each chunk until the next is requested. */
+  /** Is charged for each chunk until the next is requested. */
   readonly memory: MemoryAccount
-  /** The largest chunk, without reading ahead. Default: whole stripes, a window of them ahead. */
+  /** The maximum chunk size, which also disables read-ahead. Default: whole stripes, with a window of them read ahead. */
   readonly pieceBytes?: number | undefined
 }
 
@@ -310,10 +310,10 @@ export async function* readExtents(
       next = length < whole ? { pool, oid, offset: offset + length, length: whole - length } : extents.next().value
       const bytes = context.pools.ofStripes(pool).then(async (data) => {
         const read = await data.read(oid, { offset, length, signal })
-        if (read.byteLength !== length) throw new SepiolaError('EIO', `${oid} is shorter than its manifest says`)
+        if (read.byteLength !== length) throw new SepiolaError('EIO', `RADOS object '${oid}' is shorter than its manifest specifies`)
         return read
       })
-      // The failure is thrown when the read's turn comes.
+      // The error is thrown when this read is consumed.
       bytes.catch(() => {})
       reads.push({ length, bytes })
     }

@@ -1,9 +1,9 @@
-// Moves an object to another storage class, and lets archived ones be read. It stays the object that it was: version, ETag, time, lock and key.
+// Storage class transitions, and restores of archived objects. The object keeps its version, ETag, time, lock and encryption key.
 //
-//   claim on new stripes -> bytes copied as they lie -> old stripes logged -> the head names the new ones -> the listing follows
+//   lease new stripes -> copy the stored bytes -> log the old stripes -> update the head -> update the index
 //
-// Both sets of stripes are in the collector's log before the head changes, and stay there. So wherever a crash or a writer comes between, the collector
-// takes the set that no head names.
+// Both sets of stripes are in the garbage collection log before the head changes, and they stay there. After a crash or a concurrent write
+// at any point, the collector removes the set that no head refers to.
 import type { pb } from '../../../proto/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { newTag, type StoreContext } from './context.ts'
@@ -34,7 +34,10 @@ export class Transitions {
     this.#parts = parts
   }
 
-  /** May be repeated after a crash. @throws S3Error when the object has been replaced, removed or moved meanwhile. */
+  /**
+   * Moves an object to a storage class. Safe to repeat after a crash. @throws S3Error if the object was replaced, removed or moved
+   * concurrently.
+   */
   async move(bucket: Bucket, opened: OpenedObject, { storageClass, pool }: Placement): Promise<StoredHead> {
     const { objects, gc, budget, slow } = this.#parts
     const { key, head, pieces } = opened
@@ -67,7 +70,10 @@ export class Transitions {
     return this.#change(bucket, opened, { storageClass, tail, headSize: 0, restoredUntilMs: 0 })
   }
 
-  /** Nothing is copied: an archive's pool is read like any other. @throws S3Error as `move`. */
+  /**
+   * Marks an archived object as restored. No data is copied, because an archive pool is readable like any other. @throws S3Error as `move`
+   * does.
+   */
   restore(bucket: Bucket, opened: OpenedObject, restoredUntilMs: number): Promise<StoredHead> {
     return this.#change(bucket, opened, { restoredUntilMs })
   }
@@ -79,7 +85,7 @@ export class Transitions {
       return { ...current, ...fields }
     }
     const changed = await objects.updateHead(bucket, key, change, versionId)
-    // Versions are listed as their history has them.
+    // Version listings read the storage class from the history.
     if (versionId !== undefined)
       await versions.amend(bucket, key, versionId, (version) =>
         tagOf(version) === head.tag ? { ...version, entry: entryOf(changed) } : version,

@@ -1,5 +1,5 @@
-// The list of a user's buckets: the omap of one object names them, its header counts them, and both change in one step. So making a bucket costs the same
-// however many there are.
+// A user's bucket list. The omap of one object lists the buckets, and its header counts them. Both change atomically, so the cost of
+// creating a bucket does not depend on the number of buckets.
 
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
@@ -14,7 +14,7 @@ export interface UserBucket {
   readonly createdMs: number
 }
 
-/** Names that begin with one text, after another. */
+/** The bucket names that start with `prefix` and sort after `after`. */
 export interface BucketRange {
   readonly prefix?: string
   readonly after?: string
@@ -23,7 +23,7 @@ export interface BucketRange {
 interface BucketListState {
   readonly count: number
   readonly has: boolean
-  /** Undefined: there is no object yet. */
+  /** Undefined if the list object does not exist yet. */
   readonly version: number | undefined
 }
 
@@ -31,7 +31,7 @@ const ATTEMPTS = 50
 
 export class OwnedBuckets {
   readonly #context: StoreContext
-  /** Changes under way by owner: this gateway's do not get into each other's way. */
+  /** The latest change in progress for each owner. This gateway serialises its own changes to avoid conflicts. */
   readonly #changes = new Map<string, Promise<void>>()
 
   constructor(context: StoreContext) {
@@ -45,16 +45,16 @@ export class OwnedBuckets {
       if (!isCode(error, 'ENOENT')) throw error
     }
   }
-  /** By name; up to `max`. */
+  /** Lists up to `max` buckets, sorted by name. */
   async list(owner: string, range: BucketRange = {}, max = Number.POSITIVE_INFINITY): Promise<UserBucket[]> {
     const found: UserBucket[] = []
     for await (const [name, value] of this.#named(owner, range)) {
       if (found.length === max) break
-      found.push({ name, createdMs: decodeRecord(pb.RgwUserBucket, value, 'a bucket of a user').createdMs })
+      found.push({ name, createdMs: decodeRecord(pb.RgwUserBucket, value, "an entry of a user's bucket list").createdMs })
     }
     return found
   }
-  /** Whether these are so many, or more. Gateways of earlier versions change the names and not their number: it is not enough to refuse anybody. */
+  /** Whether a user has at least `number` buckets. Earlier releases do not update the counter, so the list is checked too. */
   async has(owner: string, number: number): Promise<boolean> {
     return (await this.#look(owner, '')).count >= number && (await this.list(owner)).length >= number
   }
@@ -65,8 +65,8 @@ export class OwnedBuckets {
       const [stat, header, found] = await users.operateRead(userBuckets(owner), (op) => op.stat().omapGetHeader().omapGetByKeys([name]))
       const { version } = stat
       const has = found.has(name)
-      if (header.byteLength > 0) return { count: decodeRecord(pb.RgwUserBuckets, header, 'the number of buckets').count, has, version }
-      // Of earlier versions, which did not count.
+      if (header.byteLength > 0) return { count: decodeRecord(pb.RgwUserBuckets, header, "a user's bucket count").count, has, version }
+      // An earlier release wrote this list without a counter.
       let count = 0
       for await (const _ of this.#named(owner)) count++
       return { count, has, version }
@@ -120,6 +120,6 @@ export class OwnedBuckets {
       }
       await sleep(env.timers, env.random.below(5 * (attempt + 1)))
     }
-    throw new SepiolaError('EAGAIN', `the buckets of user '${owner}' are being changed by others`)
+    throw new SepiolaError('EAGAIN', `cannot update the bucket list of user '${owner}': too many concurrent changes; try again`)
   }
 }

@@ -1,10 +1,10 @@
-// Writing in buckets that keep versions: each operation is one change of its key's history (history.ts), and what goes before and after it:
+// Writes to versioned buckets. Each operation commits with one change of its key's history (history.ts):
 //
-//   PUT      pending entry -> the version's own head -> history names it -> index
-//   DELETE   pending entry -> (what is to go is logged for the collector) -> history names a delete marker, or a version less -> index
+//   PUT      pending entry -> write the version's head -> add the version to the history -> index
+//   DELETE   pending entry -> log any version to be removed for the collector -> add a delete marker or remove the version -> index
 //
-// A crash leaves a pending entry, and whoever finds it logs the head that goes with it: the collector removes what no history names (gc.ts).
-// The changes that this gateway makes to a key take turns, so that only other gateways can get into their way.
+// A crash leaves a pending entry. The gateway that finds it logs the corresponding head, and the collector removes that head if no history
+// refers to it (gc.ts). A gateway serialises its changes to each key, so conflicts arise only between gateways.
 import { pb } from '../../../proto/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
@@ -32,14 +32,14 @@ import { isRefusedForSpace } from './space-pressure.ts'
 
 const ATTEMPTS = 50
 
-/** `seen`: what the key's history has just been. `bypass`: of governance mode. */
+/** `seen` is a recent read of the key's history. `bypass` bypasses governance mode. */
 type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History>; readonly bypass?: boolean }
 type Condition = ((current: Head | undefined) => void) | undefined
 
-/** A head that has been written, and the id of the version that it is in a bucket that makes one of each. */
+/** A head that has been written, with its version ID if the bucket is versioned. */
 export type StoredHead = Head & { readonly versionId?: string | undefined }
 
-/** What a DELETE has done: the delete marker that it has made, or the version that it has removed. */
+/** The result of a DELETE: the delete marker that it created, or the version that it removed. */
 export interface RemoveResult {
   readonly versionId?: string | undefined
   readonly marker?: boolean | undefined
@@ -47,11 +47,11 @@ export interface RemoveResult {
 
 export interface RemoveOptions {
   readonly versionId?: string | undefined
-  /** Of a delete marker; the bucket's by default. */
+  /** The owner of a new delete marker. Default: the bucket owner. */
   readonly owner?: string | undefined
-  /** Of governance mode. */
+  /** Whether to bypass governance mode. */
   readonly bypass?: boolean | undefined
-  /** Looks at the version that `versionId` names, and at the key's newest; throws S3Error when it must stay. */
+  /** Called with the version that `versionId` names and the key's newest versions. Throws S3Error to prevent the removal. */
   readonly check?: ((version: Version | undefined, newest: readonly Version[]) => void) | undefined
 }
 
@@ -59,7 +59,7 @@ export class Versions {
   readonly #context: StoreContext
   readonly #index: BucketIndex
   readonly #gc: GarbageCollector
-  /** The last change under way of each key. */
+  /** The latest change in progress for each key. */
   readonly #lastChanges = new Map<string, Promise<unknown>>()
 
   constructor(context: StoreContext, index: BucketIndex, gc: GarbageCollector) {
@@ -68,7 +68,10 @@ export class Versions {
     this.#gc = gc
   }
 
-  /** Writes a version's head and makes it the newest. An error that is thrown leaves open whether it happened; `refused` says that it did not. */
+  /**
+   * Writes a version's head and makes it the newest version. After a thrown error the outcome is unknown. If `refused` is set, nothing
+   * changed.
+   */
   async put(
     bucket: Bucket,
     key: string,
@@ -79,7 +82,7 @@ export class Versions {
   ): Promise<{ refused?: unknown; versionId?: string }> {
     const oid = versionHeadName(bucket.id, key, head.tag)
     const isNull = bucket.versioning !== 'Enabled'
-    // Meanwhile, so that it costs no time; what others change of it is noticed.
+    // The history is read concurrently with the write to save time. A later change of it is detected.
     const seen = this.#look(bucket, key, { uploadId })
     seen.catch(() => {})
     let isWritten = false
@@ -118,7 +121,7 @@ export class Versions {
     const version = recent ?? (now.uploaded && (await readHistory(this.#context, bucket.id, key, { id: now.uploaded }, 1))?.named)
     return version ? (await openHead(this.#context, headOf(bucket.id, key, version), key))?.head : undefined
   }
-  /** What an upload has become, if it is there. */
+  /** Returns the head of the version that an upload created, if it still exists. */
   async completed(bucket: Bucket, key: string, uploadId: string): Promise<StoredHead | undefined> {
     const now = (await readHistory(this.#context, bucket.id, key, { uploadId }, 1)) ?? (await firstHistory(this.#context, bucket.id, key))
     const head = await this.#uploadedHead(bucket, key, now, uploadId)
@@ -130,8 +133,8 @@ export class Versions {
   }
 
   /**
-   * Without a version's id: puts a delete marker before all versions. With one: removes that version, if it is there.
-   * @throws S3Error, and what `condition` throws of the head that is current, or the version's.
+   * Without `versionId`, adds a delete marker as the newest version. With `versionId`, removes that version if it exists.
+   * @throws S3Error, and any error from `condition`, which receives the head of the current or the named version.
    */
   async remove(
     bucket: Bucket,
@@ -161,7 +164,7 @@ export class Versions {
     }
   }
 
-  /** Changes what a history says of a version. @returns false when there is no such version. */
+  /** Updates a version's record in the history. @returns false if the version does not exist. */
   async amend(bucket: Bucket, key: string, versionId: string, change: (version: Version) => Version): Promise<boolean> {
     // A full cluster admits this as it does a deletion: it adds no version, and a lock must be lifted before its version can be deleted.
     const pending = await this.#index.prepare(bucket, key, newTag(this.#context), 'delete')
@@ -176,7 +179,10 @@ export class Versions {
     }
   }
 
-  /** Changes a key's history as `decide` says, whoever else changes it meanwhile, and completes the pending entry. @throws Refused with what `decide` throws. */
+  /**
+   * Applies the change that `decide` returns, retrying after conflicts, and completes the pending entry. @throws ChangeRefusal with any
+   * error from `decide`.
+   */
   async #change(
     bucket: Bucket,
     key: string,
@@ -229,7 +235,7 @@ export class Versions {
     return (await readHistory(this.#context, bucket.id, key, query)) ?? (await this.#begin(bucket, key, query))
   }
 
-  /** What a key's first history is to hold. Nobody writes to the object of before versions any more then. */
+  /** Returns the content of a key's first history, after waiting for unversioned writes to the key to finish. */
   async #begin(bucket: Bucket, key: string, { id }: HistoryQuery): Promise<History> {
     while (await this.#isUnversionedWritePending(bucket, key)) {
       await this.#index.flush(bucket)
@@ -248,13 +254,16 @@ export class Versions {
     return false
   }
 
-  /** Logs what only a version refers to, before its history forgets it. A delete marker may be a history's last. */
+  /**
+   * Logs a version's data for garbage collection before the history drops it. Delete markers are logged too, so that an empty history is
+   * removed.
+   */
   async #defer(bucket: Bucket, key: string, version: Version): Promise<void> {
     const opened = version.marker ? undefined : await openHead(this.#context, headOf(bucket.id, key, version), key)
     await this.#gc.deferVersion({ bucketId: bucket.id, key, headTag: tagOf(version), uploadId: version.uploadId }, opened?.pieces ?? [])
   }
 
-  /** Nobody knows whether an operation has happened: a head that no history names is to go. */
+  /** For an operation with an unknown outcome, logs its head so that the collector removes it unless the history refers to it. */
   async deferLost(bucket: Bucket, key: string, tag: string): Promise<void> {
     const opened = await openHead(this.#context, versionHeadName(bucket.id, key, tag), key)
     if (opened) {
@@ -275,8 +284,8 @@ export class Versions {
   }
 
   /**
-   * A version's head, by its id or the newest; undefined: the key has none, or none of this id.
-   * @throws S3Error NoSuchKey, MethodNotAllowed for a delete marker.
+   * Reads the head of the newest or the given version. Returns undefined if there is no such version.
+   * @throws S3Error NoSuchKey or MethodNotAllowed for a delete marker.
    */
   async open(
     bucket: Bucket,
@@ -297,7 +306,7 @@ export class Versions {
       if (version.marker) throw markerError(version, key, versionId)
       const opened = await openHead(this.#context, headOf(bucket.id, key, version), key, want, signal)
       if (opened) return { ...opened, versionId: clientVersionId(version), lock: version.lock ?? undefined }
-      // It has been removed meanwhile.
+      // The version was removed concurrently.
     }
     throw new S3Error('SlowDown')
   }
@@ -311,7 +320,10 @@ class ChangeRefusal extends Error {
   }
 }
 
-/** A delete marker is as nothing to whoever asks for the key, and can only be deleted by whoever asks for itself. */
+/**
+ * The error for reading a delete marker: NoSuchKey if the request names only the key, and MethodNotAllowed if it names the marker's
+ * version.
+ */
 function markerError(version: Version, key: string, versionId: string | undefined): S3Error {
   const headers = { 'x-amz-delete-marker': 'true', 'x-amz-version-id': clientVersionId(version) }
   if (versionId === undefined) return new S3Error('NoSuchKey', undefined, { Key: key }, { headers })

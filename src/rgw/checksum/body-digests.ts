@@ -1,4 +1,5 @@
-// MD5 and SHA-256 of a request's body. A long one is hashed by another thread, where there is one, while the gateway receives and sends on.
+// The MD5 and SHA-256 of a request body. If worker threads are available, one of them hashes a long body while the gateway keeps
+// transferring it.
 import { createHash, type Hash, hash } from 'node:crypto'
 import type { MaybePromise } from '../../base/mod.ts'
 import type { Digested, Digests, RunningDigests } from '../../env/mod.ts'
@@ -9,19 +10,21 @@ export class BodyDigests {
   readonly #threads: Digests | undefined
   #isBegun = false
   #isDropped = false
-  /** In one of these three ways: by a thread, piece by piece here, or at once, which spares a short body the objects that hash. */
+  /**
+   * A body is hashed in one of three ways: by a worker thread, incrementally on this thread, or in one call, which needs no Hash objects.
+   */
   #running: RunningDigests | undefined
   #hashes: { readonly md5: Hash; readonly sha256: Hash | undefined } | undefined
   #digested: Digested | undefined
 
-  /** @param length no more bytes will come. */
+  /** @param length the maximum length of the body. */
   constructor(length: number, withSha256: boolean, threads: Digests | undefined) {
     this.#length = length
     this.#withSha256 = withSha256
     this.#threads = threads
   }
 
-  /** What it returns must be awaited before the next call. */
+  /** The caller must await the result before the next call. */
   update(bytes: Uint8Array): MaybePromise<void> {
     if (this.#running) return this.#running.update(bytes)
     if (bytes.byteLength === 0) return
@@ -54,7 +57,7 @@ export class BodyDigests {
     return this.#digested ?? this.#inOneCall('')
   }
 
-  /** Lets a thread forget a body that has not come to its end. */
+  /** Releases the worker thread's state for an incomplete body. */
   drop(): void {
     this.#isDropped = true
     this.#running?.drop()

@@ -1,4 +1,4 @@
-// The CRC of two texts joined, from the CRC of each: crc(A B) = crc(A) * x^(8 |B|) mod P + crc(B), in GF(2).
+// Combines the CRCs of two byte strings into the CRC of their concatenation: crc(A B) = crc(A) * x^(8 |B|) mod P + crc(B), in GF(2).
 export interface CrcShape {
   readonly width: bigint
   /** Reflected: the lowest power is the highest bit. */
@@ -28,7 +28,7 @@ function shiftBy(shape: CrcShape, bytes: number): bigint {
   return result
 }
 
-/** Joins the CRCs of consecutive pieces. Pieces of one length, as multipart uploads have, cost one multiplication each. */
+/** Combines the CRCs of consecutive pieces. Pieces of equal length, as in multipart uploads, cost one multiplication each. */
 export function combineCrcs(shape: CrcShape, pieces: Iterable<{ readonly crc: bigint; readonly size: number }>): bigint {
   const shifts = new Map<number, bigint>()
   let total = 0n

@@ -1,4 +1,4 @@
-// The checksums that S3 clients may send with an object: computed while the data goes by, combined over parts.
+// S3 object checksums: computes them on streamed data, and combines the checksums of parts.
 import { createHash, type Hash } from 'node:crypto'
 import { crc32 as zlibCrc32 } from 'node:zlib'
 import { crc32c, createXxh64, Xxh3 } from '../../base/mod.ts'
@@ -35,7 +35,7 @@ const lengths: Record<ChecksumAlgorithm, number> = {
 }
 
 export const parseAlgorithm = (name: string): ChecksumAlgorithm | undefined => checksumAlgorithms.find((a) => a === name.toUpperCase())
-/** The one that x-amz-checksum-algorithm asks for. @throws S3Error InvalidRequest. */
+/** Returns the algorithm that x-amz-checksum-algorithm requests. @throws S3Error InvalidRequest. */
 export function wantedAlgorithm(headers: ReadonlyMap<string, string>): ChecksumAlgorithm | undefined {
   const name = headers.get('x-amz-checksum-algorithm')
   const algorithm = name === undefined ? undefined : parseAlgorithm(name)
@@ -46,10 +46,10 @@ export function wantedAlgorithm(headers: ReadonlyMap<string, string>): ChecksumA
   )
 }
 export const checksumHeader = (algorithm: ChecksumAlgorithm): string => `x-amz-checksum-${algorithm.toLowerCase()}`
-/** The element of S3's XML documents. */
+/** Returns the name of the algorithm's element in S3's XML documents. */
 export const checksumElement = (algorithm: ChecksumAlgorithm): string => `Checksum${algorithm}`
 
-/** Whether this is base64 of the algorithm's length. */
+/** Whether a value is Base64 of the right length for the algorithm. */
 export function isChecksumValue(algorithm: ChecksumAlgorithm, value: string): boolean {
   const bytes = Buffer.from(value, 'base64')
   return bytes.byteLength === lengths[algorithm] && bytes.toString('base64') === value
@@ -57,7 +57,7 @@ export function isChecksumValue(algorithm: ChecksumAlgorithm, value: string): bo
 
 export interface RunningChecksum {
   update(data: Uint8Array): void
-  /** Base64. Ends it. */
+  /** Finishes the computation and returns the checksum in Base64. */
   digest(): string
 }
 
@@ -125,7 +125,7 @@ export function startChecksum(algorithm: ChecksumAlgorithm): RunningChecksum {
 
 const shapes: Partial<Record<ChecksumAlgorithm, CrcShape>> = { CRC32, CRC32C, CRC64NVME }
 
-/** What S3 uses when the client names an algorithm alone. */
+/** Returns the type that S3 uses if the client specifies only an algorithm. */
 export const defaultChecksumType = (algorithm: ChecksumAlgorithm): ChecksumType => (algorithm === 'CRC64NVME' ? 'FULL_OBJECT' : 'COMPOSITE')
 export const supportsType = (algorithm: ChecksumAlgorithm, type: ChecksumType): boolean =>
   type === 'FULL_OBJECT' ? shapes[algorithm] !== undefined : algorithm !== 'CRC64NVME'
@@ -146,7 +146,7 @@ export function combineChecksums(
   return `${sum.digest()}-${parts.length}`
 }
 
-/** A checksum of another kind than its upload has. */
+/** The error for a checksum whose algorithm differs from that of its upload. */
 export const checksumMismatch = (expected: ChecksumAlgorithm, given: ChecksumAlgorithm): S3Error =>
   new S3Error(
     'InvalidRequest',

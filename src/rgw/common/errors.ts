@@ -1,4 +1,4 @@
-// S3's errors: the code that clients act on, its HTTP status and the sentence, as AWS documents them.
+// S3 errors: the code, the HTTP status and the default message of each, as AWS documents them.
 import { SepiolaError } from '../../base/mod.ts'
 import { selectErrors } from './select-errors.ts'
 
@@ -100,16 +100,16 @@ const table = {
 
 export type S3Code = keyof typeof table
 
-/** The sentence that AWS sends with a code, if that is known here. */
+/** Returns AWS's message for an error code, or undefined if the code is unknown. */
 export const messageOf = (code: string): string | undefined => (Object.hasOwn(table, code) ? table[code as S3Code][1] : undefined)
 
 export class S3Error extends Error {
   override readonly name = 'S3Error'
   readonly code: S3Code
   readonly status: number
-  /** Further elements of the error document, in order. */
+  /** Additional elements of the error document, in order. */
   readonly fields: Readonly<Record<string, string>>
-  /** Of the answer. */
+  /** The headers of the response. */
   readonly headers: Readonly<Record<string, string>>
   constructor(
     code: S3Code,
@@ -125,13 +125,13 @@ export class S3Error extends Error {
   }
 }
 
-/** What a client is told about any error: a store that is slow or away may be retried, everything unknown is InternalError. */
+/** Converts any error to an S3 error. A slow or unavailable cluster yields a retryable error, and an unknown error yields InternalError. */
 export function s3ErrorOf(error: unknown): S3Error {
   if (error instanceof S3Error) return error
   if (error instanceof SepiolaError) {
     if (error.code === 'ENOSPC' || error.code === 'EDQUOT')
       return new S3Error('ServiceUnavailable', 'The cluster is full.', {}, { cause: error })
-    if (error.retriable) return new S3Error('SlowDown', 'The cluster did not answer in time. Try again.', {}, { cause: error })
+    if (error.retriable) return new S3Error('SlowDown', 'The request to the storage cluster timed out. Try again.', {}, { cause: error })
   }
   return new S3Error('InternalError', undefined, {}, { cause: error })
 }

@@ -10,7 +10,7 @@ export const isHeaderName = (name: string): boolean => NAME.test(name)
 /** Whether text can be sent in an HTTP header and is read the same way by every client. */
 export const isHeaderText = (value: string): boolean => !/[^ -~]/.test(value)
 
-/** For a header that came as a form field or in a query, where any text is possible. @throws S3Error InvalidArgument if HTTP could not carry it. */
+/** Validates a header that arrived as a form field or a query parameter. @throws S3Error InvalidArgument if HTTP could not carry it. */
 export function checkHeaderText(name: string, value: string): void {
   if (!isHeaderName(name))
     throw new S3Error('InvalidArgument', `${JSON.stringify(name)} is not a valid name for an HTTP header.`, { ArgumentName: name })

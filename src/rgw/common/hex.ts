@@ -1,4 +1,4 @@
-// A few bytes as hexadecimal text. A table is several times as fast as a Buffer that is made for it.
+// Hexadecimal encoding of short byte strings. A lookup table is several times faster than creating a Buffer.
 
 const PAIRS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 

@@ -39,7 +39,8 @@ interface Waiter {
   readonly resolve: (isGranted: boolean) => void
 }
 
-export const memoryExhausted = (): S3Error => new S3Error('SlowDown', 'The gateway has no memory free for this request. Try again.')
+export const memoryExhausted = (): S3Error =>
+  new S3Error('SlowDown', 'The gateway does not have enough free memory for this request. Try again.')
 
 export class MemoryBudget {
   readonly maxBytes: number
@@ -57,7 +58,7 @@ export class MemoryBudget {
     this.maxBytes = maxBytes
   }
 
-  /** What transfers may share. The first request in the queue has a claim on its part. */
+  /** The bytes that transfers may share. The first request in the queue has its bytes set aside. */
   get freeBytes(): number {
     return Math.max(0, this.maxBytes - this.usedBytes - (this.#queue[0]?.bytes ?? 0))
   }
@@ -116,7 +117,7 @@ export class MemoryBudget {
     })
   }
 
-  /** Takes memory back from stalled clients, until half of the budget is free. */
+  /** Reclaims memory from stalled clients until half of the budget is free. */
   reclaim(): void {
     const now = this.now()
     if (now - this.#reclaimedMs < RECLAIM_EVERY_MS / 2) return
@@ -153,7 +154,7 @@ export class MemoryBudget {
     } else if (now - first.sinceMs >= EVICT_MS) this.#evict(now)
   }
 
-  /** Evicts at most one client for each request in the queue, those that have stalled longest first. */
+  /** Evicts at most one client for each request in the queue, starting with the clients that have stalled longest. */
   #evict(now: number): void {
     const stalled = [...this.#watched].filter(
       (held) => (held.eviction?.account.bytes ?? 0) > EVICT_MIN_BYTES && now - held.sinceMs >= EVICT_MS,
@@ -167,11 +168,11 @@ export class MemoryBudget {
   }
 }
 
-/** What one request, or one piece of background work, holds of the budget. */
+/** The share of the budget that one request or background task holds. */
 export class MemoryAccount implements Disposable {
   readonly budget: MemoryBudget
   bytes = 0
-  /** The client is gone: the request leaves the queue. */
+  /** Set when the client has disconnected. The request then leaves the queue. */
   isAbandoned = false
   #isClosed = false
   #watched: Reclaimable[] | undefined
@@ -220,7 +221,7 @@ export class MemoryAccount implements Disposable {
     this.#pieceBytes = MINIMUM_BYTES
   }
 
-  /** Waits until the bytes are free, and charges them. @returns false after the timeout, or when the client is gone. */
+  /** Waits until the bytes are free, and charges them. @returns false after the timeout, or if the client disconnects. */
   tryReserve(bytes: number, timeoutMs: number): true | Promise<boolean> {
     return this.budget.enqueue(this, bytes, timeoutMs)
   }

@@ -1,27 +1,27 @@
-// The part of librados that the gateway leans on, and the pools it keeps its objects in (RGW's default zone).
+// The gateway's interface to librados, and its pools, which are those of RGW's default zone.
 import { SepiolaError } from '../../base/mod.ts'
 import type { CommandResult, CreatePoolOptions, IoCtx, WriteOp } from '../../librados/mod.ts'
 
 export type { IoCtx, WriteOp }
 
-/** What the gateway needs of a Rados connection. */
+/** The methods of a RADOS connection that the gateway uses. */
 export interface RgwRados {
   createPool(name: string, options?: CreatePoolOptions): Promise<unknown>
   openPool(name: string): Promise<IoCtx>
-  /** Server-side encryption keeps its master keys with the monitors, and fails without this. */
+  /** Required for server-side encryption, which stores its master keys on the monitors. */
   monCommand?(args: Readonly<Record<string, unknown>>): Promise<CommandResult>
 }
 
 /**
- * For the small records that a deletion writes, and for those that finish a change which the cluster has accepted. Without it nothing could be
+ * Options for the small records that a deletion writes, or that finish a change which the cluster has accepted. Without it nothing could be
  * deleted from a full cluster.
  */
 export const EVEN_IF_FULL = { flags: ['full_try'] } as const
 
 const SMALL_RECORD_BYTES = 64 << 10
 /**
- * For replacing the record of a bucket, user or role. A full cluster takes a small or shrinking record, because freeing space may need a new lifecycle
- * rule or policy, and because a key must be revocable at any time.
+ * The options for replacing a bucket, user or role record. A full cluster accepts a small or shrinking record, because freeing space may
+ * require a new lifecycle rule or policy, and because a key must be revocable at any time.
  */
 export const optionsToReplace = (record: Uint8Array, old: Uint8Array): typeof EVEN_IF_FULL | undefined =>
   record.length <= Math.max(SMALL_RECORD_BYTES, old.length) ? EVEN_IF_FULL : undefined
@@ -48,17 +48,17 @@ export interface Pools {
   readonly keys: IoCtx
   /** Roles by name (namespace roles). */
   readonly roles: IoCtx
-  /** Providers of web identities by URL (namespace oidc). */
+  /** Identity providers by URL (namespace oidc). */
   readonly providers: IoCtx
   readonly gc: IoCtx
-  /** Topics, and events that have yet to be delivered (namespace notifications). */
+  /** Topics and their undelivered events (namespace notifications). */
   readonly events: IoCtx
   readonly index: IoCtx
   readonly data: IoCtx
   readonly nonEc: IoCtx
-  /** The pool of a piece's stripes; without a name it is `data`. @throws SepiolaError ENOENT. */
+  /** Opens the pool of a piece's stripes. Without a name, returns `data`. @throws SepiolaError ENOENT. */
   ofStripes(name: string | null | undefined): Promise<IoCtx>
-  /** Makes the pool of a storage class, unless it is there. */
+  /** Creates the pool of a storage class if it does not exist. */
   ensure(name: string): Promise<unknown>
 }
 
@@ -81,13 +81,13 @@ async function openOrCreate(rados: RgwRados, name: string, pgNum: number): Promi
   try {
     await rados.createPool(name, { pgNum, application: 'rgw' })
   } catch (error) {
-    // Another gateway was faster.
+    // Another gateway created the pool first.
     if (!(error instanceof SepiolaError) || error.code !== 'EEXIST') throw error
   }
   return rados.openPool(name)
 }
 
-/** Opens the gateway's pools and makes those that are missing. */
+/** Opens the gateway's pools, creating any that are missing. */
 export async function ensurePools(rados: RgwRados): Promise<Pools> {
   const opened = await Promise.all(Object.values(pools).map(([name, pgNum]) => openOrCreate(rados, name, pgNum)))
   const of = (name: keyof typeof pools): IoCtx => opened[Object.keys(pools).indexOf(name)] as IoCtx

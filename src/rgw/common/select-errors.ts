@@ -1,4 +1,4 @@
-// AWS's error codes of S3 Select, as rows for the gateway's table of errors. Whoever throws one says what was wrong.
+// AWS's error codes for S3 Select, as rows of the table in errors.ts. The code that throws an error supplies a specific message.
 const codes = [
   'AmbiguousFieldName',
   'CastFailed',

@@ -1,4 +1,4 @@
-/** An error of IAM, STS or SNS, with the code that AWS's clients know. */
+/** An IAM, STS or SNS error with AWS's error code. */
 export class ServiceError extends Error {
   readonly code: string
   readonly status: number

@@ -1,4 +1,4 @@
-// A bucket's notification configuration: which events of which keys go to which topic.
+// A bucket's notification configuration, which routes events to topics by event type and key.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
@@ -10,7 +10,7 @@ const ROOT = 'NotificationConfiguration'
 export interface Notification {
   readonly id: string
   readonly topicArn: string
-  /** s3:ObjectCreated:Put, s3:ObjectCreated:*; none: all. */
+  /** Event types such as s3:ObjectCreated:Put or s3:ObjectCreated:*. An empty list matches all events. */
   readonly events: readonly string[]
   readonly prefix: string
   readonly suffix: string
@@ -53,12 +53,12 @@ function filterOf(configuration: XmlElement): Pick<Notification, 'prefix' | 'suf
   return { prefix: found.get('prefix') ?? '', suffix: found.get('suffix') ?? '' }
 }
 
-/** @param newId names those that the client has not named. @throws S3Error. */
+/** @param newId generates an ID for each configuration that has none. @throws S3Error. */
 export const parseNotifications = (body: Uint8Array, newId: () => string): Notification[] => notificationsIn(parseXml(body, ROOT), newId)
 
 function notificationsIn(document: XmlElement, newId: () => string): Notification[] {
   if (document.one('EventBridgeConfiguration'))
-    throw new S3Error('NotImplemented', 'There is no EventBridge here: notifications go to topics.')
+    throw new S3Error('NotImplemented', 'EventBridge is not supported. Use a TopicConfiguration instead.')
   for (const [name, arn] of [
     ['QueueConfiguration', 'Queue'],
     ['CloudFunctionConfiguration', 'CloudFunction'],
@@ -72,14 +72,15 @@ function notificationsIn(document: XmlElement, newId: () => string): Notificatio
     if (unknown !== undefined) throw wrong('The event is not supported for notifications', 'Event', unknown)
     return { id: one.one('Id')?.text.trim() || newId(), topicArn: one.must('Topic').text.trim(), events, ...filterOf(one) }
   })
-  if (found.length > CONFIGURATIONS_MAX) throw new S3Error('InvalidRequest', `A bucket has at most ${CONFIGURATIONS_MAX} notifications.`)
+  if (found.length > CONFIGURATIONS_MAX)
+    throw new S3Error('InvalidRequest', `A bucket can have at most ${CONFIGURATIONS_MAX} notification configurations.`)
   const twice = found.find(({ id }, i) => found.findIndex((other) => other.id === id) !== i)
   if (twice) throw wrong('Same ID used for multiple configurations. IDs must be unique', 'Id', twice.id)
   return found
 }
 
 export const unreachable = (arn: string): S3Error =>
-  wrong('Unable to validate the following destination configurations', arn, 'The destination does not exist, or is not yours.')
+  wrong('Unable to validate the following destination configurations', arn, 'The destination does not exist or belongs to another user.')
 
 export const notificationDocument = (notifications: readonly Notification[]): string =>
   xmlDocument(ROOT, {
@@ -100,7 +101,7 @@ export const notificationDocument = (notifications: readonly Notification[]): st
 const parsed = parsedSetting(NOTIFICATION, (document) => notificationsIn(parseTrustedXml(document, ROOT), () => ''))
 export const notificationsOf = (bucket: Bucket): readonly Notification[] => parsed(bucket) ?? []
 
-/** @param event without its `s3:`. */
+/** Whether a notification matches an event. @param event the event name without the `s3:` prefix. */
 export const isFor = ({ events, prefix, suffix }: Notification, event: string, key: string): boolean =>
   key.startsWith(prefix) &&
   key.endsWith(suffix) &&

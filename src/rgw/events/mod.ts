@@ -1,7 +1,7 @@
-// Events of buckets: what changes is told to the topics that notifications name, and to a program that has the gateway inside it.
+// Bucket events: publishes changes to the topics of a bucket's notifications, and to the listener of a program that embeds the gateway.
 //
-// An event is durable in the queue of its topic before the client hears that its request is done. A change whose request has failed on the way may have
-// none; the client's next attempt has one, even where it finds everything done.
+// An event is durable in its topic's queue before the client receives its response. A change whose request failed partway may have no
+// event. The client's retry produces one, even if the change has already been made.
 
 import { SepiolaError } from '../../base/mod.ts'
 import type { StoreContext } from '../bucket/context.ts'
@@ -14,14 +14,14 @@ import { recipientsOf } from './recipients.ts'
 import { type Cause, eventRecord, type KeyChange, type S3Event, testEvent } from './record.ts'
 import { queueName, reaches, recipientOf, type Topic, Topics, topicOfArn } from './topics.ts'
 
-/** No topic can have this name. */
+/** The queue name for the in-process listener. It is not a valid topic name. */
 const LISTENER = '.listener'
 const LOOK_EVERY_MS = 10_000
 const ATTRIBUTES_MAX = 32_768
 
-/** Takes an event, or rejects. */
+/** Delivers an event to an endpoint. Rejects if the delivery fails. */
 export type Push = (endpoint: string, body: string, options: { readonly verifyTls: boolean; readonly signal: AbortSignal }) => Promise<void>
-/** Is called again with an event that it has thrown at. */
+/** Receives bucket events. If the listener throws, it is called again with the same event. */
 export type S3EventListener = (event: S3Event) => void | Promise<void>
 
 const seconds = (text: string | undefined): number | undefined => (Number(text) > 0 ? Number(text) * 1000 : undefined)
@@ -43,7 +43,7 @@ export class Events {
     this.topics = new Topics(context)
   }
 
-  /** Delivers from now on what is in the queues, whoever has put it there. */
+  /** Starts delivering queued events, regardless of which gateway queued them. */
   async start(listener?: S3EventListener): Promise<void> {
     if (listener) {
       await this.#context.pools.events.operate(queueName(LISTENER), (op) => op.create(), EVEN_IF_FULL)
@@ -54,19 +54,19 @@ export class Events {
       for (const { name } of await this.topics.all()) this.#queueOf(name).deliver()
     }
     this.#timer = this.#context.env.timers.every(LOOK_EVERY_MS, () => void look().catch(() => {}))
-    look().catch(() => {}) // the next look may find them
+    look().catch(() => {}) // the next scan retries
   }
   async stop(): Promise<void> {
     this.#timer?.cancel()
     await Promise.all([...this.#queues.values()].map((queue) => queue.stop()))
   }
 
-  /** Whether anybody wants to hear of what happens in a bucket. */
+  /** Whether a bucket's events have a listener or a notification. */
   isHeard(bucket: Bucket): boolean {
     return this.#listener !== undefined || notificationsOf(bucket).length > 0
   }
 
-  /** Durable once resolved, for all who want it. @param name ObjectCreated:Put and the like. */
+  /** Queues an event for every subscriber. Durable once resolved. @param name an event name such as ObjectCreated:Put. */
   async announce(cause: Cause, bucket: Bucket, name: string, change: KeyChange): Promise<void> {
     const at = { nowMs: this.#context.env.clock.now(), sequencer: this.#nextSequencer() }
     const add = (topic: string, configurationId: string, recipient?: string): Promise<void> => {
@@ -93,7 +93,7 @@ export class Events {
     return topic.owner === bucket.owner || (await this.#users.byUid(topic.owner))?.admin === true
   }
 
-  /** What S3 sends to those who are going to have notifications. */
+  /** Queues the test event that S3 sends when a notification is configured. */
   async announceTest(cause: Cause, bucket: Bucket, topics: readonly Topic[]): Promise<void> {
     const queuedMs = this.#context.env.clock.now()
     const body = JSON.stringify(testEvent(bucket.name, cause.id, queuedMs))
@@ -111,7 +111,7 @@ export class Events {
     )
   }
 
-  /** Of two of this gateway the later is the greater, of two gateways as far as their clocks agree. */
+  /** Sequencers increase strictly within a gateway. Across gateways they are ordered as far as the clocks agree. */
   #nextSequencer(): string {
     this.#lastMicros = Math.max(Math.round(this.#context.env.clock.now() * 1000), this.#lastMicros + 1)
     return this.#lastMicros.toString(16).toUpperCase().padStart(16, '0')
@@ -141,9 +141,9 @@ export class Events {
         const { recipient } = event
         if (!recipient || reaches(topic, recipient))
           return this.#push(endpoint, messageOf(event, attributes.get('OpaqueData')), { verifyTls, signal })
-        // Either the event was for an earlier owner of the name, and is dropped, or this gateway remembers an earlier owner.
+        // Either the event was for an earlier owner of the name and is dropped, or this gateway's cached topic is stale.
         const current = await this.topics.read(name)
-        if (current && reaches(current, recipient)) throw new Error(`the topic '${name}' has a new owner`)
+        if (current && reaches(current, recipient)) throw new Error(`topic '${name}' has a new owner`)
       },
       maxAgeMs: seconds(attributes.get('time_to_live')),
       maxRetries: retries > 0 ? retries : undefined,
@@ -158,23 +158,23 @@ function messageOf({ body }: QueuedEvent, opaqueData: string | undefined): strin
   return JSON.stringify({ Records: [opaqueData ? { ...event, opaqueData } : event] })
 }
 
-/** What a topic's owner may ask for. @throws SepiolaError EINVAL. */
+/** Validates the attributes of a topic. @throws SepiolaError EINVAL. */
 export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
   const wrong = (name: string, why: string): SepiolaError => new SepiolaError('EINVAL', `Invalid parameter: ${name}: ${why}`)
   const size = [...attributes].reduce((sum, [name, value]) => sum + name.length + value.length, 0)
-  if (size > ATTRIBUTES_MAX) throw wrong('Attributes', `a topic's attributes have at most ${ATTRIBUTES_MAX} characters in total`)
+  if (size > ATTRIBUTES_MAX) throw wrong('Attributes', `the attributes of a topic can have at most ${ATTRIBUTES_MAX} characters in total`)
   for (const [name, value] of attributes) {
     switch (name) {
       case 'push-endpoint':
         if (value !== '' && !(URL.canParse(value) && /^https?:\/\//i.test(value)))
-          throw wrong(name, 'events go to http:// and https:// URLs alone')
+          throw wrong(name, 'the value must be an http:// or https:// URL')
         break
       case 'OpaqueData':
       case 'DisplayName':
         break
       case 'persistent':
       case 'verify-ssl':
-        if (value !== 'true' && value !== 'false') throw wrong(name, 'true or false is wanted')
+        if (value !== 'true' && value !== 'false') throw wrong(name, 'the value must be true or false')
         break
       case 'cloudevents':
       case 'use-ssl':
@@ -183,7 +183,7 @@ export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
       case 'time_to_live':
       case 'max_retries':
       case 'retry_sleep_duration':
-        if (value !== 'None' && !/^\d{1,9}$/.test(value)) throw wrong(name, 'a whole number is wanted')
+        if (value !== 'None' && !/^\d{1,9}$/.test(value)) throw wrong(name, 'the value must be a non-negative integer')
         break
       default:
         if (value !== '') throw wrong(name, 'not supported')

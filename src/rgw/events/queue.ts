@@ -1,8 +1,8 @@
-// Events that have yet to be delivered, one queue for each topic: an object whose omap has each event by its time, and the lease of the gateway
-// that delivers them.
+// The delivery queue of a topic. Its RADOS object has an omap with the undelivered events in time order, and the lease of the delivering
+// gateway.
 //
-// An event stays until its receiver has taken it, so each arrives at least once. One gateway at a time delivers, and of each key one event after the
-// other, so they arrive in order; other keys do not wait for one whose event is refused.
+// An event stays in the queue until the receiver accepts it, so delivery is at least once. One gateway delivers at a time, and it sends the
+// events of each key sequentially, so they arrive in order. A rejected event does not delay the events of other keys.
 
 import { pb } from '../../../proto/mod.ts'
 import { forEachLimit } from '../../base/mod.ts'
@@ -19,22 +19,22 @@ const RETRY_MIN_MS = 100
 const RETRY_MAX_MS = 10_000
 
 export interface QueuedEvent {
-  /** Events are delivered in its order. */
+  /** Determines the order of delivery. */
   readonly sequencer: string
   /** Events of one group arrive in order. */
   readonly group: string
   readonly queuedMs: number
   /** JSON. */
   readonly body: string
-  /** Who owned the topic when the event was queued (topics.ts). Empty or undefined: not recorded. */
+  /** The topic's owner when the event was queued (topics.ts). Empty or undefined if it was not recorded. */
   readonly recipient?: string | undefined
 }
 
-/** How a topic wants its events. */
+/** The delivery settings of a topic. */
 export interface Delivery {
-  /** Rejects when the receiver has not taken it. */
+  /** Rejects if the receiver does not accept the event. */
   send(event: QueuedEvent, signal: AbortSignal): Promise<void>
-  /** An event of this age is given up; undefined: none. */
+  /** Older events are dropped. Default: no limit. */
   readonly maxAgeMs?: number | undefined
   readonly maxRetries?: number | undefined
   readonly retryMs?: number | undefined
@@ -49,7 +49,7 @@ export class EventQueue {
   readonly #context: StoreContext
   readonly #oid: string
   readonly #deliveryOf: () => Promise<Delivery | undefined>
-  /** This gateway, to others. */
+  /** This gateway's ID in the lease. */
   readonly #self: string
   readonly #stopping = new AbortController()
   #running: Promise<void> | undefined
@@ -59,7 +59,7 @@ export class EventQueue {
   #renewing: Promise<boolean> | undefined
   readonly #refusals = new Map<string, number>()
 
-  /** @param deliveryOf undefined: nobody takes events any more. */
+  /** @param deliveryOf returns undefined if the queue no longer has a receiver. */
   constructor(context: StoreContext, topic: string, deliveryOf: () => Promise<Delivery | undefined>) {
     this.#context = context
     this.#oid = queueName(topic)
@@ -67,7 +67,7 @@ export class EventQueue {
     this.#self = newTag(context)
   }
 
-  /** Durable once resolved. Nothing happens when the topic is gone. */
+  /** Queues an event. Durable once resolved. Does nothing if the topic no longer exists. */
   async add(event: QueuedEvent): Promise<void> {
     const name = `e${event.sequencer}_${newTag(this.#context)}`
     const record = encodeRecord(pb.RgwEvent, event)
@@ -79,7 +79,7 @@ export class EventQueue {
     this.deliver()
   }
 
-  /** Sees to it that what is there is delivered, by whichever gateway. */
+  /** Ensures that this gateway or another one delivers the queued events. */
   deliver(): void {
     this.#wanted = true
     this.#running ??= this.#run().finally(() => {
@@ -108,14 +108,14 @@ export class EventQueue {
           retryMs = Math.min(retryMs * 2, RETRY_MAX_MS)
         }
       } catch (error) {
-        if (isCode(error, 'ENOENT')) break // the topic is gone
-        this.#context.log.warn({ queue: this.#oid, err: String(error) }, 'events wait')
+        if (isCode(error, 'ENOENT')) break // the topic was deleted
+        this.#context.log.warn({ queue: this.#oid, err: String(error) }, 'cannot process the event queue; retrying')
         this.#wanted = true
         await this.#pause(retryMs)
         retryMs = Math.min(retryMs * 2, RETRY_MAX_MS)
       }
     }
-    await this.#release().catch(() => {}) // it runs out by itself
+    await this.#release().catch(() => {}) // the lease expires anyway
   }
   #pause(ms: number): Promise<void> {
     const { signal } = this.#stopping
@@ -131,7 +131,10 @@ export class EventQueue {
     })
   }
 
-  /** 'more': there may be more, at once; otherwise somebody else delivers, or a receiver has refused. */
+  /**
+   * Returns 'more' if the next round can start immediately. Returns a delay if another gateway has the lease or a receiver rejected an
+   * event.
+   */
   async #round(): Promise<'empty' | 'more' | { readonly retryMs: number | undefined }> {
     const { events } = this.#context.pools
     const read = async () => (await events.omapGet(this.#oid, { prefix: 'e', max: PAGE })).entries
@@ -141,7 +144,7 @@ export class EventQueue {
     const delivery = await this.#deliveryOf()
     if (!delivery) return 'empty'
     if (!(await this.#hold())) return { retryMs: this.#context.limits.eventLeaseMs / 10 }
-    // Whoever held the lease before may have delivered some of them.
+    // The previous lease holder may have delivered some of these events.
     if (!isHolder) entries = await read()
     const groups = new Map<string, StoredEvent[]>()
     for (const [name, value] of entries) {
@@ -165,7 +168,7 @@ export class EventQueue {
     return refused ? { retryMs: delivery.retryMs } : 'more'
   }
 
-  /** @returns whether the event is done with. */
+  /** @returns whether the event can be removed from the queue. */
   async #take({ name, event }: StoredEvent, delivery: Delivery): Promise<boolean> {
     const { signal } = this.#stopping
     const { env, log } = this.#context
@@ -181,17 +184,20 @@ export class EventQueue {
       this.#refusals.set(name, refusals)
       const isOver = delivery.maxRetries !== undefined && refusals > delivery.maxRetries
       if (refusals === 1 || isOver)
-        log.warn({ queue: this.#oid, err: String(error) }, isOver ? 'an event is given up' : 'an event waits for its receiver')
+        log.warn(
+          { queue: this.#oid, err: String(error) },
+          isOver ? 'event dropped: the retry limit was reached' : 'event delivery failed; retrying',
+        )
       if (isOver) this.#refusals.delete(name)
       return isOver
     }
   }
 
-  /** The lease outlasts what a receiver may take for an event. */
+  /** Whether the lease lasts longer than the timeout of one delivery. */
   get #lasts(): boolean {
     return this.#context.env.clock.monotonic() < this.#leaseUntil - (this.#context.limits.eventLeaseMs * 2) / 3
   }
-  /** Makes this the gateway that delivers, for a while from now on. @returns false when another is. */
+  /** Acquires or renews the delivery lease. @returns false if another gateway holds it. */
   async #hold(): Promise<boolean> {
     if (this.#lasts) return true
     this.#renewing ??= this.#lease().finally(() => {

@@ -1,5 +1,5 @@
-// Records, beside a bucket's notification configuration, who owned each of its topics when it was set. A topic's name can pass to another
-// user; the bucket's events must not.
+// Notification recipients: the owner of each topic at the time when a bucket's notification configuration was set. A topic's name can pass
+// to another user, who must not receive the bucket's events.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting, withSetting } from '../bucket/settings.ts'
 

@@ -1,50 +1,50 @@
-// Events as S3 tells them: one JSON record for a change, and the test event of a new notification.
+// Event records in S3's format: the JSON record of a change, and the test event of a new notification.
 
 export interface S3Event {
   readonly eventVersion: string
   readonly eventSource: 'aws:s3'
   readonly awsRegion: string
-  /** ISO 8601. */
+  /** The time of the event in ISO 8601 format. */
   readonly eventTime: string
-  /** ObjectCreated:Put, ObjectRemoved:Delete ... */
+  /** The event type, such as ObjectCreated:Put or ObjectRemoved:Delete. */
   readonly eventName: string
   readonly userIdentity: { readonly principalId: string }
   readonly requestParameters: { readonly sourceIPAddress: string }
   readonly responseElements: { readonly 'x-amz-request-id': string; readonly 'x-amz-id-2': string }
   readonly s3: {
     readonly s3SchemaVersion: '1.0'
-    /** Of the notification that asked for it. */
+    /** The ID of the notification configuration that matched. */
     readonly configurationId: string
     readonly bucket: { readonly name: string; readonly ownerIdentity: { readonly principalId: string }; readonly arn: string }
     readonly object: {
-      /** Encoded as in a form: '+' for a space. */
+      /** The URL-encoded object key, with '+' for a space. */
       readonly key: string
       readonly size?: number
       readonly eTag?: string
       readonly versionId?: string
-      /** Of two events of one key the later has the greater text. */
+      /** Orders the events of one key. A later event has a greater string. */
       readonly sequencer: string
     }
   }
-  /** What the topic's owner wants to find in each event. */
+  /** The topic's OpaqueData attribute. */
   readonly opaqueData?: string
 }
 
-/** The request that has changed something. */
+/** The request that caused an event. */
 export interface Cause {
   readonly id: string
   readonly region: string
   readonly user: { readonly uid: string }
   readonly access: { readonly peer: { readonly address: string | undefined } }
 }
-/** In place of a request, for what the gateway does by itself. */
+/** Returns the cause for a change that the gateway makes without a request. */
 export const serviceCause = (id: string, region: string, service = 's3.amazonaws.com'): Cause => ({
   id,
   region,
   user: { uid: service },
   access: { peer: { address: service } },
 })
-/** What has become of a key. */
+/** The state of a key after a change. */
 export interface KeyChange {
   readonly key: string
   readonly size?: number | undefined

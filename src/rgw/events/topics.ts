@@ -1,4 +1,4 @@
-// Topics, to which notifications go: a record of each by its name, and beside it an object that holds what has yet to be delivered.
+// Notification topics. Each topic has a record, stored by name, and a queue object for its undelivered events.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { TtlCache } from '../bucket/cache.ts'
@@ -10,10 +10,10 @@ import { type User, uniqueIdOf } from '../identity/users.ts'
 export interface Topic {
   readonly name: string
   readonly owner: string
-  /** The owner's unique id. Undefined in topics of earlier releases, whose owner is known by name alone. */
+  /** The owner's unique ID. Undefined in topics of earlier releases, which record only the owner's name. */
   readonly ownerId?: string | undefined
   readonly createdMs: number
-  /** As their owner gave them: push-endpoint, OpaqueData ... */
+  /** The attributes as the owner set them, such as push-endpoint and OpaqueData. */
   readonly attributes: ReadonlyMap<string, string>
 }
 
@@ -31,7 +31,10 @@ const decode = (bytes: Uint8Array): Topic => {
 const encode = ({ attributes, ...topic }: Topic): Uint8Array =>
   encodeRecord(pb.RgwTopic, { ...topic, attributes: [...attributes].map(([name, value]) => ({ name, value })) })
 
-/** Whom a topic's events reach: its owner's unique id, or else the owner's name. The two forms never collide. */
+/**
+ * Returns the recipient of a topic's events: the owner's unique ID if it is recorded, and the owner's name otherwise. The two forms never
+ * collide.
+ */
 export const recipientOf = ({ owner, ownerId }: Topic): string => ownerId ?? owner
 export const reaches = ({ owner, ownerId }: Topic, recipient: string): boolean => recipient === ownerId || recipient === owner
 /** A user who was created after the topic only shares its owner's name. */
@@ -41,7 +44,7 @@ export const isOwnedBy = ({ owner, ownerId, createdMs }: Topic, user: User): boo
 export const queueName = (topic: string): string => `queue.${topic}`
 
 export const topicArn = (name: string): string => `arn:aws:sns:default::${name}`
-/** Whatever region and account it names: there is one of each. */
+/** Returns the topic name in an ARN. The region and the account are ignored. */
 export const topicOfArn = (arn: string): string | undefined => /^arn:aws:sns:[^:]*:[^:]*:([\w-]{1,256})$/.exec(arn)?.[1]
 
 export class Topics {
@@ -53,14 +56,14 @@ export class Topics {
     this.#cache = new TtlCache(context.env.clock)
   }
 
-  /** Remembered for a few seconds. */
+  /** Returns a topic. The result is cached for 5 seconds. */
   find(name: string): Promise<Topic | undefined> {
     return this.#cache.get(name, async () => {
       const bytes = await this.#record(name)
       return bytes && decode(bytes)
     })
   }
-  /** As it is stored now. */
+  /** Reads a topic, bypassing the cache. */
   read(name: string): Promise<Topic | undefined> {
     this.#cache.delete(name)
     return this.find(name)
@@ -84,11 +87,11 @@ export class Topics {
     return topics
   }
 
-  /** Makes a topic, or gives one that is there other attributes. @throws SepiolaError EPERM for somebody else's. */
+  /** Creates a topic or replaces its attributes. @throws SepiolaError EPERM if it belongs to another user. */
   put(name: string, owner: string, attributes: ReadonlyMap<string, string>, ownerId?: string): Promise<void> {
     return this.#change(name, (before) => {
       const isOwn = !before || (before.ownerId && ownerId ? before.ownerId === ownerId : before.owner === owner)
-      if (!isOwn) throw new SepiolaError('EPERM', `the topic '${name}' is somebody else's`)
+      if (!isOwn) throw new SepiolaError('EPERM', `topic '${name}' belongs to another user`)
       return { name, owner, ownerId: ownerId ?? before?.ownerId, createdMs: before?.createdMs ?? this.#context.env.clock.now(), attributes }
     })
   }
@@ -106,7 +109,7 @@ export class Topics {
       const before = await this.#record(name)
       const topic = change(before && decode(before))
       if (!topic) return
-      // In this order: whoever finds the topic finds its queue.
+      // The queue is created first, so that every visible topic has a queue.
       await events.operate(queueName(name), (op) => op.create())
       try {
         await events.operate(TOPICS, (op) =>
@@ -122,10 +125,10 @@ export class Topics {
         this.#cache.delete(name)
       }
     }
-    throw new SepiolaError('EAGAIN', `the topic '${name}' is being changed by others`)
+    throw new SepiolaError('EAGAIN', `cannot update topic '${name}': too many concurrent changes; try again`)
   }
 
-  /** With what has not been delivered yet. */
+  /** Removes a topic and its undelivered events. */
   async remove(name: string): Promise<void> {
     const { events } = this.#context.pools
     try {

@@ -1,4 +1,4 @@
-// Counts a gateway's requests by operation. Operations and statuses are the gateway's own words, so no client can make the table grow.
+// Request counters by operation. The gateway chooses the operation names and statuses, so a client cannot make the table grow.
 import { perfLatency, RGW_LATENCY_BOUNDS, type RgwPerfDump } from '../../base/mod.ts'
 
 export interface RequestSample {

@@ -1,4 +1,4 @@
-// Errors on demand: requests that a fault is for are answered otherwise than they would be, as AWS would answer on a bad day.
+// S3 fault injection: makes matching requests fail, stall or lose their connection, as requests to AWS sometimes do.
 import { checkOptions, isBytes, misspelledKey, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { sleep } from '../bucket/context.ts'
@@ -7,23 +7,26 @@ import type { S3Response } from '../s3/operation.ts'
 import { operationNames } from '../s3/operation-names.ts'
 import { xmlDocument } from '../xml/mod.ts'
 
-/** One kind of trouble for some requests. Without `status`, `cut` or `half` they are late, and nothing else. */
+/** A fault to inject into matching S3 requests. Without `status`, `cut` or `half`, the requests are only delayed. */
 export interface S3Fault {
-  /** An operation as AWS names it, then a bucket and a key; '*' is any text: 'PutObject photos/*', 'List*', '* photos/cat.jpg'. */
+  /**
+   * The requests to match: an AWS operation name, optionally followed by a bucket and key. '*' matches any text, as in 'PutObject
+   * photos/*', 'List*' and '* photos/cat.jpg'.
+   */
   readonly on: string
-  /** What is answered in place of the result: 503, 500, 404; 200 with an error in the document, as slow operations may end. */
+  /** The HTTP status to return instead of the result: 400 to 599, or 200 with an error document, as slow operations can return. */
   readonly status?: number | undefined
-  /** The code in the error document; default: what AWS sends with the status, such as SlowDown with 503. */
+  /** The code in the error document. Default: the code that AWS sends with the status, such as SlowDown for 503. */
   readonly code?: string | undefined
-  /** The connection ends without an answer. */
+  /** Closes the connection without a response. */
   readonly cut?: boolean | undefined
-  /** The connection ends in the middle of the answer's body. */
+  /** Closes the connection halfway through the response body. */
   readonly half?: boolean | undefined
-  /** Only once the work is done: it has happened, and the client does not know. */
+  /** Injects the fault after the operation has succeeded, so that the change takes effect although the client sees a failure. */
   readonly after?: boolean | undefined
-  /** How much later everything happens. */
+  /** The delay in milliseconds, from 1 to 600,000. */
   readonly delayMs?: number | undefined
-  /** For so many requests; default: until it is taken back. */
+  /** The number of requests to affect. Default: all matching requests until the fault is removed. */
   readonly times?: number | undefined
 }
 
@@ -54,7 +57,7 @@ type Matcher = (text: string) => boolean
 const invalid = (text: string): SepiolaError => new SepiolaError('EINVAL', text)
 const isWhole = (value: number, min: number, max: number): boolean => Number.isInteger(value) && value >= min && value <= max
 
-/** `*` stands for any text. */
+/** `*` matches any text. */
 function patternOf(pattern: string): Matcher {
   const [first = '', ...middle] = pattern.split('*')
   const last = middle.pop()
@@ -69,7 +72,7 @@ function patternOf(pattern: string): Matcher {
     return at <= text.length - last.length && text.startsWith(first) && text.endsWith(last)
   }
 }
-/** The operation, and the bucket with its key; a bucket alone stands for all that is in it. */
+/** Returns matchers for the operation and for BUCKET/KEY. A bucket without a key matches every key in it. */
 function patternsOf({ on }: S3Fault): { operation: Matcher; target: Matcher } {
   const space = on.trim().indexOf(' ')
   const [operation, target] = space < 0 ? [on.trim(), '*'] : [on.trim().slice(0, space), on.trim().slice(space).trim()]
@@ -79,11 +82,11 @@ function patternsOf({ on }: S3Fault): { operation: Matcher; target: Matcher } {
 function unknownOperation(name: string): SepiolaError {
   const intended = misspelledKey(name, [...operationNames])
   return invalid(
-    `'${name}' is no operation of S3${intended ? `; did you mean '${intended}'?` : ': PutObject, GetObject, List* and the like are'}`,
+    `unknown S3 operation '${name}'${intended ? `; did you mean '${intended}'?` : ': expected a name or pattern such as PutObject, GetObject or List*'}`,
   )
 }
 
-/** @throws SepiolaError EINVAL for what would never happen, or is not to be had. */
+/** Validates a fault and returns it. @throws SepiolaError EINVAL if it matches no operation, or has invalid or conflicting options. */
 export function checkFault(fault: S3Fault): S3Fault {
   // A fault that `Cluster.faults` returns has an id.
   checkOptions<S3Fault & { id?: string }>(
@@ -102,25 +105,28 @@ export function checkFault(fault: S3Fault): S3Fault {
     'S3 fault option',
   )
   const { on, status, code, cut, half, after, delayMs, times } = fault ?? {}
-  if (typeof on !== 'string' || on.trim() === '') throw invalid("an S3 fault is for an operation, a bucket and a key: 'PutObject photos/*'")
+  if (typeof on !== 'string' || on.trim() === '')
+    throw invalid("an S3 fault requires an operation, optionally followed by a bucket and key, for example 'PutObject photos/*'")
   const { operation } = patternsOf(fault)
   if (![...operationNames].some((name) => operation(name))) throw unknownOperation(on.trim().split(' ')[0] as string)
   if (status !== undefined && status !== 200 && !isWhole(status, 400, 599))
-    throw invalid(`an S3 fault has a status from 400 to 599, or 200 with an error in the document, not ${status}`)
-  if (code !== undefined && !/^[A-Za-z][\w.]{0,99}$/.test(code)) throw invalid(`'${code}' is no error code of S3, such as SlowDown`)
-  if (code !== undefined && status === undefined) throw invalid('an error code of S3 comes with a status')
+    throw invalid(`invalid status ${status} for an S3 fault: expected 400 to 599, or 200 for an error in the response body`)
+  if (code !== undefined && !/^[A-Za-z][\w.]{0,99}$/.test(code))
+    throw invalid(`invalid S3 error code '${code}': expected a code such as SlowDown`)
+  if (code !== undefined && status === undefined) throw invalid('an S3 fault with an error code also requires a status')
   if ([status !== undefined, cut, half].filter(Boolean).length > 1)
-    throw invalid('an S3 fault is a status, a cut or half a body, not several of them')
-  if (half && after) throw invalid('half a body comes after the work in any case')
+    throw invalid("an S3 fault can have only one of 'status', 'cut' and 'half'")
+  if (half && after) throw invalid("'after' cannot be used with 'half', which always takes effect after the operation")
   if (delayMs !== undefined && !isWhole(delayMs, 1, DELAY_MAX_MS))
-    throw invalid(`an S3 fault delays by 1 to ${DELAY_MAX_MS} ms, not ${delayMs}`)
-  if (times !== undefined && !isWhole(times, 1, TIMES_MAX)) throw invalid(`an S3 fault happens 1 to ${TIMES_MAX} times, not ${times}`)
+    throw invalid(`invalid delay ${delayMs} ms for an S3 fault: expected 1 to ${DELAY_MAX_MS} ms`)
+  if (times !== undefined && !isWhole(times, 1, TIMES_MAX))
+    throw invalid(`invalid count ${times} for an S3 fault: expected 1 to ${TIMES_MAX} times`)
   if (status === undefined && !cut && !half && delayMs === undefined)
-    throw invalid('what is to happen? An S3 fault has a status, a delay, a cut connection or half a body')
+    throw invalid("an S3 fault requires an effect: a status, a delay, 'cut' or 'half'")
   return fault
 }
 
-/** The request that may meet a fault. */
+/** A request that is matched against the faults. */
 export interface FaultyCall {
   readonly id: string
   readonly method: string
@@ -137,7 +143,7 @@ interface ActiveFault {
   left: number
 }
 
-/** The faults in force in one gateway. */
+/** The active faults of one gateway. */
 export class FaultPoint {
   readonly #timers: Env['timers']
   #active: readonly ActiveFault[] = []
@@ -150,13 +156,13 @@ export class FaultPoint {
     return this.#active.length === 0
   }
 
-  /** In place of those there were. @param onUse called for each request that meets a fault with `times`, before it is answered. */
+  /** Replaces the active faults. @param onUse called before the response for each request that matches a fault with `times`. */
   set(faults: readonly S3Fault[], onUse: (fault: S3Fault) => void): void {
     this.#active = faults.map((fault) => ({ fault, ...patternsOf(fault), left: fault.times ?? Number.POSITIVE_INFINITY }))
     this.#onUse = onUse
   }
 
-  /** Does the work of a request, unless the first fault that is for it has other plans. */
+  /** Runs a request, applying the first fault that matches it. */
   async answer(call: FaultyCall, work: () => Promise<S3Response>): Promise<S3Response> {
     const target = `${call.bucket}/${call.key}`
     const met = this.#active.find((one) => one.left > 0 && one.operation(call.operation) && one.target(target))
@@ -168,7 +174,7 @@ export class FaultPoint {
       try {
         done = await work()
       } catch (error) {
-        met.left++ // it has failed by itself
+        met.left++ // the request failed without the fault
         throw error
       }
     }

@@ -1,4 +1,5 @@
-// One request from its head to its answer, without sockets: who sent it, what it asks for, the answer or the error document.
+// The request pipeline, without sockets: authenticates a request, routes it to an operation, and returns the response or the error
+// document.
 
 import type { Options } from '../../base/mod.ts'
 import { Authenticator, type AuthenticatorOptions, bucketOf, type Sender } from '../auth/authenticator.ts'
@@ -39,26 +40,26 @@ export interface GatewayOptions extends AuthenticatorOptions {
   readonly logs: LogBatcher
   readonly region: string
   readonly options: Options
-  /** Reads what providers of web identities say of themselves. */
+  /** Fetches the configuration and keys of an identity provider. */
   readonly fetchJson: FetchJson
   readonly faults: FaultPoint
 }
 
 export interface PendingResponse {
   readonly response: Promise<S3Response>
-  /** The shell may keep the client's patience up meanwhile. */
+  /** Whether the operation may take so long that the HTTP server should send keep-alive bytes. */
   readonly slow: boolean
 }
 
-/** What a request asks for, and who asks. */
+/** A request with its operation and its authenticated sender. */
 type RoutedRequest = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'>
 
-/** What the HTTP shell talks to. */
+/** The interface through which the HTTP server passes requests to the gateway. */
 export interface Handler {
   handle(wire: WireRequest): Promise<PendingResponse>
 }
 
-/** The memory that is reserved while a page of a listing is made: 1,000 of the longest keys, as records and as text. */
+/** The memory that is reserved while a listing page is built: 1,000 of the longest keys, as records and as text. */
 const LISTING_BYTES = 4 << 20
 const isListing = (operation: string): boolean => operation.startsWith('List')
 
@@ -95,7 +96,7 @@ export class Gateway implements Handler {
       : isForm(request)
         ? this.#readForm(request, wire)
         : this.#readRequest(request, wire))
-    // Swift makes buckets with names that S3 would refuse.
+    // Swift can create buckets whose names are invalid in S3.
     if (bucket !== '' && !isBucketName(bucket) && !(await bucketOf(store, request)))
       throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
     const keyBytes = Buffer.byteLength(asked.key)
@@ -137,13 +138,13 @@ export class Gateway implements Handler {
     return { response, slow: asked.slow }
   }
 
-  async #perform(operation: Operation, call: S3Call, wire: WireRequest, door: string): Promise<S3Response> {
+  async #perform(operation: Operation, call: S3Call, wire: WireRequest, protocol: string): Promise<S3Response> {
     const { store, faults } = this.#options
     const { access } = call
     const startedMs = store.context.env.clock.now()
     const work = (): Promise<S3Response> =>
       operation(call).then((answer) => {
-        if (!access.decided) throw new Error(`nobody has decided on ${access.action}`)
+        if (!access.decided) throw new Error(`the operation returned without an access decision for ${access.action}`)
         return answer
       })
     try {
@@ -151,12 +152,12 @@ export class Gateway implements Handler {
       const answer = await (faults.isIdle ? work() : faults.answer({ ...call, operation: operationName(call) }, work))
       if (isListing(wire.notes.operation)) call.memory.release(LISTING_BYTES)
       if (access.bucket && isCharged(call, access.bucket)) wire.addHeaders({ 'x-amz-request-charged': 'requester' })
-      logCall(call, door, startedMs, answer)
+      logCall(call, protocol, startedMs, answer)
       return answer
     } catch (error) {
-      // Its index is gone: what was remembered of the bucket is no longer so.
+      // The bucket's index no longer exists, so its cached record is stale.
       if (error instanceof S3Error && error.code === 'NoSuchBucket') store.buckets.forget(call.bucket)
-      logCall(call, door, startedMs, s3ErrorOf(error))
+      logCall(call, protocol, startedMs, s3ErrorOf(error))
       throw error
     }
   }
@@ -182,7 +183,7 @@ export class Gateway implements Handler {
     }
   }
 
-  /** A browser's upload: the form brings its own signature, and is a PUT from there on. */
+  /** Reads a browser-based POST upload. The form carries its own signature, and is then handled as a PUT. */
   async #readForm(request: ParsedRequest, wire: WireRequest): Promise<RoutedRequest> {
     const form = await readForm(wire.body, request.headers.get('content-type') ?? '')
     const { store } = this.#options
@@ -199,8 +200,9 @@ export class Gateway implements Handler {
   }
 
   /**
-   * Whether a bucket without CORS rules answers a page from anywhere. It does for what is signed, and for forms, which any page can send anyway: else every web
-   * site could read what is public on its visitor's machine. Where requests need no signature it never does.
+   * Whether a bucket without CORS rules allows this request from any origin. It allows signed requests, and forms, which any page can send
+   * anyway. Allowing other requests would let every website read the public objects on its visitor's machine. A bucket that needs no
+   * signature allows none.
    */
   #allowsAnyOrigin(request: ParsedRequest): boolean {
     const { bucket, headers, method } = request
@@ -211,7 +213,7 @@ export class Gateway implements Handler {
     return options.get('rgw_cors_any_origin') && (unsigned === undefined || unsignedIn?.includes(bucket) === false)
   }
 
-  /** A call of IAM or STS. */
+  /** Serves an IAM, STS or SNS call. */
   async #serveCall(request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
     const { store, fetchJson, region, options } = this.#options
     const { id } = wire
@@ -229,7 +231,7 @@ export class Gateway implements Handler {
   }
 }
 
-/** Before the sender is known: a request that is refused counts under its operation too. */
+/** Records the operation before authentication, so that rejected requests are counted under their operation too. */
 function note({ notes }: WireRequest, request: ParsedRequest, site: string | undefined): void {
   const { method, bucket, key, headers } = request
   notes.bucket = bucket
@@ -239,13 +241,13 @@ function note({ notes }: WireRequest, request: ParsedRequest, site: string | und
   else notes.operation = site === undefined ? operationName({ method, bucket, key, headers, query: new Query(request.query) }) : 'Website'
 }
 
-/** The bucket whose website a request visits. Who signs means a bucket that has all those labels in its name. */
+/** Returns the bucket of a website request. A signed request is never a website request: all its host labels are the bucket name. */
 function siteOf(request: ParsedRequest, domains: readonly string[]): string | undefined {
   if (claimsSignature(request) || bucketOfHost(request.headers.get('host') ?? '', domains) === undefined) return undefined
   return siteBucketOf(request.bucket)
 }
 
-/** A header of a proxy counts where the options say so: anybody can send one. */
+/** Proxy headers are trusted only if the options enable them, because any client can send them. */
 function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Options): Peer {
   const forwarded = options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR' ? headers.get('x-forwarded-for') : undefined
   const https = headers.get('x-forwarded-proto') === 'https' || /(^|[;,]\s*)proto="?https\b/i.test(headers.get('forwarded') ?? '')
@@ -256,7 +258,7 @@ function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Opti
   }
 }
 
-/** The error document; a HEAD gets its status alone. */
+/** Returns the error response. A HEAD request receives no body. */
 export function errorResponse(error: unknown, wire: Pick<WireRequest, 'id' | 'method' | 'url'>): S3Response {
   const { code, status, message, fields, headers } = s3ErrorOf(error)
   if (wire.method === 'HEAD' || status === 304) return { status, headers }

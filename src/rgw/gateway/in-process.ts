@@ -1,4 +1,5 @@
-// A request and its answer, each in one piece: the gateway without HTTP, for a simulation, where there are no sockets.
+// In-process requests: calls the gateway without HTTP, with buffered request and response bodies. Simulations use it, because they have no
+// sockets.
 import { isBytes } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import { headerValue, isHeaderName } from '../common/header-text.ts'
@@ -7,11 +8,11 @@ import { newRequestId, type WireRequest } from '../request/request.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { errorResponse, type Handler } from './gateway.ts'
 
-/** A body is handed in by such pieces, as from a socket. */
+/** The body is passed to the gateway in pieces of this size, as a socket would deliver it. */
 const PIECE_BYTES = 64 << 10
 
 export interface InProcessRequest extends Pick<WireRequest, 'method' | 'url' | 'signal' | 'signersNowMs'> {
-  /** Names in lower case. */
+  /** The headers, with lower-case names. */
   readonly headers: Readonly<Record<string, string>>
   readonly body: Uint8Array
 }
@@ -19,7 +20,7 @@ export interface InProcessResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
   readonly body: Uint8Array
-  /** The connection ends before the answer, or behind `body`, which is then a part. */
+  /** Set if the connection would have closed: before the response ('whole'), or after the partial `body` ('half'). */
   readonly cut?: 'whole' | 'half' | undefined
 }
 
@@ -75,7 +76,7 @@ async function gather({ body = '' }: S3Response): Promise<{ body: Uint8Array; is
   try {
     for await (const chunk of body) chunks.push(chunk)
   } catch {
-    isWhole = false // over HTTP the status would have gone out, and the connection would end
+    isWhole = false // over HTTP the status would already have been sent, and the connection would close
   }
   return { body: Buffer.concat(chunks), isWhole }
 }

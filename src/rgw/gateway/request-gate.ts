@@ -1,10 +1,11 @@
-// The door between the HTTP shell and the gateway: requests wait here until the cluster has answered, and while its pools are put back to a state.
+// The request gate between the HTTP server and the gateway. Requests wait here until the cluster responds, and while a snapshot of the
+// cluster is being restored.
 import { S3Error } from '../common/errors.ts'
 import type { WireRequest } from '../request/request.ts'
 import type { Handler, PendingResponse } from './gateway.ts'
 
 export class RequestGate implements Handler {
-  /** Requests that came while it was closed. */
+  /** The number of requests that arrived while the gate was closed. */
   waiting = 0
   readonly #before: (() => Promise<void> | undefined) | undefined
   #gateway: Promise<Handler> | undefined

@@ -1,9 +1,9 @@
-// One client's connection. Its requests are served one after the other (RFC 9112, 9.3.2):
+// An HTTP client connection. Its requests are served sequentially (RFC 9112, 9.3.2):
 //
-//   idle -> serving -+------------------------------------------> idle, once the client has taken the answer
-//                    +- the body was not wanted -> draining ---+
+//   idle -> serving -+------------------------------------------> idle, once the response has been sent
+//                    +- the body was not read ---> draining ---+
 //
-// Bytes that come before their turn are held, and the socket is not read while too many wait.
+// Pipelined bytes are buffered, and the socket is paused while the buffer is full.
 
 import type { OnReadOpts, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
@@ -20,7 +20,7 @@ import { KEEP_ALIVE_S, Reply } from './reply.ts'
 import { BadMessage, type RequestHead } from './request-head.ts'
 import { RequestReader, type RequestSink } from './request-reader.ts'
 
-/** A request, and the means to answer it. */
+/** A request and the objects that are needed to respond to it. */
 export interface Exchange {
   readonly head: RequestHead
   readonly body: IncomingBody
@@ -33,30 +33,30 @@ export interface ConnectionHost {
   readonly env: Pick<Env, 'timers' | 'random'>
   readonly limits: HttpLimits
   readonly memory: MemoryBudget
-  /** Resolves when it has answered, or cut the connection. */
+  /** Resolves when the response has been sent or the connection has been destroyed. */
   serve(exchange: Exchange): Promise<void>
-  /** Reports a defect that has cost one connection. */
+  /** Reports an internal error that closed one connection. */
   connectionFailed(error: unknown): void
-  /** How many bytes of a body may be read ahead. With 0 the socket is read only while an operation waits for the body. */
+  /** The number of body bytes that may be read ahead. With 0, the socket is read only while an operation waits for the body. */
   share(): number
-  /** Pays for the buffers into which bodies are being read. */
+  /** Is charged for the buffers that bodies are read into. */
   readonly places: MemoryAccount
-  /** One more, or one fewer, body is wanted and has yet to come to its end. */
+  /** Adjusts the number of bodies that are being received. */
   countBody(change: 1 | -1): void
 }
 
-/** A second more than clients are told, so that they are the ones who close. */
+/** One second longer than the advertised timeout, so that the client closes the connection first. */
 const KEEP_ALIVE_MS = (KEEP_ALIVE_S + 1) * 1000
-/** A client is given so long to take the last answer before its connection is cut. */
+/** The time that a client has to read the last response before the connection is destroyed. */
 const LINGER_MS = 1000
 const HELD_BYTES_MAX = 64 << 10
 const HELD_PIECES_MAX = 64
 
-/** All connections read here, unless a body has a place of its own. What is kept of it is copied out at once. */
+/** All connections read into this buffer, unless a body has its own. Bytes that must be kept are copied out immediately. */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(64 << 10)
-/** A body's next place is at most so many times what its client has sent: to announce much must cost no memory. */
+/** A body buffer is at most this multiple of the bytes received so far, so that declaring a large body costs no memory. */
 const BODY_BUFFER_GROWTH = 16
-/** A place cannot be taken back from a stalled client, so all places together get only this part of the memory budget. */
+/** The share of the memory budget for all body buffers. It is small because a stalled client's buffer cannot be reclaimed. */
 const BODY_BUFFERS_SHARE = 1 / 8
 
 export class HttpConnection implements RequestSink, BodySource {
@@ -73,16 +73,16 @@ export class HttpConnection implements RequestSink, BodySource {
   #receives = false
   #bodyBytes = 0
   #drainLeft = 0
-  /** For a head to come, or a body to go by. */
+  /** The timeout for receiving a request head or draining a body. */
   #deadline: TimerHandle | undefined
   #held: Buffer[] = []
   #heldBytes = 0
   #isPaused = false
-  /** The rest of the buffer into which a body is being read. */
+  /** The unused part of the current body buffer. */
   #bodyBuffer: Buffer | undefined
   #bodyBufferBytes = 0
 
-  /** @param open gives the socket, which reads in this way if it can, and else has `data` events. */
+  /** @param open returns the socket, which uses `onread` if it can, and emits `data` events otherwise. */
   constructor(host: ConnectionHost, open: (onread: OnReadOpts) => Socket) {
     this.#host = host
     this.timers = host.env.timers
@@ -102,7 +102,7 @@ export class HttpConnection implements RequestSink, BodySource {
     this.peer = { address: socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, ''), secure, tlsVersion }
     socket.on('data', (bytes: Buffer) => this.#onBytes(bytes, bytes.byteLength))
     socket.on('error', () => {})
-    // Who sends no more is taken to be gone, as by other servers.
+    // Like other servers, this one treats a half-closed connection as a disconnect.
     socket.on('end', () => this.#close())
     socket.on('close', () => this.#leave())
     socket.on('timeout', () => {
@@ -112,7 +112,7 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#awaitHead()
   }
 
-  /** The client has gone in the middle of a request. */
+  /** Aborts when the client disconnects during a request. */
   get gone(): AbortSignal {
     return this.#gone.signal
   }
@@ -125,7 +125,10 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#socket.destroy()
   }
 
-  /** Resolves when `written` does, or the socket is closed. Its own time-out sees each part that leaves: a slow client is not taken for one that is gone. */
+  /**
+   * Resolves when `written` does or the socket closes. The socket's timeout restarts with every partial write, so a slow client does not
+   * time out.
+   */
   async waitFor(written: Promise<void>): Promise<void> {
     const socket = this.#socket
     if (socket.destroyed || socket.writableLength === 0) return
@@ -171,7 +174,7 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#pace()
   }
 
-  /** @returns how many bytes were not before their turn. */
+  /** @returns the number of bytes consumed. The rest belongs to a later request. */
   #read(bytes: Buffer, length: number): number {
     const reader = this.#reader
     let at = 0
@@ -207,7 +210,7 @@ export class HttpConnection implements RequestSink, BodySource {
     void this.#serve(exchange)
   }
 
-  /** The boundary of a request: whatever fails inside ends this connection at most, and the request's memory is released. */
+  /** The error boundary of a request. A failure closes at most this connection, and the request's memory is always released. */
   async #serve(exchange: Exchange): Promise<void> {
     try {
       try {
@@ -274,7 +277,7 @@ export class HttpConnection implements RequestSink, BodySource {
     if (!exchange || this.#state !== 'serving') return
     const { head, body } = exchange
     if (this.#reader.isInBody && (body.isWanted || !head.expectsContinue)) {
-      // The rest of an unwanted body goes by, within bounds: to close at once could cost the client the answer.
+      // Drain the unread body, within limits. If the connection closed immediately, the client might lose the response.
       const { drainBytes, drainMs } = this.#host.limits
       this.#state = 'draining'
       this.#drainLeft = drainBytes
@@ -289,7 +292,7 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#exchange = undefined
     this.#state = 'sending'
     if (closes) this.#close()
-    // A client that sends requests and takes no answers must not fill the memory with them.
+    // A client that sends requests but reads no responses must not fill the memory.
     else if (this.#socket.writableLength > 0) this.#socket.write('', () => this.#next())
     else this.#next()
   }
@@ -309,7 +312,7 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#pace()
   }
 
-  /** By the machine's time, as the socket's own time-out: a test that moves the cluster's clock has made no client slow. */
+  /** Uses real time, like the socket's timeout, so that advancing the cluster's clock in a test does not time out clients. */
   #awaitHead(): void {
     if (this.#deadline) return
     const timer = setTimeout(() => this.#refuse(new BadMessage()), this.#host.limits.headMs).unref()
@@ -320,7 +323,7 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#deadline = undefined
   }
 
-  // --- the end ---
+  // --- closing ---
 
   #refuse({ isTooLarge }: BadMessage): void {
     if (!this.#exchange?.reply.status && this.#socket.writable) {
@@ -332,7 +335,7 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#close()
   }
 
-  /** What has been written still leaves. */
+  /** Closes the connection after flushing the bytes that have been written. */
   #close(): void {
     if (this.#state === 'closing') return
     this.#leave()

@@ -1,7 +1,7 @@
 // Sends a large or streamed response body at the client's pace, within the memory budget.
 //
-// The socket never holds a chunk of the body: it gets what the kernel accepts at once, or a small copy. The chunk can therefore be dropped while
-// the client is stalled, and be read again when the client continues.
+// The socket never holds a chunk of the body. It receives only what the kernel accepts immediately, or a small copy. The chunk can
+// therefore be dropped while the client is stalled, and be read again when the client continues.
 import { EMPTY_BYTES, releaseBuffer } from '../../base/mod.ts'
 import type { MemoryAccount, Reclaimable } from '../common/memory-budget.ts'
 import type { S3Response } from '../s3/operation.ts'
@@ -27,7 +27,7 @@ export class Download {
   readonly #resume: S3Response['resume']
   /** Undefined after the data has been dropped. */
   #chunks: AsyncIterator<Uint8Array> | undefined
-  /** What has not been sent of the current chunk. */
+  /** The unsent part of the current chunk. */
   #chunk: Uint8Array = EMPTY_BYTES
 
   constructor(body: AsyncIterable<Uint8Array>, resume: S3Response['resume'], memory: MemoryAccount) {

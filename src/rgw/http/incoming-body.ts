@@ -1,4 +1,4 @@
-// The body of one request, between the connection that brings it and the operation that pulls it.
+// A request body: the buffer between the connection that receives it and the operation that reads it.
 
 import type { Timers } from '../../env/mod.ts'
 import { ChunkList } from '../common/chunk-list.ts'
@@ -9,9 +9,9 @@ import type { RawBody } from '../request/request.ts'
 export interface BodySource {
   readonly timers: Timers
   readonly idleMs: number
-  /** Called at the first pull. */
+  /** Called on the first read. */
   bodyWanted(): void
-  /** Less waits here than before, or an operation has begun to wait for more. */
+  /** Called when buffered data has been consumed, or when an operation starts waiting for more. */
   bodyTaken(): void
 }
 
@@ -35,7 +35,7 @@ export class IncomingBody implements RawBody {
     return !this.#wake && this.#waiting.bytes >= aheadBytes
   }
 
-  /** Nothing counts of a body that nobody has asked for. */
+  /** The number of bytes received, or 0 if the operation never read the body. */
   get receivedBytes(): number {
     return this.isWanted ? this.#bytes : 0
   }
@@ -50,7 +50,7 @@ export class IncomingBody implements RawBody {
     this.#ended = true
     this.#wake?.()
   }
-  /** Of no effect on a body that has come to its end. */
+  /** Makes further reads fail. Has no effect on a complete body. */
   fail(error: S3Error): void {
     this.#error ??= error
     this.#wake?.()

@@ -1,4 +1,4 @@
-// Reads a JSON document over HTTP: what a provider of web identities says of itself, and what Vault answers.
+// An HTTP client for JSON documents, used for identity providers and Vault.
 export const TIMEOUT_MS = 5000
 const BYTES_MAX = 256 << 10
 
@@ -7,15 +7,15 @@ async function readText(url: string, body: AsyncIterable<Uint8Array> | null): Pr
   let size = 0
   for await (const chunk of body ?? []) {
     size += chunk.byteLength
-    if (size > BYTES_MAX) throw new Error(`${url} answers with more than ${BYTES_MAX} bytes`)
+    if (size > BYTES_MAX) throw new Error(`the response from ${url} is larger than ${BYTES_MAX} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()
 }
-/** @throws Error unless the body is JSON of a sane size. */
+/** @throws Error if the body is too large or is not JSON. */
 export const readJson = async (url: string, body: AsyncIterable<Uint8Array>): Promise<unknown> => JSON.parse(await readText(url, body))
 
-/** `json` is undefined for an error that is told in other words. @throws Error when it does not answer in time, or with JSON of a sane size. */
+/** `json` is undefined for an error response that is not JSON. @throws Error on a timeout, an oversized response or invalid JSON. */
 export async function requestJson(
   url: string,
   { headers, ...sent }: { method?: string; headers?: Record<string, string>; body?: string } = {},
@@ -31,9 +31,9 @@ export async function requestJson(
   return { status: response.status, json: isJson ? JSON.parse(text) : undefined }
 }
 
-/** @throws Error as `requestJson`, and for any answer but 200. */
+/** @throws Error as `requestJson` does, and for any status other than 200. */
 export async function fetchJson(url: string): Promise<unknown> {
   const { status, json } = await requestJson(url)
-  if (status !== 200) throw new Error(`${url} answers ${status}`)
+  if (status !== 200) throw new Error(`${url} returned status ${status}`)
   return json
 }

@@ -1,22 +1,24 @@
-// The bounds that the HTTP shell sets to clients.
+// The limits that the HTTP server imposes on clients.
 
 export interface HttpLimits {
   readonly maxHeaderBytes: number
-  /** Above this, requests are told to slow down. One whose client is still sending, or has yet to take what was sent, does not count. */
+  /**
+   * The maximum number of active requests. Further requests receive SlowDown. Requests that are waiting for their client are not counted.
+   */
   readonly maxRequests: number
-  /** So many may be sending their bodies; others that bring one are told to slow down. */
+  /** The maximum number of request bodies being received. Further requests with a body receive SlowDown. */
   readonly maxBodies: number
-  /** So many large objects may wait for their clients to take them; others are told to slow down. */
+  /** The maximum number of large downloads that are waiting for their clients. Further downloads receive SlowDown. */
   readonly maxSlowDownloads: number
   readonly maxConnections: number
-  /** A request's head must be complete so long after it began, and a new connection must have brought one. */
+  /** The timeout for receiving a request head. It also applies to the first request of a new connection. */
   readonly headMs: number
-  /** A client that neither sends nor takes anything for so long is gone. */
+  /** The timeout for a client that neither sends nor reads any data. */
   readonly idleMs: number
-  /** What is read and thrown away of a body that nobody wants, so that the client gets to see the answer. */
+  /** The maximum number of bytes of an unread body that are discarded so that the client can receive the response. */
   readonly drainBytes: number
   readonly drainMs: number
-  /** A slow operation's first sign of life. */
+  /** The time after which a slow operation starts sending keep-alive bytes. */
   readonly patienceMs: number
 }
 export const defaultHttpLimits: HttpLimits = {

@@ -1,4 +1,4 @@
-// Counts and traces one request, from its head until its answer has been handed to the socket.
+// Metrics and tracing for one request, from its head until its response has been passed to the socket.
 import type { Env } from '../../env/mod.ts'
 import type { Span, Tracer } from '../../trace/mod.ts'
 import type { RgwCounters } from '../gateway/counters.ts'
@@ -6,7 +6,7 @@ import type { RequestNotes } from '../request/request.ts'
 import type { Exchange } from './connection.ts'
 import { headerOf } from './request-head.ts'
 
-/** Nginx's status for an answer that never went out whole. */
+/** Nginx's status for a response that was not sent completely. */
 const CUT_OFF = 499
 
 export interface Observers {
@@ -31,7 +31,7 @@ export class Observation {
     counters.begun()
   }
 
-  /** What `serve` asks of the cluster is part of the trace. */
+  /** Runs `serve` so that its cluster operations are part of the trace. */
   around(serve: () => Promise<void>): Promise<void> {
     const { tracer } = this.#observers
     return tracer && this.#span ? tracer.serve(this.#span, serve) : serve()
@@ -43,10 +43,10 @@ export class Observation {
     const { error, sentBytes, bucket, key } = this.notes
     const { receivedBytes } = body
     const operation = this.notes.operation || 'Other'
-    // A failure of the gateway counts as one even where a 200 had gone out before it.
+    // A gateway failure is counted as a failure even if the status 200 had already been sent.
     const status = reply.isEnded || (error && error.status >= 500) ? (error?.status ?? reply.status) : CUT_OFF
     counters.ended({ operation, status, tookMs: env.clock.monotonic() - this.#startMs, receivedBytes, sentBytes })
-    // Neither the query nor a header: they hold signatures and keys.
+    // The query and the headers are omitted, because they contain signatures and keys.
     this.#span?.describe(operation, {
       'http.request.method': head.method,
       'http.response.status_code': status,

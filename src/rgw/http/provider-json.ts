@@ -1,5 +1,5 @@
-// Reads a document of an identity provider. As with AWS, a certificate that no system authority vouches for is trusted if it, or a
-// certificate that issued it, has one of the provider's thumbprints (IAM API reference, CreateOpenIDConnectProvider).
+// Fetches an identity provider's documents. As in AWS, a certificate that the system does not trust is accepted if it, or a certificate
+// that issued it, has one of the provider's thumbprints (IAM API reference, CreateOpenIDConnectProvider).
 import { X509Certificate } from 'node:crypto'
 import { get } from 'node:https'
 import { isIP } from 'node:net'
@@ -12,7 +12,7 @@ function presentedChain({ hostname, port }: URL): Promise<X509Certificate[]> {
   const host = hostname.replace(/^\[(.*)\]$/, '$1')
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port: Number(port || 443), servername: isIP(host) ? undefined : host, rejectUnauthorized: false })
-    const timer = setTimeout(() => socket.destroy(new Error(`${host} has not answered for ${TIMEOUT_MS} ms`)), TIMEOUT_MS)
+    const timer = setTimeout(() => socket.destroy(new Error(`${host} did not respond within ${TIMEOUT_MS} ms`)), TIMEOUT_MS)
     socket.on('close', () => clearTimeout(timer))
     socket.on('error', reject)
     socket.on('secureConnect', () => {
@@ -32,13 +32,13 @@ function fetchTrusting(url: string, anchors: readonly X509Certificate[]): Promis
     get(url, options, (response) => {
       if (response.statusCode === 200) return resolve(readJson(url, response))
       response.destroy()
-      reject(new Error(`${url} answers ${response.statusCode}`))
+      reject(new Error(`${url} returned status ${response.statusCode}`))
     })
       .on('error', reject)
       // Without this listener, Node reports neither a response nor an error.
       .on('upgrade', ({ statusCode }, socket) => {
         socket.destroy()
-        reject(new Error(`${url} answers ${statusCode}`))
+        reject(new Error(`${url} returned status ${statusCode}`))
       })
   })
 }
@@ -52,7 +52,7 @@ export async function fetchProviderJson(url: string, thumbprints: readonly strin
     if (thumbprints.length === 0 || !url.startsWith('https:') || !(error instanceof TypeError)) throw error
     const trusted = new Set(thumbprints.map((one) => one.toUpperCase()))
     const anchors = (await presentedChain(new URL(url))).filter(({ fingerprint }) => trusted.has(fingerprint.replaceAll(':', '')))
-    if (anchors.length === 0) throw new Error(`no certificate of ${url} has one of the provider's thumbprints`, { cause: error })
+    if (anchors.length === 0) throw new Error(`no certificate of ${url} matches the provider's thumbprints`, { cause: error })
     return fetchTrusting(url, anchors)
   }
 }

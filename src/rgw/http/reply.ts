@@ -1,4 +1,4 @@
-// The answer to one request, as the bytes of HTTP/1.1.
+// The HTTP/1.1 response writer.
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import { writeDirectly } from '../../env/node/descriptors.ts'
@@ -12,12 +12,12 @@ export const KEEP_ALIVE_S = 75
 const KEEP_ALIVE = `Connection: keep-alive\r\nKeep-Alive: timeout=${KEEP_ALIVE_S}\r\n\r\n`
 const CLOSE = 'Connection: close\r\n\r\n'
 
-/** A small answer is put together here and leaves in one piece. It is used again unless a socket still has it. */
+/** A small response is assembled in one buffer and sent in one write. The buffer is reused unless a socket still holds it. */
 const SMALL_BYTES = 16 << 10
 let small: Buffer | undefined
 
 let date = { second: -1, line: '' }
-/** The machine's time, whatever a test has made of the cluster's: clients set the clock of their signatures by it. */
+/** Uses real time, even if a test has moved the cluster's clock, because clients correct their signing clock from this header. */
 function dateLine(): string {
   const second = Math.floor(Date.now() / 1000)
   if (second !== date.second) date = { second, line: `Date: ${httpTime(second * 1000)}\r\n` }
@@ -35,16 +35,16 @@ function linesOf(headers: Headers): string {
 
 export class Reply {
   readonly id: string
-  /** 0 until the head has gone out. */
+  /** 0 until the response head has been written. */
   status = 0
   isEnded = false
-  /** The connection ends behind it. */
+  /** Whether the connection closes after this response. */
   closes: boolean
   readonly #socket: Socket
   readonly #request: RequestHead
   #added: Headers | undefined
   #isChunked = false
-  /** The head of a streamed response, until it leaves with the first bytes of the body. */
+  /** The head of a streamed response, until it is sent with the first bytes of the body. */
   #unsent = ''
 
   constructor(socket: Socket, request: RequestHead, id: string) {
@@ -54,12 +54,12 @@ export class Reply {
     this.#request = request
   }
 
-  /** For whichever answer it will be; the answer's own of the same name go before them. */
+  /** Adds headers to any response, including an error. The response's own headers take precedence. */
   addHeaders(headers: Headers): void {
     this.#added = { ...this.#added, ...headers }
   }
 
-  /** @param framing the line that tells where the body ends. */
+  /** @param framing the Content-Length or Transfer-Encoding line. */
   #head(status: number, headers: Headers | undefined, framing: string): string {
     const lines = linesOf(this.#added ? { ...this.#added, ...headers } : (headers ?? {}))
     const first = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\nx-amz-request-id: ${this.id}\r\nx-amz-id-2: ${this.id}\r\n`
@@ -67,7 +67,9 @@ export class Reply {
     return `${first}server: Sepiola\r\n${lines}${framing}${dateLine()}${this.closes ? CLOSE : KEEP_ALIVE}`
   }
 
-  /** All of it at once. @param length undefined: none is told. @param sent called once the socket has done with the body. */
+  /**
+   * Sends a complete response. @param length undefined omits Content-Length. @param sent called when the socket no longer needs the body.
+   */
   send(status: number, headers: Headers | undefined, length: number | undefined, body?: Uint8Array, sent?: () => void): void {
     const socket = this.#socket
     const head = this.#head(status, headers, length === undefined ? '' : `content-length: ${length}\r\n`)
@@ -87,7 +89,7 @@ export class Reply {
     }
   }
 
-  /** The head of an answer whose body follows by `write` and `end`. @param length undefined: it is not known. */
+  /** Starts a response whose body follows with `write` and `end`. @param length undefined if it is not known. */
   begin(status: number, headers: Headers | undefined, length: number | undefined): void {
     this.#isChunked = length === undefined && !this.#request.isHttp10
     if (length === undefined && this.#request.isHttp10) this.closes = true
@@ -113,7 +115,7 @@ export class Reply {
     this.#unsent = ''
   }
 
-  /** @param sent called once the socket has done with the bytes. */
+  /** @param sent called when the socket no longer needs the bytes. */
   write(bytes: Uint8Array, sent?: () => void): void {
     const socket = this.#socket
     const isChunk = this.#isChunked && bytes.byteLength > 0

@@ -1,25 +1,25 @@
-// The head of an HTTP/1.1 request, read strictly (RFC 9112). Whatever two readers could take in two ways is refused, so that no proxy in front of the
-// gateway sees a request end elsewhere: a bare line feed, a folded line, white space before a colon, two lengths, a length beside Transfer-Encoding.
+// A strict parser for the head of an HTTP/1.1 request (RFC 9112). To prevent request smuggling through a proxy, it rejects everything
+// ambiguous: a bare line feed, a folded line, white space before a colon, two lengths, and a length together with Transfer-Encoding.
 
 export interface RequestHead {
   readonly method: string
   /** The request target as sent. */
   readonly url: string
-  /** Names in lower case and values, in turn; bytes as latin1. */
+  /** Alternating lower-case names and values, decoded as Latin-1. */
   readonly rawHeaders: readonly string[]
-  /** Of its body. */
+  /** The length of the body. */
   readonly length: number | 'chunked'
-  /** HTTP/1.0, which knows nothing of chunks. */
+  /** Whether the request uses HTTP/1.0, which has no chunked encoding. */
   readonly isHttp10: boolean
   readonly keepsAlive: boolean
   readonly expectsContinue: boolean
 }
 
-/** Bytes that are not HTTP. Nothing behind them on their connection can be read. */
+/** The bytes are not a valid HTTP request. Nothing after them on the connection can be parsed. */
 export class BadMessage extends Error {
   readonly isTooLarge: boolean
   constructor(isTooLarge = false) {
-    super('not a request')
+    super('invalid HTTP request')
     this.isTooLarge = isTooLarge
   }
 }
@@ -56,7 +56,7 @@ function lengthOf(declared: string | undefined, codings: string | undefined, isO
 
 const joined = (before: string | undefined, value: string): string => (before === undefined ? value : `${before},${value}`)
 
-/** @param text with the empty line at its end. @throws BadMessage. */
+/** @param text the head, including the final empty line. @throws BadMessage. */
 export function parseHead(text: string): RequestHead {
   if (!HEAD.test(text)) throw new BadMessage()
   const space = text.indexOf(' ')

@@ -1,4 +1,4 @@
-// Cuts the bytes of a connection into requests: a head, then a body by its length or in chunks (RFC 9112, 6 and 7.1). No sockets here.
+// Splits a connection's bytes into requests: a head, then a fixed-length or chunked body (RFC 9112, 6 and 7.1). It does no I/O.
 //
 //   head -+- a length --> data ------------------------------------+-> head
 //         +- chunked ---> size -+-> data -> end of chunk -> size   |
@@ -7,7 +7,7 @@ import { BadMessage, FIELD_LINE, parseHead, type RequestHead } from './request-h
 
 export interface RequestSink {
   head(head: RequestHead): void
-  /** Bytes [from, to) are of the body. */
+  /** Bytes [from, to) belong to the body. */
   data(bytes: Buffer, from: number, to: number): void
   /** The request is complete. */
   end(): void
@@ -18,7 +18,7 @@ const LF = 0x0a
 const HEAD_END = Buffer.from('\r\n\r\n')
 const LINE_END = Buffer.from('\r\n')
 const SIZE_LINE = /^0*([0-9a-fA-F]{1,13})(?:;[\t\x20-\x7e\x80-\xff]*)?\r\n$/
-/** In no head or line, however it may go on. */
+/** Sequences that make a head or a line invalid, regardless of what follows. */
 const FORBIDDEN = /[^\t\r\n\x20-\x7e\x80-\xff]|[^\r]\n|\r[^\n]/
 
 export class RequestReader {
@@ -27,13 +27,13 @@ export class RequestReader {
   #state: 'head' | 'data' | 'size' | 'end of chunk' | 'trailer' = 'head'
   #isChunked = false
   #dataLeft = 0
-  /** How many bytes the head, the line of a chunk's size or the trailers may yet have. */
+  /** The number of bytes that the current head, chunk-size line or trailer section may still have. */
   #bytesLeft: number
-  /** A head or line that is not complete, and its last characters, in which its end may have begun. */
+  /** An incomplete head or line, and its last characters, which may be the start of its terminator. */
   #partial = ''
   #tail = ''
 
-  /** @param maxBytes of a head. */
+  /** @param maxBytes the maximum size of a head. */
   constructor(sink: RequestSink, maxBytes: number) {
     this.#sink = sink
     this.#maxBytes = maxBytes
@@ -46,7 +46,7 @@ export class RequestReader {
   get isInHead(): boolean {
     return this.#state === 'head' && this.#partial !== ''
   }
-  /** So many of the next bytes are known to be the body's. */
+  /** The number of upcoming bytes that are known to be body data. */
   get dataLeft(): number {
     return this.#dataLeft
   }
@@ -72,7 +72,7 @@ export class RequestReader {
   #readText(bytes: Buffer, from: number, to: number): number {
     const isHead = this.#state === 'head'
     if (isHead && this.#partial === '' && (bytes[from] === CR || bytes[from] === LF)) {
-      // Some clients end a body with a line that is not counted.
+      // Some clients send an extra line ending after a body.
       if (--this.#bytesLeft < 0) throw new BadMessage(true)
       return from + 1
     }

@@ -1,7 +1,8 @@
-// The gateway's HTTP/1.1 server: its port, how many requests it takes at a time, and the way of each from its connection to its answer. What a request
-// means is decided in gateway.ts.
+// The gateway's HTTP/1.1 server: listens on the port, limits concurrent requests, and sends responses. gateway/gateway.ts interprets the
+// requests.
 //
-// It reads sockets by itself. Node's server makes two streams for each request, a third of what a small one costs, and a buffer for each 64 KiB of a body.
+// The server reads sockets directly. Node's HTTP server creates two streams per request, which is a third of the cost of a small request,
+// and allocates a buffer for each 64 KiB of a body.
 
 import { createServer, type OnReadOpts, type Server, Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
@@ -18,7 +19,7 @@ import { Download } from './download.ts'
 import type { HttpLimits } from './limits.ts'
 import { Observation, type Observers } from './observation.ts'
 
-/** Bodies are read ahead of the gateway: together by this part of the memory budget, and each by at most so many bytes. */
+/** The read-ahead limits for bodies: a share of the memory budget for all of them, and a maximum size for each. */
 const AHEAD_SHARE = 1 / 4
 const AHEAD_MAX_BYTES = 1 << 20
 const XML = { 'content-type': 'application/xml' }
@@ -28,7 +29,7 @@ export interface HttpServerOptions extends Observers {
   readonly gateway: Handler
   readonly host: string
   readonly port: number
-  /** PEM. HTTPS instead of HTTP. */
+  /** A certificate and key in PEM format. If set, the server uses HTTPS. */
   readonly tls?: { readonly cert: string; readonly key: string } | undefined
   readonly log: Logger
   readonly limits: HttpLimits
@@ -42,11 +43,11 @@ export class HttpServer implements ConnectionHost {
   readonly places: MemoryAccount
   readonly #options: HttpServerOptions
   readonly #server: Server
-  /** All that are open, also those that have yet to agree on TLS. */
+  /** All open sockets, including those whose TLS handshake is incomplete. */
   readonly #sockets = new Set<Socket>()
   readonly #connections = new Set<HttpConnection>()
   #requests = 0
-  /** Of these, how many have yet to see the end of their body, and how many wait for their client to take what was sent. */
+  /** The number of requests that are receiving a body, and the number that are waiting for their client to read. */
   #bodies = 0
   #slowDownloads = 0
   #stopping = false
@@ -89,12 +90,12 @@ export class HttpServer implements ConnectionHost {
     this.#connections.add(connection)
   }
 
-  /** Requests that have not been answered to their end. */
+  /** The number of requests whose response is incomplete. */
   get requests(): number {
     return this.#requests
   }
 
-  /** @returns the port. @throws SepiolaError EBUSY when it is taken. */
+  /** @returns the port. @throws SepiolaError EBUSY if the port is in use. */
   listen(): Promise<number> {
     const { host, port } = this.#options
     return new Promise((resolve, reject) => {
@@ -105,14 +106,14 @@ export class HttpServer implements ConnectionHost {
       this.#server.once('error', failed)
       this.#server.listen({ host, port, backlog: 1024 }, () => {
         this.#server.off('error', failed)
-        this.#server.on('error', (error) => this.#options.log.error({ err: String(error) }, 'http server'))
+        this.#server.on('error', (error) => this.#options.log.error({ err: String(error) }, 'HTTP server error'))
         const address = this.#server.address()
         resolve(typeof address === 'object' && address ? address.port : port)
       })
     })
   }
 
-  /** Takes no more connections, lets requests under way end for a while, then cuts what is left. */
+  /** Stops accepting connections, waits up to `graceMs` for requests in progress, and then destroys the remaining connections. */
   async stop(graceMs: number): Promise<void> {
     this.#stopping = true
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()))
@@ -196,17 +197,17 @@ export class HttpServer implements ConnectionHost {
     else connection.cut()
   }
 
-  /** @returns a promise where it takes time. */
+  /** @returns a promise if the response cannot be sent synchronously. */
   #send(answer: S3Response, exchange: Exchange, notes: RequestNotes): Promise<void> | undefined {
     const { head, reply, connection } = exchange
     if (answer.cut === 'whole') connection.cut()
     if (connection.gone.aborted) return undefined
-    // Nobody knows whether a client that was not told to go on sends its body after all.
+    // A client that did not receive 100 Continue may or may not send its body, so the connection cannot be reused.
     if (this.#stopping || (head.expectsContinue && head.length !== 0 && !exchange.body.isWanted)) reply.closes = true
     const { status, body } = answer
     if (status === 204 || status === 304) return void reply.send(status, answer.headers, undefined)
     const headers = typeof body === 'string' ? { ...XML, ...answer.headers } : answer.headers
-    // A HEAD tells of a body that is not sent; without a length of its own it tells nothing.
+    // A HEAD response describes a body that is not sent. Without an explicit length it has no Content-Length.
     if (head.method === 'HEAD') return void reply.send(status, headers, answer.length)
     if (typeof body === 'object' && !isBytes(body)) return this.#stream(answer, body, exchange, notes)
     const bytes = typeof body === 'string' ? Buffer.from(body, 'utf8') : (body ?? EMPTY_BYTES)
@@ -242,12 +243,14 @@ export class HttpServer implements ConnectionHost {
     }
     if (answer.cut) return cutAfterFlush(exchange)
     if (download.sentBytes !== (answer.length ?? download.sentBytes))
-      throw new SepiolaError('EIO', `an object ended after ${download.sentBytes} of ${answer.length} bytes`)
+      throw new SepiolaError('EIO', `the object data ended after ${download.sentBytes} of ${answer.length} bytes`)
     connection.restartTimeout()
     reply.end()
   }
 
-  /** As AWS does for copies: the status goes out in time, white space keeps the connection alive, the result is in the document. */
+  /**
+   * Responds as AWS does for slow copies: sends 200 early, keeps the connection alive with white space, and reports the result in the body.
+   */
   async #answerSlowly(pending: Promise<S3Response>, exchange: Exchange, wire: WireRequest): Promise<void> {
     const { env, limits } = this
     const { reply } = exchange
@@ -272,8 +275,8 @@ export class HttpServer implements ConnectionHost {
 }
 
 /**
- * An accepted socket again, which reads into the buffers that it is given. Node offers that to sockets that connect alone, so this takes the handle over, as
- * the messenger's sockets do. Where that is not to be had, it is the same socket, with `data` events.
+ * Wraps an accepted socket so that it reads into supplied buffers. Node offers `onread` only for outgoing sockets, so this function takes
+ * over the handle, as the messenger does. If the runtime does not support that, it returns the original socket, which emits `data` events.
  */
 function readingInto(accepted: Socket, onread: OnReadOpts): Socket {
   const from = accepted as unknown as { _handle: { useUserBuffer?: unknown } | null }
@@ -288,7 +291,7 @@ async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes
 }
 
-/** A fault on purpose: the connection ends when what has been written has left. */
+/** Injects a fault: destroys the connection after the written bytes have been sent. */
 async function cutAfterFlush({ reply, connection }: Exchange): Promise<void> {
   await connection.waitFor(new Promise<void>((sent) => reply.write(EMPTY_BYTES, sent)))
   connection.cut()

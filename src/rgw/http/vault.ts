@@ -1,4 +1,5 @@
-// Asks Vault's transit engine for the keys of objects. The named key never leaves Vault, and nothing is remembered here: what Vault stops opening is closed at once.
+// A client for Vault's transit engine, which generates and decrypts object keys. The named key never leaves Vault. Nothing is cached, so
+// revoking access in Vault takes effect immediately.
 import { readFile } from 'node:fs/promises'
 import { type Options, textOf, trimTrailing } from '../../base/mod.ts'
 import { S3Error } from '../common/errors.ts'
@@ -6,7 +7,7 @@ import { requestJson } from '../http/json.ts'
 import type { KeyService, SealedKey } from '../kms/master-keys.ts'
 
 const KEY_BYTES = 32
-/** Vault derives keys from a context only where a key is made so, and then wants one always. */
+/** The default context. Vault requires a context for derived keys, and ignores it for other keys. */
 const NO_CONTEXT = Buffer.from('{}').toString('base64')
 
 interface Reply {
@@ -15,7 +16,12 @@ interface Reply {
 }
 
 const unavailable = (cause: unknown): S3Error =>
-  new S3Error('ServiceUnavailable', "Vault does not give the object's key; the gateway's log says why.", {}, { cause })
+  new S3Error(
+    'ServiceUnavailable',
+    "The encryption key could not be retrieved from Vault. See the gateway's log for the cause.",
+    {},
+    { cause },
+  )
 
 export class Vault implements KeyService {
   readonly #options: Options
@@ -30,7 +36,7 @@ export class Vault implements KeyService {
 
   async create(name: string, context: string): Promise<SealedKey> {
     const { key, ciphertext } = await this.#ask('datakey/plaintext', name, context, { bits: KEY_BYTES * 8 })
-    if (!ciphertext) throw unavailable(new Error('Vault has answered without a ciphertext'))
+    if (!ciphertext) throw unavailable(new Error('the response from Vault contains no ciphertext'))
     return { key, sealed: Buffer.from(ciphertext), master: name, vault: true }
   }
 
@@ -39,7 +45,7 @@ export class Vault implements KeyService {
   }
 
   async #ask(verb: string, name: string, context: string, fields: object): Promise<{ key: Uint8Array; ciphertext: string | undefined }> {
-    const missing = (): S3Error => new S3Error('KMS.NotFoundException', `Vault has no key '${name}'.`)
+    const missing = (): S3Error => new S3Error('KMS.NotFoundException', `The key '${name}' does not exist in Vault.`)
     // A client chooses the name, and it becomes part of a path.
     if (!/^\w([\w.-]{0,254}\w)?$/.test(name)) throw missing()
     const { status, json } = await this.#post(`${verb}/${name}`, { ...fields, context: context || NO_CONTEXT }).catch((error: Error) => {
@@ -47,14 +53,14 @@ export class Vault implements KeyService {
     })
     const { data, errors = [] } = (json ?? {}) as Reply
     if (status === 400 && /key not found/.test(String(errors))) throw missing()
-    if (status === 403) throw new S3Error('AccessDenied', `Vault does not let the gateway use the key '${name}'.`)
+    if (status === 403) throw new S3Error('AccessDenied', `Vault denied the gateway access to the key '${name}'.`)
     const key = Buffer.from(data?.plaintext ?? '', 'base64')
-    if (key.byteLength !== KEY_BYTES) throw unavailable(new Error(`Vault answers ${status}: ${errors}`))
+    if (key.byteLength !== KEY_BYTES) throw unavailable(new Error(`Vault returned status ${status}: ${errors}`))
     return { key, ciphertext: data?.ciphertext }
   }
 
   async #post(path: string, body: object): ReturnType<typeof requestJson> {
-    if (!this.isNamed) throw new Error('the object was sealed by Vault, and rgw_crypt_vault_addr names none')
+    if (!this.isNamed) throw new Error('the object was encrypted with a key from Vault, but rgw_crypt_vault_addr is not set')
     const option = (name: 'addr' | 'prefix' | 'token_file' | 'namespace'): string => this.#options.get(`rgw_crypt_vault_${name}`)
     const headers: Record<string, string> = {}
     if (option('token_file')) headers['x-vault-token'] = textOf(await readFile(option('token_file'))).trim()

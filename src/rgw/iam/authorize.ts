@@ -1,9 +1,9 @@
-// Decides whether a call of IAM, STS or SNS has a permission. In every service a Deny wins, and a session policy or a subuser's permission
-// must allow the action too. Beyond that:
+// Authorization of IAM, STS and SNS calls. In every service a Deny takes precedence, and any session policy or subuser access level must
+// also allow the action. In addition:
 //
-//   IAM   needs an Allow, the admin flag or a capability. Credentials from GetSessionToken are always refused.
-//   STS   needs nothing of the caller's own; the role's trust policy decides (sts.ts).
-//   SNS   needs an Allow in a role's session. Users manage their own topics (sns.ts).
+//   IAM   requires an Allow, the admin flag or a capability. Credentials from GetSessionToken are always rejected.
+//   STS   requires no permission of the caller's own. The role's trust policy decides (sts.ts).
+//   SNS   requires an Allow in a role session. Users manage their own topics (sns.ts).
 import { carriesKey } from '../access/condition-keys.ts'
 import { globalKey, tagValues } from '../access/global-keys.ts'
 import { type AccessQuery, explain, findStatement, supportedPart } from '../access/policy.ts'
@@ -35,7 +35,7 @@ export const questionOf = (call: ServiceCall, [action, target]: Permission): Acc
   keys: (key) => (carriesKey(action, key) ? keyValues(call, target, key) : undefined),
 })
 
-/** Logs the reason, which the caller is not told. @param resource as the caller named it, if the caller must not learn more. */
+/** Logs the reason, which the response omits. @param resource as the caller named it, if the caller must not learn more. */
 export function accessDenied({ id, requester, store }: ServiceCall, action: string, resource: string, reason: string): ServiceError {
   store.context.log.info({ id, user: requester.uid, action, resource, reason }, 'access denied')
   const message = `User: ${arnOf(requester) ?? 'anonymous'} is not authorized to perform: ${action} on resource: ${resource}`
@@ -43,12 +43,12 @@ export function accessDenied({ id, requester, store }: ServiceCall, action: stri
 }
 
 const isAboutCaller = ({ input, user }: ServiceCall): boolean => (input.text('UserName') ?? user.uid) === user.uid
-/** What a user asks about itself needs no permission. */
+/** A user needs no permission for these actions on itself. */
 const openToSelf = new Set(['iam:GetUser', 'iam:ListAccessKeys'])
 /** An admin needs these to replace a stored policy of its own that now denies more than it did. */
 const repairing = new Set(['iam:ListUserPolicies', 'iam:GetUserPolicy', 'iam:PutUserPolicy', 'iam:DeleteUserPolicy'])
 
-/** Why the caller's own policies forbid it, if they do. */
+/** Returns the reason why the caller's own policies forbid the action, if they do. */
 export function prohibition(call: ServiceCall, question: AccessQuery): string | undefined {
   const { admin, policies, sessionPolicies = [] } = question.who
   const isRepair = admin && repairing.has(question.action) && isAboutCaller(call)
@@ -58,7 +58,7 @@ export function prohibition(call: ServiceCall, question: AccessQuery): string | 
   return bound && `${bound.name} does not allow it`
 }
 
-/** Whether the user has the capability that radosgw-admin gives for an action. */
+/** Whether the user has the radosgw-admin capability for an action. */
 function hasCapability({ user }: ServiceCall, action: string): boolean {
   const type = /Role/.test(action) ? 'roles' : /OpenID/.test(action) ? 'oidc-provider' : /UserPolic/.test(action) ? 'user-policy' : 'users'
   const granted = user.caps.find(({ name }) => name === type)?.value.split(/[,\s]+/) ?? []
@@ -69,7 +69,7 @@ function refusal(call: ServiceCall, question: AccessQuery): string | undefined {
   const { who, action } = question
   const isIam = action.startsWith('iam:')
   if (isIam && who.token && !who.role) return 'credentials from GetSessionToken cannot call IAM'
-  if (action === 'sts:GetSessionToken' && who.token) return 'it needs long-term keys'
+  if (action === 'sts:GetSessionToken' && who.token) return 'GetSessionToken requires long-term credentials'
   const prohibited = prohibition(call, question)
   if (prohibited !== undefined) return prohibited
   if (action.startsWith('sts:') || findStatement(who.policies, 'Allow', question)) return undefined
@@ -82,6 +82,6 @@ function refusal(call: ServiceCall, question: AccessQuery): string | undefined {
 export function authorize(call: ServiceCall, permission: Permission): void {
   const [action, { arn, alias }] = permission
   const reason = refusal(call, questionOf(call, permission))
-  // The alias has no path, which would tell the caller that the user or role exists.
+  // The alias omits the path, which would reveal that the user or role exists.
   if (reason !== undefined) throw accessDenied(call, action, arn === '*' ? arn : (alias ?? arn), reason)
 }

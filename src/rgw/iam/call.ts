@@ -1,4 +1,4 @@
-// One call of AWS's query protocol, as IAM and STS speak it: parameters of a form in, a document or an error of theirs out.
+// AWS's query protocol, which IAM, STS and SNS use: reads a call's form parameters, and builds its response or error document.
 
 import { SepiolaError } from '../../base/mod.ts'
 import type { Requester } from '../access/principals.ts'
@@ -14,7 +14,7 @@ import type { Store } from '../store.ts'
 import { type XmlNode, xmlDocument } from '../xml/mod.ts'
 import type { Input } from './input.ts'
 
-/** A call as it arrives, with its verified sender. */
+/** An incoming call with its authenticated sender. */
 export interface ServiceRequest {
   readonly id: string
   /** From the form and from the query string. */
@@ -31,7 +31,7 @@ export interface ServiceCall extends Omit<ServiceRequest, 'params'> {
   readonly input: Input
 }
 
-/** What a call acts on, as policies see it. */
+/** The resource of a call, for policy evaluation. */
 export interface Target {
   readonly arn: string
   /** Another name under which a Deny applies too. */
@@ -44,11 +44,11 @@ export interface Target {
 export type Permission = readonly [action: string, target: Target]
 
 export interface ServiceOperation {
-  /** The parameters that it honours. Every other parameter is refused. */
+  /** The supported parameters. Every other parameter is rejected. */
   readonly takes: readonly string[]
-  /** All must be granted before it runs. @param action the operation's own, such as iam:GetUser. */
+  /** Returns the permissions that the call requires. @param action the operation's own action, such as iam:GetUser. */
   needs(call: ServiceCall, action: string): Promise<readonly Permission[]>
-  /** @returns what stands in the result; undefined: nothing. */
+  /** @returns the content of the result element, or undefined if the response has none. */
   run(call: ServiceCall): Promise<XmlNode | undefined>
 }
 export type ServiceOperations = Readonly<Record<string, ServiceOperation>>
@@ -58,7 +58,7 @@ export const isServiceCall = ({ method, bucket, headers }: ParsedRequest): boole
   method === 'POST' && bucket === '' && /^application\/x-www-form-urlencoded\b/i.test(headers.get('content-type') ?? '')
 
 const BODY_MAX_BYTES = 256 << 10
-/** The form of a call, and what its bytes hash to. @throws S3Error MaxMessageLengthExceeded. */
+/** Reads the form body of a call, and computes its SHA-256. @throws S3Error MaxMessageLengthExceeded. */
 export async function readParams(body: RawBody): Promise<{ readonly text: string; readonly hash: string }> {
   let size = 0
   const next = async (): Promise<Uint8Array | undefined> => {
@@ -71,7 +71,7 @@ export async function readParams(body: RawBody): Promise<{ readonly text: string
   return { text: new TextDecoder().decode(bytes), hash: sha256Hex(bytes) }
 }
 
-/** All parameters of a call. Those of a presigned URL belong to its signature. */
+/** Returns all parameters of a call, except the x-amz-* parameters of a presigned URL. */
 export const paramsOf = ({ query }: ParsedRequest, form: string): ServiceRequest['params'] => [
   ...query.filter(([name]) => !name.toLowerCase().startsWith('x-amz-')),
   ...new URLSearchParams(form),
@@ -106,10 +106,10 @@ function known(error: unknown): { readonly code: string; readonly status: number
   return { code: code === 'InvalidAccessKeyId' ? 'InvalidClientTokenId' : code, status, message }
 }
 
-/** @throws whatever is a fault of the gateway, for its log. */
+/** Returns the error response. @throws internal errors of the gateway, so that the HTTP server logs them. */
 export function errorOf(error: unknown, namespace: string, id: string): S3Response {
   const { code, status, message } = known(error)
-  // A full or busy cluster is no fault of the gateway, and clients can read its cause only in this service's format.
+  // A full or busy cluster is not an internal error, and clients can parse the cause only in this service's format.
   if (status >= 500 && status !== 503 && !(error instanceof ServiceError)) throw error instanceof S3Error ? error : s3ErrorOf(error)
   const body = xmlDocument(
     'ErrorResponse',

@@ -1,4 +1,4 @@
-// Shared parts of IAM's operations on users, roles and identity providers: their targets, pages of lists, and tags.
+// Code that IAM's operations on users, roles and identity providers share: resources, pagination and tags.
 import { roleArn, userArn } from '../access/principals.ts'
 import { ServiceError } from '../common/service-error.ts'
 import { isUid, type NameValue } from '../identity/users.ts'
@@ -12,7 +12,7 @@ export const noSuchEntity = (what: string, name: string): ServiceError =>
   new ServiceError('NoSuchEntity', `The ${what} ${name} cannot be found.`, 404)
 export const limitExceeded = (message: string): ServiceError => new ServiceError('LimitExceeded', message, 409)
 
-/** What users and roles have in common. */
+/** The fields that users and roles have in common. */
 export interface Identity {
   readonly path?: string | undefined
   readonly tags?: readonly NameValue[] | undefined
@@ -33,7 +33,7 @@ export interface IdentityType {
 export const USER: IdentityType = {
   type: 'User',
   arnOf: userArn,
-  /** Without a name it is the caller. */
+  /** Defaults to the caller. */
   nameIn: ({ input, user }) => input.text('UserName') ?? user.uid,
   find: async ({ store }, name) => (isUid(name) ? store.users.find(name) : undefined),
   read: (call) => call.store.users.info(USER.nameIn(call)),
@@ -52,7 +52,7 @@ export const ROLE: IdentityType = {
     }),
 }
 
-/** Names are unique whatever the path, so a Deny on the ARN without the path applies too. */
+/** Names are unique across all paths, so a Deny on the ARN without the path also applies. */
 export const identityTarget = ({ arnOf }: IdentityType, name: string, identity: Pick<Identity, 'path' | 'tags'> | undefined): Target => ({
   arn: arnOf(name, identity?.path),
   alias: arnOf(name),
@@ -67,7 +67,7 @@ export const onExisting =
     const name = of.nameIn(call)
     return [[action, identityTarget(of, name, await of.find(call, name))]]
   }
-/** A Create action, and the matching Tag action if the call brings tags. */
+/** Returns a Create permission, and the matching Tag permission if the call includes tags. */
 export function creating({ input }: ServiceCall, action: string, target: Target): Permission[] {
   const actions = input.tags.length > 0 ? [action, action.replace('Create', 'Tag')] : [action]
   return actions.map((one) => [one, target])
@@ -82,7 +82,7 @@ export const onList =
   async (_call, action) => [[action, { arn: '*', alias: prefix }]]
 
 export const PAGING = ['Marker', 'MaxItems'] as const
-/** One page of a list under `element`. A call without MaxItems gets the whole rest. */
+/** Returns one page of a list in `element`. Without MaxItems, the page contains all remaining items. */
 export function page<T>(
   { input }: ServiceCall,
   element: string,
@@ -105,18 +105,19 @@ export function page<T>(
 const tagNode = ({ name, value }: NameValue): XmlNode => ({ Key: name, Value: value })
 export const tagsNode = (tags: readonly NameValue[] = []): XmlNode | undefined => (tags.length > 0 ? listOf(tags.map(tagNode)) : undefined)
 
-/** IAM's tag keys ignore case. */
+/** IAM's tag keys are case-insensitive. */
 function withoutTags(tags: readonly NameValue[], names: readonly string[]): NameValue[] {
   const removed = new Set(names.map((name) => name.toLowerCase()))
   return tags.filter(({ name }) => !removed.has(name.toLowerCase()))
 }
-/** The call's tags, added to those that are there. @throws ServiceError. */
+/** Merges the call's tags into the existing tags. @throws ServiceError. */
 export function withNewTags({ input }: ServiceCall, before: readonly NameValue[] = []): NameValue[] {
   const added = input.tags
   const names = added.map(({ name }) => name.toLowerCase())
-  if (new Set(names).size < names.length) throw new ServiceError('InvalidInput', 'Tags has the same key twice. Tag keys ignore case.')
+  if (new Set(names).size < names.length)
+    throw new ServiceError('InvalidInput', 'Tags contains duplicate keys. Tag keys are case-insensitive.')
   const tags = [...withoutTags(before, names), ...added]
-  if (tags.length > TAGS_MAX) throw limitExceeded(`A user or role has at most ${TAGS_MAX} tags.`)
+  if (tags.length > TAGS_MAX) throw limitExceeded(`A user or role can have at most ${TAGS_MAX} tags.`)
   return tags
 }
 

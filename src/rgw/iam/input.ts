@@ -64,7 +64,8 @@ function decodeScalar(text: string, name: string, shape: Shape): Value {
     return Number(text)
   }
   checkRange(name, 'length', [...text].length, shape)
-  if (shape.pattern?.test(text) === false) throw invalid(`${name} must match ${shape.pattern.source}, and ${quote(text)} does not.`)
+  if (shape.pattern?.test(text) === false)
+    throw invalid(`The value ${quote(text)} of ${name} must match the pattern ${shape.pattern.source}.`)
   if (shape.values?.includes(text) === false) throw invalid(`${name} must be one of ${shape.values.join(', ')}, not ${quote(text)}.`)
   return text
 }
@@ -89,7 +90,7 @@ function decodeMap(unread: UnreadParams, name: string): Value {
   const map = new Map<string, string>()
   for (const [parameter, key] of unread) {
     if (!parameter.startsWith(name) || !/^\.entry\.\d+\.key$/.test(parameter.slice(name.length))) continue
-    if (map.has(key)) throw invalid(`${name} has the key ${quote(key)} twice.`)
+    if (map.has(key)) throw invalid(`${name} contains the key ${quote(key)} more than once.`)
     unread.delete(parameter)
     map.set(key, take(unread, `${parameter.slice(0, -'key'.length)}value`) ?? '')
   }
@@ -147,7 +148,7 @@ export function decodeInput(
 ): Input {
   const unread: UnreadParams = new Map()
   for (const [name, value] of params) {
-    if (unread.has(name)) throw invalid(`The parameter ${quote(name)} is given twice.`)
+    if (unread.has(name)) throw invalid(`The parameter ${quote(name)} is specified more than once.`)
     unread.set(name, value)
   }
   const members = new Map(Object.entries(shape.members ?? {}))
@@ -155,10 +156,10 @@ export function decodeInput(
   const values = decodeMembers(unread, '', honoured)
   for (const [name, value] of unread) {
     const member = name.split('.', 1)[0] as string
-    if (!members.has(member) || takes.includes(member)) throw invalid(`${operation} has no parameter ${quote(name)}.`)
-    // An empty list asks for nothing.
+    if (!members.has(member) || takes.includes(member)) throw invalid(`${quote(name)} is not a valid parameter for ${operation}.`)
+    // An empty list requests nothing.
     if (name === member && value === '' && members.get(member)?.type === 'list') continue
-    throw invalid(`The parameter ${member} of ${operation} is not supported. Leave it out.`)
+    throw invalid(`The parameter ${member} of ${operation} is not supported. Remove it from the request.`)
   }
   checkRequired(values, '', shape)
   return new Input(values)

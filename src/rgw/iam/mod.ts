@@ -1,5 +1,5 @@
-// IAM, STS and SNS on the gateway's own address. Every call takes the same steps: find the operation, decode its parameters, check the
-// permissions that it needs, run it.
+// The IAM, STS and SNS APIs, served on the S3 endpoint. Every call follows the same steps: find the operation, decode its parameters, check
+// its permissions, and run it.
 import { quote } from '../access/policy-error.ts'
 import { ServiceError } from '../common/service-error.ts'
 import type { S3Response } from '../s3/operation.ts'
@@ -31,14 +31,14 @@ const served = (service: Service, operations: Readonly<Record<string, ServiceOpe
     return [name, { ...operation, service, shape }]
   })
 
-/** By the name in the parameter Action. */
+/** The operations by the value of the Action parameter. */
 export const servedOperations: ReadonlyMap<string, ServedOperation> = new Map([
   ...served('iam', { ...userOperations, ...roleOperations, ...policyOperations, ...providerOperations }),
   ...served('sts', stsOperations),
   ...served('sns', snsOperations),
 ])
 
-/** @throws whatever is a fault of the gateway. */
+/** Serves a call. @throws internal errors of the gateway. */
 export async function serveCall({ params, ...request }: ServiceRequest): Promise<S3Response> {
   const [named, versioned] = ['Action', 'Version'].map((wanted) => params.find(([key]) => key === wanted))
   const [name, version] = [named?.[1] ?? '', versioned?.[1]]

@@ -18,7 +18,7 @@ function operationsOf(of: IdentityType): ServiceOperations {
       needs,
       async run(call) {
         const [name, value] = [call.input.required('PolicyName'), call.input.required('PolicyDocument')]
-        const tooLarge = limitExceeded(`The inline policies of a user or role have at most ${POLICIES_MAX} characters in total.`)
+        const tooLarge = limitExceeded(`The inline policies of a user or role can have at most ${POLICIES_MAX} characters in total.`)
         if (policySize(value) > POLICIES_MAX) throw tooLarge
         checkPolicy(value, 'identity')
         await of.update(call, ({ policies: before }) => {

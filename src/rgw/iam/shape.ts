@@ -2,15 +2,15 @@
 
 export interface Shape {
   readonly type: 'string' | 'integer' | 'boolean' | 'list' | 'map' | 'structure'
-  /** Of a string's or a list's length, or of an integer's value. */
+  /** The limits of a string's or a list's length, or of an integer's value. */
   readonly min?: number
   readonly max?: number
   readonly pattern?: RegExp
   readonly values?: readonly string[]
-  /** Of a structure. */
+  /** The members of a structure. */
   readonly members?: Readonly<Record<string, Shape>>
   readonly required?: readonly string[]
-  /** Of a list. */
+  /** The element type of a list. */
   readonly member?: Shape
 }
 

@@ -1,4 +1,4 @@
-// Topics of bucket notifications, by the calls of SNS that radosgw knows.
+// The SNS operations that radosgw supports, which manage the topics of bucket notifications.
 import { SepiolaError } from '../../base/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { ServiceError } from '../common/service-error.ts'
@@ -16,7 +16,11 @@ function nameIn({ input }: ServiceCall): string {
 }
 
 const notAuthorized = ({ user }: ServiceCall, name: string): ServiceError =>
-  new ServiceError('AuthorizationError', `User: ${user.uid} is not authorized to use ${topicArn(name)}, a topic of another user`, 403)
+  new ServiceError(
+    'AuthorizationError',
+    `User: ${user.uid} is not authorized to use ${topicArn(name)}, because the topic belongs to another user`,
+    403,
+  )
 
 /** The topic that the call names, if it is the caller's or the caller is an admin. @throws ServiceError. */
 async function findTopic(call: ServiceCall): Promise<Topic | undefined> {
@@ -94,14 +98,15 @@ export const snsOperations: ServiceOperations = {
     takes: ['NextToken'],
     needs: async (_call, action) => [[action, { arn: '*', alias: topicArn('*') }]],
     async run({ input, store, user, requester }) {
-      if (input.text('NextToken')) throw new ServiceError('InvalidParameter', 'Invalid parameter: NextToken: the first page has all topics')
+      if (input.text('NextToken'))
+        throw new ServiceError('InvalidParameter', 'Invalid parameter: NextToken: ListTopics returns all topics in one page')
       const own = (await store.events.topics.all()).filter((topic) => isOwnedBy(topic, user) || requester.admin)
       return { Topics: { member: own.map(shownTopic) } }
     },
   },
   GetTopic: {
     takes: ['TopicArn'],
-    /** Ceph's older form of GetTopicAttributes, which shows the same. */
+    /** Ceph's older form of GetTopicAttributes, which returns the same information. */
     needs: async (call, action) => [...(await needs(call, action)), ...(await needs(call, 'sns:GetTopicAttributes'))],
     run: async (call) => ({ Topic: shownTopic(await topicOf(call)) }),
   },
@@ -131,7 +136,7 @@ export const snsOperations: ServiceOperations = {
     needs,
     async run(call) {
       const topic = await findTopic(call)
-      // Gone already is as good.
+      // Deleting a topic that does not exist succeeds.
       if (topic) await call.store.events.topics.remove(topic.name)
       return undefined
     },

@@ -1,4 +1,4 @@
-// STS: temporary credentials, for oneself or for a role that one may act in.
+// STS operations, which issue temporary credentials for the caller or for a role that the caller can assume.
 import { claimKeys, sessionClaims } from '../access/condition-keys.ts'
 import { userIdOf } from '../access/global-keys.ts'
 import { type AccessQuery, explain, findStatement } from '../access/policy.ts'
@@ -15,11 +15,11 @@ import type { ServiceCall, ServiceOperations } from './call.ts'
 import { identityTarget, ROLE } from './entities.ts'
 import { webIdentityOf } from './web-identity.ts'
 
-/** Characters of a session policy, and of the claims that a session keeps. Both travel in the session token with every request. */
+/** The maximum length of a session policy, and of a session's claims. Both are sent in the session token with every request. */
 const PACKED_MAX = 2048
 const SELF_S = 43_200
 const ROLE_S = 3600
-/** The longest session that another role's session can open. */
+/** The maximum duration of a session that is created by role chaining. */
 const CHAINED_MAX_S = 3600
 
 async function credentialsNode({ store }: ServiceCall, identity: Omit<Session, 'expiresMs'>, seconds: number): Promise<XmlNode> {
@@ -29,8 +29,8 @@ async function credentialsNode({ store }: ServiceCall, identity: Omit<Session, '
 }
 
 /**
- * The role that a call names, if its trust policy allows the caller and the caller's own policies do not forbid it. A missing role gets the
- * same answer as a refusal. @param claims of a web identity, as condition keys. @throws ServiceError AccessDenied.
+ * Returns the requested role if its trust policy allows the caller and the caller's own policies do not forbid it. A missing role gets the
+ * same response as a denial. @param claims of a web identity, as condition keys. @throws ServiceError AccessDenied.
  */
 async function trustingRole(call: ServiceCall, action: string, claims?: ReadonlyMap<string, readonly string[]>): Promise<Role> {
   const arn = call.input.required('RoleArn')
@@ -38,7 +38,7 @@ async function trustingRole(call: ServiceCall, action: string, claims?: Readonly
   const name = arn.slice(arn.lastIndexOf('/') + 1)
   const role = /^[\w+=,.@-]{1,64}$/.test(name) ? await call.store.roles.brief(name) : undefined
   if (!role || roleArn(role.name, role.path) !== arn.replace(/^arn:aws[a-z-]*:iam::[^:]*:/, 'arn:aws:iam:::'))
-    throw refused('there is no such role')
+    throw refused('the role does not exist')
   const asked = questionOf(call, [action, identityTarget(ROLE, role.name, role)])
   const own: AccessQuery = { ...asked, keys: (key) => asked.keys(key) ?? claims?.get(key) }
   const prohibited = prohibition(call, own)
@@ -69,7 +69,7 @@ async function openRoleSession(
     )
   const policy = input.text('Policy')
   if (policy !== undefined && policy.length > PACKED_MAX)
-    throw new ServiceError('PackedPolicyTooLarge', `A session's policy has at most ${PACKED_MAX} characters.`)
+    throw new ServiceError('PackedPolicyTooLarge', `A session policy can have at most ${PACKED_MAX} characters.`)
   const policies = policy === undefined ? undefined : [checkPolicy(policy, 'identity')]
   return {
     Credentials: await credentialsNode(call, { ...origin, role: role.name, roleId: role.id, name, policies }, seconds),
@@ -96,7 +96,7 @@ export const stsOperations: ServiceOperations = {
     async run(unsigned) {
       const { provider, subject, audience, claims } = await webIdentityOf(unsigned)
       const name = providerName(provider.url)
-      // Two providers may know somebody by one name.
+      // Two providers may use the same subject.
       const uid = `${WEB_IDENTITY}${name}/${subject}`
       const requester: Requester = { uid, admin: false, policies: [], provider: providerArn(provider) }
       const call = { ...unsigned, requester }
@@ -105,7 +105,7 @@ export const stsOperations: ServiceOperations = {
       if (JSON.stringify(kept).length > PACKED_MAX)
         throw new ServiceError(
           'PackedPolicyTooLarge',
-          `The claims ${sessionClaims.join(', ')} have at most ${PACKED_MAX} characters in total.`,
+          `The claims ${sessionClaims.join(', ')} can have at most ${PACKED_MAX} characters in total.`,
         )
       const result = await openRoleSession(call, role, { uid, provider: name, claims: kept })
       return { ...result, SubjectFromWebIdentityToken: subject, Audience: audience, Provider: provider.url }

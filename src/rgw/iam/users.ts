@@ -61,7 +61,7 @@ export const userOperations: ServiceOperations = {
   },
   UpdateUser: {
     takes: ['UserName', 'NewPath', 'NewUserName'],
-    /** On the user as it is, and as it will be. */
+    /** Requires the permission for both the current path and the new path. */
     async needs(call, action) {
       const name = USER.nameIn(call)
       const user = await USER.find(call, name)
@@ -115,7 +115,7 @@ export const userOperations: ServiceOperations = {
     needs,
     async run(call) {
       const [accessKey, status] = [call.input.required('AccessKeyId'), call.input.required('Status')]
-      if (status !== 'Active' && status !== 'Inactive') throw new ServiceError('ValidationError', 'Status is Active or Inactive.')
+      if (status !== 'Active' && status !== 'Inactive') throw new ServiceError('ValidationError', 'Status must be Active or Inactive.')
       await call.store.users.update(USER.nameIn(call), (user) => {
         if (!user.keys.some((key) => key.accessKey === accessKey)) throw noSuchEntity('access key', accessKey)
         return { ...user, keys: user.keys.map((key) => (key.accessKey === accessKey ? { ...key, inactive: status === 'Inactive' } : key)) }

@@ -1,4 +1,4 @@
-// Web identities: a token that a provider has signed (OpenID Connect core, "ID token"), checked with the keys that the provider publishes.
+// Web identities: verifies an ID token (OpenID Connect Core, "ID Token") with the keys that its provider publishes.
 import { createPublicKey, type JsonWebKey, verify } from 'node:crypto'
 import { sessionClaims } from '../access/condition-keys.ts'
 import { ServiceError } from '../common/service-error.ts'
@@ -10,7 +10,7 @@ export interface WebIdentity {
   readonly provider: Provider
   readonly subject: string
   readonly audience: string
-  /** What policies' conditions may ask of it, by name in lower case. */
+  /** The claims that policy conditions can test, by lower-case name. */
   readonly claims: Readonly<Record<string, readonly string[]>>
 }
 
@@ -28,10 +28,10 @@ function parse(part: string | undefined): Json {
     const value: unknown = JSON.parse(Buffer.from(part ?? '', 'base64url').toString())
     if (typeof value === 'object' && value !== null) return value as Json
   } catch {}
-  throw invalid('it is no JSON Web Token')
+  throw invalid('it is not a JSON Web Token')
 }
 
-/** RSA and elliptic curves; never a secret, or nothing, which anybody could sign with. */
+/** RSA and elliptic curves only. Any client could forge a token with an HMAC algorithm or with `none`. */
 const algorithms = /^(RS|PS|ES)(256|384|512)$/
 
 function isSigned(algorithm: string, key: JsonWebKey, signed: string, signature: Buffer): boolean {
@@ -65,11 +65,11 @@ function claimsOf(said: Json): Record<string, string[]> {
 /** @throws ServiceError InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError. */
 export async function webIdentityOf({ input, store, fetchJson }: ServiceCall): Promise<WebIdentity> {
   const [head, body, signature, ...rest] = input.required('WebIdentityToken').split('.')
-  if (signature === undefined || rest.length > 0) throw invalid('it is no JSON Web Token')
+  if (signature === undefined || rest.length > 0) throw invalid('it is not a JSON Web Token')
   const [{ alg, kid, crit }, said] = [parse(head), parse(body)]
   if (typeof alg !== 'string' || !algorithms.test(alg)) throw invalid('its algorithm is not supported')
   // RFC 7515, 4.1.11: the gateway understands no extension.
-  if (crit !== undefined) throw invalid('its header has critical extensions (crit)')
+  if (crit !== undefined) throw invalid('its header contains critical extensions (crit), which are not supported')
   if (kid !== undefined && typeof kid !== 'string') throw invalid('its key id (kid) is not a string')
   const provider = typeof said['iss'] === 'string' ? await store.providers.find(said['iss']) : undefined
   if (!provider) throw invalid('its issuer is not a registered identity provider')
@@ -85,7 +85,7 @@ export async function webIdentityOf({ input, store, fetchJson }: ServiceCall): P
   if (typeof nbf !== 'number' || nbf - SKEW_S > now) throw invalid('it is not valid yet (nbf)')
   const audiences = [...texts(said['aud']), ...texts(said['azp']), ...texts(said['client_id'])]
   const audience = audiences.find((one) => provider.clientIds.length === 0 || provider.clientIds.includes(one))
-  if (audience === undefined && provider.clientIds.length > 0) throw invalid('it is for another audience')
+  if (audience === undefined && provider.clientIds.length > 0) throw invalid("its audience is not one of the provider's client IDs")
   if (typeof subject !== 'string' || subject === '' || subject.length > SUBJECT_MAX || /[\p{Cc}\p{Cs}]/u.test(subject))
     throw invalid(`its subject (sub) must be a string of 1 to ${SUBJECT_MAX} printable characters`)
   const unsupported = Object.keys(said).find((claim) => claim.startsWith(AWS_CLAIMS))

@@ -6,7 +6,7 @@
 import type { Clock } from '../../env/mod.ts'
 import { ServiceError } from '../common/service-error.ts'
 
-/** Reads a document of an identity provider. @param thumbprints of certificates that are trusted beside the system's authorities. */
+/** Fetches an identity provider's document. @param thumbprints identify certificates to trust in addition to the system's authorities. */
 export type FetchJson = (url: string, thumbprints: readonly string[]) => Promise<unknown>
 /** A JSON Web Key. Node's type for it has moved between versions of its declarations, so the package's types do not name it. */
 export type SigningKey = { readonly kid?: unknown; readonly use?: unknown; readonly [member: string]: unknown }
@@ -36,10 +36,10 @@ interface Entry {
 async function fetchKeys({ url, thumbprints }: Issuer, fetchJson: FetchJson): Promise<SigningKey[]> {
   const configuration = (await fetchJson(`${url}/.well-known/openid-configuration`, thumbprints)) as { jwks_uri?: unknown } | null
   const address = configuration?.jwks_uri
-  if (typeof address !== 'string' || !/^https?:\/\//.test(address)) throw new Error('its configuration has no jwks_uri')
-  if (url.startsWith('https:') && !address.startsWith('https:')) throw new Error('its jwks_uri does not use HTTPS')
+  if (typeof address !== 'string' || !/^https?:\/\//.test(address)) throw new Error("the provider's configuration has no jwks_uri")
+  if (url.startsWith('https:') && !address.startsWith('https:')) throw new Error("the provider's jwks_uri does not use HTTPS")
   const keys = ((await fetchJson(address, thumbprints)) as { keys?: unknown } | null)?.keys
-  if (!Array.isArray(keys) || keys.length > KEYS_MAX) throw new Error(`its key set is not a list of at most ${KEYS_MAX} keys`)
+  if (!Array.isArray(keys) || keys.length > KEYS_MAX) throw new Error(`the provider's key set is not a list of at most ${KEYS_MAX} keys`)
   return keys.filter((key) => typeof key === 'object' && key !== null)
 }
 
@@ -69,7 +69,7 @@ export class ProviderKeys {
     return keys
   }
 
-  /** @param isEarly the keys are still fresh: a token has asked for another key. */
+  /** @param isEarly the keys are still fresh, but a token refers to an unknown key. */
   async #refresh(entry: Entry, fetched: Promise<SigningKey[]>, isEarly: boolean): Promise<void> {
     try {
       entry.keys = await fetched

@@ -1,4 +1,4 @@
-// Providers of web identities (OpenID Connect): an administrator names them, and roles trust those whom they vouch for.
+// OpenID Connect identity providers. An administrator registers a provider, and roles can then trust the identities that it authenticates.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError, trimTrailing } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -10,11 +10,11 @@ import { ProviderKeys } from './provider-keys.ts'
 import { type NameValue, namedOf } from './users.ts'
 
 export interface Provider {
-  /** As it was named, with its scheme. */
+  /** The issuer URL, including its scheme. */
   readonly url: string
-  /** Audiences that its tokens may be for; none: any. */
+  /** The accepted audiences. An empty list accepts any audience. */
   readonly clientIds: readonly string[]
-  /** SHA-1 digests of certificates that are trusted for it, beside the system's authorities. */
+  /** The SHA-1 digests of certificates that are trusted in addition to the system's authorities. */
   readonly thumbprints: readonly string[]
   readonly createdMs: number
   readonly tags?: readonly NameValue[] | undefined
@@ -24,7 +24,7 @@ const URL_MAX = 255
 const CLIENT_IDS_MAX = 100
 const THUMBPRINTS_MAX = 5
 
-/** How policies name it: without a scheme. */
+/** Returns the name that policies use: the URL without its scheme. */
 export const providerName = (url: string): string => trimTrailing(url.replace(/^https?:\/\//, ''), '/')
 export const providerArn = ({ url }: Pick<Provider, 'url'>): string => `${PROVIDER_ARN}${providerName(url)}`
 /** The name in a URL, with or without a scheme, or in an ARN with any account. */
@@ -45,10 +45,15 @@ export class Providers {
   async create(given: Pick<Provider, 'url'> & Partial<Provider>): Promise<Provider> {
     const url = trimTrailing(given.url, '/')
     if (url.length > URL_MAX || !/^https?:\/\/[^\s?#@]+$/.test(url) || !URL.canParse(url))
-      throw new SepiolaError('EINVAL', `'${given.url}' is no address of a provider`)
+      throw new SepiolaError(
+        'EINVAL',
+        `invalid identity provider URL '${given.url}': expected an http:// or https:// URL of at most ${URL_MAX} characters, without credentials, a query or a fragment`,
+      )
     const { clientIds = [], thumbprints = [], tags = [] } = given
-    if (clientIds.length > CLIENT_IDS_MAX) throw new SepiolaError('EINVAL', `a provider has at most ${CLIENT_IDS_MAX} client ids`)
-    if (thumbprints.length > THUMBPRINTS_MAX) throw new SepiolaError('EINVAL', `a provider has at most ${THUMBPRINTS_MAX} thumbprints`)
+    if (clientIds.length > CLIENT_IDS_MAX)
+      throw new SepiolaError('EINVAL', `an identity provider can have at most ${CLIENT_IDS_MAX} client IDs`)
+    if (thumbprints.length > THUMBPRINTS_MAX)
+      throw new SepiolaError('EINVAL', `an identity provider can have at most ${THUMBPRINTS_MAX} thumbprints`)
     const provider = { url, clientIds, thumbprints, tags, createdMs: this.#env.clock.now() }
     const record = encodeRecord(pb.RgwOidcProvider, {
       ...provider,
@@ -59,12 +64,12 @@ export class Providers {
     try {
       await this.#pool.operate(providerName(url), (op) => op.create({ exclusive: true }).writeFull(record))
     } catch (error) {
-      if (isCode(error, 'EEXIST')) throw new SepiolaError('EEXIST', `provider '${providerName(url)}' exists already`)
+      if (isCode(error, 'EEXIST')) throw new SepiolaError('EEXIST', `identity provider '${providerName(url)}' already exists`)
       throw error
     }
     return provider
   }
-  /** By its URL, with or without a scheme, or its ARN. */
+  /** Finds a provider by its ARN, or by its URL with or without a scheme. */
   async find(name: string): Promise<Provider | undefined> {
     try {
       const record = await this.#pool.read(providerNameIn(name))
@@ -78,7 +83,7 @@ export class Providers {
   /** @throws SepiolaError ENOENT. */
   async info(name: string): Promise<Provider> {
     const provider = await this.find(name)
-    if (!provider) throw new SepiolaError('ENOENT', `there is no provider '${name}'`)
+    if (!provider) throw new SepiolaError('ENOENT', `identity provider '${name}' does not exist`)
     return provider
   }
   async list(): Promise<Provider[]> {
@@ -92,7 +97,7 @@ export class Providers {
   }
 }
 
-/** As radosgw-admin prints it. */
+/** Formats an identity provider as radosgw-admin prints it. */
 export const providerJson = (provider: Provider): object => ({
   Arn: providerArn(provider),
   CreateDate: new Date(provider.createdMs).toISOString(),

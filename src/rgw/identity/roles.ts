@@ -1,4 +1,4 @@
-// Roles: records by name, each with the policy that says who may act in it, and policies that say what it may do.
+// IAM roles, stored by name. A role has a trust policy, which controls who can assume it, and permission policies.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -29,7 +29,9 @@ export interface Role {
 export const SESSION_MIN_S = 900
 export const SESSION_MAX_S = 43_200
 const SESSION_S = 3600
-/** Characters other than white space, of a trust policy and of all inline policies of one user or role. AWS allows at most half. */
+/**
+ * The maximum size of a trust policy, and of all inline policies of a user or role, excluding white space. AWS allows at most half of this.
+ */
 export const POLICIES_MAX = 20_480
 
 export const policySize = (text: string): number => text.replace(/\s/g, '').length
@@ -43,7 +45,7 @@ function decodeRole(bytes: Uint8Array): Role {
   return { ...base, policies: namedOf(policies), tags: namedOf(tags) }
 }
 
-/** @throws SepiolaError EINVAL for a document that is no such policy. */
+/** Validates an identity-based policy or a trust policy, and returns it. @throws SepiolaError EINVAL. */
 export function checkPolicy(text: string, kind: Extract<PolicyKind, { kind: 'identity' | 'trust' }>['kind']): string {
   if (policySize(text) > POLICIES_MAX) throw invalid(`the policy is not valid: it has more than ${POLICIES_MAX} characters`)
   try {
@@ -54,10 +56,10 @@ export function checkPolicy(text: string, kind: Extract<PolicyKind, { kind: 'ide
     throw error
   }
 }
-/** @throws SepiolaError EINVAL. */
+/** Validates a session duration of 900 to 43,200 seconds, and returns it. @throws SepiolaError EINVAL. */
 export function checkSessionLength(seconds: number): number {
   if (!Number.isInteger(seconds) || seconds < SESSION_MIN_S || seconds > SESSION_MAX_S)
-    throw invalid(`a session lasts ${SESSION_MIN_S} to ${SESSION_MAX_S} seconds`)
+    throw invalid(`invalid session duration ${seconds}: expected ${SESSION_MIN_S} to ${SESSION_MAX_S} seconds`)
   return seconds
 }
 
@@ -77,8 +79,10 @@ export class Roles {
   /** @throws SepiolaError EEXIST, EINVAL. */
   async create(given: Pick<Role, 'name' | 'trust'> & Partial<Pick<Role, 'path' | 'description' | 'maxSessionS' | 'tags'>>): Promise<Role> {
     const { name, trust, path = '/', description = '', maxSessionS = SESSION_S, tags = [] } = given
-    if (!/^[\w+=,.@-]{1,64}$/.test(name)) throw invalid(`'${name}' is no name for a role: 1 to 64 letters, digits and + = , . @ _ -`)
-    if (!/^\/(?:[\x21-\x7e]{0,510}\/)?$/.test(path)) throw invalid('a path begins and ends with a slash')
+    if (!/^[\w+=,.@-]{1,64}$/.test(name))
+      throw invalid(`invalid role name '${name}': expected 1 to 64 letters, digits or characters from + = , . @ _ -`)
+    if (!/^\/(?:[\x21-\x7e]{0,510}\/)?$/.test(path))
+      throw invalid(`invalid role path '${path}': expected up to 512 printable ASCII characters that start and end with '/'`)
     const role: Role = {
       name,
       path,
@@ -94,7 +98,7 @@ export class Roles {
     try {
       await this.#pool.operate(name, (op) => op.create({ exclusive: true }).writeFull(encodeRole(role)))
     } catch (error) {
-      if (isCode(error, 'EEXIST')) throw new SepiolaError('EEXIST', `role '${name}' exists already`)
+      if (isCode(error, 'EEXIST')) throw new SepiolaError('EEXIST', `role '${name}' already exists`)
       throw error
     } finally {
       this.#cache.delete(name)
@@ -113,14 +117,14 @@ export class Roles {
   /** @throws SepiolaError ENOENT. */
   async info(name: string): Promise<Role> {
     const role = await this.find(name)
-    if (!role) throw new SepiolaError('ENOENT', `there is no role '${name}'`)
+    if (!role) throw new SepiolaError('ENOENT', `role '${name}' does not exist`)
     return role
   }
-  /** Remembered for a few seconds. */
+  /** Like `find`, but the result is cached for 5 seconds. */
   brief(name: string): Promise<Role | undefined> {
     return this.#cache.get(name, () => this.find(name))
   }
-  /** By name. */
+  /** Lists the roles under a path, sorted by name. */
   async list(pathPrefix = '/'): Promise<Role[]> {
     const names: string[] = []
     for await (const { oid } of this.#pool.list()) names.push(oid)
@@ -128,7 +132,7 @@ export class Roles {
     return roles.filter((role) => role !== undefined).filter(({ path }) => path.startsWith(pathPrefix))
   }
 
-  /** Changes a role, whoever else changes it meanwhile. @throws SepiolaError ENOENT, and what `change` throws. */
+  /** Updates a role, retrying after concurrent changes. @throws SepiolaError ENOENT, and any error from `change`. */
   async update(name: string, change: (role: Role) => Role): Promise<Role> {
     for (let attempt = 0; attempt < 10; attempt++) {
       await this.info(name)
@@ -144,36 +148,37 @@ export class Roles {
         this.#cache.delete(name)
       }
     }
-    throw new SepiolaError('EAGAIN', `role '${name}' is being changed by others`)
+    throw new SepiolaError('EAGAIN', `cannot update role '${name}': too many concurrent changes; try again`)
   }
-  /** @throws SepiolaError ENOENT, ENOTEMPTY while it has policies. */
+  /** @throws SepiolaError ENOENT, or ENOTEMPTY if the role has policies. */
   async remove(name: string): Promise<void> {
     const { policies, attached } = await this.info(name)
-    if (policies.length + attached.length > 0) throw new SepiolaError('ENOTEMPTY', `role '${name}' still has policies`)
+    if (policies.length + attached.length > 0)
+      throw new SepiolaError('ENOTEMPTY', `cannot remove role '${name}': it still has policies; delete or detach them first`)
     await this.#pool.remove(name)
     this.#cache.delete(name)
   }
 
-  /** What a role may do; read once per record. */
+  /** Returns a role's permission policies, which are parsed once per record. */
   policiesOf(role: Role): readonly Policy[] {
     const known = this.#policies.get(role) ?? identityPolicies(role, `role ${role.name}`)
     this.#policies.set(role, known)
     return known
   }
-  /** Who may assume a role; read once per record. */
+  /** Returns a role's trust policy, which is parsed once per record. */
   trustOf(role: Role): Policy {
     const known = this.#trusts.get(role) ?? parseStoredPolicy(role.trust, 'trust', `the trust policy of role ${role.name}`)
     this.#trusts.set(role, known)
     return known
   }
-  /** A session in a role, opened by `uid`, as decisions on access see it. */
+  /** Returns the requester for a role session that the user `uid` created. */
   requesterOf(role: Role, uid: string, session: string): Requester {
     const { name, path, id, tags } = role
     return { uid, admin: false, role: { name, path, id, session }, tags, policies: this.policiesOf(role) }
   }
 }
 
-/** As radosgw-admin prints it. */
+/** Formats a role as radosgw-admin prints it. */
 export const roleJson = (role: Role): object => ({
   RoleId: role.id,
   RoleName: role.name,

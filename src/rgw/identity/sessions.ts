@@ -1,5 +1,5 @@
-// Temporary credentials. The session token itself says whose they are, what they may do and until when, signed with a key that all gateways share:
-// nothing is stored, and nothing has to be removed when they end.
+// Temporary credentials. The session token contains the identity, its session policies and the expiry time, and is signed with a key that
+// all gateways share. Sessions are not stored, so nothing needs to be removed when they expire.
 import { createHmac } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -11,23 +11,23 @@ import { equalSignatures } from '../signatures/version-4.ts'
 const KEY_OBJECT = 'session_key'
 
 export interface Session {
-  /** Whose are the things that it makes. */
+  /** The user that owns the resources that the session creates. */
   readonly uid: string
-  /** Binds it to that very user (`uniqueIdOf`), and not to a later user of the same name. Web identities have none. */
+  /** The user's unique ID (`uniqueIdOf`), so that a later user with the same name does not match. Undefined for a web identity. */
   readonly userId?: string | undefined
-  /** Set: a subuser opened it for itself. */
+  /** Set if a subuser created the session for itself. */
   readonly subuser?: string | undefined
-  /** The key that the subuser opened it with. A subuser has no id, and a later subuser of the same name has other keys. */
+  /** The key that the subuser created the session with. A subuser has no ID, but a later subuser with the same name has other keys. */
   readonly subuserKey?: string | undefined
-  /** The role that it acts in, and what the session is called. */
+  /** The assumed role and the session name. */
   readonly role?: string | undefined
   readonly name?: string | undefined
-  /** Binds it to that very role. */
+  /** The role's unique ID, so that a later role with the same name does not match. */
   readonly roleId?: string | undefined
-  /** Of a web identity: the name of its provider, and the claims that policies may ask for. */
+  /** For a web identity, the name of its provider and the claims that policies can test. */
   readonly provider?: string | undefined
   readonly claims?: Readonly<Record<string, readonly string[]>> | undefined
-  /** Policies that each must allow a thing, too. */
+  /** Session policies. Each of them must also allow an action. */
   readonly policies?: readonly string[] | undefined
   readonly expiresMs: number
 }
@@ -57,17 +57,17 @@ export class Sessions {
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
     }
-    return decodeRecord(pb.RgwSecret, await this.#root.read(KEY_OBJECT), 'the key of sessions').key
+    return decodeRecord(pb.RgwSecret, await this.#root.read(KEY_OBJECT), 'the session signing key').key
   }
   async #sign(what: 'token' | 'secret' | 'swift', text: string): Promise<string> {
     this.#key ??= this.#readKey()
     this.#key.catch(() => (this.#key = undefined))
     const signature = createHmac('sha256', await this.#key).update(`${what} ${text}`)
-    // Without a dash at the front, which programs would take for a flag.
+    // A leading dash is replaced, because programs would parse the value as a flag.
     return signature.digest('base64url').replace(/^-/, 'x')
   }
 
-  /** Swift's tokens are signed with the same key. Neither kind passes for the other. */
+  /** Signs a Swift token with the same key. A Swift token is never valid as a session token, or vice versa. */
   signForSwift(text: string): Promise<string> {
     return this.#sign('swift', text)
   }

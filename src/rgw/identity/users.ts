@@ -1,4 +1,4 @@
-// The gateway's users, as radosgw-admin shows them: uid -> record in default.rgw.meta, access key -> uid beside it.
+// The gateway's users. The pool default.rgw.meta stores a record for each user ID, and a mapping from each access key to its user ID.
 
 import { pb } from '../../../proto/mod.ts'
 import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../../base/mod.ts'
@@ -13,11 +13,11 @@ import { ensurePools, optionsToReplace, type Pools, type RgwRados } from '../com
 export interface AccessKey {
   readonly accessKey: string
   readonly secretKey: string
-  /** Whose it is among the user's subusers, if it is one's. */
+  /** The subuser that the key belongs to, if any. */
   readonly subuser?: string | undefined
   readonly inactive?: boolean | undefined
 }
-/** A name and what it stands for. */
+/** A name-value pair. */
 export interface NameValue {
   readonly name: string
   readonly value: string
@@ -28,25 +28,25 @@ export interface User {
   readonly email: string
   readonly suspended: boolean
   readonly maxBuckets: number
-  /** May act on every bucket. */
+  /** Whether the user can access every bucket. */
   readonly admin: boolean
   readonly keys: readonly AccessKey[]
   readonly createdMs: number
-  /** What it is allowed and denied, as JSON by name. */
+  /** The inline policies, as JSON documents by name. */
   readonly policies: readonly NameValue[]
-  /** ARNs of AWS's own policies. */
+  /** The ARNs of the attached AWS managed policies. */
   readonly attached: readonly string[]
-  /** What it may do with users, roles and so on, as radosgw-admin gives it: `read`, `write` or `*` by type. */
+  /** The admin capabilities, as in radosgw-admin: `read`, `write` or `*` for each type, such as `users` or `roles`. */
   readonly caps: readonly NameValue[]
-  /** Names of its own under it, and what each may do: `read`, `write`, `readwrite` or `full`. */
+  /** The subusers and their access levels: `read`, `write`, `readwrite` or `full`. */
   readonly subusers: readonly NameValue[]
-  /** The secrets with which subusers sign in to Swift, by subuser. */
+  /** The Swift keys by subuser. */
   readonly swiftKeys: readonly NameValue[]
-  /** The metadata of its Swift account. */
+  /** The metadata of the user's Swift account. */
   readonly swiftMetadata: readonly pb.RgwSwiftItem.$Properties[]
-  /** Undefined in records of earlier releases: use `uniqueIdOf`. */
+  /** An ID that distinguishes the user from other users with the same name. Undefined in records of earlier releases (see `uniqueIdOf`). */
   readonly uniqueId?: string | undefined
-  /** Its IAM path; undefined: '/'. */
+  /** The IAM path. Default: '/'. */
   readonly path?: string | undefined
   readonly tags?: readonly NameValue[] | undefined
 }
@@ -58,7 +58,7 @@ export interface UserChange {
   readonly admin?: boolean | undefined
 }
 
-/** Whoever has not signed: known by this very record, whatever a user is called. */
+/** The user of unsigned requests. It is recognised by object identity, so a real user can have the same name. */
 export const anonymous: User = {
   uid: 'anonymous',
   displayName: '',
@@ -78,7 +78,7 @@ export const anonymous: User = {
 /** A whole user may be passed as a change. `true` marks the fields that every user has. */
 const USER_FIELDS = { ...Object.fromEntries(Object.keys(anonymous).map((key) => [key, true])), uniqueId: false, path: false, tags: false }
 const requesters = new WeakMap<User, Requester>([[anonymous, { uid: undefined, admin: false, policies: [] }]])
-/** As decisions on access see a user. Its policies are read once per record. */
+/** Returns the requester for access decisions. The user's policies are parsed once per record. */
 export function requesterOf(user: User): Requester {
   const { uid, path, admin, tags } = user
   const known = requesters.get(user) ?? { uid, path, admin, tags, policies: identityPolicies(user, `user ${uid}`) }
@@ -128,19 +128,21 @@ const encodeUser = (user: User): Uint8Array => {
 const invalid = (message: string): SepiolaError => new SepiolaError('EINVAL', message)
 
 export const isUid = (uid: string): boolean => /^[^\p{Cc}/$]{1,128}$/u.test(uid)
-/** @throws SepiolaError EINVAL. */
+/** Validates a user ID and returns it. @throws SepiolaError EINVAL. */
 export function checkUid(uid: string): string {
-  if (!isUid(uid)) throw invalid(`'${uid}' is no user id: 1 to 128 characters, no '/', '$' or control characters`)
+  if (!isUid(uid)) throw invalid(`invalid user ID '${uid}': expected 1 to 128 characters without '/', '$' or control characters`)
   return uid
 }
-/** @throws SepiolaError EINVAL for what no client could sign with. */
+/** Validates an access key and its secret key, and returns them. @throws SepiolaError EINVAL if clients could not sign with them. */
 export function checkKey({ accessKey, secretKey }: AccessKey): AccessKey {
-  if (!/^[\w.+=@:-]{1,128}$/.test(accessKey)) throw invalid('an access key is 1 to 128 letters, digits and . _ + = @ : -')
-  if (!/^[\x21-\x7e]{1,256}$/.test(secretKey)) throw invalid('a secret key is 1 to 256 printable characters without spaces')
+  if (!/^[\w.+=@:-]{1,128}$/.test(accessKey))
+    throw invalid('invalid access key: expected 1 to 128 letters, digits or characters from . _ + = @ : -')
+  if (!/^[\x21-\x7e]{1,256}$/.test(secretKey))
+    throw invalid('invalid secret key: expected 1 to 256 printable ASCII characters without spaces')
   return { accessKey, secretKey }
 }
 
-/** Users in RADOS. Changes by other processes are seen within seconds. */
+/** Manages the gateway's users in RADOS. Running gateways see a change within 5 seconds. */
 export class UserStore {
   readonly #env: Pick<Env, 'clock' | 'random'>
   readonly #pools: Pick<Pools, 'users' | 'keys'>
@@ -152,7 +154,7 @@ export class UserStore {
     this.#byKey = new TtlCache(env.clock)
   }
 
-  /** Over a connection; makes the gateway's pools when no gateway has run yet. */
+  /** Opens the user store on a RADOS connection. Creates the gateway's pools if they do not exist. */
   static async open(env: Pick<Env, 'clock' | 'random'>, rados: RgwRados): Promise<UserStore> {
     return new UserStore(env, await ensurePools(rados))
   }
@@ -163,7 +165,7 @@ export class UserStore {
     return { accessKey, secretKey: Buffer.from(this.#env.random.bytes(30)).toString('base64').replaceAll('/', 'x').replaceAll('+', 'y') }
   }
 
-  /** @throws SepiolaError EEXIST (uid or access key), EINVAL. */
+  /** Creates a user. Keys that are not given are generated. @throws SepiolaError EEXIST (user ID or access key), EINVAL. */
   async create(options: {
     uid: string
     displayName: string
@@ -172,7 +174,7 @@ export class UserStore {
     secretKey?: string | undefined
     admin?: boolean | undefined
     maxBuckets?: number | undefined
-    /** It gets its keys later. */
+    /** Creates the user without an access key. */
     keyless?: boolean | undefined
     path?: string | undefined
     tags?: readonly NameValue[] | undefined
@@ -190,8 +192,8 @@ export class UserStore {
       tags: 'array',
     })
     const uid = checkUid(options.uid)
-    if (options.displayName === '' || options.displayName.length > 256) throw invalid('a display name has 1 to 256 characters')
-    if ((options.email ?? '').length > EMAIL_MAX) throw invalid('that e-mail address is too long')
+    if (options.displayName === '' || options.displayName.length > 256) throw invalid('invalid display name: expected 1 to 256 characters')
+    if ((options.email ?? '').length > EMAIL_MAX) throw invalid(`invalid email address: expected at most ${EMAIL_MAX} characters`)
     const made = this.#newKey()
     const given = checkKey({ accessKey: options.accessKey ?? made.accessKey, secretKey: options.secretKey ?? made.secretKey })
     const key = options.keyless ? undefined : given
@@ -214,7 +216,7 @@ export class UserStore {
       path: options.path,
       tags: options.tags ?? [],
     }
-    if (await this.find(uid)) throw new SepiolaError('EEXIST', `user '${uid}' exists already`)
+    if (await this.find(uid)) throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
     if (key) await this.#claimKey(key.accessKey, uid)
     try {
       await this.#pools.users.operate(uid, (op) => op.create({ exclusive: true }).writeFull(encodeUser(user)))
@@ -222,15 +224,15 @@ export class UserStore {
       if (!isCode(error, 'EEXIST')) throw error
       const other = await this.find(uid)
       if (key && !other?.keys.some((k) => k.accessKey === key.accessKey)) await this.#pools.keys.remove(key.accessKey).catch(() => {})
-      throw new SepiolaError('EEXIST', `user '${uid}' exists already`)
+      throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
     }
     this.#byKey.clear()
     return user
   }
 
   /**
-   * An access key belongs to one user; one whose user never came to be is taken over.
-   * Gateways that start together give one user the same key at one moment: a claim of the user's own is as good as this one.
+   * Reserves an access key for a user. A reservation whose user does not have the key is taken over. An existing reservation for the same
+   * user is accepted, because gateways that start together create the same user concurrently.
    */
   async #claimKey(accessKey: string, uid: string): Promise<void> {
     const { keys } = this.#pools
@@ -242,7 +244,7 @@ export class UserStore {
       if (holder === uid) return
       const user = await this.find(holder)
       if (user?.keys.some((k) => k.accessKey === accessKey))
-        throw new SepiolaError('EEXIST', `access key '${accessKey}' belongs to user '${holder}'`)
+        throw new SepiolaError('EEXIST', `access key '${accessKey}' already belongs to user '${holder}'`)
       await keys.writeFull(accessKey, Buffer.from(uid))
     }
   }
@@ -256,14 +258,14 @@ export class UserStore {
     }
   }
 
-  /** @throws SepiolaError ENOENT. */
+  /** Returns a user. @throws SepiolaError ENOENT. */
   async info(uid: string): Promise<User> {
     const user = await this.find(checkUid(uid))
-    if (!user) throw new SepiolaError('ENOENT', `there is no user '${uid}'`)
+    if (!user) throw new SepiolaError('ENOENT', `user '${uid}' does not exist`)
     return user
   }
 
-  /** Reads every user: there is no index of addresses, which hardly anybody grants anything to. */
+  /** Finds the users with an email address. It reads every user, because grants by email address are too rare to need an index. */
   byEmail(email: string): Promise<User[]> {
     return this.byEmails([email])
   }
@@ -278,14 +280,14 @@ export class UserStore {
     return found
   }
 
-  /** Uids, sorted. */
+  /** Lists all user IDs, sorted. */
   async ls(): Promise<string[]> {
     const uids: string[] = []
     for await (const { oid } of this.#pools.users.list()) if (!oid.endsWith('/buckets')) uids.push(oid)
     return uids.sort()
   }
 
-  /** Changes a user's record, whoever else changes it meanwhile. @throws SepiolaError ENOENT, and what `change` throws. */
+  /** Updates a user's record, retrying after concurrent changes. @throws SepiolaError ENOENT, and any error from `change`. */
   async update(uid: string, change: (user: User) => User | Promise<User>): Promise<User> {
     for (let attempt = 0; attempt < 10; attempt++) {
       checkUid(uid)
@@ -294,7 +296,7 @@ export class UserStore {
       try {
         ;[stat, bytes] = await this.#pools.users.operateRead(uid, (op) => op.stat().read())
       } catch (error) {
-        if (isCode(error, 'ENOENT')) throw new SepiolaError('ENOENT', `there is no user '${uid}'`)
+        if (isCode(error, 'ENOENT')) throw new SepiolaError('ENOENT', `user '${uid}' does not exist`)
         throw error
       }
       const user = await change(decodeUser(bytes))
@@ -307,10 +309,10 @@ export class UserStore {
         if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
       }
     }
-    throw new SepiolaError('EAGAIN', `user '${uid}' is being changed by others`)
+    throw new SepiolaError('EAGAIN', `cannot update user '${uid}': too many concurrent changes; try again`)
   }
 
-  /** @throws SepiolaError ENOENT, EINVAL. */
+  /** Changes the given attributes of a user. @throws SepiolaError ENOENT, EINVAL. */
   async modify(uid: string, change: UserChange): Promise<User> {
     checkOptions(
       change,
@@ -323,7 +325,9 @@ export class UserStore {
     return this.update(uid, (user) => ({ ...user, ...given }))
   }
 
-  /** Adds a key, or gives an existing one a new secret. @throws SepiolaError ENOENT, EEXIST (another user's), EINVAL. */
+  /**
+   * Adds an access key, or replaces the secret of an existing key. @throws SepiolaError ENOENT, EEXIST (another user has the key), EINVAL.
+   */
   async addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
     checkOptions(given, { accessKey: 'string', secretKey: 'string', subuser: 'string', inactive: 'boolean' })
     const made = this.#newKey()
@@ -333,22 +337,22 @@ export class UserStore {
     if (!before.keys.some((k) => k.accessKey === key.accessKey)) await this.#claimKey(key.accessKey, uid)
     return this.update(uid, (user) => {
       const others = user.keys.filter((k) => k.accessKey !== key.accessKey)
-      if (others.length >= KEYS_MAX) throw invalid(`a user has at most ${KEYS_MAX} keys`)
+      if (others.length >= KEYS_MAX) throw invalid(`cannot add an access key to user '${uid}': the limit is ${KEYS_MAX} keys`)
       return { ...user, keys: [...others, key] }
     })
   }
 
-  /** Gives a subuser its one Swift key, in place of any other. @throws SepiolaError ENOENT, EINVAL. */
+  /** Sets a subuser's Swift key, replacing any previous one. By default the key is generated. @throws SepiolaError ENOENT, EINVAL. */
   setSwiftKey(uid: string, subuser: string, secretKey = this.#newKey().secretKey): Promise<User> {
     checkKey({ accessKey: subuser, secretKey })
     return this.update(uid, (user) => {
       const others = user.swiftKeys.filter(({ name }) => name !== subuser)
-      if (others.length >= KEYS_MAX) throw invalid(`a user has at most ${KEYS_MAX} Swift keys`)
+      if (others.length >= KEYS_MAX) throw invalid(`cannot add a Swift key to user '${uid}': the limit is ${KEYS_MAX} Swift keys`)
       return { ...user, swiftKeys: [...others, { name: subuser, value: secretKey }] }
     })
   }
 
-  /** @throws SepiolaError ENOENT. */
+  /** Removes an access key. @throws SepiolaError ENOENT. */
   async removeKey(uid: string, accessKey: string): Promise<User> {
     const user = await this.update(uid, (one) => {
       if (!one.keys.some((k) => k.accessKey === accessKey))
@@ -362,10 +366,11 @@ export class UserStore {
     return user
   }
 
-  /** @throws SepiolaError ENOENT, ENOTEMPTY while the user has buckets. */
+  /** Removes a user and its keys. @throws SepiolaError ENOENT, or ENOTEMPTY if the user has buckets. */
   async rm(uid: string): Promise<void> {
     const user = await this.info(uid)
-    if ((await this.bucketNames(uid)).length > 0) throw new SepiolaError('ENOTEMPTY', `user '${uid}' still has buckets`)
+    if ((await this.bucketNames(uid)).length > 0)
+      throw new SepiolaError('ENOTEMPTY', `cannot remove user '${uid}': it still has buckets; remove them first`)
     await this.#pools.users.remove(uid)
     const gone = [...user.keys.map(({ accessKey }) => this.#pools.keys.remove(accessKey)), this.#pools.users.remove(userBuckets(uid))]
     for (const result of await Promise.allSettled(gone)) {
@@ -375,7 +380,8 @@ export class UserStore {
   }
 
   /**
-   * Gives a user another id. `moveBuckets` is called when both are there, and has to make the buckets the new one's. After a crash the same call goes on.
+   * Changes a user's ID. `moveBuckets` is called while both users exist, and must transfer the buckets to the new ID. After a crash,
+   * repeating the call completes the rename.
    * @throws SepiolaError ENOENT, EEXIST, EINVAL.
    */
   async rename(uid: string, newUid: string, moveBuckets: () => Promise<void>): Promise<User> {
@@ -387,9 +393,9 @@ export class UserStore {
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
       const other = await this.find(newUid)
-      // Keys belong to one user: another one with the same is this one, half renamed.
+      // Keys are unique, so a user with the same keys is the result of an interrupted rename.
       if (!other || other.createdMs !== user.createdMs || JSON.stringify(other.keys) !== JSON.stringify(user.keys))
-        throw new SepiolaError('EEXIST', `user '${newUid}' exists already`)
+        throw new SepiolaError('EEXIST', `user '${newUid}' already exists`)
     }
     await Promise.all(user.keys.map(({ accessKey }) => this.#pools.keys.writeFull(accessKey, Buffer.from(newUid))))
     this.#byKey.clear()
@@ -412,20 +418,20 @@ export class UserStore {
     return names
   }
 
-  /** Whose access key this is. @throws SepiolaError ENOENT. */
+  /** Returns the ID of the user that has an access key. @throws SepiolaError ENOENT. */
   async holder(accessKey: string): Promise<string> {
     const user = await this.byAccessKey(accessKey)
-    if (!user) throw new SepiolaError('ENOENT', `there is no access key '${accessKey}'`)
+    if (!user) throw new SepiolaError('ENOENT', `access key '${accessKey}' does not exist`)
     return user.uid
   }
 
-  /** For sessions; remembered for a few seconds. */
+  /** Like `find`, but the result is cached for 5 seconds. */
   byUid(uid: string): Promise<User | undefined> {
     // No access key has a slash.
     return this.#byKey.get(`uid/${uid}`, () => this.find(uid))
   }
 
-  /** For authentication; remembered for a few seconds. Undefined: no such key. */
+  /** Returns the user that has an access key, or undefined. The result is cached for 5 seconds. */
   byAccessKey(accessKey: string): Promise<User | undefined> {
     return this.#byKey.get(accessKey, async () => {
       let uid: string
@@ -441,7 +447,7 @@ export class UserStore {
   }
 }
 
-/** The object beside a user's record whose omap names the user's buckets ('/' is in no uid). */
+/** The object whose omap lists a user's buckets. It cannot collide with a user record, because a user ID cannot contain '/'. */
 export const userBuckets = (uid: string): string => `${uid}/buckets`
 
 const shownPermissions: Readonly<Record<string, string>> = {
@@ -451,9 +457,8 @@ const shownPermissions: Readonly<Record<string, string>> = {
   full: 'full-control',
 }
 
-/** As radosgw-admin prints it. */
 type UserLists = 'policies' | 'attached' | 'caps' | 'subusers' | 'swiftKeys' | 'swiftMetadata'
-/** The lists may be left out. */
+/** Formats a user as radosgw-admin prints it. Omitted lists are treated as empty. */
 export const userJson = (user: Omit<User, UserLists> & Partial<Pick<User, UserLists>>): object => ({
   user_id: user.uid,
   display_name: user.displayName,

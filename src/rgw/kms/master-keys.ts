@@ -1,6 +1,6 @@
-// The keys that objects' keys are sealed with. The monitors keep them (config-key), not the OSDs: whoever has the disks of the data has nothing to
-// read it with. A key is made when it is first asked for, and never changes or goes: objects name the very one that sealed theirs.
-// Where a Vault is named, the keys that clients name are its own.
+// Master keys, which encrypt (seal) the keys of objects. The monitors store them (config-key), so the OSDs' disks alone are not enough to
+// decrypt the data. A master key is created on first use and is never changed or deleted, because each object refers to the key that sealed
+// its own. If Vault is configured, it holds the keys that clients name.
 
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 import { SepiolaError } from '../../base/mod.ts'
@@ -20,13 +20,13 @@ export interface SealedKey {
   readonly master: string
   readonly vault: boolean
 }
-/** Keeps named keys outside the cluster. */
+/** An external key management service. */
 export interface KeyService {
   readonly isNamed: boolean
   create(name: string, context: string): Promise<SealedKey>
   open(sealed: Omit<SealedKey, 'key'>, context: string): Promise<Uint8Array>
 }
-/** Of clients that ask for aws:kms and name no key: the monitors keep it, as AWS keeps its own. */
+/** The key for aws:kms requests that name no key. The monitors store it, like an AWS managed key. */
 export const DEFAULT_KEY_ID = 'alias/aws/s3'
 
 export class MasterKeys {
@@ -43,7 +43,7 @@ export class MasterKeys {
     this.#rados = rados
   }
 
-  /** A new key for one object. @param id the client's name for the master key; '' for the gateway's own. */
+  /** Creates a key for one object. @param id the client's name for the master key, or '' for the gateway's own master key. */
   async create(id: string, context: string): Promise<SealedKey> {
     if (this.#vault.isNamed && id !== '' && id !== DEFAULT_KEY_ID) return this.#vault.create(id, context)
     const master = await remembered(this.#current, id, () => this.#currentOf(id))
@@ -54,7 +54,7 @@ export class MasterKeys {
     return { key, sealed, master, vault: false }
   }
 
-  /** @throws S3Error InternalError when it is not what was sealed. */
+  /** Decrypts an object's key. @throws S3Error InternalError if the sealed key fails authentication. */
   async open({ sealed, master, vault }: Omit<SealedKey, 'key'>, context: string): Promise<Uint8Array> {
     if (vault) return this.#vault.open({ sealed, master, vault }, context)
     const decipher = createDecipheriv('aes-256-gcm', await this.#master(master), sealed.subarray(0, NONCE))
@@ -69,12 +69,13 @@ export class MasterKeys {
   #master(name: string): Promise<Uint8Array> {
     return remembered(this.#keys, name, async () => {
       const text = await this.#get(name)
-      if (text === undefined) throw new S3Error('InternalError', undefined, {}, { cause: new Error(`the monitors have no key ${name}`) })
+      if (text === undefined)
+        throw new S3Error('InternalError', undefined, {}, { cause: new Error(`the master key '${name}' does not exist on the monitors`) })
       return Buffer.from(text, 'base64')
     })
   }
 
-  /** Of gateways that ask at once each may make one: which of them is current matters to nobody. */
+  /** Concurrent gateways may each create a key. It does not matter which of them becomes current. */
   async #currentOf(id: string): Promise<string> {
     const pointer = `${PREFIX}${Buffer.from(id, 'utf8').toString('base64url')}`
     const there = await this.#get(pointer)
@@ -97,15 +98,18 @@ export class MasterKeys {
   }
   async #command(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
     if (!this.#rados.monCommand)
-      throw new SepiolaError('EOPNOTSUPP', "encryption needs the monitors, but the gateway's connection has no monCommand")
+      throw new SepiolaError(
+        'EOPNOTSUPP',
+        "server-side encryption requires access to the monitors, but the gateway's connection has no monCommand method",
+      )
     return this.#rados.monCommand(args)
   }
 }
 
 const refused = (outs: string): S3Error =>
-  new S3Error('ServiceUnavailable', 'The keys that objects are encrypted with cannot be had.', {}, { cause: new Error(outs) })
+  new S3Error('ServiceUnavailable', 'The encryption keys could not be retrieved from the monitors.', {}, { cause: new Error(outs) })
 
-/** Asked for once; a failure is not kept. */
+/** Loads a value once and caches it. Failures are not cached. */
 function remembered<T>(map: Map<string, Promise<T>>, key: string, load: () => Promise<T>): Promise<T> {
   let value = map.get(key)
   if (!value) {

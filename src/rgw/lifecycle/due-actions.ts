@@ -1,22 +1,23 @@
-// Works out what lifecycle rules want of one version at a time. As with AWS a removal for good comes before a move, and a move before a delete marker.
+// Computes the lifecycle actions that are due for one version. As in AWS, permanent deletion takes precedence over a transition, and a
+// transition takes precedence over creating a delete marker.
 import type { ListedVersion } from '../bucket/list-versions.ts'
 import { classOf, isArchive, mayMove } from '../bucket/storage-classes.ts'
 import { appliesTo, dueMs, expiryOf, type LifecycleRule } from './rules.ts'
 
 const SMALL_BYTES = 128 << 10
 
-/** A version with its place among those of its key. */
+/** A version with its position among the versions of its key. */
 export interface RankedVersion extends ListedVersion {
-  /** How many are newer, the newest not counted. */
+  /** The number of newer noncurrent versions. */
   readonly newer: number
   readonly isOnly: boolean
 }
 export interface EvaluationContext {
   readonly nowMs: number
-  /** How long a day lasts; 0 or less: a real one. */
+  /** The length of a day in seconds, or 0 or less for a real day. */
   readonly daySeconds: number
   readonly keepsVersions: boolean
-  /** Which small objects stay where they are: all_storage_classes_128K, varies_by_storage_class; '': none. */
+  /** The minimum object size for transitions: all_storage_classes_128K, varies_by_storage_class, or '' for no minimum. */
   readonly minimum: string
 }
 export interface DueActions {
@@ -34,7 +35,7 @@ function expires(rule: LifecycleRule, version: RankedVersion, { nowMs, daySecond
   return (expiryOf([rule], entry.mtimeMs, daySeconds)?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs
 }
 
-/** The transitions of a rule whose time has come. */
+/** Returns the transitions of a rule that are due. */
 function movesOf(
   rule: LifecycleRule,
   version: RankedVersion,
@@ -47,10 +48,10 @@ function movesOf(
     .filter(({ to, atMs }) => atMs <= nowMs && (!isSmall || (minimum === 'varies_by_storage_class' && isArchive(to))))
 }
 
-/** Tags are the caller's matter: every rule counts as if the version had those that it names. */
+/** Returns the actions that are due. Tag filters are ignored, so the caller must filter the rules by tags. */
 export function dueOf(rules: readonly LifecycleRule[], version: RankedVersion, moment: EvaluationContext): DueActions {
   const { key, marker, latest, entry } = version
-  // A marker has no tags, and no size either.
+  // A delete marker has no tags and no size.
   const about = rules.filter((rule) =>
     marker ? key.startsWith(rule.prefix) && rule.tags.length === 0 && !namesSize(rule) : appliesTo(rule, key, entry.size),
   )

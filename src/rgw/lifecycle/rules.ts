@@ -1,4 +1,4 @@
-// Lifecycle rules of a bucket, and when they are due. A day ends at midnight, UTC, or lasts as long as `rgw_lc_debug_interval` says.
+// Lifecycle rules: parsing, validation and due dates. A day ends at midnight UTC, unless `rgw_lc_debug_interval` sets its length.
 
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
@@ -10,15 +10,15 @@ import { many, parseIsoTime, structure } from '../xml/schema.ts'
 
 export const LIFECYCLE_SETTING = 'lifecycle'
 
-/** Beside it: what x-amz-transition-default-minimum-object-size said. */
+/** The setting that stores the value of x-amz-transition-default-minimum-object-size. */
 export const MINIMUM_SETTING = 'lifecycle-minimum'
 
-/** After so many days, or on a date. */
+/** A transition after a number of days or on a date. */
 export interface Transition {
   readonly storageClass: string
   readonly days: number | undefined
   readonly dateMs: number | undefined
-  /** Of versions that are not the newest: so many of them stay where they are. */
+  /** NewerNoncurrentVersions: the number of noncurrent versions that are not transitioned. */
   readonly kept: number
 }
 
@@ -29,12 +29,12 @@ export interface LifecycleRule {
   readonly tags: readonly { readonly name: string; readonly value: string }[]
   readonly largerThan: number | undefined
   readonly smallerThan: number | undefined
-  /** Of the newest version. */
+  /** The expiration of the current version. */
   readonly days: number | undefined
   readonly dateMs: number | undefined
-  /** A delete marker goes when it is all that is left of its key. */
+  /** ExpiredObjectDeleteMarker: removes a delete marker that is the only version of its key. */
   readonly loneMarkers: boolean
-  /** Of others: so many days after a newer one came, but for so many of them. */
+  /** NoncurrentDays and NewerNoncurrentVersions of the expiration of noncurrent versions. */
   readonly oldDays: number | undefined
   readonly oldKept: number
   readonly uploadDays: number | undefined
@@ -89,7 +89,8 @@ function ruleOf(rule: XmlElement, n: number): LifecycleRule {
   if (filter && legacy) throw malformedBecause('A rule cannot have both Filter and Prefix.')
   if (!filter && !legacy) throw malformedBecause('A rule must have a Filter or a Prefix. An empty Filter selects every object.')
   const all = filter?.one('And')
-  if (all?.children.length === 0) throw malformedBecause('And must contain a condition. An empty Filter selects every object.')
+  if (all?.children.length === 0)
+    throw malformedBecause('The And element must contain a condition. Use an empty Filter to select every object.')
   const within = all ?? filter
   const status = rule.must('Status').text.trim()
   if (status !== 'Enabled' && status !== 'Disabled') throw malformed()
@@ -166,7 +167,7 @@ function storedRules(bytes: Uint8Array): StoredRules {
   }
   attempt('*', () => {
     const document = parseTrustedXml(bytes, 'LifecycleConfiguration')
-    // Anything beside the rules may have been meant to restrict them all.
+    // An element outside the rules may have been meant to restrict all of them.
     structure({ Rule: many(() => {}) })(document, document.name)
     for (const [n, element] of document.children.entries()) {
       attempt(element.all('ID')[0]?.text || `rule-${n + 1}`, () => {
@@ -185,14 +186,16 @@ export const activeRules = (bucket: Bucket): readonly LifecycleRule[] => parsed(
 /** The id `*` stands for all rules of the bucket. */
 export const invalidRules = (bucket: Bucket): readonly InvalidRule[] => parsed(bucket)?.invalid ?? []
 
-/** When something has been for so many days. @param debugSeconds how long a day lasts; 0 or less: a real one. */
+/**
+ * Returns the time at which `days` days have passed since `sinceMs`. @param debugSeconds the length of a day, or 0 or less for a real day.
+ */
 export function dueMs(sinceMs: number, days: number, debugSeconds: number): number {
   if (days === 0) return sinceMs
   if (debugSeconds > 0) return sinceMs + days * debugSeconds * 1000
   return Math.ceil((sinceMs + days * DAY_MS) / DAY_MS) * DAY_MS
 }
 
-/** Whether a rule is about an object of this key and size; tags are another matter. */
+/** Whether a rule's prefix and size filters match an object. `hasTags` checks the tag filter. */
 export const appliesTo = (
   { prefix, largerThan = -1, smallerThan = Number.POSITIVE_INFINITY }: LifecycleRule,
   key: string,
@@ -204,7 +207,7 @@ export const hasTags = (
   given: readonly { readonly name?: string | null; readonly value?: string | null }[] | null | undefined,
 ): boolean => tags.every((tag) => given?.some(({ name, value }) => name === tag.name && (value ?? '') === tag.value))
 
-/** When the newest version expires, by the rule that is due first. */
+/** Returns the expiry time of the current version, and the rule that is due first. */
 export function expiryOf(
   rules: readonly LifecycleRule[],
   mtimeMs: number,

@@ -1,5 +1,5 @@
-// One run of a bucket's lifecycle rules. It goes through the versions of the prefixes that the rules are about, in order, and removes and moves as a
-// client would: what has changed since it was listed stays, and nothing that is locked goes.
+// One run of a bucket's lifecycle rules. It lists the versions under the rules' prefixes in order, and deletes and transitions them as a
+// client would. It skips versions that changed after they were listed, and never deletes a locked version.
 
 import { forEachLimit } from '../../base/mod.ts'
 import { newTag, type StoreContext } from '../bucket/context.ts'
@@ -23,12 +23,12 @@ import { activeRules, dueMs, hasTags, invalidRules, type LifecycleRule, MINIMUM_
 const CONCURRENCY = 16
 
 export interface LifecycleCounts {
-  /** Newest versions, which became delete markers in buckets that keep versions. */
+  /** The number of current versions that expired. In a versioned bucket, each received a delete marker. */
   objects: number
   versions: number
   markers: number
   uploads: number
-  /** To another storage class. */
+  /** The number of versions that were transitioned to another storage class. */
   moved: number
 }
 
@@ -39,11 +39,11 @@ export interface LifecycleServices {
   readonly classes: StorageClasses
   readonly transitions: Transitions
   readonly events: Events
-  /** What events say of a bucket that names none. */
+  /** The region in the events of a bucket that has no region. */
   readonly region: string
 }
 
-/** @throws S3Error unless a head or an entry is still of what was listed: the id `null` may have come to name another version. */
+/** @throws S3Error unless a head or an entry is still the listed version. The ID `null` may now refer to another version. */
 function checkSame({ entry }: ListedVersion, now: Head | Version['entry']): void {
   if (now?.mtimeMs !== entry.mtimeMs || now.etag !== entry.etag) throw new S3Error('PreconditionFailed')
 }
@@ -67,7 +67,7 @@ export class LifecycleRun {
     }
   }
 
-  /** @param stop ends it early. @throws what the cluster answers. */
+  /** @param stop ends the run early. @throws any error from the cluster. */
   async run(stop: AbortSignal): Promise<LifecycleCounts> {
     for (const { id, error } of invalidRules(this.#bucket))
       this.#context.log.warn({ bucket: this.#bucket.name, rule: id, err: error }, 'skipped an invalid lifecycle rule; set the rules again')
@@ -78,7 +78,7 @@ export class LifecycleRun {
       await this.#abortUploads(within, prefix)
     }
     if (Object.values(this.#done).some((count) => count > 0))
-      this.#context.log.info({ bucket: this.#bucket.name, ...this.#done }, 'lifecycle rules were carried out')
+      this.#context.log.info({ bucket: this.#bucket.name, ...this.#done }, 'lifecycle rules applied')
     return this.#done
   }
 
@@ -88,7 +88,7 @@ export class LifecycleRun {
     for await (const version of allVersions(this.#context, this.#parts.index, this.#bucket, { prefix })) {
       if (stop.aborted) return
       if (before) yield { ...before, newer, isOnly: before.latest && version.key !== before.key }
-      // Also where a page begins a key anew.
+      // The count also restarts if a new page lists a key's versions from the start.
       newer = version.latest ? -1 : newer + 1
       before = version
     }
@@ -101,7 +101,7 @@ export class LifecycleRun {
       return expires || moveTo !== undefined
     }
     const tagged = rules.filter(({ tags }) => tags.length > 0)
-    // Tags are in the head, which is read only where a rule has something to do.
+    // Tags are stored in the head, which is read only if a rule is due.
     const open = () => this.#parts.objects.open(this.#bucket, version.key, undefined, undefined, version.id)
     const tags = tagged.length > 0 && !version.marker && rules.some(isDue) ? (await open()).head.metadata?.tags : []
     const { expires, moveTo } = dueOf(
@@ -128,7 +128,7 @@ export class LifecycleRun {
     const isCurrent = latest && !marker
     const check = (now: Version | undefined, newest: readonly Version[]): void => {
       checkSame(version, now?.entry)
-      // A marker must still be alone, and an old version still old: whoever has removed the newer ones wants it back.
+      // A marker must still be the only version. A noncurrent version must still be noncurrent, because a user may have restored it.
       if (latest ? newest.length > 1 : newest[0]?.id === now?.id) throw new S3Error('PreconditionFailed')
     }
     const { objects } = this.#parts
@@ -165,7 +165,7 @@ export class LifecycleRun {
   }
 }
 
-/** Passes over what is locked, or has been changed by somebody else. A transition that finds no space must not stop expirations. */
+/** Skips versions that are locked or were changed concurrently. A transition that fails for lack of space must not stop expirations. */
 async function unlessRefused(work: Promise<unknown>): Promise<void> {
   try {
     await work
@@ -174,7 +174,7 @@ async function unlessRefused(work: Promise<unknown>): Promise<void> {
   }
 }
 
-/** Prefixes that cover those of all rules, none within another. */
+/** Returns the smallest set of prefixes that covers all rules. */
 function widest(rules: readonly LifecycleRule[]): string[] {
   const prefixes = [...new Set(rules.map(({ prefix }) => prefix))]
   return prefixes.filter((prefix) => !prefixes.some((other) => other !== prefix && prefix.startsWith(other)))

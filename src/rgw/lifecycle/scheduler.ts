@@ -1,5 +1,5 @@
-// Begins the daily runs of lifecycle rules. A bucket's day is the work of one gateway: the one that writes it first into `lc`, an object of the log pool
-// whose omap has, by a bucket's id, when its last run began.
+// The lifecycle scheduler, which runs each bucket's rules once a day. A gateway claims a run by recording its start time under the bucket
+// ID in the omap of the `lc` object in the log pool. Only the first gateway to do so performs the run.
 
 import { forEachLimit } from '../../base/mod.ts'
 import type { Buckets } from '../bucket/buckets.ts'
@@ -12,11 +12,11 @@ import { activeRules, DAY_MS, invalidRules } from './rules.ts'
 import { type LifecycleCounts, LifecycleRun, type LifecycleServices } from './run.ts'
 
 const RUNS_OBJECT = 'lc'
-/** How often a gateway looks at its clock, and at the length of a day. */
+/** The interval between checks of the clock and of rgw_lc_debug_interval. */
 const TICK_MS = 500
-/** A short day has no midnight at which everything is due: so many runs keep an object from staying a day too long. */
+/** The number of runs per shortened debug day. Such a day has no midnight, so with one run an object could stay a day too long. */
 const RUNS_A_SHORT_DAY = 4
-/** A start has other things to do first. */
+/** The delay of the first run, which would otherwise compete with startup. */
 const FIRST_RUN_MS = 60_000
 const CONCURRENCY = 16
 
@@ -45,13 +45,13 @@ export class Lifecycle {
       if (this.#running || beginMs === doneMs || (shortMs <= 0 && env.clock.monotonic() - startedMs < FIRST_RUN_MS)) return
       doneMs = beginMs
       this.#running = this.#runAll(beginMs)
-        .catch((error: unknown) => log.warn({ err: String(error) }, 'buckets with lifecycle rules were not found'))
+        .catch((error: unknown) => log.warn({ err: String(error) }, 'cannot list the buckets that have lifecycle rules'))
         .finally(() => {
           this.#running = undefined
         })
     })
   }
-  /** The run that is under way. */
+  /** The run in progress, if any. */
   get running(): Promise<void> | undefined {
     return this.#running
   }
@@ -61,7 +61,7 @@ export class Lifecycle {
     await this.#running
   }
 
-  /** Carries out a bucket's rules as they stand at a time. @throws what the cluster answers. */
+  /** Applies a bucket's lifecycle rules as of `nowMs`. @throws any error from the cluster. */
   process(bucket: Bucket, nowMs: number): Promise<LifecycleCounts> {
     return new LifecycleRun(this.#context, this.#parts, bucket, nowMs).run(this.#stopping.signal)
   }
@@ -80,15 +80,15 @@ export class Lifecycle {
     for (const { id, name } of await this.bucketsWithRules()) {
       if (this.#stopping.signal.aborted) return
       try {
-        // Read again: the buckets before it may have taken long, and its rules may be others by now.
+        // The bucket is read again, because its rules may have changed while earlier buckets were processed.
         if (await this.#claim(id, beginMs)) await this.process(await this.#buckets.get(name), this.#context.env.clock.now())
       } catch (error) {
-        this.#context.log.warn({ bucket: name, err: String(error) }, 'lifecycle rules were not carried out')
+        this.#context.log.warn({ bucket: name, err: String(error) }, 'lifecycle processing failed')
       }
     }
   }
 
-  /** @returns whether the run is this gateway's. */
+  /** @returns whether this gateway has claimed the run. */
   async #claim(bucketId: string, beginMs: number): Promise<boolean> {
     const runs = this.#context.pools.gc.withNamespace('lc')
     await runs.operate(RUNS_OBJECT, (op) => op.create(), EVEN_IF_FULL)

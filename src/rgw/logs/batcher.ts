@@ -1,19 +1,19 @@
-// Gathers the records of buckets' access logs, and writes them out as one object when they are old or many enough. As with AWS no request waits for its
-// record, so a gateway that is killed loses those of its last seconds.
+// Batches the access log records of each bucket, and writes a batch as one object when it is old or large enough. As in AWS, requests do
+// not wait for their records, so a gateway that is killed loses its most recent records.
 import type { StoreContext } from '../bucket/context.ts'
 import type { Bucket } from '../bucket/layout.ts'
 
 const OBJECT_BYTES = 4 << 20
-/** Of all buckets, those being written included: above it records are dropped, and the gateway's log says so. */
+/** The maximum size of all batches, including those being written. Further records are dropped with a warning. */
 const HELD_BYTES_MAX = 64 << 20
 
 export interface Batch {
-  /** As it was at the first record. */
+  /** The bucket record at the time of the first log record. */
   readonly source: Bucket
   readonly firstMs: number
   readonly lines: string[]
 }
-/** @returns the key of the object that it has written. */
+/** Writes a batch. @returns the key of the log object. */
 export type Deliver = (batch: Batch) => Promise<string>
 
 export class LogBatcher {
@@ -29,7 +29,7 @@ export class LogBatcher {
     this.#deliver = deliver
   }
 
-  /** @param rollMs how long it may wait for others. */
+  /** @param rollMs how long the record may wait for others. */
   add(source: Bucket, line: string, rollMs: number): void {
     const { clock, timers } = this.#context.env
     if (this.#heldBytes > HELD_BYTES_MAX) {
@@ -50,7 +50,9 @@ export class LogBatcher {
     if (batch.bytes >= OBJECT_BYTES) void this.roll(source.id)
   }
 
-  /** Writes out what a bucket has gathered. @returns the log's key; undefined: there was nothing. @throws what keeps it from being written. */
+  /**
+   * Writes a bucket's batch. @returns the key of the log object, or undefined if there were no records. @throws any error from the write.
+   */
   async flush(bucketId: string): Promise<string | undefined> {
     const batch = this.#open.get(bucketId)
     if (!batch) return undefined
@@ -63,16 +65,20 @@ export class LogBatcher {
     } finally {
       this.#writing.delete(written)
       this.#heldBytes -= batch.bytes
-      if (this.#dropped > 0) this.#context.log.warn({ records: this.#dropped }, 'access logs came faster than they were written')
+      if (this.#dropped > 0)
+        this.#context.log.warn(
+          { records: this.#dropped },
+          'access log records were dropped because they arrived faster than they could be written',
+        )
       this.#dropped = 0
     }
   }
 
-  /** As `flush`, where no client is there to hear of a failure. */
+  /** Like `flush`, but logs a failure instead of throwing it. */
   async roll(bucketId: string): Promise<void> {
     const bucket = this.#open.get(bucketId)?.source.name
     await this.flush(bucketId).catch((error: unknown) =>
-      this.#context.log.warn({ bucket, err: String(error) }, 'an access log was not written'),
+      this.#context.log.warn({ bucket, err: String(error) }, 'cannot write an access log'),
     )
   }
 

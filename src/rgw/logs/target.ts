@@ -1,4 +1,4 @@
-// The target of a bucket's access log: where its objects go, what they are called, and whether they may be written there.
+// The target of a bucket's access log: the target bucket, the names of the log objects, and the permission to write them.
 import { decide } from '../access/decide.ts'
 import { globalKey } from '../access/global-keys.ts'
 import type { Keys } from '../access/pattern.ts'
@@ -11,20 +11,20 @@ import { S3Error } from '../common/errors.ts'
 import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
 
 export const LOGGING = { name: 'logging', root: 'BucketLoggingStatus' } as const
-/** Leaves room in a key for what follows. */
+/** The limit leaves space for the rest of the key. */
 const PREFIX_MAX_BYTES = 512
 const ROLL_SECONDS_MAX = 86_400
 
 export interface LogTarget {
   readonly bucket: string
   readonly prefix: string
-  /** Names have folders by the day of the requests, or of their delivery; undefined: none. */
+  /** The date that partitions the keys: EventTime or DeliveryTime. Undefined if the keys are not partitioned. */
   readonly partition: string | undefined
   /** Ceph's ObjectRollTime. */
   readonly rollSeconds: number | undefined
 }
 
-/** Undefined: nothing is logged. @throws S3Error. */
+/** Returns undefined if logging is disabled. @throws S3Error. */
 export function parseTarget(document: XmlElement): LogTarget | undefined {
   const enabled = document.one('LoggingEnabled')
   if (!enabled) return undefined
@@ -34,7 +34,7 @@ export function parseTarget(document: XmlElement): LogTarget | undefined {
   if (partitioned && partition !== 'DeliveryTime' && partition !== 'EventTime') throw new S3Error('MalformedXML')
   const prefix = enabled.one('TargetPrefix')?.text ?? ''
   if (Buffer.byteLength(prefix) > PREFIX_MAX_BYTES)
-    throw new S3Error('InvalidArgument', `TargetPrefix has at most ${PREFIX_MAX_BYTES} bytes.`)
+    throw new S3Error('InvalidArgument', `TargetPrefix can have at most ${PREFIX_MAX_BYTES} bytes.`)
   const roll = enabled.one('ObjectRollTime')
   const rollSeconds = roll && Number(roll.text)
   if (rollSeconds !== undefined && !(rollSeconds >= 1 && rollSeconds <= ROLL_SECONDS_MAX))
@@ -44,7 +44,7 @@ export function parseTarget(document: XmlElement): LogTarget | undefined {
 
 export const targetOf = parsedSetting(LOGGING.name, (document) => parseTarget(parseTrustedXml(document, LOGGING.root)))
 
-/** A log's key, but for the unique end. @param times.eventMs of its first record. */
+/** Returns the key of a log object without its unique suffix. @param times.eventMs the time of its first record. */
 export function logKey(
   source: Bucket,
   { prefix, partition }: LogTarget,
@@ -56,7 +56,10 @@ export function logKey(
   return `${prefix}${folders}${at.slice(0, 19).replace(/[T:]/g, '-')}-`
 }
 
-/** A bucket takes the logs of its owner's buckets unless its policy denies that, and those of others where its policy allows it. @throws S3Error. */
+/**
+ * A bucket accepts logs from buckets of the same owner unless its policy denies that. Other buckets need an explicit Allow. @throws
+ * S3Error.
+ */
 export function checkTarget(source: Bucket, target: Bucket | undefined, key: string, nowMs: number): asserts target is Bucket {
   if (!target) throw new S3Error('InvalidTargetBucketForLogging')
   const known = new Map([
@@ -70,6 +73,7 @@ export function checkTarget(source: Bucket, target: Bucket | undefined, key: str
   const keys: Keys = (name) => known.get(name) ?? globalKey({ who, nowMs, resourceOwner: target.owner }, name)
   const { allowed, by } = decide({ who, action: 's3:PutObject', resource: `arn:aws:s3:::${target.name}/${key}`, keys }, accessOf(target))
   if (!allowed && (by || source.owner !== target.owner))
-    throw new S3Error('AccessDenied', `The policy of the target bucket does not let ${LOG_SERVICE} write there.`)
-  if (hasObjectLock(target)) throw new S3Error('InvalidTargetBucketForLogging', 'A bucket with Object Lock takes no logs.')
+    throw new S3Error('AccessDenied', `The policy of the target bucket does not allow ${LOG_SERVICE} to write to it.`)
+  if (hasObjectLock(target))
+    throw new S3Error('InvalidTargetBucketForLogging', 'A bucket with Object Lock enabled cannot be the target of access logs.')
 }

@@ -1,21 +1,21 @@
-// A browser's form (multipart/form-data) as S3 takes it: small fields first, then the file, which is read as it comes. Whatever follows
-// the file, a submit button for one, is let go.
+// The parser for browser-based POST uploads (multipart/form-data). It reads the fields, and then streams the file. Fields after the file,
+// such as a submit button, are ignored.
 
 import { Busboy } from '@fastify/busboy'
 import { ChunkList } from '../common/chunk-list.ts'
 import { S3Error } from '../common/errors.ts'
 import type { RawBody } from '../request/request.ts'
 
-/** Of all fields together; the file is not one. */
+/** The maximum size of all fields together, excluding the file. */
 const FIELDS_MAX_BYTES = 20 << 10
 const FIELDS_MAX = 200
-/** Of all that precedes the file. It is read before the sender is known. */
+/** The maximum number of bytes before the file. They are read before the request is authenticated. */
 const BEFORE_FILE_MAX_BYTES = 256 << 10
 
 export interface Form {
   /** Names in lower case. */
   readonly fields: ReadonlyMap<string, string>
-  /** As the browser gives it, without folders. */
+  /** The file name that the browser sent, without directories. */
   readonly fileName: string
   readonly file: RawBody
 }
@@ -50,7 +50,7 @@ class FormReader implements RawBody {
     try {
       this.#parser = new Busboy({
         headers: { 'content-type': contentType },
-        // Some clients give every field a file name: what a part is called decides.
+        // Some clients send a file name with every field, so only the field name identifies the file.
         isPartAFile: (name) => name?.toLowerCase() === 'file',
         limits: { fieldSize: FIELDS_MAX_BYTES, fields: FIELDS_MAX, files: 1 },
       })

@@ -1,10 +1,10 @@
-// The policy document of a form: what its signer lets a browser upload, until when. Every field must be allowed by a condition.
+// The POST policy of a form, which limits what a browser can upload and until when. A condition must allow every field.
 import { S3Error } from '../common/errors.ts'
 
-/** Fields that need no condition: the signature's own, and what nobody reads. */
+/** The fields that need no condition: the signature fields and the file. */
 const free = new Set(['policy', 'signature', 'x-amz-signature', 'awsaccesskeyid', 'file'])
 
-/** What a policy may escape and JSON may not. */
+/** Escapes that a POST policy allows and JSON does not. */
 const ownEscapes: Readonly<Record<string, string>> = { '\\$': '$', '\\v': '\\u000b' }
 
 const isRecord = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -16,7 +16,7 @@ type Condition =
   | { readonly kind: 'eq' | 'starts-with'; readonly field: string; readonly value: string; readonly shown: string }
   | { readonly kind: 'range'; readonly min: number; readonly max: number }
 
-/** Sizes that the file may have. */
+/** The allowed range of the file size. */
 export interface SizeRange {
   readonly min: number
   readonly max: number
@@ -86,7 +86,8 @@ export function checkPolicy(encoded: string, fields: ReadonlyMap<string, string>
     if (!parts.every((part) => (kind === 'eq' ? part === value : part.startsWith(value))))
       throw refused(`Policy Condition failed: ${shown}`)
   }
-  // The bucket counts as a field: a policy that named none would open all of its signer's. A checksum can only keep an upload from happening.
+  // The bucket is treated as a field, because a policy without it would open all of the signer's buckets. Checksums can only reject an
+  // upload.
   const extra = [...fields.keys()].filter((name) => !free.has(name) && !/^x-(ignore|amz-checksum)-/.test(name) && !named.has(name))
   if (extra.length > 0) throw refused(`Extra input fields: ${extra.join(', ')}`)
   return range

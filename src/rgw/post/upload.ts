@@ -1,4 +1,4 @@
-// A form as the PUT that it stands for: its fields are the headers of the object, and the answer is one for a browser.
+// Converts a browser-based POST upload to the equivalent PUT. The fields become headers, and the response is adapted for a browser.
 import { trimTrailing } from '../../base/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { checkHeaderText } from '../common/header-text.ts'
@@ -22,7 +22,7 @@ export interface FormUpload {
   readonly body: RawBody
   /** Adds the tags of the `tagging` field, a document that is parsed only for a caller that may upload. @throws S3Error. */
   withTags(call: S3Call): Promise<S3Call>
-  /** What the browser is told when the object is there. */
+  /** Converts the response of the successful PUT to the response for the browser. */
   answer(put: S3Response): S3Response
 }
 
@@ -35,24 +35,24 @@ const asHeaders = new Set([
   'content-language',
   'expires',
 ])
-/** Of the signature, or of no meaning here: a form brings its data along. */
+/** Fields that are not converted to headers: signature fields, and copy sources, because a form carries its own data. */
 const otherFields = /^x-amz-(algorithm|credential|date|signature|copy-source.*)$/
 
 const FILE_NAME = ['$', '{filename}'].join('')
-/** Of all copies of the file name together. A small form could otherwise expand to hundreds of megabytes. */
+/** The maximum total length of all substituted file names. A small form could otherwise expand to hundreds of megabytes. */
 const FILE_NAMES_MAX_LENGTH = 20 << 10
 
 function withFileName({ fields, fileName }: Form): Map<string, string> {
   let left = FILE_NAMES_MAX_LENGTH
   const copy = (): string => {
     left -= fileName.length
-    if (left < 0) throw new S3Error('MaxPostPreDataLengthExceeded', `The form's fields are too large once ${FILE_NAME} is replaced.`)
+    if (left < 0) throw new S3Error('MaxPostPreDataLengthExceeded', `The form fields are too large after ${FILE_NAME} is replaced.`)
     return fileName
   }
   return new Map([...fields].map(([name, value]) => [name, value.replaceAll(FILE_NAME, copy)]))
 }
 
-/** @throws S3Error for a form without a key, or one that its policy does not allow. */
+/** @throws S3Error if the form has no key, or if its policy does not allow it. */
 export function formUpload(request: ParsedRequest, form: Form, nowMs: number, protocol: string): FormUpload {
   const fields = withFileName(form)
   const key = fields.get('key')
@@ -74,9 +74,9 @@ export function formUpload(request: ParsedRequest, form: Form, nowMs: number, pr
 function headersOf(request: ParsedRequest, fields: ReadonlyMap<string, string>): Map<string, string> {
   const length = request.headers.get('content-length')
   if (length === undefined) throw new S3Error('MissingContentLength')
-  // The object is what is left of the body after the fields, and before whatever follows it.
+  // This length is an upper limit, because the body also contains the fields.
   const headers = new Map([['content-length', length]])
-  // Policies and logs ask for these.
+  // Policies and access logs use these headers.
   for (const name of ['host', 'referer', 'user-agent']) {
     const value = request.headers.get(name)
     if (value !== undefined) headers.set(name, value)
@@ -98,7 +98,7 @@ async function withTags(call: S3Call, tagging: string | undefined): Promise<S3Ca
   return { ...call, headers: new Map(call.headers).set('x-amz-tagging', pairs.join('&')) }
 }
 
-/** Ends with an error when the file is larger or smaller than it may be. */
+/** Wraps the file so that reading fails if its size is outside the allowed range. */
 function sized(file: RawBody, { min, max }: SizeRange): RawBody {
   let size = 0
   return {

@@ -1,4 +1,4 @@
-// An HTTP request as S3 sees it: headers in UTF-8, the query decoded, bucket and key out of path or host name. No sockets here.
+// S3 request parsing: decodes the headers and the query, and extracts the bucket and key from the path or the host name. It does no I/O.
 
 import type { Random } from '../../env/mod.ts'
 import { S3Error } from '../common/errors.ts'
@@ -11,29 +11,29 @@ const QUERY_PARAMETERS_MAX = 200
 
 export const newRequestId = (random: Random): string => toHex(random.bytes(8)).toUpperCase()
 
-/** What the HTTP shell hands in. */
+/** A request as the HTTP server passes it to the gateway. */
 export interface WireRequest {
   readonly id: string
   readonly method: string
   /** The request target as sent. */
   readonly url: string
-  /** Names and values in turn, as sent, bytes as latin1. */
+  /** Alternating names and values as sent, decoded as Latin-1. */
   readonly rawHeaders: readonly string[]
   readonly body: RawBody
-  /** The client has gone. */
+  /** Aborts when the client disconnects. */
   readonly signal: AbortSignal
-  /** Pays for what the request holds. It is closed when the response has been sent. */
+  /** Is charged for the request's memory. It is closed when the response has been sent. */
   readonly memory: MemoryAccount
-  /** Headers for the answer, whichever it will be. */
+  /** Adds headers to the response, even if it is an error. */
   addHeaders(headers: Readonly<Record<string, string>>): void
   readonly peer: Peer
   readonly notes: RequestNotes
-  /** The time that its signature's date is held against; default: the gateway's. */
+  /** The time that the signature's date is checked against. Default: the gateway's clock. */
   readonly signersNowMs?: number | undefined
 }
 /** For counters and traces; filled in while the request is served. */
 export interface RequestNotes {
-  /** AWS's name of it, or the name of another door; '' for none. */
+  /** AWS's operation name, the name of another interface such as Swift, or '' if unknown. */
   operation: string
   bucket: string
   key: string
@@ -41,19 +41,19 @@ export interface RequestNotes {
   sentBytes: number
 }
 export interface Peer {
-  /** Undefined when it is gone already. */
+  /** Undefined if the client has already disconnected. */
   readonly address: string | undefined
-  /** Whether it came over TLS. */
+  /** Whether the request arrived over TLS. */
   readonly secure: boolean
-  /** 1.2 or 1.3, if the gateway itself ends the TLS connection. */
+  /** 1.2 or 1.3, if the gateway itself terminates TLS. */
   readonly tlsVersion?: string | undefined
 }
 export interface RawBody {
-  /** The next bytes off the wire; undefined at the end of the message. */
+  /** Returns the next wire bytes, or undefined at the end of the message. */
   next(): Promise<Uint8Array | undefined>
-  /** It is part of a message: Content-Length says how long it can be at most. */
+  /** Whether the body is only part of a message, so that Content-Length is an upper limit. */
   readonly isPart?: boolean
-  /** Pays for a document that is read from this body. */
+  /** Is charged for a document that is read from this body. */
   readonly memory?: MemoryAccount
   /** Makes the pending and all later reads fail. */
   fail?(error: S3Error): void
@@ -89,7 +89,7 @@ export class Query {
 }
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-/** Undefined for what is not UTF-8: to put something else in its place would name another object. */
+/** Decodes UTF-8, or returns undefined for invalid bytes. Replacement characters would refer to a different object. */
 export function strictText(bytes: Uint8Array): string | undefined {
   try {
     return strictUtf8.decode(bytes)
@@ -97,11 +97,11 @@ export function strictText(bytes: Uint8Array): string | undefined {
     return undefined
   }
 }
-// Header bytes are UTF-8; what is not can only be latin1, as some clients send (and sign as if it were UTF-8).
+// Headers are decoded as UTF-8, with Latin-1 as the fallback. Some clients send Latin-1 but sign the UTF-8 form.
 function headerText(name: string, raw: string): string {
   if (!/[\x80-\uffff]/.test(raw)) return raw
   const text = strictText(Buffer.from(raw, 'latin1'))
-  // This one names an object: with other letters it would be another.
+  // This header names an object, so a wrong guess would refer to a different object.
   if (text === undefined && name === 'x-amz-copy-source') {
     throw new S3Error('InvalidArgument', 'Copy Source must be URL-encoded UTF-8.', { ArgumentName: name })
   }
@@ -124,7 +124,7 @@ function parseHeaders(raw: readonly string[]): Map<string, string> {
     const before = headers.get(name)
     headers.set(name, before === undefined ? value : `${before},${value}`)
   }
-  // Some proxies empty it in order to take it away.
+  // Some proxies remove this header by setting it to an empty value.
   if (headers.get('authorization') === '') headers.delete('authorization')
   return headers
 }
@@ -143,7 +143,7 @@ function parseQuery(text: string): (readonly [string, string])[] {
 
 let lastHost: { readonly host: string; readonly domains: readonly string[]; readonly bucket: string | undefined } | undefined
 
-/** The bucket that a Host header names below one of the domains; undefined for path addressing. The last answer is remembered. */
+/** Returns the bucket in a virtual-hosted-style Host header, or undefined for a path-style request. The last result is cached. */
 export function bucketOfHost(host: string, domains: readonly string[]): string | undefined {
   if (lastHost?.host !== host || lastHost.domains !== domains) lastHost = { host, domains, bucket: readHost(host, domains) }
   return lastHost.bucket
@@ -153,7 +153,7 @@ function readHost(host: string, domains: readonly string[]): string | undefined 
   let found: string | undefined
   for (const domain of domains) {
     if (name === domain) return undefined
-    // One domain may lie below another; and no bucket has a name as short as that of the service.
+    // The longest matching domain is used, because domains can be nested. The label `s3` is too short to be a bucket name.
     if (name.endsWith(`.${domain}`) && name.length - domain.length - 1 < (found?.length ?? name.length))
       found = name.slice(0, -domain.length - 1)
   }
@@ -181,11 +181,11 @@ export function parseRequest(
   return { method: wire.method, rawPath, query, headers, bucket, key, signersNowMs: wire.signersNowMs }
 }
 
-/** Whether a request says that it is signed, in a header or in its URL: it is refused then unless that holds. */
+/** Whether a request has a signature in a header or in its URL. Such a request is rejected unless the signature is valid. */
 export const claimsSignature = ({ headers, query }: SignedHead): boolean =>
   headers.has('authorization') || query.some(([name]) => name === 'AWSAccessKeyId' || /^x-amz-(signature|credential)$/i.test(name))
 
-/** S3's rules for general purpose buckets. */
+/** Whether a name follows S3's naming rules for general purpose buckets. */
 export const isBucketName = (name: string): boolean =>
   /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) &&
   !name.includes('..') &&
@@ -193,11 +193,11 @@ export const isBucketName = (name: string): boolean =>
   !/(-s3alias|--ol-s3|\.mrap|--x-s3|--table-s3)$/.test(name)
 
 export const CONTAINER_NAME_MAX_BYTES = 255
-/** Swift's wider rules. A name that begins with AUTH_ would be taken for an account. */
+/** Whether a name follows Swift's less strict rules. A name that starts with AUTH_ would be parsed as an account. */
 export const isContainerName = (name: string): boolean =>
   /^(?!AUTH_|\.\.?$)[^\p{Cc}\p{Cs}/]+$/u.test(name) && Buffer.byteLength(name) <= CONTAINER_NAME_MAX_BYTES
 
-/** A whole number from a query parameter. @throws S3Error InvalidArgument. */
+/** Parses an integer parameter, and limits it to `max`. @throws S3Error InvalidArgument. */
 export function wholeNumber(name: string, text: string | undefined, fallback: number, min: number, max: number): number {
   if (text === undefined || text === '') return fallback
   const n = Number(text)

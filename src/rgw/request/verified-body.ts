@@ -1,4 +1,4 @@
-// A request's body on its way in: unwrapped from aws-chunked, counted, and checked against every hash that the client has sent.
+// Verified request bodies: decodes aws-chunked encoding, and checks the length and every hash that the client sent.
 
 import { createHash } from 'node:crypto'
 import { isPromise } from '../../base/mod.ts'
@@ -29,9 +29,9 @@ const streaming: Record<string, { signed: boolean; trailers: boolean }> = {
 }
 
 interface Expectations {
-  /** Bytes on the wire; undefined for Transfer-Encoding: chunked, whose end the message itself tells. */
+  /** The number of wire bytes. Undefined for Transfer-Encoding: chunked, where the encoding marks the end. */
   readonly wireSize: number | undefined
-  /** Bytes of the content, unwrapped. */
+  /** The number of content bytes after decoding. */
   readonly size: number
   readonly decoder: ChunkedDecoder | undefined
   readonly sha256: string | undefined
@@ -39,7 +39,7 @@ interface Expectations {
   readonly checksum: { readonly algorithm: ChecksumAlgorithm; readonly value: string | undefined; readonly trailer: boolean } | undefined
 }
 
-/** Digits only, in range. @throws S3Error. */
+/** Parses a content length. @throws S3Error. */
 function lengthOf(text: string | undefined): number {
   if (text === undefined) throw new S3Error('MissingContentLength')
   const n = Number(text)
@@ -48,10 +48,12 @@ function lengthOf(text: string | undefined): number {
 }
 
 const SINGLE = 'Expecting a single x-amz-checksum- header. Multiple checksum Types are not allowed.'
-/** Of the x-amz-checksum- headers, those that are no checksum. */
+/** The x-amz-checksum- headers that do not carry a checksum. */
 const aboutChecksums = new Set(['algorithm', 'mode', 'type'])
 
-/** The x-amz-checksum- header that carries a checksum, whatever its value. @throws S3Error InvalidRequest for several, or one that nobody knows how to verify. */
+/**
+ * Returns the checksum header without validating its value. @throws S3Error InvalidRequest for multiple headers or an unknown algorithm.
+ */
 export function headerChecksum(headers: ReadonlyMap<string, string>): { algorithm: ChecksumAlgorithm; value: string } | undefined {
   let found: { algorithm: ChecksumAlgorithm; value: string } | undefined
   for (const [header, value] of headers) {
@@ -59,14 +61,14 @@ export function headerChecksum(headers: ReadonlyMap<string, string>): { algorith
     const name = header.slice('x-amz-checksum-'.length)
     if (aboutChecksums.has(name)) continue
     const algorithm = parseAlgorithm(name)
-    if (!algorithm) throw new S3Error('InvalidRequest', `The checksum of header ${header} is not supported.`)
+    if (!algorithm) throw new S3Error('InvalidRequest', `The checksum algorithm of the ${header} header is not supported.`)
     if (found) throw new S3Error('InvalidRequest', SINGLE)
     found = { algorithm, value }
   }
   return found
 }
 
-/** The one checksum that a request carries or announces. @throws S3Error InvalidRequest, InvalidDigest. */
+/** Returns the checksum that a request carries in a header or declares as a trailer. @throws S3Error InvalidRequest, InvalidDigest. */
 export function declaredChecksum(headers: ReadonlyMap<string, string>, trailers: boolean): Expectations['checksum'] {
   const announced = headers.get('x-amz-trailer')
   const given = headerChecksum(headers)
@@ -77,7 +79,7 @@ export function declaredChecksum(headers: ReadonlyMap<string, string>, trailers:
   if (given) return { ...given, trailer: false }
   if (announced === undefined) return undefined
   if (!trailers)
-    throw new S3Error('InvalidRequest', 'x-amz-trailer announces a trailer that a body of this x-amz-content-sha256 does not have.')
+    throw new S3Error('InvalidRequest', 'The x-amz-trailer header requires an x-amz-content-sha256 value that ends in -TRAILER.')
   const named = parseAlgorithm(announced.toLowerCase().replace(/^x-amz-checksum-/, ''))
   if (!named || !announced.toLowerCase().startsWith('x-amz-checksum-')) {
     throw new S3Error('InvalidRequest', 'The value specified in the x-amz-trailer header is not supported')
@@ -88,7 +90,7 @@ export function declaredChecksum(headers: ReadonlyMap<string, string>, trailers:
 function expectationsOf(headers: ReadonlyMap<string, string>, verified: VerifiedSignature): Expectations {
   const declared = verified.claim.payloadHash
   const mode = Object.hasOwn(streaming, declared) ? streaming[declared] : undefined
-  // A client sends Content-Length, or Transfer-Encoding and the content's length beside it ("Transferring Payload in Multiple Chunks").
+  // A client sends either Content-Length, or Transfer-Encoding and the decoded length ("Transferring Payload in Multiple Chunks").
   const streamed = headers.has('transfer-encoding') && !headers.has('content-length')
   const wireSize = streamed ? undefined : lengthOf(headers.get('content-length'))
   let size = wireSize ?? lengthOf(headers.get('x-amz-decoded-content-length'))
@@ -117,7 +119,7 @@ function expectationsOf(headers: ReadonlyMap<string, string>, verified: Verified
 
 interface UploadOptions {
   readonly maxBytes: number
-  /** The only checksum that it may have, computed when the client brings none. */
+  /** The required checksum algorithm. The gateway computes the checksum if the client sends none. */
   readonly algorithm?: ChecksumAlgorithm | undefined
   readonly digests?: Digests | undefined
 }
@@ -215,7 +217,7 @@ class CheckedBody implements Upload, Disposable {
     if (declared) {
       const name = checksumHeader(declared.algorithm)
       const given = declared.trailer ? this.#expect.decoder?.trailers.get(name) : declared.value
-      if (given === undefined) throw new S3Error('InvalidRequest', `The trailer ${name} that was announced is missing.`)
+      if (given === undefined) throw new S3Error('InvalidRequest', `The trailer ${name} was declared in x-amz-trailer but was not sent.`)
       if (!isChecksumValue(declared.algorithm, given)) throw new S3Error('InvalidRequest', `Value for ${name} trailing header is invalid.`)
       if (given !== value) throw new S3Error('BadDigest', `The ${declared.algorithm} you specified did not match the calculated checksum.`)
     }
@@ -228,7 +230,7 @@ class CheckedBody implements Upload, Disposable {
   }
 }
 
-/** Object data; to be disposed of, for a thread may be hashing it. @throws S3Error. */
+/** Opens a body as object data. The caller must dispose of it, because a worker thread may be hashing it. @throws S3Error. */
 export function openUpload(
   raw: RawBody,
   headers: ReadonlyMap<string, string>,
@@ -245,7 +247,7 @@ export function openUpload(
   return new CheckedBody(raw, expect, options)
 }
 
-/** Bytes that are at hand, as an upload. */
+/** Wraps bytes in memory as an upload. */
 export function uploadOfBytes(data: Uint8Array): Upload {
   const chunks = data.byteLength > 0 ? [data] : []
   return {
@@ -255,14 +257,14 @@ export function uploadOfBytes(data: Uint8Array): Upload {
   }
 }
 
-/** A document, whole. @throws S3Error. */
+/** Reads and verifies a whole request document. @throws S3Error. */
 export async function readDocument(
   raw: RawBody,
   headers: ReadonlyMap<string, string>,
   verified: VerifiedSignature,
   maxBytes: number,
 ): Promise<{ body: Uint8Array; verifiedBy: 'md5' | 'checksum' | 'sha256' | undefined }> {
-  // Without a length there is no body: PUT bucket and the like.
+  // A request without a length, such as CreateBucket, has no body.
   const expect: Expectations =
     headers.has('content-length') || headers.has('transfer-encoding')
       ? expectationsOf(headers, verified)

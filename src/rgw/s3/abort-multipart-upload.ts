@@ -1,4 +1,4 @@
-// DELETE /bucket/key?uploadId
+// AbortMultipartUpload: DELETE /bucket/key?uploadId
 import { S3Error } from '../common/errors.ts'
 import { existing, uploadIdOf, uploadToManage } from './multipart-access.ts'
 import { httpTime, type Operation } from './operation.ts'

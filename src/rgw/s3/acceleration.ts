@@ -1,4 +1,4 @@
-// Transfer acceleration (`?accelerate`): kept and returned. There is one way to the gateway.
+// Transfer acceleration (`?accelerate`). The setting is stored and returned, but has no effect.
 import { S3Error } from '../common/errors.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import type { Setting } from './settings.ts'

@@ -1,4 +1,4 @@
-// Settings of buckets that decide on access: ?policy, ?policyStatus, ?ownershipControls and ?publicAccessBlock.
+// Bucket settings that control access: ?policy, ?policyStatus, ?ownershipControls and ?publicAccessBlock.
 import { isPublicAcl } from '../access/acl.ts'
 import type { Ownership } from '../access/decide.ts'
 import { parsePolicy } from '../access/parse-policy.ts'
@@ -22,7 +22,7 @@ export const getBucketPolicy: Operation = async (call) => {
   return { status: 200, headers: { 'content-type': 'application/json' }, body: policy }
 }
 
-/** As Ceph's gateway, also of a bucket without a policy, whose ACL may make it public. */
+/** As in Ceph's gateway, this also works for a bucket without a policy, because its ACL may make it public. */
 export const getBucketPolicyStatus: Operation = async (call) => {
   const { isPolicyPublic, acl, ignorePublicAcls, ownership } = accessOf(await ownBucket(call))
   const isAclPublic = acl !== undefined && !ignorePublicAcls && ownership !== 'BucketOwnerEnforced' && isPublicAcl(acl)
@@ -68,7 +68,7 @@ export const ownershipControls: Setting = {
   check: checkOwnership,
 }
 
-/** All four, whichever were set. */
+/** Returns all four settings, even if only some were specified. */
 export const getPublicAccessBlock: Operation = async (call) => {
   const bucket = await ownBucket(call)
   if (!settingOf(bucket, publicAccessBlock.name))

@@ -28,7 +28,7 @@ async function nameOf({ user, store }: S3Call, uid: string): Promise<string> {
 async function aclDocument(call: S3Call, owner: string, grants: readonly Grant[]): Promise<string> {
   const names = new Map<string, string>()
   for (const uid of new Set([owner, ...grants.flatMap(({ id }) => id ?? [])])) names.set(uid, await nameOf(call, uid))
-  // AWS promises no order; this is that of Ceph's gateway.
+  // AWS does not specify an order. This is the order of Ceph's gateway.
   const list = [...grants.filter(({ group }) => group), ...grants.filter(({ group }) => !group)].map(({ id, group, permission }) => {
     const grantee = group
       ? `<Grantee ${XSI}="Group"><URI>${groupUri(group)}</URI></Grantee>`
@@ -54,7 +54,7 @@ export const getObjectAcl: Operation = async (call) => {
   return { status: 200, body: await aclDocument(call, owner, (enforced ? undefined : grantsOf(head.acl)) ?? [ofOwner(owner)]) }
 }
 
-/** What the request grants. @param owner of the bucket or the object that it is about. */
+/** Returns the grants in the request. @param owner the owner of the bucket or object. */
 async function givenAcl(call: S3Call, bucket: Bucket, owner: string, body: Uint8Array): Promise<Grant[]> {
   if (accessOf(bucket).ownership === 'BucketOwnerEnforced') throw new S3Error('AccessControlListNotSupported')
   let grants = await grantsOfHeaders(call, owner, bucket.owner)
@@ -63,7 +63,7 @@ async function givenAcl(call: S3Call, bucket: Bucket, owner: string, body: Uint8
     if (body.byteLength === 0) throw new S3Error('MissingSecurityHeader', undefined, { MissingHeaderName: 'x-amz-acl' })
     const document = parseXml(body, 'AccessControlPolicy')
     const named = document.one('Owner')?.one('ID')?.text.trim()
-    // An ACL gives rights, not the thing itself.
+    // An ACL cannot transfer ownership.
     if (named && named !== owner) throw new S3Error('AccessDenied')
     grants = await grantsOfDocument(call, document)
   }

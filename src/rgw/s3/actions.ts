@@ -1,9 +1,9 @@
-// The action of AWS that each operation is: what policies allow and deny. By the operation's place in the tables of mod.ts; types see to it that none is without.
+// The policy action of each S3 operation, keyed like the routing tables in mod.ts. The types ensure that every operation has an action.
 import type { bucketOperations, objectOperations } from './mod.ts'
 
 type Actions<Operations> = Readonly<Record<keyof Operations, string>> & Readonly<Record<string, string>>
 
-/** Taking a setting away needs what setting it needs. */
+/** Deleting a setting requires the same action as setting it. */
 const setting = <Name extends string>(name: Name, action: string) =>
   ({ [`GET ${name}`]: `s3:Get${action}`, [`PUT ${name}`]: `s3:Put${action}`, [`DELETE ${name}`]: `s3:Put${action}` }) as Record<
     `${'GET' | 'PUT' | 'DELETE'} ${Name}`,
@@ -35,7 +35,7 @@ export const bucketActions: Actions<typeof bucketOperations> = {
   'GET ': 's3:ListBucket',
   'HEAD ': 's3:ListBucket',
   'PUT ': 's3:CreateBucket',
-  // A form that uploads.
+  // A browser-based POST upload.
   'POST ': 's3:PutObject',
   'DELETE ': 's3:DeleteBucket',
   'GET location': 's3:GetBucketLocation',
@@ -45,7 +45,7 @@ export const bucketActions: Actions<typeof bucketOperations> = {
   'DELETE policy': 's3:DeleteBucketPolicy',
   'POST logging': 's3:PutBucketLogging',
   'DELETE website': 's3:DeleteBucketWebsite',
-  // Of each key.
+  // This action is checked for each key.
   'POST delete': 's3:DeleteObject',
 }
 
@@ -87,6 +87,6 @@ const ofVersions: Readonly<Record<string, string>> = Object.fromEntries(
     'DeleteObjectTagging',
   ].map((name) => [`s3:${name}`, `s3:${name.replace('Object', 'ObjectVersion')}`]),
 )
-/** Versions that a request names have actions of their own. */
+/** Returns the action for a request. Requests that name a version have their own actions. */
 export const actionFor = (action: string, versionId: string | undefined): string =>
   versionId === undefined ? action : (ofVersions[action] ?? action)

@@ -19,24 +19,24 @@ import { versionOf } from './version-ids.ts'
 
 export interface CallAccess {
   readonly requester: Requester
-  /** As policies name it. */
+  /** The action as policies name it. */
   readonly action: string
   readonly peer: Peer
-  /** Somebody has asked whether the call may do what it does. */
+  /** Whether an access decision has been made for the call. */
   decided: boolean
-  /** For evaluating policies; made at the first decision. */
+  /** The budget for policy evaluation. It is created at the first decision. */
   budget?: Budget
-  /** The call's own, once it has been looked up: its access log hears of the call. */
+  /** The call's bucket, once it has been looked up. The call is recorded in that bucket's access log. */
   bucket?: Bucket | undefined
 }
 
-/** What is asked for: the call's own action on its own key, unless others are named. */
+/** The action and resource to authorize. The defaults are the call's own action and key. */
 export interface AccessScope {
   readonly action?: string
   /** '' for the bucket itself. */
   readonly key?: string
   readonly requestTags?: readonly Tag[] | undefined
-  /** Of another key than the call's own. */
+  /** The version of `key`, if `key` is set. */
   readonly versionId?: string | undefined
   readonly locationConstraint?: string | undefined
   readonly relation?: Relation | undefined
@@ -72,7 +72,7 @@ function refuse(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, re
 export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): boolean =>
   decisionOf(call, bucket, asked, head).allowed
 
-/** @param bucket undefined: the service itself is asked. @throws S3Error AccessDenied. */
+/** Authorizes an action. @param bucket undefined for an action on the service itself. @throws S3Error AccessDenied. */
 export function permit(call: S3Call, bucket: Bucket | undefined, asked: AccessScope = {}, head?: Head): void {
   call.access.decided = true
   const decision = decisionOf(call, bucket, asked, head)
@@ -151,7 +151,10 @@ export const updateBucket = (call: S3Call, change: (current: Bucket) => Bucket):
     return change(current)
   })
 
-/** The call's bucket, for an operation that asks by itself what it may do with each key. @throws S3Error NoSuchBucket, AccessDenied. */
+/**
+ * Returns the call's bucket without authorizing the call. The operation must do that for each key. @throws S3Error NoSuchBucket,
+ * AccessDenied.
+ */
 export const expectedBucket = (call: S3Call): Promise<Bucket> => bucketOf(call, call.bucket, 'x-amz-expected-bucket-owner')
 /** The bucket that a copy reads. */
 export const sourceBucket = (call: S3Call, name: string): Promise<Bucket> => bucketOf(call, name, 'x-amz-source-expected-bucket-owner')
@@ -165,13 +168,13 @@ async function bucketOf(call: S3Call, name: string, expectation: string): Promis
   return bucket
 }
 
-/** A head that is there, if the call may do with it what it asks for. @throws S3Error AccessDenied. */
+/** Returns an existing head if the call is authorized for it. @throws S3Error AccessDenied. */
 export function permitHead(call: S3Call, bucket: Bucket, head: Head, asked: AccessScope = {}): Head {
   permit(call, bucket, asked, head)
   return head
 }
 
-/** Tells only those of a missing object, or of a delete marker, who may list its key. */
+/** Reports a missing object or a delete marker only to a requester that can list the key. Other requesters receive AccessDenied. */
 export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessScope, work: Promise<T>): Promise<T> {
   try {
     return await work
@@ -180,11 +183,11 @@ export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessS
     checkNotDenied(call, bucket, asked)
     if (isAllowed({ ...call, query: new Query([['prefix', asked.key ?? call.key]]) }, bucket, { action: 's3:ListBucket', key: '' }))
       throw error
-    throw refuse(call, bucket, asked, 'there is no such object, which only those may know who may list the bucket')
+    throw refuse(call, bucket, asked, 'the object does not exist, and the requester needs s3:ListBucket to learn that')
   }
 }
 
-/** As `S3Objects.open`, for what the call may read. @throws S3Error NoSuchKey, AccessDenied. */
+/** Like `S3Objects.open`, but also authorizes the read. @throws S3Error NoSuchKey, AccessDenied. */
 export async function openObject(
   call: S3Call,
   bucket: Bucket,

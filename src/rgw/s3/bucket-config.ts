@@ -1,4 +1,4 @@
-// Sub-resources of buckets that clients read and cannot set: the region, and replication, of which there is none.
+// Read-only bucket sub-resources: the location, and the replication configuration, which never exists.
 import { S3Error } from '../common/errors.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import { type Operation, ownBucket, regionOf } from './operation.ts'

@@ -1,4 +1,4 @@
-// POST /bucket/key?uploadId
+// CompleteMultipartUpload: POST /bucket/key?uploadId
 
 import { type CompletePart, MAX_PARTS } from '../bucket/multipart.ts'
 import { type ChecksumAlgorithm, checksumAlgorithms, checksumElement } from '../checksum/mod.ts'
@@ -30,7 +30,7 @@ function partOf(part: XmlElement): CompletePart {
 export const completeMultipartUpload: Operation = async (call) => {
   const { store, key, headers } = call
   const { bucket } = await uploadToWrite(call)
-  // The checksum headers here are of the object, not of this document.
+  // The checksum headers describe the object, not this document.
   const own = new Map([...headers].filter(([name]) => !name.startsWith('x-amz-checksum-')))
   const { body } = await readDocument(call.body, own, call.verified, DOCUMENT_MAX_BYTES)
   const parts = parseXml(body, 'CompleteMultipartUpload').all('Part').map(partOf)
@@ -51,7 +51,7 @@ export const completeMultipartUpload: Operation = async (call) => {
     status: 200,
     headers: { ...newVersionHeaders(head.versionId), ...cryptHeaders(head.crypt), ...expirationHeader(bucket, key, head) },
     body: xmlDocument('CompleteMultipartUploadResult', {
-      // Where this request went, whether the host or the path names the bucket.
+      // The URL of this request, in virtual-hosted style or path style.
       Location: `${protocolOf(headers, call.access.peer)}://${headers.get('host') ?? ''}${call.rawPath}`,
       Bucket: bucket.name,
       Key: key,

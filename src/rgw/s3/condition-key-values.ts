@@ -1,5 +1,5 @@
-// An S3 request's values under the keys that policies' conditions name (S3 user guide, "Bucket policy examples using condition keys").
-// access/condition-keys.ts says which actions carry which key. A value is computed only when a condition asks.
+// The values of condition keys for an S3 request (S3 user guide, "Bucket policy examples using condition keys").
+// access/condition-keys.ts lists the actions that carry each key. A value is computed only when a condition needs it.
 import { carriesKey } from '../access/condition-keys.ts'
 import { globalKey, tagValues } from '../access/global-keys.ts'
 import type { Keys } from '../access/pattern.ts'
@@ -9,16 +9,16 @@ import { parseIsoTime } from '../xml/schema.ts'
 import type { S3Call } from './operation.ts'
 import { parseTagging, type Tag } from './tagging-header.ts'
 
-/** What the request itself does not tell. */
+/** The values that are not part of the request's headers or query. */
 export interface KeyContext {
-  /** The action in question: the call's own, or one that it needs besides. */
+  /** The action being checked: the call's own action, or an additional action that it requires. */
   readonly action: string
   readonly bucketOwner?: string | undefined
-  /** The object that is there. */
+  /** The existing object. */
   readonly head?: Head | undefined
-  /** Those that a document asks for; else those of the header count. */
+  /** The tags from the request's document. Default: the tags in x-amz-tagging. */
   readonly requestTags?: readonly Tag[] | undefined
-  /** Of the object in question. It is not in the query for a copy's source or for an entry of DeleteObjects. */
+  /** The version being accessed. It is not in the query for a copy's source or for an entry of DeleteObjects. */
   readonly versionId?: string | undefined
   /** From the document of CreateBucket. */
   readonly locationConstraint?: string | undefined
@@ -39,7 +39,7 @@ function signatureAge(call: S3Call): string | undefined {
   return at === undefined ? undefined : String(Math.max(0, nowOf(call) - at))
 }
 
-/** BUCKET/KEY, decoded as the copy decodes it. A source with a version also counts without the version. */
+/** Returns BUCKET/KEY, decoded as the copy decodes it. A source with a version also matches without the version. */
 function copySource({ headers }: S3Call): string[] | undefined {
   const [path, version] = headers.get('x-amz-copy-source')?.split('?versionId=') ?? []
   if (path === undefined) return undefined
@@ -61,7 +61,7 @@ const sources: Readonly<Record<string, Source>> = {
   's3:locationconstraint': (_call, { locationConstraint }) => locationConstraint,
   's3:authtype': (call) => {
     if (!isSigned(call)) return undefined
-    // A form is the one POST without a query.
+    // A form is the only POST without a query.
     if (call.method === 'POST' && call.query.names().next().done) return 'POST'
     return call.verified.claim.presigned ? 'REST-QUERY-STRING' : 'REST-HEADER'
   },
@@ -91,7 +91,7 @@ export function requestKeys(call: S3Call, known: KeyContext): Keys {
   const requestTags = (): readonly Tag[] => (tags ??= parseTagging(call.headers.get('x-amz-tagging') ?? ''))
   return (name) => {
     const { access, headers } = call
-    // What an upload needs besides, such as s3:PutObjectAcl, is decided with the upload's keys. Reading a copy's source is not.
+    // An upload's additional actions, such as s3:PutObjectAcl, are evaluated with the upload's keys. Reading a copy's source is not.
     const isCarried = carriesKey(known.action, name) || (!known.action.startsWith('s3:Get') && carriesKey(access.action, name))
     if (!isCarried) return undefined
     if (Object.hasOwn(sources, name)) return [sources[name]?.(call, known) ?? []].flat()

@@ -1,4 +1,4 @@
-// PUT /bucket/key with x-amz-copy-source
+// CopyObject: PUT /bucket/key with x-amz-copy-source
 import type { Head } from '../bucket/layout.ts'
 import type { StoredHead } from '../bucket/versions.ts'
 import { type ChecksumAlgorithm, checksumElement, wantedAlgorithm } from '../checksum/mod.ts'
@@ -53,7 +53,7 @@ export const copyObject: Operation = async (request) => {
   }
   const metadata = {
     ...(metadataDirective === 'COPY' ? from.metadata : given),
-    // As with AWS, it is never copied.
+    // As in AWS, the redirect location is never copied.
     redirect: given.redirect,
     tags: (taggingDirective === 'COPY' ? from.metadata?.tags : given.tags) ?? [],
   }
@@ -66,7 +66,7 @@ export const copyObject: Operation = async (request) => {
   const own = await newObject(call, target, metadata)
   const crypt = await newCrypt(call, target)
   const algorithm = wanted ?? ((from.checksum?.algorithm || undefined) as ChecksumAlgorithm | undefined)
-  // Where each object is a version of its own, a copy takes nothing's place.
+  // In a versioned bucket, copying a named version creates a new version and replaces nothing.
   const inPlace = source.bucket.id === target.id && fromKey === call.key && !(source.versionId !== undefined && target.versioning !== '')
   let head: StoredHead
   if (inPlace) {

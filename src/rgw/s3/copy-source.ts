@@ -1,4 +1,4 @@
-// Copies read their source here: parsed, authorised, checked against its conditions, and hashed on the way like any upload.
+// The source of a copy: parses and authorizes it, checks its preconditions, and hashes its data like an upload.
 
 import { createHash } from 'node:crypto'
 import type { Bucket } from '../bucket/layout.ts'
@@ -21,7 +21,7 @@ export interface CopySource {
   readonly bucket: Bucket
   readonly opened: OpenedObject
   readonly data: ObjectData
-  /** Of its data, where that is encrypted. */
+  /** The encryption key of the source, if it is encrypted. */
   readonly cryptKey: Uint8Array | undefined
   /** The version that the client named, if any. */
   readonly versionId: string | undefined

@@ -1,5 +1,5 @@
-// Cross-origin rules of a bucket: which pages' scripts may send what, and read what of the answer. They protect people's browsers, not
-// the bucket: whether a request is allowed at all is decided by its signature, as ever.
+// CORS rules of a bucket, which control the requests that scripts from other origins can send and the headers that they can read. The rules
+// protect browsers, not the bucket. Authentication and authorization apply as usual.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
@@ -9,10 +9,10 @@ import type { S3Response } from './operation.ts'
 import type { Setting } from './settings.ts'
 
 interface CorsRule {
-  /** Each with one '*' at most. */
+  /** Each origin contains at most one '*'. */
   readonly origins: readonly string[]
   readonly methods: readonly string[]
-  /** In lower case; each with one '*' at most. */
+  /** In lower case. Each header contains at most one '*'. */
   readonly headers: readonly string[]
   readonly exposed: readonly string[]
   readonly maxAgeSeconds: number | undefined
@@ -23,7 +23,7 @@ const RULES_MAX = 100
 /** Each header of a preflight is compared with every allowed header. */
 const PREFLIGHT_HEADERS_MAX = 1000
 
-/** For buckets without rules of their own: a page can upload by a presigned URL, and read the ETag. */
+/** The default for buckets without CORS rules. It lets a page upload with a presigned URL and read the ETag. */
 const anyOrigin: readonly CorsRule[] = [
   { origins: ['*'], methods: METHODS, headers: ['*'], exposed: ['ETag', '*'], maxAgeSeconds: undefined },
 ]
@@ -79,7 +79,7 @@ const ownRules = parsedSetting(corsSetting.name, (document) => rulesOf(parseTrus
 const rulesFor = (bucket: Bucket | undefined, openToAll: boolean): readonly CorsRule[] | undefined =>
   (bucket && ownRules(bucket)) ?? (openToAll ? anyOrigin : undefined)
 
-/** Whether a pattern with one '*' at most stands for a text. */
+/** Whether a pattern with at most one '*' matches a text. */
 function covers(pattern: string, text: string): boolean {
   const star = pattern.indexOf('*')
   if (star < 0) return pattern === text
@@ -103,13 +103,13 @@ export interface CorsCall {
   readonly method: string
   readonly headers: ReadonlyMap<string, string>
   readonly bucket: Bucket | undefined
-  /** Buckets without rules let every origin in. */
+  /** Whether a bucket without CORS rules allows every origin. */
   readonly openToAll: boolean
 }
 
-/** Headers that any answer to a page's request carries, an error too: without them its script learns nothing. */
+/** Returns the CORS headers for any response to a cross-origin request. Errors need them too, or the script cannot read the error. */
 export function corsHeaders({ method: own, headers, bucket, openToAll }: CorsCall): Record<string, string> {
-  // As with S3, a request may ask what a preflight asks.
+  // As in S3, Access-Control-Request-Method is also honoured outside preflights.
   const method = headers.get('access-control-request-method') ?? own
   const origin = headers.get('origin')
   if (origin === undefined) return {}
@@ -119,7 +119,7 @@ export function corsHeaders({ method: own, headers, bucket, openToAll }: CorsCal
   return rule ? answerHeaders(rule, origin, method) : {}
 }
 
-/** Answers OPTIONS, which browsers never sign. @throws S3Error BadRequest, AccessForbidden. */
+/** Responds to a preflight (OPTIONS), which browsers never sign. @throws S3Error BadRequest, AccessForbidden. */
 export function preflight({ headers, bucket, openToAll }: CorsCall): S3Response {
   const origin = headers.get('origin')
   const method = headers.get('access-control-request-method')
@@ -131,7 +131,7 @@ export function preflight({ headers, bucket, openToAll }: CorsCall): S3Response 
     .map((header) => header.trim().toLowerCase())
     .filter((header) => header !== '')
   if (asked.length > PREFLIGHT_HEADERS_MAX)
-    throw new S3Error('BadRequest', `Access-Control-Request-Headers may name at most ${PREFLIGHT_HEADERS_MAX} headers.`)
+    throw new S3Error('BadRequest', `Access-Control-Request-Headers can list at most ${PREFLIGHT_HEADERS_MAX} headers.`)
   const fields = { Method: method, ResourceType: 'OBJECT' }
   const rules = rulesFor(bucket, openToAll)
   if (!rules) throw new S3Error('AccessForbidden', 'CORSResponse: CORS is not enabled for this bucket.', fields)

@@ -1,4 +1,4 @@
-// PUT /bucket
+// CreateBucket: PUT /bucket
 
 import type { pb } from '../../../proto/mod.ts'
 import { ofOwner } from '../access/acl.ts'
@@ -22,7 +22,7 @@ import type { Tag } from './tagging-header.ts'
 
 const isAgain = (error: unknown): boolean => error instanceof S3Error && error.code === 'BucketAlreadyOwnedByYou'
 
-/** What headers say about access to the new bucket. @throws S3Error. */
+/** Reads the ACL and the Object Ownership of the new bucket from the headers. @throws S3Error. */
 async function accessSettings(call: S3Call): Promise<BucketSettings> {
   const { headers, user } = call
   const ownership = headers.get('x-amz-object-ownership')
@@ -82,7 +82,7 @@ async function createAgain(call: S3Call, settings: BucketSettings, asked: Access
 export const createBucket: Operation = async (call) => {
   const { store, user, bucket, body, headers, verified, region } = call
   precheck(call, undefined)
-  // No label of a host's name begins or ends with '-'. Buckets that have such a name already stay usable.
+  // A DNS label cannot start or end with '-'. Existing buckets with such a name remain usable.
   if (!isBucketName(bucket) || (/\.-|-\./.test(bucket) && !(await store.buckets.find(bucket))))
     throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
   refuseHeaders(headers)
@@ -97,7 +97,7 @@ export const createBucket: Operation = async (call) => {
     constraint = configuration.one('LocationConstraint')?.text.trim() ?? ''
     locationConstraint = constraint || undefined
     if (['us-east-1', 'default', region].includes(constraint)) constraint = ''
-    // A client of one region makes buckets there alone, one of us-east-1 everywhere; who does not sign names none.
+    // A client can create buckets only in the region that it signs for. A us-east-1 client or an unsigned request can use any region.
     const signed = verified.claim.scope.region || 'us-east-1'
     if (constraint !== '' && (!/^[\w-]{1,63}$/.test(constraint) || (signed !== constraint && signed !== 'us-east-1'))) {
       throw new S3Error(

@@ -1,4 +1,4 @@
-// POST /bucket/key?uploads
+// CreateMultipartUpload: POST /bucket/key?uploads
 
 import { type ChecksumType, defaultChecksumType, supportsType, wantedAlgorithm } from '../checksum/mod.ts'
 import { S3Error } from '../common/errors.ts'

@@ -1,4 +1,4 @@
-// DELETE /bucket: uploads that are still going on are aborted, objects keep it from being deleted.
+// DeleteBucket: DELETE /bucket. Incomplete multipart uploads are aborted. The request fails if the bucket contains objects.
 import { S3Error } from '../common/errors.ts'
 import { type Operation, ownBucket } from './operation.ts'
 

@@ -1,4 +1,4 @@
-// DELETE /bucket/key
+// DeleteObject: DELETE /bucket/key
 import type { RemoveResult } from '../bucket/versions.ts'
 import { announceRemoval } from './notifications.ts'
 import { bypassOf } from './object-lock.ts'

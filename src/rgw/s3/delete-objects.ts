@@ -1,4 +1,4 @@
-// POST /bucket?delete: up to a thousand keys at once.
+// DeleteObjects: POST /bucket?delete, with up to 1,000 keys.
 import { forEachLimit } from '../../base/mod.ts'
 import { isVersionId } from '../bucket/history.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'

@@ -1,5 +1,5 @@
-// Server-side encryption as clients ask for it: with a key of theirs (SSE-C), of the gateway's (AES256) or of a name (aws:kms); by headers,
-// or by the bucket's default.
+// Server-side encryption with a customer key (SSE-C), the gateway's key (AES256) or a named key (aws:kms). The request headers or the
+// bucket's default select the mode.
 
 import { createHash } from 'node:crypto'
 import type { pb } from '../../../proto/mod.ts'
@@ -23,11 +23,11 @@ type Crypt = pb.RgwCrypt.$Properties | null | undefined
 
 const invalid = (message: string, name: string): S3Error => new S3Error('InvalidArgument', message, { ArgumentName: name })
 
-/** Made once: every GET and PUT looks for them. */
+/** Precomputed, because every GET and PUT looks up these headers. */
 const keyHeaders = new Map([CUSTOMER, COPY_SOURCE].map((prefix) => [prefix, ['algorithm', 'key', 'key-md5'].map((name) => prefix + name)]))
 const [KEY_ID, CONTEXT] = [`${HEADER}-aws-kms-key-id`, `${HEADER}-context`]
 
-/** The key that the client brings along, if any. @throws S3Error InvalidArgument. */
+/** Returns the SSE-C key in the request, if any. @throws S3Error InvalidArgument. */
 function customerKey(headers: ReadonlyMap<string, string>, prefix: string): { key: Uint8Array; md5: string } | undefined {
   const [algorithm, text, md5] = keyHeaders.get(prefix)?.map((name) => headers.get(name)) ?? []
   if (algorithm === undefined && text === undefined && md5 === undefined) return undefined
@@ -79,7 +79,7 @@ export const encryptionSetting: Setting = {
 
 const defaultFor = parsedSetting(encryptionSetting.name, (document) => defaultOf(parseTrustedXml(document, encryptionSetting.root)))
 
-/** What a client may say of the key beside its value; JSON in base64. */
+/** Returns the encryption context, which is a Base64-encoded JSON object. */
 function contextOf(headers: ReadonlyMap<string, string>): string {
   const text = headers.get(CONTEXT)
   if (text === undefined) return ''
@@ -89,18 +89,18 @@ function contextOf(headers: ReadonlyMap<string, string>): string {
   } catch {
     // Refused below.
   }
-  throw invalid('The encryption context must be a JSON object in base64.', `${HEADER}-context`)
+  throw invalid('The encryption context must be a Base64-encoded JSON object.', `${HEADER}-context`)
 }
 
-/** For what can be told without the client's key: one that comes along must be right all the same. @throws S3Error. */
+/** Verifies an SSE-C key if the request has one, for operations that do not require the key. @throws S3Error. */
 export async function checkGivenKey(call: Pick<S3Call, 'headers' | 'keys'>, crypt: Crypt): Promise<void> {
   if (customerKey(call.headers, CUSTOMER)) await objectKey(call, crypt)
 }
 
-/** Whether a request says anything of how its object is to be encrypted. */
+/** Whether a request specifies server-side encryption. */
 export const asksForCrypt = (headers: ReadonlyMap<string, string>): boolean => headers.has(HEADER) || headers.has(`${CUSTOMER}algorithm`)
 
-/** How a new object is to be encrypted, if at all. @throws S3Error. */
+/** Returns the encryption of a new object, or undefined if it is not encrypted. @throws S3Error. */
 export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: Bucket): Promise<ObjectCrypt | undefined> {
   const { headers } = call
   const asked = headers.get(HEADER)
@@ -109,20 +109,21 @@ export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: B
   if (own) {
     if (asked !== undefined)
       throw invalid('Server Side Encryption with Customer provided key is incompatible with the encryption method specified', HEADER)
-    if (standard?.blocked.includes('SSE-C')) throw new S3Error('AccessDenied', 'The bucket does not take objects with keys of customers.')
+    if (standard?.blocked.includes('SSE-C'))
+      throw new S3Error('AccessDenied', 'This bucket blocks uploads that use server-side encryption with customer-provided keys (SSE-C).')
     return { key: own.key, record: { mode: 'SSE-C', keyMd5: own.md5 } }
   }
   const keyId = headers.get(KEY_ID)
-  if (keyId !== undefined && !isHeaderText(keyId)) throw invalid('A KMS key id must consist of printable ASCII characters.', KEY_ID)
+  if (keyId !== undefined && !isHeaderText(keyId)) throw invalid('A KMS key ID must consist of printable ASCII characters.', KEY_ID)
   if (asked === undefined) {
-    if (keyId !== undefined) throw invalid(`${HEADER}-aws-kms-key-id needs ${HEADER}: aws:kms.`, HEADER)
+    if (keyId !== undefined) throw invalid(`The ${HEADER}-aws-kms-key-id header requires ${HEADER}: aws:kms.`, HEADER)
     if (!standard && !headers.has(CONTEXT)) return undefined
   }
-  if (headers.has(CONTEXT) && asked !== 'aws:kms') throw invalid(`${HEADER}-context needs ${HEADER}: aws:kms.`, HEADER)
+  if (headers.has(CONTEXT) && asked !== 'aws:kms') throw invalid(`The ${HEADER}-context header requires ${HEADER}: aws:kms.`, HEADER)
   const mode = asked === undefined ? standard?.mode : MODES.find((one) => one === asked)
   if (!mode) throw invalid('The encryption method specified is not supported', HEADER)
-  if (mode === 'AES256' && keyId !== undefined) throw invalid(`${HEADER}-aws-kms-key-id needs ${HEADER}: aws:kms.`, HEADER)
-  // The default's key is also meant where the request names none.
+  if (mode === 'AES256' && keyId !== undefined) throw invalid(`The ${HEADER}-aws-kms-key-id header requires ${HEADER}: aws:kms.`, HEADER)
+  // The bucket's default key also applies if the request names the mode but no key.
   const id = mode === 'AES256' ? '' : keyId || (standard?.mode === mode && standard.keyId) || DEFAULT_KEY_ID
   const context = mode === 'AES256' ? '' : contextOf(headers)
   const { key, ...sealed } = await call.keys.create(id, context)
@@ -130,7 +131,10 @@ export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: B
   return { key, record: { mode, keyId: id, ...sealed, context, bucketKey: mode === 'aws:kms' && bucketKey } }
 }
 
-/** What an object's data is encrypted with; undefined when it is not. @param prefix of the headers with the client's key. @throws S3Error InvalidRequest. */
+/**
+ * Returns an object's key, or undefined if it is not encrypted. @param prefix the prefix of the SSE-C headers. @throws S3Error
+ * InvalidRequest.
+ */
 export async function objectKey(call: Pick<S3Call, 'headers' | 'keys'>, crypt: Crypt, prefix = CUSTOMER): Promise<Uint8Array | undefined> {
   const own = customerKey(call.headers, prefix)
   if (crypt?.mode !== 'SSE-C') {
@@ -155,7 +159,7 @@ export async function objectKey(call: Pick<S3Call, 'headers' | 'keys'>, crypt: C
 /** Earlier releases stored key ids that no header can hold. Responses percent-encode the offending characters. */
 const keyIdHeader = (id: string): string => (isHeaderText(id) ? id : id.toWellFormed().replace(/[^ -~]+/g, encodeURIComponent))
 
-/** What an answer says of an object's encryption. */
+/** Returns the response headers that describe an object's encryption. */
 export function cryptHeaders(crypt: Crypt): Record<string, string> {
   if (!crypt) return {}
   if (crypt.mode === 'SSE-C') return { [`${CUSTOMER}algorithm`]: 'AES256', [`${CUSTOMER}key-MD5`]: crypt.keyMd5 ?? '' }

@@ -1,4 +1,4 @@
-// GET /bucket/key?attributes
+// GetObjectAttributes: GET /bucket/key?attributes
 
 import type { OpenedObject } from '../bucket/objects.ts'
 import { classOf } from '../bucket/storage-classes.ts'
@@ -15,7 +15,7 @@ const known = new Set(['ETag', 'Checksum', 'ObjectParts', 'StorageClass', 'Objec
 
 const PARTS_MAX = 1000
 
-/** As Ceph's gateway it lists parts without checksums too, where AWS only counts them. */
+/** Like Ceph's gateway, this also lists parts that have no checksum. AWS only counts them. */
 function partsOf({ head, parts: all }: OpenedObject, marker: number, max: number): XmlNode {
   const algorithm = head.checksum?.algorithm as ChecksumAlgorithm | undefined
   const left = all.filter(({ number }) => (number ?? 0) > marker)

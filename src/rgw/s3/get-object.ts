@@ -1,4 +1,4 @@
-// GET and HEAD /bucket/key
+// GetObject and HeadObject: GET and HEAD /bucket/key
 
 import { keyStream } from '../bucket/key-stream.ts'
 import type { Bucket } from '../bucket/layout.ts'
@@ -17,7 +17,7 @@ import { checkRead, notModifiedHeaders, rangeHolds } from './preconditions.ts'
 import { checkReadable, classHeaders } from './restore-object.ts'
 import { versionHeaders } from './version-ids.ts'
 
-/** A Range header of one range; undefined when it is none that S3 heeds. */
+/** Parses a Range header with a single range. Returns undefined for a header that S3 ignores. */
 export function parseRange(text: string | undefined): { first: number | undefined; last: number | undefined } | undefined {
   const m = /^bytes=(\d{0,15})-(\d{0,15})$/.exec(text?.replaceAll(' ', '') ?? '')
   if (!m || (m[1] === '' && m[2] === '')) return undefined
@@ -67,7 +67,7 @@ function partNumberOf({ query, headers }: S3Call): number | undefined {
   return n
 }
 
-/** How many parts there are, and the checksum of this one. */
+/** Returns the headers with the part count and the checksum of one part. */
 function partHeaders({ head, parts }: OpenedObject, number: number, checksum: boolean): Record<string, string> {
   const value = checksum && parts[number - 1]?.checksum
   const { algorithm, type } = head.checksum ?? {}
@@ -94,7 +94,7 @@ function responseHeaders(
   if (partNumber !== undefined && head.parts > 0) Object.assign(headers, partHeaders(opened, partNumber, checksum))
   Object.assign(headers, versionHeaders(versionId), lockHeaders(call, bucket, opened), cryptHeaders(head.crypt), classHeaders(call, head))
   if (call.query.get('versionId') === undefined) Object.assign(headers, expirationHeader(bucket, call.key, head))
-  // As with AWS: else anybody could make an address at which a public object passes for something else.
+  // As in AWS. Otherwise any client could build a URL that serves a public object as a different type.
   if (call.access.requester.uid === undefined && [...call.query.names()].some((name) => name.startsWith('response-')))
     throw new S3Error('InvalidRequest', 'Request specific response headers cannot be used for anonymous GET requests.')
   applyOverrides(headers, call.query)
@@ -102,7 +102,7 @@ function responseHeaders(
   return headers
 }
 
-/** The bytes asked for. A range of another version than the one that is here would be spliced into it: then it is all of this one. */
+/** Returns the requested range. If If-Range does not match, returns the whole object, so that the client does not mix two versions. */
 function spanFor({ headers }: S3Call, opened: OpenedObject, partNumber: number | undefined): Span {
   if (partNumber !== undefined) return partSpan(opened, partNumber)
   return spanOf(rangeHolds(headers, opened.head) ? headers.get('range') : undefined, opened.head.size)
@@ -123,7 +123,7 @@ export const getObject: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const conditional = headers.has('if-none-match') || headers.has('if-modified-since')
   if (conditional) {
-    // Most often the answer is 304: the data is read only when it is needed.
+    // The response is usually 304, so the data is read only if it is needed.
     const { head } = await openObject(call, bucket, undefined)
     if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
   }

@@ -1,4 +1,4 @@
-// Grants as clients send them: x-amz-acl, x-amz-grant-* and the document of PUT ?acl. Users are looked up, by id or by e-mail.
+// Parses the grants in x-amz-acl, x-amz-grant-* and the document of PUT ?acl. Users are looked up by ID or by email address.
 import { cannedAcl, type Grant, groupOf, isPublicAcl, type Permission, permissions } from '../access/acl.ts'
 import { accessOf, isBlocked } from '../bucket/access.ts'
 import type { Bucket } from '../bucket/layout.ts'
@@ -72,7 +72,7 @@ function headerGrants(text: string, permission: Permission): NamedGrant[] {
   return found
 }
 
-/** What headers grant; undefined when they say nothing of it. @throws S3Error. */
+/** Returns the grants in the headers, or undefined if the request has no ACL headers. @throws S3Error. */
 export async function grantsOfHeaders(call: S3Call, owner: string, bucketOwner: string): Promise<Grant[] | undefined> {
   const canned = call.headers.get('x-amz-acl')
   const given = Object.entries(grantHeaders).flatMap(([name, permission]) => {

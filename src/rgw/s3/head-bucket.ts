@@ -1,11 +1,11 @@
-// HEAD /bucket
+// HeadBucket: HEAD /bucket
 import type { Bucket } from '../bucket/layout.ts'
 import { allVersions } from '../bucket/list-versions.ts'
 import { Query } from '../request/request.ts'
 import { isAllowed } from './authorize.ts'
 import { type Operation, ownBucket, regionOf, type S3Call } from './operation.ts'
 
-/** Ceph's `read-stats`; it costs a listing of the bucket. */
+/** Ceph's `read-stats` extension, which lists the whole bucket. */
 async function statsOf({ store }: S3Call, bucket: Bucket): Promise<Record<string, number>> {
   let [objects, bytes] = [0, 0]
   for await (const { entry, marker } of allVersions(store.context, store.index, bucket)) {

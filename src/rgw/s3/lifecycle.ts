@@ -1,4 +1,4 @@
-// Lifecycle rules of a bucket: ?lifecycle, and what answers say of an object's end.
+// The ?lifecycle operations, and the response headers that report when an object expires or an upload is aborted.
 
 import { newTag } from '../bucket/context.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
@@ -26,7 +26,7 @@ export const getLifecycle: Operation = async (call) => {
   return { ...(await getSetting(lifecycle)(call)), headers: { [MINIMUM]: minimum && new TextDecoder().decode(minimum) } }
 }
 
-/** Rules without an id are given one, as with AWS. */
+/** As in AWS, a rule without an ID receives a generated one. */
 export const putLifecycle: Operation = async (call) => {
   await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
@@ -51,14 +51,14 @@ export const putLifecycle: Operation = async (call) => {
   return { status: 200, headers: { [MINIMUM]: minimum } }
 }
 
-/** Of the newest version, when a rule is going to remove it. Answers count real days, however short `rgw_lc_debug_interval` makes them. */
+/** Returns x-amz-expiration if a rule will expire the current version. The date uses real days, regardless of `rgw_lc_debug_interval`. */
 export function expirationHeader(bucket: Bucket, key: string, head: Head): Record<string, string> {
   const about = activeRules(bucket).filter((rule) => appliesTo(rule, key, head.size) && hasTags(rule, head.metadata?.tags))
   const expiry = expiryOf(about, head.mtimeMs, 0)
   return expiry ? { 'x-amz-expiration': `expiry-date="${httpTime(expiry.atMs)}", rule-id="${encodeURIComponent(expiry.rule.id)}"` } : {}
 }
 
-/** Of an upload, when a rule is going to abort it. */
+/** Returns the x-amz-abort-* headers if a rule will abort the upload. */
 export function abortHeaders(bucket: Bucket, key: string, startedMs: number): Record<string, string> {
   const [first] = activeRules(bucket)
     .flatMap(({ id, prefix, uploadDays }) => (uploadDays && key.startsWith(prefix) ? [{ id, atMs: dueMs(startedMs, uploadDays, 0) }] : []))

@@ -1,4 +1,4 @@
-// GET /
+// ListBuckets: GET /
 import { forEachLimit } from '../../base/mod.ts'
 import { wholeNumber } from '../request/request.ts'
 import { xmlDocument } from '../xml/mod.ts'
@@ -9,11 +9,11 @@ import { isoTime, type Operation, ownerNode } from './operation.ts'
 const MAX_BUCKETS = 10_000
 const AT_A_TIME = 16
 
-/** All of them, unless the client asks for pages. */
+/** Returns all buckets, unless the client requests pagination. */
 export const listBuckets: Operation = async (call) => {
   const { store, user, query } = call
   const isSigned = call.access.requester.uid !== undefined
-  // Whoever has not signed owns none; as with Ceph's gateway, that is an answer, by which people see that it runs.
+  // As in Ceph's gateway, an anonymous request receives an empty list. Users rely on that to check that the gateway is running.
   if (isSigned) permit(call, undefined)
   else call.access.decided = true
   const prefix = query.get('prefix') ?? ''
@@ -22,7 +22,7 @@ export const listBuckets: Operation = async (call) => {
   const range = token === undefined ? { prefix } : { prefix, after: parseToken(token) }
   const wanted = query.get('bucket-region')
   const listed = isSigned ? await store.buckets.list(user.uid, range, wanted ? undefined : max + 1) : []
-  // Regions are in the buckets' own records: as with AWS, only who asks for more than the plain list is told them.
+  // Regions require reading each bucket's record. As in AWS, they are returned only if the request has parameters.
   const regions = new Map<string, string>()
   if (wanted || prefix || token || query.has('max-buckets')) {
     await forEachLimit(

@@ -1,4 +1,4 @@
-// GET /bucket?uploads
+// ListMultipartUploads: GET /bucket?uploads
 
 import { listUploads } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'

@@ -1,4 +1,4 @@
-// GET /bucket?versions
+// ListObjectVersions: GET /bucket?versions
 
 import { type ListedVersion, listVersions } from '../bucket/list-versions.ts'
 import { classOf } from '../bucket/storage-classes.ts'
@@ -63,7 +63,7 @@ export const listObjectVersions: Operation = async (call) => {
       Delimiter: delimiter === '' ? undefined : encode(delimiter),
       EncodingType: encoding,
       IsTruncated: truncated,
-      // Both kinds in one order, as some clients take them.
+      // Versions and delete markers are interleaved, because some clients depend on that order.
       '': versions.map((version) => ({ [version.marker ? 'DeleteMarker' : 'Version']: shown(version) })),
       CommonPrefixes: commonPrefixes.map((one) => ({ Prefix: encode(one) })),
     }),

@@ -1,4 +1,4 @@
-// GET /bucket: ListObjects, versions 1 and 2.
+// ListObjects and ListObjectsV2: GET /bucket
 
 import { type Listing, listObjects } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'
@@ -10,7 +10,7 @@ import { restoreStatus } from './restore-object.ts'
 
 const MAX_KEYS = 1000
 
-/** One lookup per owner that occurs. */
+/** Returns the display names of owners, with one lookup per distinct owner. */
 export async function ownerNames(call: S3Call, owners: Iterable<string>): Promise<Map<string, string>> {
   const names = new Map([[call.user.uid, call.user.displayName]])
   for (const owner of owners) {
@@ -38,7 +38,7 @@ const prefixes = ({ commonPrefixes }: Listing, encoding: string | undefined): Xm
 
 export function listParameters(call: S3Call): { prefix: string; delimiter: string; max: number; encoding: 'url' | undefined } {
   const { query } = call
-  // Ceph's: any order will do, so this one does.
+  // Ceph's allow-unordered extension permits any order, so the sorted order is returned.
   if (query.get('allow-unordered') === 'true' && query.get('delimiter'))
     throw new S3Error('InvalidArgument', 'allow-unordered cannot be used with a delimiter.', { ArgumentName: 'allow-unordered' })
   return {
@@ -61,7 +61,7 @@ export const listObjectsV1: Operation = async (call) => {
       Name: bucket.name,
       Prefix: encode(prefix),
       Marker: encode(marker),
-      // Without a delimiter the last key serves; some clients look for this element all the same.
+      // Without a delimiter, clients can use the last key. Some clients still require this element.
       NextMarker: listing.truncated ? encode(listing.last) : undefined,
       MaxKeys: max,
       Delimiter: delimiter === '' ? undefined : encode(delimiter),
@@ -73,7 +73,7 @@ export const listObjectsV1: Operation = async (call) => {
   }
 }
 
-// A token is the last name shown. The letter before it is the token's version.
+// A token is a format version character, followed by the last returned name in Base64.
 export const tokenOf = (last: string): string => `1${Buffer.from(last, 'utf8').toString('base64url')}`
 export function parseToken(token: string): string {
   const text = Buffer.from(token.slice(1), 'base64url').toString('utf8')

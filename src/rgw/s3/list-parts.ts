@@ -1,4 +1,4 @@
-// GET /bucket/key?uploadId
+// ListParts: GET /bucket/key?uploadId
 
 import { classOf } from '../bucket/storage-classes.ts'
 import { type ChecksumAlgorithm, checksumElement } from '../checksum/mod.ts'
@@ -32,7 +32,7 @@ export const listParts: Operation = async (call) => {
       Owner: ownerNode(upload.owner, names.get(upload.owner) ?? ''),
       StorageClass: classOf(upload),
       PartNumberMarker: marker,
-      // None behind the last part: the paginator of the SDK for JavaScript goes on while there is one, whatever IsTruncated says.
+      // Omitted after the last part, because the JavaScript SDK's paginator continues while it is present, regardless of IsTruncated.
       NextPartNumberMarker: parts.at(-1)?.number ?? (query.has('part-number-marker') ? undefined : 0),
       MaxParts: max,
       IsTruncated: truncated && max > 0,

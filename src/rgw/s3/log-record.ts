@@ -1,11 +1,11 @@
-// A request as a line of its bucket's access log, in the 26 fields of S3's user guide ("Amazon S3 server access log format").
+// Access log records: formats a request as the 26 fields in S3's user guide ("Amazon S3 server access log format").
 import { isBytes } from '../../base/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { targetOf } from '../logs/target.ts'
 import { subResourceOf } from './mod.ts'
 import { encodeKey, type S3Call, type S3Response } from './operation.ts'
 
-/** Where the log has another word than the query. */
+/** The sub-resources whose name in the log differs from their name in the query. */
 const resources: Readonly<Record<string, string>> = {
   delete: 'MULTI_OBJECT_DELETE',
   logging: 'LOGGING_STATUS',
@@ -23,7 +23,7 @@ function operationOf({ method, key, query, headers }: S3Call): string {
   return `${verb}.${resources[sub] ?? sub.replaceAll('-', '_').toUpperCase()}`
 }
 
-// Nothing that a client sends may end a field or a line.
+// Client input is escaped, so that it cannot end a field or a line.
 const word = (value: string | number | undefined): string =>
   value
     ? String(value)
@@ -37,7 +37,7 @@ function timeOf(ms: number): string {
   return `[${day}/${month}/${year}:${time} +0000]`
 }
 
-/** Whoever reads a log must not find URLs in it that still work. */
+/** Signatures and tokens are masked, so that the log contains no usable presigned URLs. */
 function uriOf({ rawPath, query }: S3Call): string {
   const pairs = [...query.names()].map((name): [string, string] => [
     name,
@@ -46,7 +46,7 @@ function uriOf({ rawPath, query }: S3Call): string {
   return pairs.length === 0 ? rawPath : `${rawPath}?${new URLSearchParams(pairs)}`
 }
 
-/** Bytes of the answer's body, and of the whole object that the request was about. */
+/** Returns the size of the response body and the size of the whole object. */
 function sizesOf(call: S3Call, { body, length, headers }: S3Response): [sent: number, object: string | number | undefined] {
   const bytes = length ?? (typeof body === 'string' || isBytes(body) ? Buffer.byteLength(body) : 0)
   const read = headers?.['accept-ranges'] && (String(headers['content-range'] ?? '').split('/')[1] ?? bytes)
@@ -54,8 +54,8 @@ function sizesOf(call: S3Call, { body, length, headers }: S3Response): [sent: nu
   return [call.method === 'HEAD' ? 0 : bytes, read ?? written]
 }
 
-/** Adds a call to its bucket's log, if that has one. @param door REST, WEBSITE or SWIFT. */
-export function logCall(call: S3Call, door: string, startedMs: number, outcome: S3Response | S3Error): void {
+/** Records a call in its bucket's access log, if logging is enabled. @param protocol REST, WEBSITE or SWIFT. */
+export function logCall(call: S3Call, protocol: string, startedMs: number, outcome: S3Response | S3Error): void {
   const { bucket, requester, peer } = call.access
   const target = bucket && targetOf(bucket)
   if (!target) return
@@ -70,7 +70,7 @@ export function logCall(call: S3Call, door: string, startedMs: number, outcome: 
     word(peer.address),
     word(requester.uid),
     id,
-    `${door}.${operationOf(call)}`,
+    `${protocol}.${operationOf(call)}`,
     word(encodeKey(key, 'url')),
     phrase(`${method} ${uriOf(call)} HTTP/1.1`),
     outcome.status,

@@ -1,4 +1,4 @@
-// Access logs of buckets: GET and PUT of `?logging`, Ceph's POST that writes a log out at once, and the delivery of a log as an object.
+// Bucket access logging: GET and PUT of `?logging`, Ceph's POST that flushes a log, and the delivery of log objects.
 
 import { assert } from '../../base/mod.ts'
 import { LOG_SERVICE } from '../access/principals.ts'
@@ -31,7 +31,7 @@ export const putBucketLogging: Operation = async (call) => {
       target.prefix,
       store.context.env.clock.now(),
     )
-  // This request's own record goes where the log goes from now on.
+  // This request is logged under the new configuration.
   call.access.bucket = await updateBucket(call, (bucket) => withSetting(bucket, LOGGING.name, target && body))
   await call.logs.roll(source.id)
   return { status: 200 }
@@ -42,7 +42,9 @@ export const flushBucketLogging: Operation = async (call) => {
   return { status: 200, body: xmlDocument('PostBucketLoggingOutput', { FlushedLoggingObject: key }) }
 }
 
-/** A log is its target's owner's, and is encrypted and announced as other objects there are. @returns its key. @throws S3Error. */
+/**
+ * Writes a log object. It belongs to the target's owner, and is encrypted and published like any object. @returns its key. @throws S3Error.
+ */
 export async function deliverLog(
   { store, keys, region }: Pick<S3Call, 'store' | 'keys' | 'region'>,
   { source, firstMs, lines }: Batch,

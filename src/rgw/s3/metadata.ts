@@ -1,4 +1,4 @@
-// Object metadata between headers and records: standard headers, x-amz-meta-*, tags, checksums.
+// Object metadata: converts between headers and records for standard headers, x-amz-meta-*, tags and checksums.
 import type { Head, Metadata } from '../bucket/layout.ts'
 import { type ChecksumAlgorithm, checksumHeader } from '../checksum/mod.ts'
 import { S3Error } from '../common/errors.ts'
@@ -20,7 +20,7 @@ const standardFields = Object.entries(standard)
 export const REDIRECT = 'x-amz-website-redirect-location'
 const REDIRECT_MAX_BYTES = 2048
 
-// aws-chunked is how the body travelled, not what it is.
+// aws-chunked describes the transfer, not the stored content.
 const withoutChunked = (encoding: string): string =>
   encoding
     .split(',')
@@ -28,7 +28,7 @@ const withoutChunked = (encoding: string): string =>
     .join(',')
     .trim()
 
-/** RFC 2047 words, as clients send what is not ASCII, one or several in a row; left alone when it is none, or not UTF-8. */
+/** Decodes RFC 2047 encoded words, which clients use for non-ASCII text. Other text, and words that are not UTF-8, are left unchanged. */
 function decodeWords(value: string): string {
   return value.replace(/=\?utf-8\?[bq]\?[^?]*\?=(?:\s+=\?utf-8\?[bq]\?[^?]*\?=)*/gi, (words) => {
     const bytes = words.split(/\s+/).map((word) => {
@@ -90,7 +90,7 @@ export function checkTags(tags: Tag[], of: 'Object' | 'Bucket' = 'Object'): Tag[
 const encodeWord = (value: string): string =>
   /^[\t -~]*$/.test(value) ? value : `=?UTF-8?B?${Buffer.from(value, 'utf8').toString('base64')}?=`
 
-// Headers are latin1: UTF-8 goes as its bytes, which is what clients read back; control characters cannot go at all.
+// Headers are written as Latin-1, so UTF-8 text is converted to its bytes, which clients expect. Control characters become spaces.
 export const headerText = (value: string): string =>
   /^[ -~]*$/.test(value) ? value : Buffer.from(value.replace(/\p{Cc}/gu, ' '), 'utf8').toString('latin1')
 
@@ -116,7 +116,7 @@ export function objectHeaders(head: Head, options: { checksum: boolean }): Recor
 }
 
 const overrides = ['content-type', 'content-language', 'expires', 'cache-control', 'content-disposition', 'content-encoding']
-/** response-content-type=... and the like of a GET's query. */
+/** Applies the response-* parameters of a GET, such as response-content-type. */
 export function applyOverrides(headers: Record<string, string>, query: { get(name: string): string | undefined }): void {
   for (const name of overrides) {
     const value = query.get(`response-${name}`)

@@ -1,4 +1,4 @@
-// Finds the operation that a request asks for: by level (service, bucket, object), method and sub-resource.
+// The S3 router: selects an operation by level (service, bucket or object), method and sub-resource.
 
 import { S3Error } from '../common/errors.ts'
 import { subResources } from '../common/sub-resources.ts'
@@ -142,7 +142,7 @@ export const objectOperations = {
 
 const find = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined => (Object.hasOwn(table, name) ? table[name] : undefined)
 
-/** Looks like a sub-resource, and is none of the parameters that clients send empty. */
+/** Whether a parameter looks like a sub-resource, and is not one of the parameters that clients send with an empty value. */
 const isBareWord = (query: Query, name: string): boolean =>
   query.get(name) === '' && /^(?!x-|versionId$|partNumber$)[a-z][A-Za-z-]*$/.test(name)
 
@@ -150,18 +150,18 @@ const methods = new Set(['GET', 'HEAD', 'PUT', 'POST', 'DELETE'])
 
 export interface Route {
   readonly operation: Operation
-  /** What policies call it. */
+  /** The action as policies name it. */
   readonly action: string
-  /** May take longer than clients wait for a first byte. */
+  /** Whether the operation may take longer than clients wait for the first byte. */
   readonly slow: boolean
 }
 
-/** '' for none. A HEAD of a part or an upload is a HEAD of the object. */
+/** Returns the request's sub-resource, or '' if it has none. A HEAD of a part or an upload is a HEAD of the object. */
 export function subResourceOf(method: string, query: Query): string {
-  // GetPart, which would pass for ListParts.
+  // GetPart would otherwise be routed to ListParts.
   if (query.has('uploadId') && query.has('part')) return 'part'
   if (method !== 'HEAD') for (const name of query.names()) if (subResources.has(name)) return name
-  // A setting that is newer than this gateway: taken for the plain operation, its DELETE would remove the bucket or the object.
+  // An unknown sub-resource must not be routed to the plain operation, or its DELETE would remove the bucket or the object.
   if (method === 'PUT' || method === 'DELETE') for (const name of query.names()) if (isBareWord(query, name)) return name
   return ''
 }

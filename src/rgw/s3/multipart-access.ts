@@ -30,7 +30,7 @@ export const initiatorOf = ({ initiator, owner }: pb.RgwUpload): string => (init
 const isOwnUpload = (who: Requester, { initiator, owner }: pb.RgwUpload): boolean =>
   who.uid === owner || initiator === UNSIGNED || initiator === initiatorId(who)
 
-/** What a new upload records for the decisions below. */
+/** Returns the fields that a new upload records for later access decisions. */
 export const accessRecord = ({ access, headers }: S3Call): { initiator: string | undefined; policyHeaders: pb.RgwPair.$Properties[] } => ({
   initiator: initiatorId(access.requester) ?? UNSIGNED,
   policyHeaders: [...headers]
@@ -45,7 +45,7 @@ const noSuchUpload = (call: S3Call): S3Error => new S3Error('NoSuchUpload', unde
 export async function uploadToManage(call: S3Call): Promise<{ bucket: Bucket; upload: pb.RgwUpload | undefined }> {
   const bucket = await expectedBucket(call)
   const upload = await call.store.multipart.find(bucket, call.key, uploadIdOf(call))
-  // An initiator that repeats its abort must learn that the upload is gone.
+  // An initiator that repeats its abort must learn that the upload no longer exists.
   if (!upload && !isAllowed(call, bucket, {}) && isAllowed(call, bucket, { action: 's3:PutObject' })) {
     checkNotDenied(call, bucket, {})
     throw noSuchUpload(call)
@@ -61,7 +61,7 @@ export async function uploadToWrite(call: S3Call): Promise<{ bucket: Bucket; upl
   const upload = await call.store.multipart.find(bucket, call.key, uploadIdOf(call))
   const headers = new Map([...call.headers].filter(([name]) => !describesObject(name)))
   for (const { name, value } of upload?.policyHeaders ?? []) headers.set(name ?? '', value ?? '')
-  // Without an upload nothing can be written: the answer is NoSuchUpload, or the result of an earlier completion.
+  // Without an upload nothing can be written. The response is NoSuchUpload, or the result of an earlier completion.
   if (upload) permit({ ...call, headers }, bucket, { relation: isOwnUpload(call.access.requester, upload) ? undefined : 'stranger' })
   else permitDespite(call, bucket, isRecordedKey)
   return { bucket, upload }

@@ -1,5 +1,5 @@
-// Settings of which a bucket has many, each with an id (`?analytics&id=ID` and the like): kept and returned. AWS would write reports or
-// move objects by them; there is nothing here that they could change.
+// Bucket configurations that are identified by an ID, such as `?analytics&id=ID`. They are stored and returned, but have no effect. AWS
+// would write reports or move objects based on them.
 import { compareUtf8 } from '../../base/mod.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
@@ -15,7 +15,7 @@ const PAGE = 100
 const EACH_MAX = 1000
 
 export interface NamedSetting {
-  /** As the query names it. */
+  /** The name of the sub-resource. */
   readonly name: string
   /** The root element of each document. */
   readonly root: DocumentRoot
@@ -44,7 +44,7 @@ function idOf({ query }: S3Call): string {
 const absent = (call: S3Call): S3Error =>
   new S3Error('NoSuchConfiguration', undefined, { BucketName: call.bucket, ConfigurationId: call.query.get('id') ?? '' })
 
-/** One with `id`; a page of all without. */
+/** Returns one configuration if the request has an `id`, and a page of configurations otherwise. */
 export const getNamed =
   (setting: NamedSetting): Operation =>
   async (call) => {
@@ -76,7 +76,8 @@ export const putNamed =
     const id = idOf(call)
     const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
     const document = parseXml(body, setting.root)
-    if (document.must('Id').text !== id) throw new S3Error('InvalidArgument', 'The id of the document is not that of the request.')
+    if (document.must('Id').text !== id)
+      throw new S3Error('InvalidArgument', 'The Id element in the document does not match the id parameter of the request.')
     await updateBucket(call, (bucket) => {
       const ids = idsOf(bucket, setting)
       if (!ids.includes(id) && ids.length >= EACH_MAX) throw new S3Error('TooManyConfigurations')

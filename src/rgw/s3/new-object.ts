@@ -1,4 +1,4 @@
-// Whose a new object is, who else is granted something on it, what keeps it and where it goes: by the bucket's settings, and what the request says.
+// The owner, ACL, lock and storage class of a new object, as determined by the request and the bucket's settings.
 
 import type { pb } from '../../../proto/mod.ts'
 import { type Grant, ofOwner } from '../access/acl.ts'
@@ -14,7 +14,7 @@ import type { Tag } from './tagging-header.ts'
 
 export interface NewObject {
   readonly owner: string
-  /** Undefined: open to the object's owner and to the bucket's. */
+  /** Undefined if the object owner and the bucket owner have access. */
   readonly acl: pb.RgwAcl.$Properties | undefined
   readonly lock: Lock | undefined
   readonly placement: Placement | undefined
@@ -30,7 +30,8 @@ export const tagsOfMetadata = ({ tags }: Metadata): Tag[] =>
   (tags ?? []).map(({ name, value }) => ({ name: name ?? '', value: value ?? '' }))
 
 /**
- * Tags, a lock and an ACL each need an action of their own beside s3:PutObject (S3 user guide, "Required permissions for Amazon S3 API operations").
+ * Tags, a lock and an ACL each require their own action in addition to s3:PutObject (S3 user guide, "Required permissions for Amazon S3 API
+ * operations").
  * @throws S3Error.
  */
 export async function newObject(call: S3Call, bucket: Bucket, metadata: Metadata): Promise<NewObject> {
@@ -56,7 +57,7 @@ const sharesObject = (grants: readonly Grant[], writer: string, bucket: Bucket):
 async function ownerAndAcl(call: S3Call, bucket: Bucket, asked: AccessScope): Promise<Pick<NewObject, 'owner' | 'acl'>> {
   const { uid, admin } = call.access.requester
   const { ownership } = accessOf(bucket)
-  // What nobody has signed is the bucket owner's: somebody must be able to read it.
+  // An anonymous upload belongs to the bucket owner, so that at least one user can read it.
   const writer = ownership === 'BucketOwnerEnforced' ? bucket.owner : (uid ?? bucket.owner)
   const given = hasAclHeaders(call.headers) ? await grantsOfHeaders(call, writer, bucket.owner) : undefined
   if (given) {
@@ -68,6 +69,6 @@ async function ownerAndAcl(call: S3Call, bucket: Bucket, asked: AccessScope): Pr
   if (ownership === 'BucketOwnerPreferred' && call.headers.get('x-amz-acl') === 'bucket-owner-full-control')
     return { owner: bucket.owner, acl: undefined }
   if (given) return { owner: writer, acl: aclRecord(given) }
-  // An admin writes in others' buckets for them.
+  // An admin writes to another user's bucket on behalf of its owner, who keeps access.
   return { owner: writer, acl: writer === bucket.owner || admin ? undefined : aclRecord([ofOwner(writer)]) }
 }

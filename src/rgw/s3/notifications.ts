@@ -1,4 +1,4 @@
-// Bucket notifications: their configuration (?notification), and what operations say of the changes that they make.
+// Bucket notifications: the ?notification operations, and the helpers with which other operations publish events.
 
 import type { Bucket } from '../bucket/layout.ts'
 import { withSetting } from '../bucket/settings.ts'
@@ -13,7 +13,7 @@ import type { Operation, S3Call } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 256 << 10
 
-/** Tells those who want to hear of it; durable once resolved. @param event ObjectCreated:Put and the like. */
+/** Publishes an event to its subscribers. Durable once resolved. @param event an event name such as ObjectCreated:Put. */
 export async function announce(
   call: S3Call,
   bucket: Bucket,
@@ -24,7 +24,7 @@ export async function announce(
   if (events.isHeard(bucket)) await events.announce(call, bucket, event, { ...change, key: change.key ?? call.key })
 }
 
-/** @param removed what has come of it. */
+/** Publishes the event of a deletion. @param asked the version ID in the request. @param removed the result of the deletion. */
 export const announceRemoval = (
   call: S3Call,
   bucket: Bucket,

@@ -1,7 +1,8 @@
-// Opens an object to read its data, within the memory budget: for GET, copies, Select and Swift.
+// Opens an object to read its data within the memory budget, for GET, copies, Select and Swift.
 //
-// A PUT replaces an object's head at once, whereas its stripes stay readable. The data in the head is therefore read in the same operation as the
-// metadata. Only when memory is short is it read again later; that read fails if the object has been replaced, and never returns other data.
+// A PUT replaces an object's head immediately, whereas its stripes stay readable. The data in the head is therefore read in the same
+// operation as the metadata. It is read again later only if memory is short. That read fails if the object has been replaced, and never
+// returns other data.
 import { EMPTY_BYTES, markExclusive, releaseBuffer } from '../../base/mod.ts'
 import type { OpenedObject } from '../bucket/heads.ts'
 import { decrypted } from '../bucket/key-stream.ts'
@@ -13,7 +14,7 @@ import type { S3Call } from './operation.ts'
 /** How long a request waits for the memory to read a head in one piece. */
 const HEAD_TIMEOUT_MS = 2000
 const SMALL_BYTES = 512 << 10
-/** What the manifest of a multipart object holds in memory for each part. */
+/** The memory that the manifest of a multipart object uses for each part. */
 const PART_BYTES = 200
 /** A head has at most this many bytes, whatever the stripe size was when it was written. */
 export const HEAD_MAX_BYTES = 64 << 20
@@ -49,7 +50,7 @@ async function openWithData(call: S3Call, bucket: Bucket, wanted: ExpectedRange,
   return opened
 }
 
-/** `length` bytes have been charged. Afterwards only the data that was read is. */
+/** The caller has charged `length` bytes. On return, only the data that was read remains charged. */
 async function openCharged(call: S3Call, bucket: Bucket, offset: number, length: number, asked?: AccessScope): Promise<OpenedObject> {
   try {
     const opened = await openObject(call, bucket, { offset, length }, asked)
@@ -83,8 +84,8 @@ export class ObjectData {
   }
 
   /**
-   * Bytes [from, to). A chunk counts against the budget until the next is requested, and belongs to the caller, who may give it back.
-   * @param key of an encrypted object.
+   * Reads bytes [from, to). A chunk is charged to the budget until the next is requested. The caller owns the chunk and may release it.
+   * @param key the key of an encrypted object.
    */
   read(from: number, to: number, key: Uint8Array | undefined): AsyncGenerator<Uint8Array> {
     return this.#plain(this.#stored(from, to), from, key)

@@ -47,7 +47,7 @@ export const objectLock: Setting = {
     defaultOf(document)
   },
 }
-/** Of a bucket that is made with locks. */
+/** Returns the setting for a bucket that is created with Object Lock enabled. */
 export const newLockSetting = (): { name: string; document: Uint8Array } => ({
   name: LOCK_SETTING,
   document: Buffer.from(xmlDocument('ObjectLockConfiguration', { ObjectLockEnabled: 'Enabled' })),
@@ -72,7 +72,7 @@ function holdOf(text: string | undefined): boolean {
   return text === 'ON'
 }
 
-/** What is to keep a new version: as the request says, else by the bucket's default. @throws S3Error. */
+/** Returns the lock of a new version, from the request headers or from the bucket's default retention. @throws S3Error. */
 export function newLock({ headers, store }: S3Call, bucket: Bucket): Lock | undefined {
   const given = LOCK_HEADERS.map((name) => headers.get(name))
   const [mode, until, hold] = given
@@ -105,13 +105,13 @@ export function lockHeaders(call: S3Call, bucket: Bucket, { head, lock }: Opened
   return headers
 }
 
-/** Whether the client asks to pass over governance mode, and may. */
+/** Whether the client requests to bypass governance mode, and is allowed to. */
 export function bypassOf(call: S3Call, bucket: Bucket, asked: AccessScope = {}): boolean {
   if (call.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() !== 'true') return false
   return isAllowed(call, bucket, { ...asked, action: 's3:BypassGovernanceRetention' })
 }
 
-/** The version that a request is about. @throws S3Error. */
+/** Opens the version that a request refers to. @throws S3Error. */
 async function openLocked(call: S3Call): Promise<{ bucket: Bucket; opened: OpenedObject }> {
   const bucket = await ownBucket(call)
   const opened = await openObject(call, bucket, undefined)
@@ -137,7 +137,7 @@ export const getObjectRetention: Operation = async (call) => {
   return { status: 200, body: xmlDocument('Retention', { Mode: lock.mode, RetainUntilDate }) }
 }
 
-/** A document without mode and date takes the retention away. */
+/** A document without a mode and a date removes the retention. */
 export const putObjectRetention: Operation = async (call) => {
   await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
@@ -147,7 +147,7 @@ export const putObjectRetention: Operation = async (call) => {
   if ((text !== undefined && !mode) || (text === undefined) !== (until === undefined)) throw new S3Error('MalformedXML')
   const nowMs = call.store.context.env.clock.now()
   const next = { mode: mode ?? '', retainUntilMs: until === undefined ? 0 : untilOf(until, nowMs) }
-  // Policies bound a retention by the keys of these headers, wherever it is asked for.
+  // Policy conditions on retention read these headers, so the document's values are copied into them.
   const asked = new Map(call.headers)
   for (const [name, value] of [
     ['mode', mode],

@@ -1,4 +1,4 @@
-// AWS's name of the operation that a request asks for, by its level, method and sub-resource: PutObject, GetBucketCors.
+// AWS's operation names, such as PutObject and GetBucketCors, by level, method and sub-resource.
 import type { Query } from '../request/request.ts'
 
 type Names = Readonly<Record<string, string>>
@@ -15,7 +15,7 @@ const ofBuckets: Names = {
   'HEAD ': 'HeadBucket',
   'PUT ': 'CreateBucket',
   'DELETE ': 'DeleteBucket',
-  // A browser's form.
+  // A browser-based POST upload.
   'POST ': 'PutObject',
   'POST delete': 'DeleteObjects',
   'GET versions': 'ListObjectVersions',
@@ -76,7 +76,7 @@ export interface OperationRequest {
   readonly headers: ReadonlyMap<string, string>
 }
 
-/** '' for what is no operation of S3. */
+/** Returns the name of a request's operation, or '' if it is not an S3 operation. */
 export function operationName({ method, bucket, key, query, headers }: OperationRequest): string {
   if (bucket === '') return method === 'GET' ? 'ListBuckets' : ''
   const names = key === '' ? ofBuckets : ofObjects

@@ -1,4 +1,4 @@
-// The types of an S3 operation: what it is given and what it answers. Each has a file beside this one.
+// The request and response types of S3 operations, and shared helpers. Each operation is implemented in a file of this folder.
 
 import type { Options } from '../../base/mod.ts'
 import type { Bucket, Metadata } from '../bucket/layout.ts'
@@ -25,7 +25,7 @@ export interface S3Call {
   readonly key: string
   readonly query: Query
   readonly headers: ReadonlyMap<string, string>
-  /** Who asks; `anonymous` for whoever has not signed. */
+  /** The authenticated user, or `anonymous` for an unsigned request. */
   readonly user: User
   readonly access: CallAccess
   readonly verified: VerifiedSignature
@@ -37,36 +37,36 @@ export interface S3Call {
   readonly logs: LogBatcher
   readonly region: string
   readonly options: Options
-  /** For a new object, in place of what the headers say: Swift has metadata that no header of S3 carries. */
+  /** Overrides the metadata in the headers for a new object. Swift has metadata that no S3 header carries. */
   readonly metadata?: Metadata
 }
 
 export interface S3Response {
   readonly status: number
   readonly headers?: Readonly<Record<string, string | number | undefined>>
-  /** Text is XML. A stream without `length` is sent in chunks. */
+  /** A string is sent as XML. A stream without `length` uses chunked encoding. */
   readonly body?: string | Uint8Array | AsyncIterable<Uint8Array>
-  /** Content-Length of a stream, or of what a HEAD stands for. */
+  /** The Content-Length of a stream or of a HEAD response. */
   readonly length?: number
-  /** The stream again, from an offset. With it, the data of a stalled download can be dropped. */
+  /** Reopens the stream at an offset, so that the data of a stalled download can be dropped. */
   readonly resume?: (offset: number) => AsyncIterable<Uint8Array>
-  /** On purpose (faults.ts) the connection ends before the answer, or in the middle of its body. */
+  /** An injected fault (gateway/faults.ts): the connection closes before the response, or halfway through its body. */
   readonly cut?: 'whole' | 'half'
 }
 
 export type Operation = (call: S3Call) => Promise<S3Response>
 
-/** @param own the gateway's. */
+/** Returns a bucket's region. @param own the gateway's region. */
 export const regionOf = (bucket: Bucket, own: string): string => bucket.region || own
-/** How the client has reached the gateway, for addresses that it is told. */
+/** Returns the scheme that the client used, for URLs in responses. */
 export const protocolOf = (headers: ReadonlyMap<string, string>, { secure }: Peer): string =>
   secure || headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'
 export const ownerNode = (uid: string, displayName: string): { ID: string; DisplayName: string } => ({ ID: uid, DisplayName: displayName })
-/** In whole seconds, as HTTP's dates are: a listing and a HEAD tell the same. */
+/** Formats a time in whole seconds, like an HTTP date, so that listings and HEAD agree. */
 export const isoTime = (ms: number): string => new Date(Math.floor(ms / 1000) * 1000).toISOString()
 let lastDay = { day: Number.NaN, text: '' }
 const twoDigits = (n: number): string => (n < 10 ? `0${n}` : `${n}`)
-/** As `toUTCString`, which takes as long as a signature. The last day is remembered. */
+/** Formats an HTTP date. The date part is cached, because `toUTCString` costs as much as verifying a signature. */
 export function httpTime(ms: number): string {
   const day = Math.floor(ms / DAY_MS)
   if (day !== lastDay.day) lastDay = { day, text: new Date(day * DAY_MS).toUTCString().slice(0, -'00:00:00 GMT'.length) }
@@ -76,7 +76,7 @@ export function httpTime(ms: number): string {
 export const quoted = (etag: string): string => `"${etag}"`
 export const unquoted = (etag: string): string => etag.trim().replace(/^"(.*)"$/, '$1')
 
-/** AWS' rule for ListObjects with encoding-type=url: as a form, but slashes stay. */
+/** Encodes a key for encoding-type=url as AWS does: percent-encoded, except for slashes. */
 export const encodeKey = (key: string, encoding: string | undefined): string =>
   encoding === 'url'
     ? encodeURIComponent(key.toWellFormed())
@@ -96,13 +96,16 @@ export function encodingType(query: Query): 'url' | undefined {
   return 'url'
 }
 
-/** The header that a request must not have, because its meaning would be lost. @param given.locks it may lock what it makes. @throws S3Error NotImplemented. */
+/**
+ * Rejects headers that the operation would otherwise ignore. @param given.locks the operation supports Object Lock headers. @throws S3Error
+ * NotImplemented.
+ */
 export function refuseHeaders(headers: ReadonlyMap<string, string>, { locks = false } = {}): void {
   for (const [name, value] of headers) {
     if (
       (name.startsWith('x-amz-object-lock-') && (!locks || name.startsWith('x-amz-object-lock-event-hold'))) ||
       name === 'x-amz-write-offset-bytes' ||
-      // No object has annotations, and every bucket's name is of one space: these values alone ask for nothing else.
+      // Objects have no annotations and all buckets share one namespace, so only these values are supported.
       (name === 'x-amz-object-annotation-directive' && value !== 'COPY' && value !== 'EXCLUDE') ||
       (name === 'x-amz-bucket-namespace' && value !== 'global')
     ) {

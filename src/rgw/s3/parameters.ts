@@ -52,7 +52,7 @@ function checkQuery(method: string, sub: string | undefined, query: Query): void
     throw invalid('This operation does not accept partNumber. To upload a part, also send uploadId.', 'partNumber', partNumber)
 }
 
-/** The header announces a checksum of the body. Copies and CreateMultipartUpload have no body. */
+/** The header declares a checksum of the body. Copies and CreateMultipartUpload have no body. */
 function checkAnnouncedChecksum(sub: string | undefined, headers: ReadonlyMap<string, string>): void {
   const algorithm = headers.get('x-amz-sdk-checksum-algorithm')
   if (!algorithm || sub === 'uploads' || headers.has('x-amz-copy-source') || headers.has('x-amz-trailer')) return

@@ -1,4 +1,4 @@
-// Conditional requests (RFC 9110, section 13, with S3's choices): what a request demands of the object that is there.
+// Conditional requests (RFC 9110, section 13, as S3 implements it): preconditions on the existing object.
 import type { Bucket, Head } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
 import { permit, readAction } from './authorize.ts'
@@ -15,8 +15,8 @@ function dateOf(text: string | undefined): number | undefined {
 
 const failed = (condition: string): S3Error => new S3Error('PreconditionFailed', undefined, { Condition: condition })
 
-/** For GET and HEAD. @returns 'not modified' to answer 304. @throws S3Error PreconditionFailed. */
-export function checkRead(headers: ReadonlyMap<string, string>, head: Head, prefix = ''): 'go on' | 'not modified' {
+/** Evaluates the preconditions of a GET or HEAD. @returns 'not modified' for a 304 response. @throws S3Error PreconditionFailed. */
+export function checkRead(headers: ReadonlyMap<string, string>, head: Head, prefix = ''): 'proceed' | 'not modified' {
   const seconds = Math.floor(head.mtimeMs / 1000) * 1000
   const ifMatch = headers.get(`${prefix}if-match`)
   const ifNoneMatch = headers.get(`${prefix}if-none-match`)
@@ -28,17 +28,17 @@ export function checkRead(headers: ReadonlyMap<string, string>, head: Head, pref
   if (ifNoneMatch !== undefined) {
     if (matches(ifNoneMatch, head.etag)) return 'not modified'
   } else if (modifiedSince !== undefined && seconds <= modifiedSince) return 'not modified'
-  return 'go on'
+  return 'proceed'
 }
 
-/** Whether If-Range (RFC 9110, 13.1.5) lets a Range header count: a strong ETag, or the very date of Last-Modified, must match. */
+/** Whether the Range header applies under If-Range (RFC 9110, 13.1.5). A strong ETag or the exact Last-Modified date must match. */
 export function rangeHolds(headers: ReadonlyMap<string, string>, head: Head): boolean {
   const validator = headers.get('if-range')
   if (validator === undefined) return true
   return validator.includes('"') ? validator === quoted(head.etag) : dateOf(validator) === Math.floor(head.mtimeMs / 1000) * 1000
 }
 
-/** x-amz-copy-source-if-*: there is no 304 for these. @throws S3Error PreconditionFailed. */
+/** Evaluates the x-amz-copy-source-if-* headers, which never result in 304. @throws S3Error PreconditionFailed. */
 export function checkCopySource(headers: ReadonlyMap<string, string>, head: Head): void {
   if (checkRead(headers, head, 'x-amz-copy-source-') === 'not modified') throw failed('x-amz-copy-source-If-None-Match')
 }
@@ -52,7 +52,7 @@ interface Target {
   readonly versionId?: string | undefined
 }
 
-/** What must hold of the object that a write replaces; undefined when nothing is demanded. @throws S3Error. */
+/** Returns a check of the object that a write replaces, or undefined if the request has no preconditions. @throws S3Error. */
 export function writeCondition(call: S3Call, bucket: Bucket): ((current: Head | undefined) => void) | undefined {
   const { headers, key } = call
   const ifMatch = headers.get('if-match')
@@ -68,7 +68,7 @@ export function writeCondition(call: S3Call, bucket: Bucket): ((current: Head | 
   }
 }
 
-/** What a deletion demands of the object that goes. */
+/** The preconditions of a deletion. */
 export interface RemovalPreconditions {
   readonly etag?: string | undefined
   readonly modified?: string | undefined
@@ -80,7 +80,7 @@ export const removalPreconditions = (headers: ReadonlyMap<string, string>): Remo
   size: headers.get('x-amz-if-match-size'),
 })
 
-/** Undefined when nothing is demanded. An object that is not there fails an ETag alone. @throws S3Error InvalidArgument. */
+/** Returns undefined if there are no preconditions. A missing object fails only an ETag precondition. @throws S3Error InvalidArgument. */
 export function removalCondition(
   call: S3Call,
   bucket: Bucket,
@@ -89,9 +89,10 @@ export function removalCondition(
 ): ((current: Head | undefined) => void) | undefined {
   if (etag === undefined && modified === undefined && size === undefined) return undefined
   const at = dateOf(modified)
-  if (modified !== undefined && at === undefined) throw new S3Error('InvalidArgument', 'The time that the object must have is not valid.')
+  if (modified !== undefined && at === undefined)
+    throw new S3Error('InvalidArgument', 'The last modified time in the precondition is not a valid date.')
   if (size !== undefined && !/^\d{1,15}$/.test(size))
-    throw new S3Error('InvalidArgument', 'The size that the object must have is not valid.')
+    throw new S3Error('InvalidArgument', 'The size in the precondition must be a non-negative integer.')
   return (current) => {
     if (!current) {
       if (etag !== undefined) throw new S3Error('NoSuchKey')

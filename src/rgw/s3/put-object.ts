@@ -1,4 +1,4 @@
-// PUT /bucket/key
+// PutObject: PUT /bucket/key
 import { EMPTY_BYTES } from '../../base/mod.ts'
 import { checksumHeader } from '../checksum/mod.ts'
 import { openUpload } from '../request/verified-body.ts'
@@ -22,7 +22,7 @@ export const putObject: Operation = async (call) => {
   const { owner, acl, lock, placement } = await newObject(call, bucket, metadata)
   const crypt = await newCrypt(call, bucket)
   if (condition) {
-    // What cannot hold now is refused before the body has crossed the wire; what counts is checked again with the write.
+    // A precondition that already fails is rejected before the body is transferred. The write checks it again atomically.
     const current = await store.objects.peek(bucket, call.key, signal)
     condition(current)
   }

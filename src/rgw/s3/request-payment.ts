@@ -1,5 +1,4 @@
-// Request payment (`?requestPayment`): nobody pays here; but where the requester should, others than the owner must say that they
-// would, as with S3.
+// Requester Pays (`?requestPayment`). The gateway does no billing, but as in S3, requesters other than the owner must agree to pay.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
@@ -20,7 +19,7 @@ const payerOf = parsedSetting(requestPayment.name, (document) => parseTrustedXml
 
 export const isCharged = ({ user }: S3Call, bucket: Bucket): boolean => user.uid !== bucket.owner && payerOf(bucket) === 'Requester'
 
-/** @throws S3Error AccessDenied for somebody else's request that does not offer to pay, or is nobody's. */
+/** @throws S3Error AccessDenied if the requester must pay, and is anonymous or has not sent x-amz-request-payer. */
 export function checkPayer(call: S3Call, bucket: Bucket): void {
   if (!isCharged(call, bucket)) return
   const { headers, query, access } = call

@@ -1,4 +1,5 @@
-// POST /bucket/key?restore, and what answers say of an object's storage class. An archived object is read only while it is restored; a restore is done at once.
+// RestoreObject (POST /bucket/key?restore), and the storage class information in responses. An archived object is readable only while it is
+// restored. A restore completes immediately.
 
 import type { DirEntry, Head } from '../bucket/layout.ts'
 import { classOf, isArchive } from '../bucket/storage-classes.ts'
@@ -21,14 +22,14 @@ export function checkReadable(call: S3Call, head: Head): void {
     throw new S3Error('InvalidObjectState', undefined, { StorageClass: head.storageClass })
 }
 
-/** For GET and HEAD. STANDARD goes unsaid. */
+/** Returns the storage class headers for GET and HEAD. They are omitted for STANDARD. */
 export function classHeaders(call: S3Call, head: Head): Record<string, string> | undefined {
   if (!head.storageClass) return undefined
   const restore = `ongoing-request="false", expiry-date="${httpTime(head.restoredUntilMs)}"`
   return { 'x-amz-storage-class': head.storageClass, ...(isRestored(call, head) ? { 'x-amz-restore': restore } : {}) }
 }
 
-/** For listings, where the client asks for it. */
+/** Returns the RestoreStatus element of a listing, if the client requests it. */
 export const restoreStatus = (call: S3Call, entry: DirEntry): XmlNode | undefined =>
   call.headers.get('x-amz-optional-object-attributes')?.toLowerCase() === 'restorestatus' && isRestored(call, entry)
     ? { IsRestoreInProgress: false, RestoreExpiryDate: isoTime(entry.restoredUntilMs) }

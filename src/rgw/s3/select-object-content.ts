@@ -1,4 +1,4 @@
-// POST /bucket/key?select: answers a query in SQL on an object, to whoever may GET that object.
+// SelectObjectContent (POST /bucket/key?select): runs an SQL query on an object. It requires the same permission as GetObject.
 
 import { type MemoryAccount, memoryExhausted } from '../common/memory-budget.ts'
 import { readDocument } from '../request/verified-body.ts'
@@ -9,7 +9,7 @@ import { type Operation, ownBucket } from './operation.ts'
 import { checkReadable } from './restore-object.ts'
 import { versionHeaders } from './version-ids.ts'
 
-/** Room for the longest expression with every character escaped. */
+/** Large enough for the longest expression with every character escaped. */
 const DOCUMENT_MAX_BYTES = 2 << 20
 
 /** The memory that is reserved for a running query: the record being read, and rows that wait to be sent. */
@@ -37,7 +37,7 @@ export const selectObjectContent: Operation = async (call) => {
   const { id, store, signal, memory } = call
   const { env, log } = store.context
   const bucket = await ownBucket(call)
-  // With all data of the head, which a PUT replaces at once.
+  // All data in the head is read now, because a PUT would replace it immediately.
   const data = await openData(call, bucket, { offset: 0 })
   const { opened } = data
   data.keep()

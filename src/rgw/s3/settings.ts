@@ -1,4 +1,4 @@
-// Sub-resources of buckets that are set, read and taken away as one XML document each (GET, PUT and DELETE of `?cors` and the like).
+// Generic GET, PUT and DELETE operations for bucket sub-resources that consist of one XML document, such as `?cors`.
 
 import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
@@ -11,11 +11,11 @@ import { type Operation, ownBucket } from './operation.ts'
 const DOCUMENT_MAX_BYTES = 64 << 10
 
 export interface Setting {
-  /** As the query names it. */
+  /** The name of the sub-resource. */
   readonly name: string
   /** The document's root element. */
   readonly root: DocumentRoot
-  /** What a client is told where none is set: an error, or what holds then. */
+  /** The response if the setting does not exist: an error code or a default document. */
   readonly absent: S3Code | { readonly document: string }
   /** Rules beyond the document's schema. @throws S3Error. */
   readonly check?: (document: XmlElement, bucket: Bucket) => void

@@ -1,4 +1,4 @@
-// Tags as the header x-amz-tagging has them.
+// The parser for the x-amz-tagging header.
 import { S3Error } from '../common/errors.ts'
 
 export interface Tag {

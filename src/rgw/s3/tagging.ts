@@ -30,7 +30,7 @@ export const tagsOf = (document: XmlElement, list = 'TagSet'): Tag[] =>
     .all('Tag')
     .map((tag) => ({ name: tag.must('Key').text, value: tag.must('Value').text }))
 
-/** @returns the headers of the answer. */
+/** @returns the response headers. */
 async function setTags(call: S3Call, tags: Tag[], event: 'Put' | 'Delete'): Promise<Record<string, string>> {
   const bucket = await ownBucket(call)
   const asked = { requestTags: tags }

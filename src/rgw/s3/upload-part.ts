@@ -1,4 +1,4 @@
-// PUT /bucket/key?partNumber&uploadId, from the body or from another object
+// UploadPart and UploadPartCopy: PUT /bucket/key?partNumber&uploadId
 
 import { MAX_PARTS } from '../bucket/multipart.ts'
 import { type ChecksumAlgorithm, checksumElement, checksumHeader } from '../checksum/mod.ts'

@@ -1,4 +1,4 @@
-// GET and PUT /bucket?versioning
+// GetBucketVersioning and PutBucketVersioning: GET and PUT /bucket?versioning
 
 import { hasObjectLock } from '../bucket/locks.ts'
 import { S3Error } from '../common/errors.ts'

@@ -1,6 +1,8 @@
-// Serves a bucket as a website at BUCKET.s3-website.DOMAIN: index pages, error pages and redirects. Each page is read as a GET without a signature would be.
+// The website endpoint at BUCKET.s3-website.DOMAIN: index pages, error pages and redirects. Each page is read as by an anonymous GET. The
+// order is:
 //
-//   a rule for the key -> the object, or its own redirect -> a folder of that name -> a rule for the error -> the error page -> a page of the gateway's
+//   routing rule for the key -> object or its redirect -> folder of that name -> routing rule for the error -> error document -> default
+//   page
 import { S3Error } from '../common/errors.ts'
 import { Query } from '../request/request.ts'
 import { escapeXml } from '../xml/mod.ts'
@@ -10,10 +12,10 @@ import { REDIRECT } from './metadata.ts'
 import { encodeKey, type Operation, protocolOf, type S3Call, type S3Response } from './operation.ts'
 import { type RoutingRule, type Website, websiteOf } from './website.ts'
 
-/** The bucket that the labels before a domain name as a website, with or without a region; undefined: none. */
+/** Returns the bucket in the host labels of a website endpoint, with or without a region. Returns undefined for other hosts. */
 export const siteBucketOf = (labels: string): string | undefined => /^(.+)\.s3-website(?:[.-][a-z0-9-]+)?$/.exec(labels)?.[1]
 
-/** A header carries printable ASCII alone; what an owner has encoded already stays. */
+/** Percent-encodes the characters that a header cannot carry. Existing escapes are kept. */
 const asUrl = (text: string): string => text.toWellFormed().replace(/[^!-~]+/gu, encodeURIComponent)
 const redirect = (status: number, location: string): S3Response => ({ status, headers: { location: asUrl(location) } })
 
@@ -22,10 +24,10 @@ function follow({ key, headers, access }: S3Call, { prefix, status, protocol, ho
   return redirect(status, `${protocol ?? protocolOf(headers, access.peer)}://${host ?? headers.get('host')}/${path}`)
 }
 
-/** An object, or why a visitor does not get it. */
+/** Returns the object, or the error that a visitor would receive. */
 async function read(call: S3Call, key: string): Promise<S3Response | S3Error> {
   try {
-    // A page's query is its own business.
+    // The query belongs to the page, and is not interpreted as S3 parameters.
     const answer = await (call.method === 'HEAD' ? headObject : getObject)({ ...call, key, query: new Query([]) })
     const elsewhere = answer.headers?.[REDIRECT]
     return elsewhere === undefined ? answer : redirect(301, Buffer.from(String(elsewhere), 'latin1').toString())
@@ -70,7 +72,7 @@ function errorPage({ status, code, message, fields }: S3Error, id: string): S3Re
 }
 
 export const serveWebsite: Operation = async (call) => {
-  // Redirects and errors are for everybody; of each object its own GET asks.
+  // Redirects and errors are public. Each object is authorized by its own GET.
   call.access.decided = true
   try {
     if (call.method !== 'GET' && call.method !== 'HEAD') throw new S3Error('MethodNotAllowed', undefined, { Method: call.method })

@@ -1,4 +1,4 @@
-// A bucket's website configuration (`?website`): its index and error pages, and where it sends visitors instead. website-endpoint.ts serves by it.
+// A bucket's website configuration (`?website`): index document, error document and routing rules. website-endpoint.ts applies it.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
@@ -7,10 +7,10 @@ import type { Setting } from './settings.ts'
 
 const RULES_MAX = 50
 
-/** What is left out stays as the request had it. */
+/** A redirect rule. An undefined part of the redirect keeps the value from the request. */
 export interface RoutingRule {
   readonly prefix: string
-  /** Undefined: whatever the bucket holds. */
+  /** The error status that triggers the rule. If undefined, the rule applies before the object is read. */
   readonly onStatus: number | undefined
   readonly status: number
   readonly protocol: string | undefined
@@ -84,7 +84,7 @@ export const website: Setting = {
     siteOf(document)
     for (const rule of document.one('RoutingRules')?.children ?? []) {
       if (rule.must('Redirect').children.length === 0)
-        throw invalid('Redirect cannot be empty: it must name a host, a protocol, a key or a code.')
+        throw invalid('Redirect cannot be empty. Specify a host name, a protocol, a key or a redirect code.')
     }
   },
 }

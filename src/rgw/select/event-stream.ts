@@ -1,7 +1,7 @@
-// The messages of AWS's event stream, in which a result is sent. Numbers are big-endian:
+// AWS's event stream encoding, in which query results are sent. Numbers are big-endian:
 //
-//   length of all (4) | length of headers (4) | CRC32 of both (4) | headers | payload | CRC32 of all before (4)
-//   a header: length of name (1) | name | type (1) | length of value (2) | value
+//   message: total length (4) | headers length (4) | CRC32 of both (4) | headers | payload | CRC32 of all previous bytes (4)
+//   header:  name length (1) | name | type (1) | value length (2) | value
 import { crc32 } from 'node:zlib'
 import type { S3Error } from '../common/errors.ts'
 import { xmlDocument } from '../xml/mod.ts'
@@ -26,7 +26,7 @@ function message(headers: Readonly<Record<string, string>>, payload: Uint8Array 
 
 const event = (type: string): Record<string, string> => ({ ':message-type': 'event', ':event-type': type })
 
-/** Bytes of the object as it is stored, of its text, and of the result. */
+/** The number of stored bytes scanned, of uncompressed bytes processed, and of result bytes returned. */
 export type Counts = Record<'BytesScanned' | 'BytesProcessed' | 'BytesReturned', number>
 
 export const recordsMessage = (rows: Uint8Array): Buffer =>

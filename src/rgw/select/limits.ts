@@ -1,16 +1,16 @@
-// The limits of a query. Together they bound its memory, and how long it can keep the gateway from other requests.
+// The limits of a query. They bound its memory, and how long it can block other requests.
 import { S3Error } from '../common/errors.ts'
 
-/** As with AWS. */
+/** The same limit as in AWS. */
 export const EXPRESSION_MAX_BYTES = 256 << 10
-/** Of the input and of the result, as with AWS. */
+/** The maximum size of an input or result record, as in AWS. */
 export const RECORD_MAX_BYTES = 1 << 20
 export const DELIMITER_MAX_BYTES = 16
-/** Of expressions, of paths and of JSON. */
+/** The maximum nesting depth of expressions, paths and JSON. */
 export const DEPTH_MAX = 200
-/** Longer text is no number and no timestamp, and no pattern for one. */
+/** The maximum length of a number, a timestamp or a timestamp pattern. */
 export const SCALAR_MAX_LENGTH = 1000
-/** A step is about one character that an expression looks at. */
+/** The step limit per record. A step is about one character that an expression examines. */
 const STEPS_MAX = 1 << 24
 
 /**
@@ -20,15 +20,15 @@ const STEPS_MAX = 1 << 24
 export type ReportMemory = (bytes: number) => void
 
 export const recordTooLarge = (where: 'input' | 'result'): S3Error =>
-  new S3Error('OverMaxRecordSize', `A record of the ${where} is larger than ${RECORD_MAX_BYTES} bytes.`)
+  new S3Error('OverMaxRecordSize', `A record in the ${where} is larger than ${RECORD_MAX_BYTES} bytes.`)
 
 export const nestedTooDeeply = (): S3Error =>
   new S3Error('UnsupportedSqlStructure', `The expression is nested more than ${DEPTH_MAX} levels deep.`)
 
-/** Text of the client's, short enough for a message. */
+/** Quotes and shortens client input for an error message. */
 export const excerpt = (text: string): string => `'${text.length > 60 ? `${text.slice(0, 60).toWellFormed()}...` : text}'`
 
-/** Counts the work on one record, during which the gateway serves nobody else. */
+/** Limits the processing of one record, which blocks all other requests. */
 export class Budget {
   #left = STEPS_MAX
 
@@ -38,6 +38,10 @@ export class Budget {
   /** @throws S3Error ExternalEvalException. */
   spend(steps: number): void {
     this.#left -= steps
-    if (this.#left < 0) throw new S3Error('ExternalEvalException', `The query takes more than ${STEPS_MAX} steps for one record.`)
+    if (this.#left < 0)
+      throw new S3Error(
+        'ExternalEvalException',
+        `The query exceeds the limit of ${STEPS_MAX} steps for one record. Simplify the expression.`,
+      )
   }
 }

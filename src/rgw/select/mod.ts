@@ -1,9 +1,9 @@
-// S3 Select: runs a query over an object, and answers with a stream of messages.
+// S3 Select: runs a query over an object, and returns a stream of messages.
 //
 //   bytes -> scan.ts -> formats/ (records) -> sql/query.ts (rows) -> formats/writer.ts -> event-stream.ts
 //
-// - The object is read only as fast as the client takes the result, and no further once it has gone or LIMIT is reached.
-// - An error before the first message is thrown, and so gets an HTTP status. A later one is the last message, in the place of End.
+// - The object is read only as fast as the client reads the result. Reading stops when the client disconnects or LIMIT is reached.
+// - An error before the first message is thrown, and so gets an HTTP status. A later error is sent as the last message, instead of End.
 import type { Logger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { s3ErrorOf } from '../common/errors.ts'
@@ -17,9 +17,9 @@ import { parseStatement } from './sql/statement.ts'
 import { TimeSlices } from './time-slices.ts'
 import type { Struct, Value } from './values/value.ts'
 
-/** Rows are sent once they have so many characters. */
+/** The number of characters at which buffered rows are sent. */
 const BATCH_LENGTH = 64 << 10
-/** So often the client hears of a query that finds little. */
+/** The interval between progress or keep-alive messages. */
 const REPORT_MS = 2000
 
 export interface SelectCall {
@@ -114,7 +114,7 @@ class Selection {
   #add(row: Struct | undefined): void {
     if (!row) return
     const text = this.#write(row)
-    // As bytes, and again as a message.
+    // The batch is in memory twice: as bytes and as a message.
     this.#holdResult(2 * (this.#batch.length + text.length))
     this.#batch += text
   }

@@ -4,7 +4,7 @@ import { parseXml, type XmlElement } from '../xml/mod.ts'
 import type { CsvDialect, Input, Output } from './formats/types.ts'
 import { DELIMITER_MAX_BYTES, EXPRESSION_MAX_BYTES, excerpt } from './limits.ts'
 
-/** Both ends belong to it. An end alone is a number of bytes at the end of the object. */
+/** An inclusive byte range. An `end` without a `start` is a number of bytes at the end of the object. */
 export interface ScanRange {
   readonly start: number | undefined
   readonly end: number | undefined
@@ -21,15 +21,15 @@ export interface SelectRequest {
 
 function required(parent: XmlElement, name: string): XmlElement {
   const found = parent.one(name)
-  if (!found) throw new S3Error('MissingRequiredParameter', `The request has no ${name}.`)
+  if (!found) throw new S3Error('MissingRequiredParameter', `The request is missing the required element ${name}.`)
   return found
 }
 
-/** One of some words, in any case; the first by default. */
+/** Reads a case-insensitive keyword. The first of `words` is the default. */
 function choice<Word extends string>(parent: XmlElement | undefined, name: string, words: readonly [Word, ...Word[]], code: S3Code): Word {
   const given = parent?.one(name)?.text.trim() || words[0]
   const word = words.find((one) => one === given.toUpperCase())
-  if (!word) throw new S3Error(code, `${name} is ${words.join(' or ')}, not ${excerpt(given)}.`)
+  if (!word) throw new S3Error(code, `${name} must be ${words.join(' or ')}, not ${excerpt(given)}.`)
   return word
 }
 
@@ -44,7 +44,7 @@ function delimiter(parent: XmlElement, name: string, fallback: string): string {
 
 function character(parent: XmlElement, name: string): string | undefined {
   const text = parent.one(name)?.text
-  if (!/^.?$/su.test(text ?? '')) throw new S3Error('InvalidRequestParameter', `${name} is more than one character.`)
+  if (!/^.?$/su.test(text ?? '')) throw new S3Error('InvalidRequestParameter', `${name} must be a single character.`)
   return text
 }
 
@@ -61,7 +61,7 @@ function dialectOf(csv: XmlElement): CsvDialect {
 
 function formatOf(serialization: XmlElement, side: string): readonly [format: string, options: XmlElement] {
   const [format, other] = ['CSV', 'JSON', 'Parquet'].filter((name) => serialization.one(name))
-  if (!format) throw new S3Error('MissingRequiredParameter', `The ${side} has no format: name CSV or JSON.`)
+  if (!format) throw new S3Error('MissingRequiredParameter', `The ${side} serialization must specify CSV or JSON.`)
   if (other) throw new S3Error('ObjectSerializationConflict', `The ${side} cannot be both ${format} and ${other}.`)
   if (format === 'Parquet') throw new S3Error('NotImplemented', 'S3 Select is not implemented for Parquet, only for CSV and JSON.')
   return [format, serialization.must(format)]
@@ -72,7 +72,10 @@ function inputOf(serialization: XmlElement): Input {
   if (format === 'JSON') return { format, type: choice(options, 'Type', ['DOCUMENT', 'LINES'], 'InvalidJsonType') }
   const dialect = dialectOf(options)
   if (new Set([dialect.recordDelimiter, dialect.fieldDelimiter, dialect.quote]).size < 3) {
-    throw new S3Error('InvalidRequestParameter', 'RecordDelimiter, FieldDelimiter and QuoteCharacter of the input must differ.')
+    throw new S3Error(
+      'InvalidRequestParameter',
+      'The RecordDelimiter, FieldDelimiter and QuoteCharacter of the input must all be different.',
+    )
   }
   return {
     ...dialect,
@@ -92,20 +95,23 @@ function rangeOf(range: XmlElement, input: Input, isGzip: boolean): ScanRange {
   const [start, end] = ['Start', 'End'].map((name) => {
     const text = range.one(name)?.text.trim()
     if (text === undefined) return undefined
-    if (!/^\d{1,19}$/.test(text)) throw new S3Error('InvalidScanRange', `${name} is a number of bytes, not ${excerpt(text)}.`)
+    if (!/^\d{1,19}$/.test(text)) throw new S3Error('InvalidScanRange', `${name} must be a non-negative integer, not ${excerpt(text)}.`)
     return Number(text)
   })
   if (end === undefined ? start === undefined : end < (start ?? 0)) {
-    throw new S3Error('InvalidScanRange', 'A ScanRange has a Start, an End, or a Start and an End that is not before it.')
+    throw new S3Error('InvalidScanRange', 'ScanRange must contain Start, End or both, and End must not be less than Start.')
   }
   if (isGzip || (input.format === 'CSV' ? input.allowsQuotedRecordDelimiter : input.type !== 'LINES')) {
-    throw new S3Error('UnsupportedScanRangeInput', 'A ScanRange needs uncompressed JSON LINES, or CSV without quoted record delimiters.')
+    throw new S3Error(
+      'UnsupportedScanRangeInput',
+      'ScanRange requires uncompressed input that is JSON LINES, or CSV without quoted record delimiters.',
+    )
   }
   return { start, end }
 }
 
 function documentOf(body: Uint8Array): XmlElement {
-  if (body.byteLength === 0) throw new S3Error('EmptyRequestBody', 'The request has no query.')
+  if (body.byteLength === 0) throw new S3Error('EmptyRequestBody', 'The request body cannot be empty.')
   // XML reads a bare CR as LF, and that is how boto3 sends the CR of a delimiter or of a string in the query.
   const text = Buffer.from(body)
     .toString('latin1')

@@ -1,4 +1,4 @@
-// Scans an object for its records: finds the bytes of a ScanRange, unpacks GZIP, and feeds the format's reader in small pieces.
+// Scans an object for records: resolves the ScanRange, decompresses GZIP, and feeds the format's reader in small pieces.
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { S3Error } from '../common/errors.ts'
@@ -10,7 +10,7 @@ import type { SelectRequest } from './request.ts'
 import type { WildStep } from './values/path.ts'
 import type { Value } from './values/value.ts'
 
-/** A reader needs a few milliseconds for so much. */
+/** A reader parses a piece of this size in a few milliseconds. */
 const PIECE_BYTES = 64 << 10
 
 export interface Source {
@@ -27,7 +27,7 @@ async function* piecesOf(source: Source, from: number, to: number): AsyncGenerat
   }
 }
 
-/** For a search that mostly ends in the first piece: the store would read megabytes ahead. */
+/** Reads one piece at a time, for searches that usually end in the first piece. The store would otherwise read megabytes ahead. */
 async function* pieceByPiece(source: Source, from: number, to: number): AsyncGenerator<Buffer> {
   for (let at = from; at < to; at += PIECE_BYTES) yield* piecesOf(source, at, Math.min(to, at + PIECE_BYTES))
 }
@@ -39,7 +39,7 @@ async function* counted(pieces: AsyncIterable<Buffer>, counts: Counts, name: key
   }
 }
 
-/** Unpacks no more than is taken, however well the data is packed. */
+/** Decompresses only as much as is consumed, regardless of the compression ratio. */
 async function* gunzipped(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const gunzip = createGunzip({ chunkSize: PIECE_BYTES })
   const packed = Readable.from(pieces, { highWaterMark: 1 }).on('error', (error) => gunzip.destroy(error))
@@ -47,7 +47,7 @@ async function* gunzipped(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer>
     yield* packed.pipe(gunzip)
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    if (code === 'Z_BUF_ERROR') throw new S3Error('TruncatedInput', 'The object ends in the middle of its GZIP data.')
+    if (code === 'Z_BUF_ERROR') throw new S3Error('TruncatedInput', 'The GZIP data of the object is truncated.')
     throw code === 'Z_DATA_ERROR' ? new S3Error('InvalidCompressionFormat', `The object is not valid GZIP: ${message}.`) : error
   } finally {
     packed.destroy()
@@ -77,7 +77,7 @@ function spanOf(source: Source, { range, input }: SelectRequest): Promise<[from:
   return Promise.all([recordStart(source, from, delimiter), recordStart(source, to, delimiter)])
 }
 
-/** The records of each piece, to be taken before the next is asked for. @param path the steps behind `S3Object[*]`. */
+/** Yields the records of each piece, which must be consumed before the next piece. @param path the steps after `S3Object[*]`. */
 export async function* scan(
   source: Source,
   request: SelectRequest,
@@ -93,7 +93,7 @@ export async function* scan(
     for await (const piece of pieceByPiece(source, 0, reader.needsHeader ? from : 0)) {
       reader.readHeader(piece)
       if (!reader.needsHeader) break
-      // Any number of comments may stand before the header: the caller gets its chance to pause.
+      // Any number of comments may precede the header, so the caller must be able to pause.
       yield []
     }
     reader.skipTo(from)

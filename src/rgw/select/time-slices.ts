@@ -1,4 +1,4 @@
-// Shares the gateway's one thread. Queries wait in one line, and each turn of the event loop lets one of them work for a few milliseconds.
+// Time slices for queries, which share the gateway's thread. Each turn of the event loop lets one queued query run for a few milliseconds.
 import type { Env } from '../../env/mod.ts'
 
 const SLICE_MS = 4

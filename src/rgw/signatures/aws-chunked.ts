@@ -1,11 +1,11 @@
-// The aws-chunked body: chunks with a signature each, or bare, then trailing headers, as a socket-free state machine.
+// The aws-chunked decoder: a state machine for signed or unsigned chunks, followed by trailing headers. It does no I/O.
 //
 //   body    = *chunk last-chunk [trailers] CRLF
 //   chunk   = hex-size [";chunk-signature=" 64hex] CRLF size*OCTET CRLF
 //   last    = "0" [";chunk-signature=" 64hex] CRLF
 //   trailer = name ":" value CRLF        (signed: closed by x-amz-trailer-signature)
 //
-// A chunk's signature covers the one before it, so chunks can be neither changed, nor left out, nor reordered.
+// Each chunk signature covers the previous one, so chunks cannot be changed, omitted or reordered.
 import { createHash, type Hash } from 'node:crypto'
 import { S3Error } from '../common/errors.ts'
 import { EMPTY_SHA256, type Scope, scopeText, sha256Hex, sign } from './canonical.ts'
@@ -15,7 +15,7 @@ const MAX_LINE_BYTES = 4096
 const MAX_TRAILER_BYTES = 16_384
 const MAX_CHUNK_BYTES = 5 * 2 ** 30
 
-/** What chunk signatures are made from; absent for unsigned chunks. */
+/** The inputs of chunk signatures. Unsigned chunks have none. */
 export interface ChunkSigning {
   readonly key: Uint8Array
   readonly scope: Scope
@@ -56,7 +56,7 @@ export class ChunkedDecoder {
     return this.#trailers
   }
 
-  /** Takes the next bytes; what they carry is appended to `out` as views. @throws S3Error for a bad signature or form. */
+  /** Decodes the next bytes, and appends views of the payload to `out`. @throws S3Error for an invalid signature or malformed input. */
   push(input: Uint8Array, out: { push(data: Uint8Array): unknown }): void {
     let at = 0
     while (at < input.byteLength) {
@@ -74,7 +74,7 @@ export class ChunkedDecoder {
           break
         }
         case 'done':
-          throw malformed('there are bytes after its end')
+          throw malformed('there is data after the last chunk')
         default: {
           const end = input.indexOf(0x0a, at)
           const piece = input.subarray(at, end < 0 ? input.byteLength : end + 1)
@@ -88,7 +88,7 @@ export class ChunkedDecoder {
     }
   }
 
-  /** @throws S3Error IncompleteBody unless the body came to its end. */
+  /** @throws S3Error IncompleteBody unless the body is complete. */
   end(): void {
     // Some clients leave out the empty line after a last chunk without trailers.
     if (this.#state === 'trailer' && this.#trailerBytes === 0 && !this.#expectsTrailers && this.#lineBytes === 0) this.#state = 'done'
@@ -100,7 +100,7 @@ export class ChunkedDecoder {
     this.#line = []
     this.#lineBytes = 0
     const end = line.at(-2) === 0x0d ? -2 : -1
-    // AWS' own trailers end in LF alone inside the string to sign; on the wire both forms are seen.
+    // In AWS's string to sign, trailers end in LF alone. Clients send both LF and CRLF.
     if (end === -1 && this.#state !== 'trailer') throw malformed('a line does not end in CRLF')
     return line.toString('latin1', 0, line.byteLength + end)
   }
@@ -108,7 +108,7 @@ export class ChunkedDecoder {
   #onLine(line: string): void {
     if (this.#state === 'size') this.#onSize(line)
     else if (this.#state === 'data-end') {
-      if (line !== '') throw malformed('a chunk is longer than its size says')
+      if (line !== '') throw malformed('a chunk is longer than its declared size')
       this.#state = 'size'
     } else this.#onTrailer(line)
   }
@@ -152,7 +152,7 @@ export class ChunkedDecoder {
     }
     this.#trailerBytes += line.length
     if (this.#trailerBytes > MAX_TRAILER_BYTES) throw malformed('the trailers are too long')
-    if (!this.#expectsTrailers) throw malformed('there are trailers which were not announced')
+    if (!this.#expectsTrailers) throw malformed('it has trailers that x-amz-content-sha256 does not declare')
     if (this.#trailersSigned) throw malformed("a trailer follows the trailers' signature")
     const at = line.indexOf(':')
     if (at <= 0) throw malformed('a trailer has no name')
@@ -167,7 +167,7 @@ export class ChunkedDecoder {
       this.#trailersSigned = true
       return
     }
-    if (this.#trailers.has(name)) throw malformed(`trailer ${name} is there twice`)
+    if (this.#trailers.has(name)) throw malformed(`the trailer ${name} occurs more than once`)
     this.#trailers.set(name, value)
     this.#trailerText += `${name}:${value}\n`
   }

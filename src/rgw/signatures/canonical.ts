@@ -29,7 +29,7 @@ export function uriEncode(text: string | Uint8Array, keepSlash = false): string 
   return out
 }
 
-/** Most paths are their own encoding and decoding. */
+/** Whether percent-encoding and decoding leave a path unchanged, which is the common case. */
 export const isPlainPath = (text: string): boolean => /^[\w./~-]*$/.test(text)
 
 /** Percent-decoding to bytes; undefined for a broken escape. */
@@ -94,12 +94,12 @@ export const stringToSign = (amzDate: string, scope: Scope, canonical: string): 
   `AWS4-HMAC-SHA256\n${amzDate}\n${scopeText(scope)}\n${sha256Hex(canonical)}`
 
 const HMAC_BLOCK = 64
-/** What the two hashes take, for all but long texts. */
+/** Reusable input buffers for the two hashes. A long text gets its own buffer. */
 const INNER = Buffer.alloc(1024)
 const OUTER = Buffer.alloc(HMAC_BLOCK + 32)
 /**
- * HMAC-SHA256 (RFC 2104) in hexadecimal, of two plain hashes: node:crypto's own takes ten times as long, nearly all of it to make a key object. Digests are
- * taken as text, which spares each a buffer of its own.
+ * Returns HMAC-SHA256 (RFC 2104) in hexadecimal, computed with two plain hashes. node:crypto's HMAC takes ten times as long, mostly to
+ * create a key object. The digests are requested as strings to avoid allocating buffers.
  */
 export function sign(key: Uint8Array, text: string): string {
   const short = key.byteLength > HMAC_BLOCK ? hash('sha256', key, 'buffer') : key
@@ -119,7 +119,7 @@ export const signingKey = (secret: string, scope: Scope): Buffer =>
   hmac(hmac(hmac(hmac(Buffer.from(`AWS4${secret}`), scope.date), scope.region), scope.service), 'aws4_request')
 
 let lastDate: { readonly text: string; readonly at: number } = { text: '', at: 0 }
-/** YYYYMMDDTHHMMSSZ to milliseconds; undefined when it is not one. The last one is remembered: many requests come in a second. */
+/** Converts YYYYMMDDTHHMMSSZ to milliseconds, or returns undefined. The last result is cached, because many requests share a second. */
 export function parseAmzDate(text: string): number | undefined {
   if (text === lastDate.text) return lastDate.at
   const at = readAmzDate(text)

@@ -11,7 +11,9 @@ export function checkSingleValues({ query }: SignedHead): void {
   const values = new Map(query)
   for (const [name, value] of query)
     if (values.get(name) !== value)
-      throw new S3Error('InvalidArgument', `The query has different values for ${name}. Send it once.`, { ArgumentName: name })
+      throw new S3Error('InvalidArgument', `The query parameter ${name} is specified more than once with different values.`, {
+        ArgumentName: name,
+      })
 }
 
 const ofSignature = new Set(
@@ -20,7 +22,7 @@ const ofSignature = new Set(
 const SDK_CHECKSUM = 'x-amz-sdk-checksum-algorithm'
 const CHECKSUM = 'x-amz-checksum-'
 
-/** When an SDK presigns an upload it adds, unasked, the checksum of a placeholder body: a CRC32 by default, and mostly that of no bytes. */
+/** When an SDK presigns an upload, it adds the checksum of a placeholder body. By default that is a CRC32, usually of an empty body. */
 function isPlaceholder(name: string, value: string): boolean {
   const algorithm = name.startsWith(CHECKSUM) ? parseAlgorithm(name.slice(CHECKSUM.length)) : undefined
   return name === SDK_CHECKSUM || algorithm === 'CRC32' || (algorithm !== undefined && startChecksum(algorithm).digest() === value)

@@ -1,5 +1,5 @@
-// Signature Version 2 (S3 developer guide, "Signing and authenticating REST requests"): in the query, as `aws s3 presign` and `s3cmd signurl`
-// still make it for endpoints that are not AWS', and in headers, as older programs sign. It says nothing about the body.
+// Signature Version 2 (S3 developer guide, "Signing and authenticating REST requests"). `aws s3 presign` and `s3cmd signurl` still use its
+// query form for endpoints other than AWS, and older programs use its header form. It does not cover the body.
 import { createHmac } from 'node:crypto'
 import { S3Error } from '../common/errors.ts'
 import { subResources } from '../common/sub-resources.ts'
@@ -41,7 +41,7 @@ function checkUnambiguous({ query }: ParsedRequest): void {
 export interface ClaimV2 {
   readonly accessKey: string
   readonly signature: string
-  /** What the date's line of the signed text says. */
+  /** The date line of the string to sign. */
   readonly date: string
   readonly presigned: boolean
 }
@@ -69,7 +69,7 @@ function parseHeader({ headers }: ParsedRequest, authorization: string, nowMs: n
   return { accessKey, signature, date: own === undefined ? (headers.get('date') ?? '') : '', presigned: false }
 }
 
-/** What a request claims; undefined when it is not of version 2. @throws S3Error when it has expired or is incomplete. */
+/** Parses a Version 2 signature, or returns undefined if the request has none. @throws S3Error if it has expired or is incomplete. */
 export function parseClaimV2(request: ParsedRequest, nowMs: number, skewMaxMs = MAX_SKEW_MS): ClaimV2 | undefined {
   const authorization = request.headers.get('authorization')
   if (authorization?.startsWith('AWS ')) return parseHeader(request, authorization, nowMs, skewMaxMs)
@@ -111,7 +111,7 @@ function stringToSignV2(request: ParsedRequest, date: string, hosted: boolean): 
 export function verifySignatureV2(request: ParsedRequest, claim: ClaimV2, secret: string, hosted: boolean): void {
   checkUnambiguous(request)
   const text = stringToSignV2(request, claim.date, hosted)
-  // Some clients ask for /bucket and sign /bucket/.
+  // Some clients request /bucket but sign /bucket/.
   const texts =
     hosted || request.key !== '' || request.rawPath.endsWith('/')
       ? [text]

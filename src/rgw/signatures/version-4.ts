@@ -2,11 +2,11 @@
 import { S3Error } from '../common/errors.ts'
 import { canonicalRequest, formatAmzDate, parseAmzDate, type Scope, type SignedHead, sign, signingKey, stringToSign } from './canonical.ts'
 
-/** How far a client's clock may be off. */
+/** The maximum clock skew between a client and the gateway. */
 export const MAX_SKEW_MS = 15 * 60_000
 const MAX_EXPIRES_S = 604_800
 
-/** What a request claims about its signature. */
+/** The unverified signature of a request. */
 export interface Claim {
   readonly accessKey: string
   readonly scope: Scope
@@ -19,7 +19,7 @@ export interface Claim {
   readonly presigned: boolean
 }
 
-/** A request whose signature held: what chunk signatures continue from. */
+/** A verified signature and its signing key, which chunk signatures are chained to. */
 export interface VerifiedSignature {
   readonly claim: Claim
   readonly key: Uint8Array
@@ -50,7 +50,7 @@ function dateOf(text: string): string | undefined {
   return Number.isNaN(at) ? undefined : formatAmzDate(at)
 }
 
-/** Services whose clients need not say what their body hashes to. */
+/** The services whose clients need not send x-amz-content-sha256. */
 const formServices = ['iam', 'sts', 'sns']
 
 const malformed = (message: string): S3Error =>
@@ -58,7 +58,7 @@ const malformed = (message: string): S3Error =>
 
 type HeaderFields = Pick<Claim, 'accessKey' | 'scope' | 'signedHeaders' | 'signature'>
 const SIGNATURE_LENGTH = 64
-/** The last header for S3 that ended with its signature, and all before that: a client's next request mostly differs in the signature alone. */
+/** The last parsed S3 Authorization header, without its signature. A client's next header usually differs only in the signature. */
 let last: { readonly before: string; readonly fields: HeaderFields } | undefined
 
 function readS3Fields(authorization: string): HeaderFields {
@@ -105,7 +105,7 @@ function parsePresigned(head: SignedHead, nowMs: number): Claim {
   for (const [name, value] of head.query) {
     const lower = name.toLowerCase()
     if (!lower.startsWith('x-amz-')) continue
-    if (found.has(lower)) throw complain(`The query parameter ${name} must be given once.`)
+    if (found.has(lower)) throw complain(`The query parameter ${name} is specified more than once.`)
     found.set(lower, value)
   }
   const need = (name: string): string => {
@@ -150,8 +150,8 @@ function parsePresigned(head: SignedHead, nowMs: number): Claim {
 }
 
 /**
- * What the request says about its sender; undefined for an anonymous one.
- * @param formHash of the body of a call of IAM or STS. @throws S3Error.
+ * Parses the signature of a request. Returns undefined for an anonymous request.
+ * @param formHash the body hash of an IAM, STS or SNS call. @throws S3Error.
  */
 export function parseClaim(head: SignedHead, nowMs: number, formHash?: string, skewMaxMs = MAX_SKEW_MS): Claim | undefined {
   const authorization = head.headers.get('authorization')
@@ -203,7 +203,7 @@ function checkSignedHeaders(head: SignedHead, claim: Claim): void {
   }
 }
 
-/** Derived keys live for a day and cost four HMACs: the last ones used are kept. */
+/** A cache of derived signing keys. Each key is valid for a day and costs four HMACs to derive. */
 export class SigningKeys {
   readonly #keys = new Map<string, { secret: string; key: Buffer }>()
   #last: { readonly secret: string; readonly scope: Scope; readonly key: Buffer } | undefined
@@ -225,7 +225,7 @@ export class SigningKeys {
   }
 }
 
-/** Takes as long wherever they differ. */
+/** Compares two signatures in constant time. */
 export function equalSignatures(a: string, b: string): boolean {
   if (a.length !== b.length) return false
   let difference = 0
@@ -250,7 +250,7 @@ export function verifySignature(head: SignedHead, claim: Claim, key: Uint8Array)
 
 const presignedName = (head: SignedHead): string => head.query.find(([name]) => /^x-amz-signature$/i.test(name))?.[0] ?? ''
 
-/** A version 2 URL says nothing about the body, and neither does a form. */
+/** Returns a placeholder for a request without a Version 4 signature over its body, such as an anonymous request or a form. */
 export const unsigned = (accessKey: string, payloadHash = 'UNSIGNED-PAYLOAD'): VerifiedSignature => ({
   claim: {
     accessKey,
@@ -264,7 +264,7 @@ export const unsigned = (accessKey: string, payloadHash = 'UNSIGNED-PAYLOAD'): V
   key: new Uint8Array(0),
 })
 
-/** A verified signature that does not cover the body, with what policy conditions can ask about it. Version 2 has no date or scope. */
+/** A verified signature that does not cover the body, with the fields that policy conditions can test. Version 2 has no date or scope. */
 export function withoutPayload(
   signed: Pick<Claim, 'accessKey'> & Partial<Pick<Claim, 'amzDate' | 'scope' | 'presigned'>>,
 ): VerifiedSignature {

@@ -1,4 +1,4 @@
-// GET, HEAD and POST of an account, which is a user with its buckets.
+// GET, HEAD and POST of a Swift account, which is a user and its buckets.
 import { compareUtf8, forEachLimit } from '../../base/mod.ts'
 import { folderOf } from '../bucket/list.ts'
 import type { UserBucket } from '../bucket/user-buckets.ts'
@@ -15,7 +15,7 @@ const CONTAINERS_AT_A_TIME = 8
 
 type Container = UserBucket & Usage
 
-/** For actions that need no container: they are allowed in one's own account at most. @throws S3Error AccessDenied. */
+/** Authorizes an action that needs no container. Such actions are limited to the caller's own account. @throws S3Error AccessDenied. */
 export function permitInAccount(call: SwiftCall, action: string): void {
   if (call.account !== '' && call.account !== call.requester.uid) throw new S3Error('AccessDenied')
   permit(asS3(call, action), undefined)

@@ -1,4 +1,5 @@
-// X-Container-Read and X-Container-Write as grants in the bucket's ACL, where the public access block and Object Ownership find them.
+// Container ACLs. X-Container-Read and X-Container-Write are stored as grants in the bucket ACL, so Block Public Access and Object
+// Ownership apply to them.
 
 import { type Grant, isPublicAcl, ofOwner, type Permission } from '../access/acl.ts'
 import { aclRecord, grantsOf, isBlocked } from '../bucket/access.ts'
@@ -25,10 +26,11 @@ async function grantsOfElement({ store }: SwiftCall, side: Side, element: string
     if (element === '.rlistings') return [{ group: 'AllUsers', permission: 'READ' }]
     const referrer = /^\.(?:r|ref|referr?er):(.*)$/.exec(element)?.[1]?.trim()
     if (referrer === '*') return [{ group: 'AllUsers', permission: 'READ_OBJECTS' }]
-    if (referrer !== undefined) throw notImplemented(`x-container-read by referrer (${element})`)
+    if (referrer !== undefined) throw notImplemented(`Access by referrer in x-container-read (${element})`)
   }
   const id = element.replace(/:\*$/, '')
-  if (!isUid(id) || !(await store.users.byUid(id))) throw new SwiftError(400, `x-container-${side}: '${element}' is no user's id.`)
+  if (!isUid(id) || !(await store.users.byUid(id)))
+    throw new SwiftError(400, `The user '${element}' in x-container-${side} does not exist.`)
   return to({ id })
 }
 
@@ -55,10 +57,10 @@ function asS3Headers(side: Side, text: string): Fields {
 
 async function grantsOfHeader(call: SwiftCall, side: Side, text: string): Promise<Grant[]> {
   const elements = elementsOf(text)
-  if (elements.length > ELEMENTS_MAX) throw new SwiftError(400, `x-container-${side} has at most ${ELEMENTS_MAX} elements.`)
+  if (elements.length > ELEMENTS_MAX) throw new SwiftError(400, `x-container-${side} can have at most ${ELEMENTS_MAX} elements.`)
   const grants = (await Promise.all(elements.map((element) => grantsOfElement(call, side, element)))).flat()
   const isPublic = grants.some(({ group, permission }) => group === 'AllUsers' && permission === 'READ_OBJECTS')
-  if (elements.includes('.rlistings') && !isPublic) throw new SwiftError(400, 'x-container-read: .rlistings needs .r:* beside it.')
+  if (elements.includes('.rlistings') && !isPublic) throw new SwiftError(400, 'In x-container-read, .rlistings also requires .r:*.')
   return grants
 }
 
@@ -79,7 +81,7 @@ export async function changedAcl(call: SwiftCall, bucket: Bucket): Promise<Bucke
     const change = asS3(call, 's3:PutBucketAcl', { headers: asS3Headers(side, text) })
     checkPayer(change, bucket)
     permit(change, bucket)
-    // In S3 only a policy opens all objects at once: the right to set the bucket's ACL is not enough.
+    // In S3 only a policy can open all objects of a bucket, so the permission to set the bucket ACL is not enough.
     if (side === 'read' && text !== '') permit(asS3(call, 's3:PutBucketPolicy'), bucket)
     const given = await grantsOfHeader(call, side, text)
     if (given.length > 0) checkAcl(bucket, given)

@@ -1,9 +1,9 @@
-// Bodies of requests. Swift's clients need not say beforehand how long one is.
+// Swift request bodies, whose length need not be declared in advance.
 import { bufferBody } from '../request/buffer-body.ts'
 import { type RawBody, strictText } from '../request/request.ts'
 import { SwiftError } from './errors.ts'
 
-/** A body that may end anywhere up to a limit. Beyond that it fails with 413. */
+/** Wraps a body of unknown length. Reading fails with 413 beyond `maxBytes`. */
 export function bounded(body: RawBody, maxBytes: number): RawBody {
   let left = maxBytes
   return {
@@ -11,7 +11,7 @@ export function bounded(body: RawBody, maxBytes: number): RawBody {
     async next() {
       const chunk = await body.next()
       left -= chunk?.byteLength ?? 0
-      if (left < 0) throw new SwiftError(413, `The body of this request has at most ${maxBytes} bytes.`)
+      if (left < 0) throw new SwiftError(413, `The body of this request can have at most ${maxBytes} bytes.`)
       return chunk
     },
   }

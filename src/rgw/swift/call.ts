@@ -1,4 +1,4 @@
-// A Swift request, and the S3 calls that it is made of. Access is decided on those calls, so that S3's rules hold for Swift.
+// Swift calls, and their conversion to S3 calls. Access is decided on the S3 calls, so S3's rules apply to Swift too.
 import type { Requester } from '../access/principals.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
@@ -13,7 +13,7 @@ import type { Place } from './paths.ts'
 export interface Caller {
   readonly user: User
   readonly requester: Requester
-  /** Set for a TempURL: whether its key is good for a bucket. */
+  /** Set for a TempURL. Returns whether its key is valid for a bucket. */
   readonly tempUrlCovers?: (bucket: Bucket) => boolean
 }
 
@@ -28,7 +28,7 @@ export interface SwiftCall
 }
 export type SwiftOperation = (call: SwiftCall) => Promise<S3Response>
 
-/** Headers or parameters; one that is undefined is left out. */
+/** Headers or parameters. Undefined values are omitted. */
 export type Fields = Readonly<Record<string, string | undefined>>
 const pairsOf = (fields: Fields = {}): [string, string][] =>
   Object.entries(fields).filter((pair): pair is [string, string] => pair[1] !== undefined)
@@ -38,12 +38,12 @@ interface S3Parameters {
   readonly query?: Fields
 }
 
-/** The call as S3 would have it. The client's own headers stay behind, but for two that policies ask about. */
+/** Converts a call to an S3 call. Of the client's headers it keeps only Referer and User-Agent, which policies can test. */
 export function asS3(call: SwiftCall, action: string, said: S3Parameters = {}): S3Call {
   const { claim, key } = unsigned('')
   return {
     ...call,
-    // To S3 a POST is a browser's form.
+    // S3 would treat a POST as a form upload.
     method: call.method === 'POST' ? 'PUT' : call.method,
     bucket: call.container,
     key: call.object,
@@ -54,7 +54,9 @@ export function asS3(call: SwiftCall, action: string, said: S3Parameters = {}): 
   }
 }
 
-/** The call's container. Below one's own account every container is found, below another only those that it owns. @throws S3Error. */
+/**
+ * Returns the call's container. The caller's own account reaches every container, and another account only those it owns. @throws S3Error.
+ */
 export async function containerOf({ store, account, container, requester, tempUrlCovers }: SwiftCall): Promise<Bucket> {
   const bucket = await store.buckets.get(container)
   if (account !== '' && account !== requester.uid && account !== bucket.owner) throw new S3Error('NoSuchBucket')
@@ -73,13 +75,13 @@ export function checkNames({ container, object }: Omit<Place, 'account'>): void 
   if (!isContainerName(container))
     throw new SwiftError(
       400,
-      `A container's name has 1 to ${CONTAINER_NAME_MAX_BYTES} bytes, no control characters, and no AUTH_ in front.`,
+      `A container name must have 1 to ${CONTAINER_NAME_MAX_BYTES} bytes, must not contain control characters, and must not start with AUTH_.`,
     )
   if (Buffer.byteLength(object) > KEY_MAX_BYTES || !object.isWellFormed())
-    throw new SwiftError(400, `An object's name has at most ${KEY_MAX_BYTES} bytes of UTF-8.`)
+    throw new SwiftError(400, `An object name must be valid UTF-8 of at most ${KEY_MAX_BYTES} bytes.`)
 }
 
-/** The same call about another place: CONTAINER or CONTAINER/OBJECT, with or without a slash in front. @throws SwiftError 400. */
+/** Returns the call for another path: CONTAINER or CONTAINER/OBJECT, with or without a leading slash. @throws SwiftError 400. */
 export function at(call: SwiftCall, path: string): SwiftCall {
   const [container = '', ...rest] = path.replace(/^\//, '').split('/')
   const place = { container, object: rest.join('/') }
@@ -87,7 +89,7 @@ export function at(call: SwiftCall, path: string): SwiftCall {
   return { ...call, ...place }
 }
 
-/** A path as headers and bulk deletions have it. @throws SwiftError 400. */
+/** Decodes a URL-encoded path from a header or a bulk deletion. @throws SwiftError 400. */
 export function decodePath(encoded: string): string {
   const bytes = percentDecode(Buffer.from(encoded).toString('latin1'))
   const path = bytes && strictText(bytes)
@@ -96,5 +98,5 @@ export function decodePath(encoded: string): string {
 }
 export const encodePath = (path: string): string => path.split('/').map(encodeURIComponent).join('/')
 
-/** Swift's many ways to say yes. */
+/** Whether a value is one of Swift's spellings of true. */
 export const isTrue = (text: string | undefined): boolean => /^(true|t|1|yes|y|on)$/i.test(text ?? '')

@@ -1,4 +1,4 @@
-// Opens objects for reading, as S3's GetObject would allow it.
+// Opens objects for Swift reads, with the authorization of S3's GetObject.
 
 import { hash } from 'node:crypto'
 import type { Head } from '../bucket/layout.ts'
@@ -14,7 +14,7 @@ export interface Content {
   /** Bytes [from, to). */
   read(from: number, to: number): AsyncGenerator<Uint8Array, void>
 }
-/** An object's own bytes: of a large object, the manifest. */
+/** An object's stored bytes. For a large object, these are its manifest. */
 export interface StoredContent extends Content {
   readonly head: Head
   /** Releases its memory before the request ends. */

@@ -1,4 +1,5 @@
-// COPY, and PUT with X-Copy-From, as S3's CopyObject. The copy of a large object is a plain one, unless the manifest is asked for.
+// Swift copies (COPY, and PUT with X-Copy-From), implemented with S3's CopyObject. The copy of a large object is a plain object, unless the
+// client requests the manifest.
 import type { Head, Metadata } from '../bucket/layout.ts'
 import { copyObject as copyS3Object } from '../s3/copy-object.ts'
 import { httpTime, type S3Response, unquoted } from '../s3/operation.ts'
@@ -12,7 +13,7 @@ import { announcedMd5, checkEtag, created, putContent, writingCall } from './put
 
 const pathOf = ({ container, object }: SwiftCall): string => encodePath(`${container}/${object}`)
 
-/** Copies an object's own bytes, if they are still those of `head`. @returns the copy's ETag. */
+/** Copies an object's stored bytes if its ETag still matches `head`. @returns the ETag of the copy. */
 export async function copyStored(source: SwiftCall, head: Head, target: SwiftCall, metadata: Metadata, more: Fields = {}): Promise<string> {
   const headers = { 'x-amz-copy-source': pathOf(source), 'x-amz-copy-source-if-match': head.etag, 'x-amz-metadata-directive': 'REPLACE' }
   const { body } = await copyS3Object(await writingCall(target, metadata, { ...headers, ...more }))
@@ -21,8 +22,8 @@ export async function copyStored(source: SwiftCall, head: Head, target: SwiftCal
 
 async function copy(source: SwiftCall, target: SwiftCall): Promise<S3Response> {
   const { headers } = target
-  if (headers.has('range')) throw notImplemented('The header range in a copy')
-  if (await target.body.next()) throw new SwiftError(400, 'A copy has no body.')
+  if (headers.has('range')) throw notImplemented('The Range header in a copy request')
+  if (await target.body.next()) throw new SwiftError(400, 'A copy request must not have a body.')
   const stored = await open(source)
   const { head } = stored
   const joined = await largeContent(source, stored)

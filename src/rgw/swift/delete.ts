@@ -1,4 +1,5 @@
-// Deletions, as S3's DeleteObject and DeleteBucket: one, many at once (?bulk-delete), or a static large object with its segments.
+// Swift deletions, implemented with S3's DeleteObject and DeleteBucket: single, bulk (?bulk-delete), and static large objects with their
+// segments.
 
 import { forEachLimit } from '../../base/mod.ts'
 import { S3Error } from '../common/errors.ts'
@@ -15,11 +16,11 @@ import { isStatic, staticSegments } from './large-objects.ts'
 import { mayWrite } from './tokens.ts'
 
 export const BULK_MAX = 1000
-/** Room for the longest paths with every byte encoded. */
+/** Large enough for the longest paths with every byte percent-encoded. */
 const BULK_MAX_BYTES = 4 << 20
 const DELETIONS_AT_A_TIME = 16
 
-/** @param etag that the object must have. Even '*' makes a missing one an error, which it is in Swift. */
+/** @param etag the ETag that the object must have. The default '*' makes a missing object an error, as Swift requires. */
 async function remove(call: SwiftCall, etag?: string): Promise<void> {
   // The '*' that is added here must not satisfy a policy that demands conditional deletes.
   await (call.object !== '' && etag === undefined ? enter(call, 's3:DeleteObject') : containerOf(call))
@@ -29,7 +30,7 @@ async function remove(call: SwiftCall, etag?: string): Promise<void> {
 
 const phrases: Readonly<Record<number, string>> = { 403: 'Forbidden', 409: 'Conflict', 412: 'Precondition Failed' }
 
-/** Deletes path by path, and keeps count. */
+/** Deletes a list of paths and counts the results. */
 class Deletions {
   readonly errors: [path: string, status: string][] = []
   readonly #call: SwiftCall
@@ -54,7 +55,7 @@ class Deletions {
     })
   }
 
-  /** Its status is 200 whatever has failed: the body tells. */
+  /** Returns the response. Its status is always 200, and the body reports any failures. */
   report(format: Format): S3Response {
     const { errors } = this
     const outcome = errors.length > 0 ? '400 Bad Request' : '200 OK'
@@ -76,12 +77,12 @@ export const deleteOne: SwiftOperation = async (call) => {
 }
 
 export const deleteMany: SwiftOperation = async (call) => {
-  // Each path is authorized by itself. A caller who can delete nothing is refused before the body is read.
+  // Each path is authorized separately. A caller that cannot delete anything is rejected before the body is read.
   if (!mayWrite(call)) throw new S3Error('AccessDenied')
   const format = formatOf(call)
   const paths: string[] = []
   for (const [line] of (await readText(call.body, BULK_MAX_BYTES)).matchAll(/\S[^\n]*/g)) {
-    if (paths.push(line.trimEnd()) > BULK_MAX) throw new SwiftError(413, `A bulk deletion has at most ${BULK_MAX} paths.`)
+    if (paths.push(line.trimEnd()) > BULK_MAX) throw new SwiftError(413, `A bulk deletion can have at most ${BULK_MAX} paths.`)
   }
   const isContainer = (path: string): boolean => /^\/?[^/]*\/?$/.test(path)
   const deletions = new Deletions(call)
@@ -94,7 +95,7 @@ export const deleteWithSegments: SwiftOperation = async (call) => {
   const format = formatOf(call)
   await enter(call, 's3:DeleteObject')
   const stored = await open(call)
-  if (!isStatic(stored)) throw new SwiftError(400, 'multipart-manifest=delete: this is no static large object.')
+  if (!isStatic(stored)) throw new SwiftError(400, 'multipart-manifest=delete requires a static large object.')
   const deletions = new Deletions(call)
   await deletions.remove(new Set((await staticSegments(call, stored)).map(({ name }) => encodePath(name))))
   // The manifest stays as long as any segment does, so that the client can try again.

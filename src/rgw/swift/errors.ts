@@ -1,10 +1,10 @@
-// Swift's errors are a status and a sentence. S3's errors are turned into them here.
+// Swift errors, which consist of a status and a message, and the conversion of S3 errors to them.
 import { type S3Code, S3Error } from '../common/errors.ts'
 
 export class SwiftError extends Error {
   override readonly name = 'SwiftError'
   readonly status: number
-  /** Of the answer. */
+  /** The headers of the response. */
   readonly headers: Readonly<Record<string, string>>
   constructor(status: number, message: string, headers: Readonly<Record<string, string>> = {}) {
     super(message)
@@ -19,15 +19,17 @@ export const hasCode = (error: unknown, code: S3Code): boolean => error instance
 
 const otherwise: Partial<Record<S3Code, readonly [status: number, message: string]>> = {
   BadDigest: [422, 'The ETag does not match the content.'],
-  BucketAlreadyExists: [409, 'Another account has a container of this name.'],
+  BucketAlreadyExists: [409, 'A container with this name already exists in another account.'],
   BucketNotEmpty: [409, 'The container is not empty.'],
-  EntityTooLarge: [413, 'The object is too large for one request: upload it in segments.'],
-  NoSuchBucket: [404, 'There is no such container.'],
-  NoSuchKey: [404, 'There is no such object.'],
-  RequestTimeout: [408, 'The body did not come in time.'],
+  EntityTooLarge: [413, 'The object is too large for one request. Upload it in segments.'],
+  NoSuchBucket: [404, 'The container does not exist.'],
+  NoSuchKey: [404, 'The object does not exist.'],
+  RequestTimeout: [408, 'The request timed out while waiting for the body.'],
 }
 
-/** @throws the error itself when it is the gateway's or the cluster's failure: the HTTP shell logs and answers those. */
+/**
+ * Converts a client error to a Swift error. @throws a gateway or cluster failure unchanged, so that the HTTP server logs and reports it.
+ */
 export function refusalOf(error: unknown): SwiftError {
   if (error instanceof SwiftError) return error
   if (!(error instanceof S3Error) || (error.status >= 500 && error.code !== 'NotImplemented')) throw error

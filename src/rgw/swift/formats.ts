@@ -1,4 +1,4 @@
-// The forms of Swift's answers: plain text, JSON or XML as the client asks, and its two notations of time.
+// Swift response formats: content negotiation between plain text, JSON and XML, and the two timestamp formats.
 import type { S3Response } from '../s3/operation.ts'
 import type { SwiftCall } from './call.ts'
 import { SwiftError } from './errors.ts'
@@ -6,12 +6,12 @@ import { SwiftError } from './errors.ts'
 const types = ['text/plain', 'application/json', 'application/xml', 'text/xml'] as const
 export type Format = (typeof types)[number]
 
-/** By `format`, else by Accept. @throws SwiftError 400, 406. */
+/** Selects the format by the `format` parameter, or by the Accept header without it. @throws SwiftError 400, 406. */
 export function formatOf({ query, headers }: SwiftCall): Format {
   const named = query.get('format')?.toLowerCase()
   if (named) {
     const type = types.find((one) => one.endsWith(`/${named}`))
-    if (!type) throw new SwiftError(400, 'format is plain, json or xml.')
+    if (!type) throw new SwiftError(400, 'The format parameter must be plain, json or xml.')
     return type
   }
   const weights = new Map<string, number>()
@@ -23,7 +23,7 @@ export function formatOf({ query, headers }: SwiftCall): Format {
   const [best] = types
     .filter((type) => weight(type) > 0)
     .sort((a, b) => weight(b) - weight(a) || Number(weights.has(b)) - Number(weights.has(a)))
-  if (!best) throw new SwiftError(406, `Accept must allow one of ${types.join(', ')}.`)
+  if (!best) throw new SwiftError(406, `The Accept header must allow one of ${types.join(', ')}.`)
   return best
 }
 
@@ -33,7 +33,7 @@ export const textResponse = (status: number, format: Format, body: string, heade
   body,
 })
 
-/** As X-Timestamp has it. */
+/** Formats a time for X-Timestamp. */
 export const timestamp = (ms: number): string => (ms / 1000).toFixed(5)
-/** As listings have it: UTC in microseconds, without a zone. */
+/** Formats a time for listings: UTC with microseconds, without a zone. */
 export const listedTime = (ms: number): string => new Date(ms).toISOString().replace('Z', '000')

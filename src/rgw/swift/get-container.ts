@@ -35,7 +35,7 @@ async function* walk({ store, signal }: SwiftCall, bucket: Bucket, query: Listin
   }
 }
 
-/** `path` lists objects alone: a folder counts only where an object has its very name. */
+/** The `path` parameter lists only objects. A folder is included only if an object has exactly its name. */
 async function* walkPath(call: SwiftCall, bucket: Bucket, query: ListingQuery): AsyncGenerator<ListedName> {
   for await (const { name, entry: listed } of walk(call, bucket, query)) {
     const entry = listed ?? (await call.store.objects.peek(bucket, name, call.signal))
@@ -43,7 +43,7 @@ async function* walkPath(call: SwiftCall, bucket: Bucket, query: ListingQuery): 
   }
 }
 
-/** The index knows neither content types nor the sizes of large objects: the heads do. */
+/** Reads content types and the sizes of large objects from the heads, because the index does not store them. */
 async function detailed({ store, signal }: SwiftCall, bucket: Bucket, page: readonly ListedName[]): Promise<Row[]> {
   const rows: Row[] = [...page]
   await forEachLimit(page.entries(), HEADS_AT_A_TIME, async ([n, { name, entry }]) => {
@@ -62,7 +62,7 @@ async function detailed({ store, signal }: SwiftCall, bucket: Bucket, page: read
 
 async function headersOf(call: SwiftCall, bucket: Bucket): Promise<S3Response['headers']> {
   const may = (action: string): boolean => isAllowed(asS3(call, action), bucket, {})
-  // Whoever may list one prefix only learns nothing of the whole.
+  // A caller that can list only a prefix must not learn the totals.
   if (!may('s3:ListBucket')) return {}
   const { objects, bytes } = await usageOf(call.store, bucket)
   return {
@@ -89,8 +89,8 @@ export const getContainer: SwiftOperation = async (call) => {
     'max-keys': String(query.limit),
   }
   const bucket = await enter(call, 's3:ListBucket', { query: asked })
-  // `swift delete --all` always asks for versions. Where none were ever kept, the objects are all of them.
-  if (call.query.has('versions') && bucket.versioning !== '') throw notImplemented('The parameter versions in a bucket that keeps them')
+  // `swift delete --all` always requests versions. In an unversioned bucket, the objects are the only versions.
+  if (call.query.has('versions') && bucket.versioning !== '') throw notImplemented('The versions parameter for a versioned bucket')
   await call.memory.reserve(query.limit * LISTED_BYTES)
   const page = await pageOf((path === undefined ? walk : walkPath)(call, bucket, query), query)
   const rows = query.format === 'text/plain' ? page : await detailed(call, bucket, page)

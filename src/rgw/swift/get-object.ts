@@ -1,4 +1,4 @@
-// GET and HEAD of an object: conditions, one range or several, and manifests as such.
+// GET and HEAD of a Swift object: preconditions, single and multiple ranges, and raw manifests.
 
 import { expectedRangeOf, parseRange, spanOf } from '../s3/get-object.ts'
 import { quoted, type S3Response } from '../s3/operation.ts'
@@ -21,21 +21,21 @@ interface Piece extends Span {
   readonly content: Content
 }
 
-/** None for a header that is not valid: HTTP answers that with the whole. @throws SwiftError 416. */
+/** Returns no ranges for an invalid header, so that the whole object is sent, as HTTP requires. @throws SwiftError 416. */
 function spansOf(header: string | undefined, size: number): Span[] {
   const ranges = header?.split(',').map((one, n) => (n === 0 ? one : `bytes=${one}`)) ?? []
   if (ranges.length === 0 || !ranges.every(parseRange)) return []
   const refuse = (message: string): SwiftError => new SwiftError(416, message, { 'content-range': `bytes */${size}` })
-  if (ranges.length > RANGES_MAX) throw refuse(`A request has at most ${RANGES_MAX} ranges.`)
+  if (ranges.length > RANGES_MAX) throw refuse(`A request can have at most ${RANGES_MAX} ranges.`)
   const inside = ranges.filter((text) => {
     const { first, last = 0 } = parseRange(text) ?? {}
     return (first ?? Math.max(0, size - last)) < size
   })
-  if (inside.length === 0) throw refuse('The range lies outside of the object.')
+  if (inside.length === 0) throw refuse('The requested range is outside the object.')
   return inside.map((text) => spanOf(text, size))
 }
 
-/** Reads the first bytes before the status is sent: a bad first segment gets an error, not a cut connection. */
+/** Reads the first bytes before the status is sent, so that a bad first segment causes an error response instead of a closed connection. */
 async function begun(chunks: AsyncGenerator<Uint8Array, void>): Promise<AsyncIterable<Uint8Array>> {
   const first = [await chunks.next()]
   const iterator: AsyncIterator<Uint8Array, void> = { next: async () => first.pop() ?? chunks.next(), return: () => chunks.return() }
@@ -64,10 +64,10 @@ function severalRanges(boundary: string, content: Content, spans: readonly Span[
   return { status: 206, headers: multipart, length, body: resume(0), resume }
 }
 
-/** The bytes that the client means, and the headers that come with them. */
+/** Returns the content that the client requests (the object, its segments or its manifest) and the matching headers. */
 async function viewOf(call: SwiftCall, stored: StoredContent): Promise<[Content, Record<string, string>]> {
   const joined = await largeContent(call, stored)
-  // Quotes tell Swift's clients that an ETag is not the MD5 of the bytes.
+  // Swift clients take a quoted ETag to mean that it is not the MD5 of the bytes.
   if (joined) return [joined, { etag: quoted(joined.etag) }]
   if (!isStatic(stored)) return [stored, { etag: stored.head.parts > 0 ? quoted(stored.etag) : stored.etag }]
   const segments = await staticSegments(call, stored)

@@ -1,5 +1,5 @@
-// Reads large objects: a static one lists its segments, a dynamic one names their prefix. Each segment is opened with the rights of
-// whoever reads, and must still be the one that was listed.
+// Swift large objects. A static large object lists its segments, and a dynamic one names their prefix. Each segment is opened with the
+// reader's permissions, and must be unchanged since it was listed.
 
 import { hash } from 'node:crypto'
 import { listObjects } from '../bucket/list.ts'
@@ -13,16 +13,16 @@ import { LISTED_BYTES } from './listing.ts'
 
 export const DYNAMIC_SEGMENTS_MAX = 10_000
 const FEW_SEGMENTS = 250
-/** What a segment holds in memory beside its name. */
+/** The memory of a segment, excluding its name. */
 const SEGMENT_BYTES = 200
 
-/** As a stored manifest has it. */
+/** A segment as stored in a manifest. */
 export interface Segment {
   /** /CONTAINER/OBJECT */
   readonly name: string
   readonly hash: string
   readonly bytes: number
-  /** FIRST-LAST: only these of its bytes count. */
+  /** FIRST-LAST, if only this range of the segment is used. */
   readonly range?: string | undefined
   readonly content_type?: string
   readonly last_modified?: string
@@ -30,7 +30,7 @@ export interface Segment {
 
 const usedOf = ({ range, bytes }: Segment): { from: number; to: number } => spanOf(range && `bytes=${range}`, bytes)
 
-/** Size and ETag of segments in a row. */
+/** Returns the size and ETag of the concatenated segments. */
 export const totalOf = (segments: readonly Segment[]): Omit<Content, 'read'> => ({
   size: segments.map(usedOf).reduce((sum, { from, to }) => sum + to - from, 0),
   etag: hash('md5', segments.map((one) => (one.range ? `${one.hash}:${one.range};` : one.hash)).join('')),
@@ -61,17 +61,17 @@ async function dynamicSegments(call: SwiftCall, path: string): Promise<Segment[]
     call.memory.charge(entries.reduce((sum, { key }) => sum + SEGMENT_BYTES + key.length, 0))
     return entries.map(({ key, entry }) => ({ name: `/${container}/${key}`, hash: entry.etag, bytes: entry.size }))
   }
-  throw new SwiftError(409, `A dynamic large object has at most ${DYNAMIC_SEGMENTS_MAX} segments.`)
+  throw new SwiftError(409, `A dynamic large object can have at most ${DYNAMIC_SEGMENTS_MAX} segments.`)
 }
 
 async function* readSegment(call: SwiftCall, segment: Segment, from: number, to: number): AsyncGenerator<Uint8Array, void> {
   const stored = await open(at(call, segment.name), from < HEAD_MAX_BYTES ? { offset: from, length: to - from } : undefined).catch(
     (error: unknown) => {
-      throw refusalOf(error).status === 404 ? new SwiftError(409, `The segment ${segment.name} is gone.`) : error
+      throw refusalOf(error).status === 404 ? new SwiftError(409, `The segment ${segment.name} no longer exists.`) : error
     },
   )
   if (stored.etag !== segment.hash || stored.size !== segment.bytes) throw new SwiftError(409, `The segment ${segment.name} has changed.`)
-  if (isStatic(stored)) throw new SwiftError(409, `The segment ${segment.name} is a large object itself.`)
+  if (isStatic(stored)) throw new SwiftError(409, `The segment ${segment.name} is itself a large object, which is not supported.`)
   try {
     yield* stored.read(from, to)
   } finally {
@@ -79,7 +79,7 @@ async function* readSegment(call: SwiftCall, segment: Segment, from: number, to:
   }
 }
 
-/** The segments in a row; undefined for a plain object, or when the client asks for the manifest itself. @throws SwiftError, S3Error. */
+/** Returns the concatenated segments, or undefined for a plain object or a request for the manifest. @throws SwiftError, S3Error. */
 export async function largeContent(call: SwiftCall, stored: StoredContent): Promise<Content | undefined> {
   const large = stored.head.metadata?.large
   if (!large || call.query.get('multipart-manifest') === 'get') return undefined

@@ -1,4 +1,4 @@
-// Listings of accounts and containers: their parameters, the page that these select, and its text.
+// Account and container listings: parameters, pagination and formatting.
 import { compareUtf8 } from '../../base/mod.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { escapeXml } from '../xml/mod.ts'
@@ -7,13 +7,13 @@ import { SwiftError } from './errors.ts'
 import { type Format, formatOf, textResponse } from './formats.ts'
 
 export const LISTING_MAX = 10_000
-/** The memory that is reserved for each name while a listing is made. */
+/** The memory that is reserved for each name while a listing is built. */
 export const LISTED_BYTES = 1500
 
 export interface ListingQuery {
   readonly prefix: string
   readonly delimiter: string
-  /** Names lie between these two, whichever way they are listed; '' is no bound. */
+  /** The exclusive lower and upper bounds of the names, in either listing direction. '' means no bound. */
   readonly after: string
   readonly before: string
   readonly limit: number
@@ -25,13 +25,14 @@ export interface ListingQuery {
 export function listingQuery(call: SwiftCall): ListingQuery {
   const text = (name: string): string => call.query.get(name) ?? ''
   const limit = Number(text('limit') || LISTING_MAX)
-  if (!/^\d*$/.test(text('limit')) || limit > LISTING_MAX) throw new SwiftError(412, `limit is a whole number up to ${LISTING_MAX}.`)
+  if (!/^\d*$/.test(text('limit')) || limit > LISTING_MAX)
+    throw new SwiftError(412, `The limit parameter must be an integer from 0 to ${LISTING_MAX}.`)
   const reverse = isTrue(text('reverse'))
   const [after, before] = reverse ? [text('end_marker'), text('marker')] : [text('marker'), text('end_marker')]
   return { prefix: text('prefix'), delimiter: text('delimiter'), after, before, limit, reverse, format: formatOf(call) }
 }
 
-/** @param ascending all names behind `after`. The index cannot be read backwards: a reverse page is the end of a walk through them. */
+/** @param ascending all names after `after`. The index cannot be read backwards, so a reverse page is the end of a forward scan. */
 export async function pageOf<T extends { readonly name: string }>(
   ascending: Iterable<T> | AsyncIterable<T>,
   { before, limit, reverse }: ListingQuery,

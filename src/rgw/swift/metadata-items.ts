@@ -1,4 +1,4 @@
-// Items of metadata between headers and records: X-Account-Meta-*, X-Container-Meta-* and X-Object-Meta-*.
+// Swift metadata items: converts between records and the X-Account-Meta-*, X-Container-Meta-* and X-Object-Meta-* headers.
 import type { pb } from '../../../proto/mod.ts'
 import { headerText, USER_METADATA_MAX_BYTES } from '../s3/metadata.ts'
 import type { SwiftCall } from './call.ts'
@@ -10,13 +10,13 @@ type Level = 'account' | 'container' | 'object'
 
 export const ITEMS_MAX = 90
 
-/** The items that a request sets. An empty value takes one away. @throws SwiftError 400. */
+/** Returns the items that a request sets. An empty value removes an item. @throws SwiftError 400. */
 export function itemChanges(call: SwiftCall, level: Level): Item[] {
   const changes = new Map<string, Item>()
   for (const [header, value] of call.headers) {
     const [, removes, of, name = ''] = /^x-(remove-)?(\w+)-meta-(.*)$/.exec(header) ?? []
     if (of !== level || (removes && changes.has(name))) continue
-    if (name === '') throw new SwiftError(400, 'An item of metadata needs a name.')
+    if (name === '') throw new SwiftError(400, 'A metadata name must not be empty.')
     const isKey = level !== 'object' && /^temp-url-key(-2)?$/.test(name)
     changes.set(name, { name, value: removes ? '' : value, setter: isKey ? nameOf(call) : '' })
   }
@@ -29,11 +29,11 @@ export function changedItems(before: readonly Item[], changes: readonly Item[]):
   const items = [...before.filter(({ name }) => !changed.has(name)), ...changes.filter(({ value }) => value)]
   const bytes = items.reduce((sum, { name, value }) => sum + Buffer.byteLength(`${name}${value}`), 0)
   if (items.length > ITEMS_MAX || bytes > USER_METADATA_MAX_BYTES)
-    throw new SwiftError(400, `Metadata has at most ${ITEMS_MAX} items and ${USER_METADATA_MAX_BYTES} bytes.`)
+    throw new SwiftError(400, `Metadata can have at most ${ITEMS_MAX} items and ${USER_METADATA_MAX_BYTES} bytes.`)
   return items
 }
 
-/** A TempURL key is shown to its setter alone, for whoever knows it can act as the setter. */
+/** A TempURL key is shown only to the subuser that set it, because the key allows acting as that subuser. */
 export const itemHeaders = (call: SwiftCall, level: Level, items: readonly Item[]): Record<string, string> =>
   Object.fromEntries(
     items

@@ -1,4 +1,4 @@
-// An object's metadata between Swift's headers and the record that S3 shares.
+// Swift object metadata: converts between Swift's headers and the record that is shared with S3.
 import type { Head, Metadata } from '../bucket/layout.ts'
 import { headerText, standard } from '../s3/metadata.ts'
 import { httpTime } from '../s3/operation.ts'
@@ -8,7 +8,7 @@ import { timestamp } from './formats.ts'
 import { changedItems, itemChanges, itemHeaders } from './metadata-items.ts'
 
 const UNKNOWN_TYPE = 'application/octet-stream'
-/** Swift's clients leave it to the server to tell a type by the name's extension. */
+/** Swift clients expect the server to infer the content type from the file extension. */
 const typesByExtension = new Map([
   ...['css', 'csv', 'html'].map((name) => [name, `text/${name}`] as const),
   ...['avif', 'gif', 'jpeg', 'png', 'webp'].map((name) => [name, `image/${name}`] as const),
@@ -19,7 +19,7 @@ const typesByExtension = new Map([
 
 export const contentTypeOf = (metadata: Head['metadata']): string => metadata?.contentType || UNKNOWN_TYPE
 
-/** @param kept what stays unless the request says otherwise. @throws SwiftError 400. */
+/** @param kept the metadata to keep unless the request overrides it. @throws SwiftError 400. */
 export function metadataOf(call: SwiftCall, kept: Metadata = {}): Metadata {
   const { headers, object } = call
   const metadata: Metadata = { ...kept, user: changedItems(kept.user ?? [], itemChanges(call, 'object')) }
@@ -28,12 +28,12 @@ export function metadataOf(call: SwiftCall, kept: Metadata = {}): Metadata {
     metadata.contentType = typesByExtension.get(/\.(\w+)$/.exec(object)?.[1]?.toLowerCase() ?? '') ?? UNKNOWN_TYPE
   const prefix = headers.get('x-object-manifest')
   if (prefix === undefined) return metadata
-  if (kept.large?.etag) throw new SwiftError(400, 'x-object-manifest: a static large object cannot be a dynamic one too.')
+  if (kept.large?.etag) throw new SwiftError(400, 'x-object-manifest cannot be set on a static large object.')
   if (at(call, decodePath(prefix)).object === '') throw new SwiftError(400, 'x-object-manifest must be CONTAINER/PREFIX.')
   return { ...metadata, large: { prefix } }
 }
 
-/** The headers of GET and HEAD, but for those that tell of the bytes. */
+/** Returns the metadata headers for GET and HEAD. They exclude the ETag, the length and ranges. */
 export function metadataHeaders(call: SwiftCall, { metadata, mtimeMs }: Head): Record<string, string> {
   const given = Object.entries(standard).flatMap(([header, field]) =>
     metadata?.[field] ? [[header, headerText(metadata[field])] as const] : [],

@@ -1,4 +1,4 @@
-// OpenStack's Swift API on the buckets of S3: one request from its head to its answer. Loaded when the first such request comes.
+// The OpenStack Swift API on S3 buckets: authenticates, routes and serves a request. This module is loaded on the first Swift request.
 import { type S3Error, s3ErrorOf } from '../common/errors.ts'
 import { anonymous, requesterOf } from '../identity/users.ts'
 import { type ParsedRequest, Query, type WireRequest } from '../request/request.ts'
@@ -20,7 +20,8 @@ type Services = Pick<SwiftCall, 'store' | 'keys' | 'logs' | 'region' | 'options'
 const TOKEN_HEADERS = ['x-auth-token', 'x-storage-token']
 
 const anonymousCaller: Caller = { user: anonymous, requester: requesterOf(anonymous) }
-const notAllowed = (allow: string): SwiftError => new SwiftError(405, `The methods here are ${allow}.`, { allow })
+const notAllowed = (allow: string): SwiftError =>
+  new SwiftError(405, `The method is not allowed for this resource. Allowed methods: ${allow}.`, { allow })
 
 async function callerOf(call: SwiftCall): Promise<Caller> {
   if (call.query.has('temp_url_sig')) return callerOfTempUrl(call)
@@ -28,7 +29,7 @@ async function callerOf(call: SwiftCall): Promise<Caller> {
   return token === undefined ? anonymousCaller : callerOfToken(call.store, token)
 }
 
-/** Tells the access log of the call's container how the call has ended. */
+/** Returns a function that records the call's result in its container's access log. */
 async function loggerOf(call: SwiftCall): Promise<(outcome: S3Response | S3Error) => void> {
   const { store, container, method, query, headers } = call
   const startedMs = store.context.env.clock.now()
@@ -56,13 +57,15 @@ async function perform(call: SwiftCall): Promise<S3Response> {
   } catch (error) {
     log(error instanceof SwiftError ? { status: error.status } : s3ErrorOf(error))
     if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(call.container)
-    throw caller === anonymousCaller && hasCode(error, 'AccessDenied') ? unauthorized('This request needs an X-Auth-Token.') : error
+    throw caller === anonymousCaller && hasCode(error, 'AccessDenied')
+      ? unauthorized('This request requires an X-Auth-Token header.')
+      : error
   }
 }
 
 /**
- * Whether a request has a token or a TempURL signature, or is a preflight that announces a token. As for S3, a container without CORS rules answers
- * only these to pages of any origin. Otherwise every web site could read public containers on its visitor's network.
+ * Whether a request has a token or a TempURL signature, or is a preflight that declares a token. As in S3, a container without CORS rules
+ * allows only these requests from any origin. Otherwise every website could read public containers on its visitor's network.
  */
 function bringsCredentials({ method, headers, query }: ParsedRequest): boolean {
   const announced = method === 'OPTIONS' ? (headers.get('access-control-request-headers') ?? '').toLowerCase().split(',') : []

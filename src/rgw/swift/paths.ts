@@ -1,4 +1,5 @@
-// Tells Swift's requests from those for S3 buckets named swift, auth and info. The only file of this folder that a gateway loads at its start.
+// Swift paths: distinguishes Swift requests from requests for S3 buckets named swift, auth and info. This is the only file of the folder
+// that a gateway loads at startup.
 import { bucketOfHost, isContainerName, type ParsedRequest } from '../request/request.ts'
 import type { Store } from '../store.ts'
 
@@ -22,7 +23,7 @@ export const mayBeForSwift = ({ bucket }: ParsedRequest): boolean => bucket === 
 
 const credentials = ['x-auth-token', 'x-storage-token', 'x-auth-user', 'x-storage-user']
 
-/** Credentials decide. A request without any goes to the S3 bucket if there is one. */
+/** Whether a request is for Swift, judged by its credentials. A request without credentials is for the S3 bucket, if that exists. */
 export async function isForSwift(request: ParsedRequest, domains: readonly string[], { buckets }: Store): Promise<boolean> {
   const { method, headers, query } = request
   if (headers.get('authorization')?.startsWith('AWS') || query.some(([name]) => /^(x-amz-)?signature$/i.test(name))) return false
@@ -31,6 +32,6 @@ export async function isForSwift(request: ParsedRequest, domains: readonly strin
   if (credentials.some((name) => headers.has(name)) || query.some(([name]) => name === 'temp_url_sig')) return true
   const isFree = !(await buckets.find(request.bucket))
   if (typeof target === 'string') return isFree && method === 'GET' && query.length === 0
-  // Whoever makes a bucket named swift must not come to answer for the public containers of others.
+  // The owner of a bucket named swift must not be able to intercept requests for other users' public containers.
   return isFree || (isContainerName(target.container) && (await buckets.find(target.container))?.owner === target.account)
 }

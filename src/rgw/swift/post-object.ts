@@ -1,4 +1,5 @@
-// POST of an object replaces its metadata. A version never changes, so in a bucket that keeps versions the object is copied to a new one.
+// POST of a Swift object, which replaces its metadata. Versions are immutable, so in a versioned bucket the object is copied to a new
+// version.
 import type { Head, Metadata } from '../bucket/layout.ts'
 import { concealing, ownBucket } from '../s3/authorize.ts'
 import { cryptHeaders } from '../s3/encryption.ts'
@@ -20,7 +21,7 @@ const replaced = (call: SwiftCall, { metadata }: Head): Metadata =>
 
 export const postObject: SwiftOperation = async (call) => {
   const { buckets, objects, context } = call.store
-  // Another gateway may have switched versions on a moment ago.
+  // Another gateway may have just enabled versioning.
   buckets.forget(call.container)
   const s3 = await writingCall(call, metadataOf(call))
   const bucket = await ownBucket(s3)

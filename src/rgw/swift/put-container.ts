@@ -1,4 +1,4 @@
-// PUT and POST of a container: makes the bucket, and changes its metadata and its ACL.
+// PUT and POST of a container: creates the bucket, and updates its metadata and ACL.
 import { pb } from '../../../proto/mod.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
@@ -10,12 +10,12 @@ import { hasCode } from './errors.ts'
 import { changedItems, itemChanges } from './metadata-items.ts'
 import { ownsAccount } from './tokens.ts'
 
-/** A container's metadata is guarded as a bucket's tags are. */
+/** Changing a container's metadata requires the same permission as changing a bucket's tags. */
 const SET_METADATA = 's3:PutBucketTagging'
 
 const hasHeader = ({ headers }: SwiftCall, pattern: RegExp): boolean => [...headers.keys()].some((name) => pattern.test(name))
 
-/** @throws SwiftError, S3Error unless all that the request asks for is allowed. */
+/** @throws SwiftError, S3Error unless every requested change is allowed. */
 async function settingsOf(call: SwiftCall, bucket: Bucket): Promise<Pick<Bucket, 'acl' | 'swiftMetadata'>> {
   const changes = itemChanges(call, 'container')
   if (changes.length > 0) permit(asS3(call, SET_METADATA), bucket)
@@ -39,7 +39,7 @@ export const putContainer: SwiftOperation = async (call) => {
   } catch (error) {
     if (!hasCode(error, 'BucketAlreadyOwnedByYou')) throw error
   }
-  // This gateway may remember it as missing.
+  // This gateway may have cached the bucket as missing.
   store.buckets.forget(container)
   await update(call)
   return { status: 202 }

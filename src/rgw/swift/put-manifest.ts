@@ -34,7 +34,7 @@ function countValues(text: string): number {
 
 function parseList(text: string): unknown[] {
   if (countValues(text) > VALUES_MAX)
-    throw new SwiftError(413, `A manifest has at most ${STATIC_SEGMENTS_MAX} segments, and at most ${VALUES_MAX} JSON values.`)
+    throw new SwiftError(413, `A manifest can have at most ${STATIC_SEGMENTS_MAX} segments and ${VALUES_MAX} JSON values.`)
   let list: unknown
   try {
     list = JSON.parse(text)
@@ -42,32 +42,32 @@ function parseList(text: string): unknown[] {
     throw bad('The manifest must be JSON.')
   }
   if (!Array.isArray(list) || list.length === 0) throw bad('The manifest must be a list of one or more segments.')
-  if (list.length > STATIC_SEGMENTS_MAX) throw new SwiftError(413, `A manifest has at most ${STATIC_SEGMENTS_MAX} segments.`)
+  if (list.length > STATIC_SEGMENTS_MAX) throw new SwiftError(413, `A manifest can have at most ${STATIC_SEGMENTS_MAX} segments.`)
   return list
 }
 
 /** FIRST-LAST; undefined for the whole segment. */
 function rangeOf(given: unknown, size: number): string | undefined {
   if (given === null) return undefined
-  if (typeof given !== 'string' || !parseRange(`bytes=${given}`)) throw bad('Its range is not valid.')
+  if (typeof given !== 'string' || !parseRange(`bytes=${given}`)) throw bad('The range is not valid.')
   const { from, to } = spanOf(`bytes=${given}`, size)
   return to - from === size ? undefined : `${from}-${to - 1}`
 }
 
 async function segmentOf(call: SwiftCall, given: unknown): Promise<Segment> {
-  if (typeof given !== 'object' || given === null) throw bad('It must be a JSON object.')
+  if (typeof given !== 'object' || given === null) throw bad('The entry must be a JSON object.')
   const { path, etag = null, size_bytes: size = null, range = null, ...others } = given as Record<string, unknown>
   const [other] = Object.keys(others)
   if (other !== undefined) throw bad(`The field ${other} is not implemented.`)
   const place = typeof path === 'string' ? at(call, path) : undefined
-  if (!place?.object) throw bad('Its path must be CONTAINER/OBJECT.')
-  if (place.container === call.container && place.object === call.object) throw bad('It is the manifest itself.')
+  if (!place?.object) throw bad('The path must be CONTAINER/OBJECT.')
+  if (place.container === call.container && place.object === call.object) throw bad('A manifest cannot include itself as a segment.')
   const { head, close } = await open(place)
   close()
-  if (head.metadata?.large) throw bad('A large object as a segment is not implemented.')
-  if (head.size === 0) throw bad('It is empty.')
-  if (etag !== null && (typeof etag !== 'string' || unquoted(etag) !== head.etag)) throw bad('Its etag is another.')
-  if (size !== null && size !== head.size && size !== String(head.size)) throw bad('Its size is another.')
+  if (head.metadata?.large) throw bad('Using a large object as a segment is not implemented.')
+  if (head.size === 0) throw bad('The segment is empty.')
+  if (etag !== null && (typeof etag !== 'string' || unquoted(etag) !== head.etag)) throw bad('The etag does not match the stored object.')
+  if (size !== null && size !== head.size && size !== String(head.size)) throw bad('The size does not match the stored object.')
   return {
     name: `/${place.container}/${place.object}`,
     hash: head.etag,
@@ -79,7 +79,7 @@ async function segmentOf(call: SwiftCall, given: unknown): Promise<Segment> {
 }
 
 export const putManifest: SwiftOperation = async (call) => {
-  // Whoever may not write is refused before the body is read.
+  // A caller without write permission is rejected before the body is read.
   await ownBucket(await writingCall(call, metadataOf(call)))
   const list = parseList(await readText(call.body, MANIFEST_MAX_BYTES))
   const segments: Segment[] = []
@@ -91,7 +91,7 @@ export const putManifest: SwiftOperation = async (call) => {
   const large = totalOf(segments)
   checkEtag(call, large.etag)
   const manifest = jsonContent(segments)
-  if (manifest.size > MANIFEST_MAX_BYTES) throw new SwiftError(413, `A stored manifest has at most ${MANIFEST_MAX_BYTES} bytes.`)
+  if (manifest.size > MANIFEST_MAX_BYTES) throw new SwiftError(413, `A stored manifest can have at most ${MANIFEST_MAX_BYTES} bytes.`)
   await putContent(call, metadataOf(call, { large }), manifest)
   return created(call, quoted(large.etag))
 }

@@ -1,4 +1,4 @@
-// PUT of an object, as S3's PutObject.
+// PUT of a Swift object, implemented with S3's PutObject.
 
 import { accessOf } from '../bucket/access.ts'
 import type { Metadata } from '../bucket/layout.ts'
@@ -10,7 +10,7 @@ import { asS3, containerOf, type Fields, type SwiftCall, type SwiftOperation } f
 import type { Content } from './content.ts'
 import { metadataOf } from './metadata.ts'
 
-/** The S3 call that writes the object. In Swift a container's owner can read all that is in it, whoever has written it. */
+/** Returns the S3 call that writes the object. In Swift, a container's owner can read all its objects, regardless of who wrote them. */
 export async function writingCall(call: SwiftCall, metadata: Metadata, more: Fields = {}): Promise<S3Call> {
   const { owner, ownership } = accessOf(await containerOf(call))
   const isGuest = (call.requester.uid ?? owner) !== owner && ownership !== 'BucketOwnerEnforced'
@@ -34,12 +34,12 @@ async function put(call: SwiftCall, metadata: Metadata, headers: Fields): Promis
 export const putContent = (call: SwiftCall, metadata: Metadata, { size, read }: Content, headers: Fields = {}): Promise<string> =>
   put({ ...call, body: bodyOf(read(0, size)) }, metadata, { ...headers, 'content-length': String(size) })
 
-/** @throws S3Error BadDigest when the request announces another ETag. */
+/** @throws S3Error BadDigest if the request declares a different ETag. */
 export function checkEtag({ headers }: SwiftCall, etag: string): void {
   if (unquoted(headers.get('etag') ?? etag).toLowerCase() !== etag) throw new S3Error('BadDigest')
 }
 
-/** The announced ETag as S3's Content-MD5. @throws S3Error BadDigest for one that no content has. */
+/** Converts the declared ETag to S3's Content-MD5. @throws S3Error BadDigest if it is not an MD5 or conflicts with Content-MD5. */
 export function announcedMd5({ headers }: SwiftCall): string | undefined {
   const [etag, given] = [headers.get('etag'), headers.get('content-md5')]
   if (!etag) return given

@@ -1,4 +1,4 @@
-// Finds the operation that a Swift request asks for, with the headers and parameters that it obeys.
+// The Swift router: maps a request to its operation, and to the headers and parameters that the operation supports.
 import { getAccount, postAccount } from './account.ts'
 import type { SwiftCall, SwiftOperation } from './call.ts'
 import { copyFrom, copyTo } from './copy-object.ts'
@@ -25,7 +25,7 @@ function putRoute({ headers, query }: SwiftCall): Route {
   return [putObject, ...writing, /^content-md5$/]
 }
 
-/** By method. */
+/** Returns the routes for the call's path, by method. */
 export function routesOf(call: SwiftCall): Readonly<Record<string, Route>> {
   const { container, object, query } = call
   if (object !== '') {

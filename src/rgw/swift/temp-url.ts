@@ -1,5 +1,5 @@
-// TempURL: an address that allows one method on one object, or below a prefix, until a time. It acts as the subuser who set the key, so
-// that nobody gains a right by signing one.
+// TempURL: a signed URL that allows one method on an object or a prefix until it expires. It acts as the subuser that set the key, so
+// signing a URL grants no additional permission.
 import { createHmac } from 'node:crypto'
 import type { Bucket } from '../bucket/layout.ts'
 import { equalSignatures } from '../signatures/version-4.ts'
@@ -8,7 +8,7 @@ import { SwiftError, unauthorized } from './errors.ts'
 import { findSubuser, unlessSuspended } from './tokens.ts'
 
 export const tempUrlMethods = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE']
-/** By their length in hexadecimal digits. */
+/** The digest algorithms by their length in hexadecimal digits. */
 export const tempUrlDigests: ReadonlyMap<number, string> = new Map([
   [40, 'sha1'],
   [64, 'sha256'],
@@ -23,7 +23,7 @@ function signatureOf(text: string): { digest: string; hex: string } | undefined 
   return digest !== undefined && (named ?? digest) === digest ? { digest, hex } : undefined
 }
 
-/** Seconds since 1970, given as such or in ISO 8601; else NaN. */
+/** Parses an expiry in seconds since 1970 or in ISO 8601. Returns seconds, or NaN for other text. */
 function expiryOf(text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text)
   return /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/.test(text) ? Date.parse(text) / 1000 : Number.NaN
@@ -40,7 +40,7 @@ function signedTexts({ method, query, account, container, object }: SwiftCall, e
   )
 }
 
-/** These would lead from the signed object to others. @throws SwiftError 400. */
+/** Rejects headers and parameters that would give access to objects other than the signed one. @throws SwiftError 400. */
 function refuseDetours({ headers, query }: SwiftCall): void {
   const detour = ['x-copy-from', 'x-object-manifest', 'multipart-manifest'].find((name) => headers.has(name) || query.has(name))
   if (detour !== undefined) throw new SwiftError(400, `${detour} is not allowed with a TempURL.`)
@@ -82,7 +82,7 @@ function dispositionOf({ query, object }: SwiftCall, stored: string | undefined)
   return `${query.has('inline') ? 'inline' : 'attachment'}; filename="${name.replaceAll('%20', ' ')}"; filename*=UTF-8''${strict}`
 }
 
-/** An object's headers for the holder of a TempURL: a name to save it under, and of its metadata only the public part. */
+/** Returns an object's headers for a TempURL request. It adds Content-Disposition, and omits metadata that is not public. */
 export const tempUrlHeaders = (call: SwiftCall, headers: Readonly<Record<string, string>>): Record<string, string> => ({
   ...Object.fromEntries(Object.entries(headers).filter(([name]) => !/^x-object-meta-(?!public-)/.test(name))),
   'content-disposition': dispositionOf(call, headers['content-disposition']),

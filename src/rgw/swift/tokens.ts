@@ -1,5 +1,6 @@
-// Swift's authentication, version 1: a subuser's key buys a token. Tokens are not stored. Each says whose it is and until when, signed with
-// the key that all gateways share. The signature covers the subuser's key too, so a new key ends the tokens of the old one.
+// Swift authentication version 1, which exchanges a subuser's key for a token. Tokens are not stored. A token contains the subuser and the
+// expiry time, and is signed with the key that all gateways share. The signature also covers the subuser's key, so changing that key
+// revokes its tokens.
 import { hash } from 'node:crypto'
 import { subuserRequester } from '../auth/key-holder.ts'
 import { isUid } from '../identity/users.ts'
@@ -15,7 +16,7 @@ const TOKEN_SECONDS = 86_400
 /** UID:SUBUSER */
 export const nameOf = ({ user, requester }: Caller): string => `${user.uid}:${requester.subuser ?? ''}`
 
-/** Swift's owner of an account is a subuser with full access. */
+/** Whether the caller owns an account in Swift's sense: it is a subuser of that user with full access. */
 export const ownsAccount = ({ user, requester }: Caller, uid: string): boolean =>
   requester.uid === uid && user.subusers.some(({ name, value }) => name === requester.subuser && value === 'full')
 
@@ -48,10 +49,10 @@ export async function signIn(store: Store, headers: S3Call['headers'], peer: Pee
   const key = headers.get('x-auth-key') ?? headers.get('x-storage-pass') ?? ''
   const found = await findSubuser(store, name)
   if (!found || !equalSignatures(hash('sha256', key), hash('sha256', found.secret)))
-    throw unauthorized('X-Auth-User must be UID:SUBUSER, and X-Auth-Key its Swift key.')
+    throw unauthorized('Authentication failed. X-Auth-User must be UID:SUBUSER, and X-Auth-Key must be the Swift key of that subuser.')
   const { user } = unlessSuspended(found.caller)
   const host = headers.get('host') ?? ''
-  if (!/^[\w.:[\]-]{1,261}$/.test(host)) throw new SwiftError(400, 'The Host header must name the gateway.')
+  if (!/^[\w.:[\]-]{1,261}$/.test(host)) throw new SwiftError(400, 'The Host header is missing or is not a valid host name.')
   const token = await tokenFor(store, name, found.secret, Math.floor(store.context.env.clock.now()) + TOKEN_SECONDS * 1000)
   return {
     status: 204,

@@ -1,5 +1,5 @@
-// Counts the objects and bytes of containers, which Swift sends with every listing. The index keeps no totals, so the count of a large
-// container is remembered for a while.
+// Container usage: the object and byte counts that Swift sends with every listing. The index keeps no totals, so the counts of a large
+// container are cached for a minute.
 import { TtlCache } from '../bucket/cache.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { bucketUsage, listObjects } from '../bucket/list.ts'

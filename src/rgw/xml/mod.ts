@@ -1,4 +1,4 @@
-// XML as S3 uses it: writes documents from nested values, and reads documents against their schemas (xml/documents.ts).
+// S3's XML: writes documents from nested values, and parses documents against their schemas (documents.ts).
 import { type DocumentRoot, documentSchemas } from './documents.ts'
 import type { XmlElement } from './element.ts'
 import { parseTree } from './parser.ts'
@@ -9,13 +9,16 @@ export type { XmlElement } from './element.ts'
 export const S3_NAMESPACE = 'http://s3.amazonaws.com/doc/2006-03-01/'
 
 const escapes: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
-// XML 1.0 cannot carry other control characters at all; S3 sends them as references all the same.
+// XML 1.0 does not allow most control characters, but S3 still sends them as character references.
 // biome-ignore lint/suspicious/noControlCharactersInRegex: those are the characters that need care
 const special = /[&<>"\u0000-\u0008\u000b-\u001f\u007f\ufffe\uffff]/g
 export const escapeXml = (text: string): string =>
   text.replace(special, (c) => escapes[c] ?? `&#x${c.charCodeAt(0).toString(16).toUpperCase()};`)
 
-/** A value of a document: undefined leaves the element out, an array repeats it; without a name its own elements stand in its place. */
+/**
+ * The value of an element. Undefined omits the element, and an array repeats it. The children of the name '' are inserted without a
+ * wrapper.
+ */
 export type XmlValue = string | number | boolean | undefined | XmlNode | readonly (string | number | XmlNode)[]
 export interface XmlNode {
   readonly [name: string]: XmlValue
@@ -33,7 +36,7 @@ function children(node: XmlNode): string {
   return text
 }
 
-/** A whole document. */
+/** Returns a complete XML document. */
 export const xmlDocument = (root: string, node: XmlNode | string, namespace: string | undefined = S3_NAMESPACE): string =>
   `<?xml version="1.0" encoding="UTF-8"?>\n<${root}${namespace ? ` xmlns="${namespace}"` : ''}>${
     typeof node === 'string' ? escapeXml(node) : children(node)

@@ -81,7 +81,9 @@ class Parser {
     while (this.#skipSpace() && this.#text[this.#at] !== '>' && this.#text[this.#at] !== '/') {
       all ??= []
       if (!this.#isTrusted && (all.length === xmlLimits.attributesPerElement || ++this.#attributes > xmlLimits.attributes))
-        throw malformed(`An element has at most ${xmlLimits.attributesPerElement} attributes, and a document ${xmlLimits.attributes}.`)
+        throw malformed(
+          `An element can have at most ${xmlLimits.attributesPerElement} attributes, and a document at most ${xmlLimits.attributes}.`,
+        )
       const name = this.#name()
       this.#skipSpace()
       this.#expect('=')

@@ -28,7 +28,7 @@ export function structure(given: Members, attribute?: string): Schema {
   const requiredNames = [...members].filter(([, { isRequired }]) => isRequired).map(([name]) => name)
   return (element, path) => {
     checkAttributes(element, path, attribute)
-    if (element.text.trim() !== '') throw malformed(`${path} holds elements, not the text '${excerpt(element.text.trim())}'.`)
+    if (element.text.trim() !== '') throw malformed(`${path} must contain elements, not the text '${excerpt(element.text.trim())}'.`)
     const seen = new Set<string>()
     for (const child of element.children) {
       const member = members.get(child.name)
@@ -56,7 +56,7 @@ export function choice(given: Readonly<Record<string, Schema>>): Schema {
 export const text: Schema = (element, path) => {
   checkAttributes(element, path)
   const [child] = element.children
-  if (child) throw malformed(`${path} holds text, not the element ${excerpt(child.name)}.`)
+  if (child) throw malformed(`${path} must contain text, not the element ${excerpt(child.name)}.`)
 }
 
 /** @param canonical returns undefined for text that is not of the type. */
@@ -83,7 +83,7 @@ export function parseIsoTime(value: string): number | undefined {
   return day && !Number.isNaN(ms) && new Date(Date.parse(day)).toISOString().startsWith(day) ? ms : undefined
 }
 export const isoTime = typed('a date in ISO 8601 format', (value) => (parseIsoTime(value) === undefined ? undefined : value))
-/** The model asks for HTTP's format; some clients send ISO 8601. */
+/** S3's model requires an HTTP date, but some clients send ISO 8601. */
 export const httpTime = typed('an HTTP date', (value) =>
   parseIsoTime(value) !== undefined || (/^\w{3}, \d\d? \w{3} \d{4} /.test(value) && !Number.isNaN(Date.parse(value))) ? value : undefined,
 )

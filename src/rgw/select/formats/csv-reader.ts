@@ -1,5 +1,5 @@
-// Reads CSV. It passes over a byte order mark, empty lines, comments, and the CR before a record delimiter that is LF.
-// With that delimiter, an object may end its lines with CR alone, as older spreadsheets on a Mac do.
+// The CSV reader. It skips a byte order mark, empty lines, comments, and a CR before the record delimiter LF. With that delimiter, an
+// object may also end its lines with CR alone, as older Mac spreadsheets do.
 import { S3Error } from '../../common/errors.ts'
 import { RECORD_MAX_BYTES, type ReportMemory, recordTooLarge } from '../limits.ts'
 import { Struct } from '../values/value.ts'
@@ -8,7 +8,7 @@ import { BYTE_ORDER_MARK, decode, placeText, refuseUtf16 } from './utf8.ts'
 
 const LF = 0x0a
 
-/** About what a field takes in memory beside its text. */
+/** The approximate memory of a field, excluding its text. */
 const FIELD_BYTES = 16
 
 export class CsvReader implements RecordReader {
@@ -19,7 +19,7 @@ export class CsvReader implements RecordReader {
   #endsLinesWithReturn = false
   /** Undefined until the header has been read. */
   #names: readonly string[] | undefined
-  /** The beginning of a line whose end has not come. */
+  /** The start of an incomplete line. */
   #rest: Buffer = Buffer.alloc(0)
   /** Offsets in the object. */
   #lineStart = 0
@@ -27,7 +27,7 @@ export class CsvReader implements RecordReader {
   /** Undefined when reading began in the middle of the object. */
   #lineNumber: number | undefined = 1
   #recordLineNumber: number | undefined
-  /** Of a record that goes on in the next line: its whole fields, and the one whose quote is open. */
+  /** For a record that continues on the next line: its complete fields, and the field whose quote is open. */
   #fields: string[] = []
   #open: string | undefined
 
@@ -50,7 +50,7 @@ export class CsvReader implements RecordReader {
     }
   }
 
-  /** The next bytes are those of a line that begins at this offset. */
+  /** Continues reading at the start of the line at this offset. */
   skipTo(offset: number): void {
     this.#rest = Buffer.alloc(0)
     this.#lineStart = offset
@@ -103,7 +103,7 @@ export class CsvReader implements RecordReader {
         const hint = 'If fields span lines, set AllowQuotedRecordDelimiter.'
         throw new S3Error(
           'CSVEscapingRecordDelimiter',
-          `The text at ${placeText(this.#lineStart, this.#lineNumber)} ends inside quotes. ${hint}`,
+          `The line at ${placeText(this.#lineStart, this.#lineNumber)} ends inside a quoted field. ${hint}`,
         )
       }
       this.#lineStart += to + delimiter.length - from
@@ -150,7 +150,7 @@ export class CsvReader implements RecordReader {
     return undefined
   }
 
-  /** A quote opens at the beginning of a field alone; elsewhere it is a character like any other. */
+  /** A quote is special only at the start of a field. Elsewhere it is an ordinary character. */
   #splitQuoted(line: string): void {
     const { fieldDelimiter, quote } = this.#input
     for (let at = 0; at <= line.length; ) {
@@ -168,7 +168,7 @@ export class CsvReader implements RecordReader {
     }
   }
 
-  /** Adds to the open field. @returns the place behind the closing quote; -1 when the line has none. */
+  /** Appends to the open field. @returns the position after the closing quote, or -1 if the line has none. */
   #readQuoted(line: string, start: number): number {
     const { quote, quoteEscape } = this.#input
     const markAt = (at: number): string => (line.startsWith(quote, at) ? quote : line.startsWith(quoteEscape, at) ? quoteEscape : '')

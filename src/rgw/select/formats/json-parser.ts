@@ -1,4 +1,4 @@
-// Parses a series of JSON values as their bytes come, and tells a listener of each piece. `JSON.parse` would need the whole document in
+// A streaming parser for a sequence of JSON values, which reports each token to a listener. `JSON.parse` would need the whole document in
 // memory, round long numbers, and reorder members whose names are digits.
 import { S3Error } from '../../common/errors.ts'
 import { DEPTH_MAX, excerpt, RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
@@ -7,7 +7,7 @@ import type { Value } from '../values/value.ts'
 import { BYTE_ORDER_MARK, decode, placeText, refuseUtf16 } from './utf8.ts'
 
 export interface JsonListener {
-  /** Before each token: the offsets in the object of its first byte and of the one behind its last. */
+  /** Called before each token with its range [from, to) in the object. */
   token(from: number, to: number): void
   open(isObject: boolean): void
   name(name: string): void
@@ -23,14 +23,14 @@ const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/
 const PUNCTUATION = '{}[]:,'
 const MARK_BYTES = Buffer.from(BYTE_ORDER_MARK).toString('latin1')
 
-/** 0 when the text at this place does not have the shape. */
+/** Returns the end of a match at this position, or 0 if the pattern does not match. */
 function endOf(shape: RegExp, text: string, at: number): number {
   shape.lastIndex = at
   shape.test(text)
   return shape.lastIndex
 }
 
-/** Beyond the text when the string is not closed. */
+/** Returns the end of a string. The result is beyond the text if the string is not closed. */
 function endOfString(text: string, start: number): number {
   let at = start + 1
   while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1
@@ -39,17 +39,17 @@ function endOfString(text: string, start: number): number {
 
 export class JsonParser {
   readonly #listener: JsonListener
-  /** The brackets that are still to come, the innermost last. */
+  /** The expected closing brackets, innermost last. */
   readonly #closers: string[] = []
   #expected: 'a value' | 'a name' | "':'" | "','" = 'a value'
   #mayClose = false
-  /** The beginning of a token whose end has not come. */
+  /** The start of an incomplete token. */
   #rest: Buffer = Buffer.alloc(0)
-  /** Of the current token in the object. */
+  /** The offset of the current token in the object. */
   #offset: number
-  /** Of the current token; undefined when reading began in the middle of the object. */
+  /** The line of the current token. Undefined if reading began in the middle of the object. */
   #line: number | undefined
-  /** The offset behind the last CR, where an LF begins no further line. */
+  /** The offset after the last CR. An LF at this offset does not start another line. */
   #afterReturn = -1
 
   constructor(listener: JsonListener, offset: number) {
@@ -66,7 +66,7 @@ export class JsonParser {
   /** @throws S3Error JSONParsingError, InvalidTextEncoding, OverMaxRecordSize. */
   parse(more: Buffer, isLast: boolean): void {
     const bytes = Buffer.concat([this.#rest, more])
-    // One character for each byte, so that places in the two are the same.
+    // Latin-1 has one character per byte, so text positions equal byte offsets.
     const text = bytes.toString('latin1')
     const base = this.#offset
     if (base === 0) refuseUtf16(bytes)
@@ -79,7 +79,7 @@ export class JsonParser {
       at += length
     }
     this.#rest = bytes.subarray(at)
-    if (isLast && (this.#closers.length > 0 || at < text.length)) this.#fail('the object ends inside a value')
+    if (isLast && (this.#closers.length > 0 || at < text.length)) this.#fail('the input ends in the middle of a value')
   }
 
   #skipBlanks(text: string, start: number, base: number): number {
@@ -91,7 +91,7 @@ export class JsonParser {
     return end
   }
 
-  /** @returns its length; 0 when it may go on in the next bytes. */
+  /** @returns the token's length, or 0 if it may continue in the next bytes. */
   #token(bytes: Buffer, text: string, at: number, isLast: boolean): number {
     const first = text[at] as string
     const isString = first === '"'
@@ -111,7 +111,7 @@ export class JsonParser {
     try {
       return JSON.parse(quoted) as string
     } catch {
-      return this.#fail('a string has a control character or an unknown escape')
+      return this.#fail('a string contains a control character or an invalid escape sequence')
     }
   }
 
@@ -119,7 +119,7 @@ export class JsonParser {
     if (word === 'null') return null
     if (word === 'true' || word === 'false') return word === 'true'
     if (word[0] === '/' || word[0] === '#') this.#fail('JSON does not allow comments')
-    if (!NUMBER.test(word)) this.#fail(`${excerpt(word)} is not a value`)
+    if (!NUMBER.test(word)) this.#fail(`${excerpt(word)} is not a valid value`)
     return parseNumber(word) ?? this.#fail('a number is too large')
   }
 
@@ -160,6 +160,6 @@ export class JsonParser {
   }
 
   #fail(reason: string): never {
-    throw new S3Error('JSONParsingError', `The JSON cannot be read at ${placeText(this.#offset, this.#line)}: ${reason}.`)
+    throw new S3Error('JSONParsingError', `The JSON is not valid at ${placeText(this.#offset, this.#line)}: ${reason}.`)
   }
 }

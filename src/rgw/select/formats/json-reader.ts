@@ -1,18 +1,18 @@
-// Reads the records that the path behind FROM names in JSON. Only records are built, so the document around them may have any size.
-// Where the path leads nowhere, the record is MISSING.
+// The JSON reader, which extracts the records that the FROM path selects. Only the records are built, so the enclosing document may have
+// any size. If the path matches nothing, the record is MISSING.
 import { RECORD_MAX_BYTES, type ReportMemory, recordTooLarge } from '../limits.ts'
 import { Name, type WildStep } from '../values/path.ts'
 import { Struct, type Value } from '../values/value.ts'
 import { type JsonListener, JsonParser } from './json-parser.ts'
 import type { RecordReader } from './types.ts'
 
-/** About what a token takes in memory beside its text, and what an array of names or values takes. */
+/** The approximate memory of a token, excluding its text, and of an array of names or values. */
 const TOKEN_BYTES = 12
 const ARRAY_BYTES = 128
 /** Records are built from this much text at a time. */
 const SLICE_BYTES = 8 << 10
 
-/** An open object or list on the way to records. */
+/** An open object or list on the path to the records. */
 interface PathLevel {
   readonly step: WildStep
   /** The name or index of the value that comes next. */
@@ -34,7 +34,7 @@ class RecordBuilder implements JsonListener {
   readonly #passages: PathLevel[] = []
   /** The open objects and lists of a record; a list has no names. */
   readonly #building: { readonly names: string[] | undefined; readonly values: Value[] }[] = []
-  /** How deep the parser is in a value beside the path. */
+  /** The nesting depth within a value that is not on the path. */
   #skipping = 0
   #recordStart = 0
 
@@ -83,7 +83,7 @@ class RecordBuilder implements JsonListener {
     else if (!this.#passages.pop()?.hasMatched) this.#add(undefined)
   }
 
-  /** A value begins. @returns whether it is on the path, or in a record. */
+  /** Called at the start of a value. @returns whether it is on the path or in a record. */
   #enter(): boolean {
     if (this.#skipping > 0) return false
     const passage = this.#passages.at(-1)
@@ -104,7 +104,7 @@ class RecordBuilder implements JsonListener {
   }
 }
 
-/** @param path from each value at the top to the records. @param offset in the object of the first byte that it will be given. */
+/** @param path leads from each top-level value to the records. @param offset the position in the object of the first byte to be read. */
 export function jsonReader(path: readonly WildStep[], offset: number, hold: ReportMemory): RecordReader {
   const builder = new RecordBuilder(path)
   const parser = new JsonParser(builder, offset)
@@ -113,7 +113,7 @@ export function jsonReader(path: readonly WildStep[], offset: number, hold: Repo
       parser.parse(bytes, isLast)
     } finally {
       hold(builder.heldBytes + parser.pendingBytes)
-      // Before an error too: a query that has enough with these never meets it.
+      // Records are yielded before an error too. A query that reaches its LIMIT with them never sees the error.
       yield* builder.takeRecords()
     }
   }

@@ -11,15 +11,15 @@ export const placeText = (offset: number, line: number | undefined): string =>
 /** `offset` and `line` locate the text in the object. @throws S3Error InvalidTextEncoding. */
 export function decode(bytes: Buffer, from: number, to: number, offset: number, line: number | undefined): string {
   const text = bytes.toString('utf8', from, to)
-  // Node puts this character in the place of bytes that it cannot read.
+  // Node substitutes this character for invalid bytes.
   if (text.includes('\ufffd') && !isUtf8(bytes.subarray(from, to))) {
-    const advice = 'Save the object as UTF-8 or, if it is compressed, name its CompressionType.'
+    const advice = 'Save the object as UTF-8 or, if it is compressed, set CompressionType.'
     throw new S3Error('InvalidTextEncoding', `The text at ${placeText(offset, line)} is not UTF-8. ${advice}`)
   }
   return text
 }
 
-/** Names UTF-16, which spreadsheets and PowerShell write, by the first two bytes of an object. @throws S3Error InvalidTextEncoding. */
+/** Detects UTF-16, which spreadsheets and PowerShell write, from the first two bytes of an object. @throws S3Error InvalidTextEncoding. */
 export function refuseUtf16([first, second]: Buffer): void {
   const hasMark = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff)
   if (hasMark || (second !== undefined && (first === 0) !== (second === 0))) {

@@ -15,7 +15,7 @@ function csvWriter({ fieldDelimiter, recordDelimiter, quote, quoteEscape, quoteF
   }
   return ({ values }) => {
     let line = field(values[0])
-    // A line beyond the limit is refused, so its other fields need no work.
+    // A line that exceeds the limit is rejected, so its remaining fields are skipped.
     for (let i = 1; i < values.length && line.length <= RECORD_MAX_BYTES; i++) line += fieldDelimiter + field(values[i])
     return line
   }
@@ -26,7 +26,7 @@ export function rowWriter(output: Output): RowWriter {
   const write = output.format === 'CSV' ? csvWriter(output) : jsonOf
   return (row) => {
     const text = write(row)
-    // No unit of a string takes more than three bytes, so few rows need counting.
+    // A UTF-16 unit takes at most three bytes, so most rows need no exact count.
     if (text.length * 3 > RECORD_MAX_BYTES && Buffer.byteLength(text) > RECORD_MAX_BYTES) throw recordTooLarge('result')
     return text + output.recordDelimiter
   }

@@ -1,4 +1,4 @@
-// The functions that fold all records into one value. They are given no NULL and no MISSING.
+// Aggregate functions, which combine all records into one value. They never receive NULL or MISSING.
 import { S3Error } from '../../common/errors.ts'
 import { compare } from '../values/compare.ts'
 import { asNumber } from '../values/convert.ts'
@@ -17,7 +17,7 @@ function counting(): Aggregate {
   return { add: () => void count++, result: () => BigInt(count) }
 }
 
-/** Passes over empty fields, as `extreme` does. @param zero has the narrowest type that the sum may have. */
+/** Skips empty fields, as `extreme` does. @param zero has the narrowest type that the sum may have. */
 function summing(zero: Numeric, finish: (sum: Numeric, count: bigint) => Numeric): Aggregate {
   let sum = zero
   let count = 0
@@ -31,7 +31,7 @@ function summing(zero: Numeric, finish: (sum: Numeric, count: bigint) => Numeric
   }
 }
 
-/** Of numbers or of timestamps. Text is read as one of these: as text, 9 would be more than 10. */
+/** MIN or MAX of numbers or timestamps. Text is converted first, because as text 9 would be greater than 10. */
 function extreme(sign: 1 | -1): Aggregate {
   let best: Value = null
   return {
@@ -40,7 +40,7 @@ function extreme(sign: 1 | -1): Aggregate {
       const time = typeof given === 'string' ? Timestamp.parse(given) : given
       const value = time instanceof Timestamp ? time : asNumber(given)
       const order = best === null ? sign : compare(value, best)
-      if (order === undefined) throw new S3Error('IncorrectSqlFunctionArgumentType', 'MIN and MAX take numbers or timestamps, not both.')
+      if (order === undefined) throw new S3Error('IncorrectSqlFunctionArgumentType', 'MIN and MAX cannot compare numbers with timestamps.')
       if (order * sign > 0) best = value
     },
     result: () => best,

@@ -1,4 +1,5 @@
-// Turns the expressions of one clause into functions of a record, and notes the aggregates and fields that they use.
+// The expression compiler: turns the expressions of a clause into functions of a record, and tracks the aggregates and fields that they
+// use.
 import { S3Error } from '../../common/errors.ts'
 import { DEPTH_MAX, excerpt, nestedTooDeeply } from '../limits.ts'
 import { equals } from '../values/compare.ts'
@@ -12,9 +13,9 @@ import type { Call, Case, Expression, Path } from './syntax.ts'
 export const isSpread = (expression: Expression): expression is Path => expression.kind === 'path' && expression.steps.at(-1) === '.*'
 
 export class Compiler {
-  /** Each hands a record to one aggregate. */
+  /** Each function passes a record to one aggregate. */
   readonly feeds: ((record: Value) => void)[] = []
-  /** A field is read outside of every aggregate. */
+  /** Whether a field is read outside an aggregate. */
   readsFields = false
   readonly #bindField: BindField
   readonly #context: Context
@@ -39,11 +40,11 @@ export class Compiler {
     }
   }
 
-  /** For a place where no aggregate may stand. Its fields are not noted. */
+  /** Compiles an expression in which aggregates are not allowed. Its fields do not affect `readsFields`. */
   compileApart(expression: Expression, place: string, depth = 1): Evaluate {
     const apart = new Compiler(this.#bindField, this.#context)
     const evaluate = apart.compile(expression, depth)
-    if (apart.feeds.length > 0) throw new S3Error('UnsupportedSqlStructure', `An aggregate cannot stand in ${place}.`)
+    if (apart.feeds.length > 0) throw new S3Error('UnsupportedSqlStructure', `An aggregate function cannot be used in ${place}.`)
     return evaluate
   }
 
@@ -52,7 +53,7 @@ export class Compiler {
     return this.#metered(this.#bindField(path))
   }
 
-  /** A value is paid for where it arises, for the function that will go through it. */
+  /** Charges the budget for each value when it is produced, on behalf of the function that will process it. */
   #metered(evaluate: Evaluate): Evaluate {
     const { budget } = this.#context
     return (record) => {
@@ -78,7 +79,7 @@ export class Compiler {
     const aggregate = aggregates.get(name)?.()
     if (aggregate) return this.#aggregate(call, aggregate, depth)
     const known = functions.get(name)
-    if (!known) throw new S3Error('UnsupportedFunction', `S3 Select has no function ${excerpt(name)}.`)
+    if (!known) throw new S3Error('UnsupportedFunction', `The function ${excerpt(name)} is not supported.`)
     const [min, max] = known.arity
     if (args.length < min || args.length > max) {
       throw new S3Error('EvaluatorInvalidArguments', `${name} has too ${args.length < min ? 'few' : 'many'} arguments.`)
@@ -89,8 +90,8 @@ export class Compiler {
 
   #aggregate({ name, args }: Call, aggregate: Aggregate, depth: number): Evaluate {
     const [arg, more] = args
-    if (more || (!arg && name !== 'COUNT')) throw new S3Error('ParseNonUnaryAgregateFunctionCall', `${name} takes one argument.`)
-    // COUNT(*) counts a record that is null, but not the MISSING of a path that has led nowhere.
+    if (more || (!arg && name !== 'COUNT')) throw new S3Error('ParseNonUnaryAgregateFunctionCall', `${name} requires exactly one argument.`)
+    // COUNT(*) counts a null record, but not the MISSING record of a path that matched nothing.
     const evaluate: Evaluate = arg ? this.compileApart(arg, name, depth) : (record) => (record === null ? true : record)
     this.feeds.push((record) => {
       const value = evaluate(record)

@@ -1,4 +1,4 @@
-// Parses an expression. The methods stand in the order of their operators, from the one that binds least.
+// The SQL expression parser. Its methods are ordered by operator precedence, lowest first.
 import { S3Error } from '../../common/errors.ts'
 import { DEPTH_MAX, nestedTooDeeply } from '../limits.ts'
 import type { TypeName } from '../values/convert.ts'
@@ -28,7 +28,7 @@ const types: Readonly<Record<string, TypeName>> = {
   TIMESTAMP: 'TIMESTAMP',
 }
 
-/** @throws S3Error with one of AWS's codes of parsing. */
+/** @throws S3Error with one of AWS's parse error codes. */
 export const parseExpression = (tokens: Tokens): Expression => new Parser(tokens).expression()
 
 class Parser {
@@ -115,7 +115,7 @@ class Parser {
   #arguments(name: string): Expression[] {
     const tokens = this.#tokens
     if (tokens.accept('*')) {
-      if (name !== 'COUNT') throw new S3Error('ParseUnsupportedCallWithStar', 'Only COUNT takes * as its argument.')
+      if (name !== 'COUNT') throw new S3Error('ParseUnsupportedCallWithStar', 'Only COUNT accepts * as its argument.')
       return []
     }
     if (name === 'CAST') return [this.#before('AS', this.expression()), this.#type()]
@@ -161,12 +161,12 @@ class Parser {
     return this.#before(close, values.length === items.length ? literal(values) : call('[]', items))
   }
 
-  /** Expressions between commas, or none. */
+  /** Parses a comma-separated list of expressions, which may be empty. */
   #upTo(close: string): Expression[] {
     return this.#tokens.peek().key === close ? [] : this.#separated(',', () => this.expression())
   }
 
-  /** Takes the token that must follow what has been parsed. */
+  /** Consumes the token that must follow a parsed expression. */
   #before(key: string, parsed: Expression): Expression {
     this.#tokens.expect(key)
     return parsed
@@ -178,13 +178,13 @@ class Parser {
     return items
   }
 
-  /** One call for all operands: programs write thousands of ORs, which are not to count as nesting. */
+  /** Builds one call with all operands. Generated queries contain thousands of ORs, which must not count as nesting. */
   #joined(operator: string, operand: () => Expression): Expression {
     const operands = this.#separated(operator, operand)
     return operands.length === 1 ? (operands[0] as Expression) : call(operator, operands)
   }
 
-  /** Operators that group from the left. */
+  /** Parses left-associative operators. */
   #chain(operators: readonly string[], operand: () => Expression): Expression {
     let left = operand()
     while (operators.includes(this.#tokens.peek().key)) left = call(this.#tokens.take().key, [left, operand()])

@@ -6,11 +6,14 @@ import type { Struct } from '../values/value.ts'
 import type { Evaluate } from './functions.ts'
 import type { Path, Statement } from './syntax.ts'
 
-/** A path that ends in `.*` gives the value whose members it stands for. */
+/** For a path that ends in `.*`, the function returns the value whose members are selected. */
 export type BindField = (path: Path) => Evaluate
 
 export const misplacedWildcard = (): S3Error =>
-  new S3Error('ParseInvalidContextForWildcardInSelectList', 'A wildcard may stand behind FROM, or as .* at the end of a column.')
+  new S3Error(
+    'ParseInvalidContextForWildcardInSelectList',
+    'A wildcard can be used only in the FROM clause, or as .* at the end of a column.',
+  )
 
 function plain(steps: readonly WildStep[]): Step[] {
   return (steps.at(-1) === '.*' ? steps.slice(0, -1) : steps).map((step) => {
@@ -21,24 +24,25 @@ function plain(steps: readonly WildStep[]): Step[] {
 
 function column(name: Name, budget: Budget): Evaluate {
   const position = /^_\d+$/.test(name.text) ? Number(name.text.slice(1)) : undefined
-  if (position === 0) throw new S3Error('InvalidColumnIndex', 'The first column is _1.')
+  if (position === 0) throw new S3Error('InvalidColumnIndex', 'The column index is not valid. Column indexes start at _1.')
   let index = position === undefined ? undefined : position - 1
   return (record) => {
     const { names, values } = record as Struct
     index ??= name.indexIn(names, budget)
     if (index >= 0) return values[index]
-    const hint = names.length === 0 ? 'Columns have names with FileHeaderInfo USE.' : `The header is ${excerpt(names.join(', '))}.`
-    throw new S3Error('MissingHeaders', `No column is called ${excerpt(name.text)}. ${hint}`)
+    const hint = names.length === 0 ? 'To use column names, set FileHeaderInfo to USE.' : `The header is ${excerpt(names.join(', '))}.`
+    throw new S3Error('MissingHeaders', `The column ${excerpt(name.text)} does not exist. ${hint}`)
   }
 }
 
 export function csvFields({ from, alias }: Statement, budget: Budget): BindField {
-  if (from.length > 1) throw new S3Error('InvalidKeyPath', 'A path behind FROM needs JSON as input.')
+  if (from.length > 1) throw new S3Error('InvalidKeyPath', 'A path in the FROM clause requires JSON input.')
   return ({ root, steps }) => {
     if (steps.length === 0) return column(root, budget)
-    if (!root.matches(alias?.text ?? 'S3Object')) throw new S3Error('InvalidTableAlias', `The table is not called ${excerpt(root.text)}.`)
+    if (!root.matches(alias?.text ?? 'S3Object'))
+      throw new S3Error('InvalidTableAlias', `${excerpt(root.text)} is not the name or alias of the table.`)
     const [name, deeper] = plain(steps)
-    if (typeof name === 'number' || deeper !== undefined) throw new S3Error('InvalidKeyPath', 'A field of CSV has no members or elements.')
+    if (typeof name === 'number' || deeper !== undefined) throw new S3Error('InvalidKeyPath', 'A CSV field has no members or elements.')
     return name ? column(name, budget) : (record) => record
   }
 }

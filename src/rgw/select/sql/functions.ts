@@ -22,11 +22,11 @@ export interface SqlFunction {
   bind(args: readonly Evaluate[], context: Context): Evaluate
 }
 
-/** Only as many are there as the arity says. */
+/** The arguments of a function. Only the number that its arity specifies are present. */
 type Args<T> = readonly [T, T, T]
 const MANY = Number.POSITIVE_INFINITY
 
-/** A function that is given NULL and MISSING like other values. */
+/** Defines a function that receives NULL and MISSING like other values. */
 const total = (min: number, apply: (args: Args<Value>, context: Context) => Value, max = min): SqlFunction => ({
   arity: [min, max],
   bind: (args, context) => (record) => apply(args.map((arg) => arg(record)) as [Value, Value, Value], context),
@@ -56,7 +56,7 @@ function isLess(a: Value, b: Value): boolean | null {
   return order === undefined ? null : order < 0
 }
 
-/** An empty field of CSV is an unknown number. */
+/** An empty CSV field is treated as NULL. */
 const arithmetic = (operation: Arithmetic): SqlFunction =>
   strict(2, ([a, b]) => (a === '' || b === '' ? null : operation(asNumber(a, 'InvalidDataType'), asNumber(b, 'InvalidDataType'))))
 
@@ -69,7 +69,7 @@ function like([text, pattern, escaper]: Args<KnownValue>, { budget }: Context): 
 
 function isIn([subject, list]: Args<KnownValue>, { budget }: Context): boolean | null {
   return decide(true, Array.isArray(list) ? list : [list], (item) => {
-    // Text is read anew for each item of another type.
+    // The text is converted again for each item of another type.
     if (typeof subject === 'string' && typeof item !== 'string') budget.spend(subject.length)
     return equals(subject, item)
   })

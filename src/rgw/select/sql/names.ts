@@ -1,21 +1,22 @@
-// Parses names and the paths behind them, and knows the words that cannot be names.
+// Parses names and paths, and defines the reserved words.
 import { S3Error } from '../../common/errors.ts'
 import { DEPTH_MAX, nestedTooDeeply } from '../limits.ts'
 import { Name, type WildStep } from '../values/path.ts'
 import type { Tokens } from './tokens.ts'
 
-/** Words of SQL that S3 Select does not have. */
+/** SQL keywords that S3 Select does not support. */
 const unsupported = new Set('DISTINCT GROUP HAVING ORDER JOIN INNER CROSS UNION INTERSECT EXCEPT'.split(' '))
-/** Fewer than AWS reserves: a column may be called `date` or `value` without quotes. */
+/** AWS reserves more words. Here a column can be named `date` or `value` without quotes. */
 const reserved = new Set(
   'SELECT FROM WHERE LIMIT AS AND OR NOT IS IN BETWEEN LIKE ESCAPE CASE WHEN THEN ELSE END FOR NULL MISSING TRUE FALSE'.split(' '),
 )
 
-/** @throws S3Error when the next word begins a part of SQL that S3 Select does not have. */
+/** @throws S3Error if the next word starts an unsupported SQL construct. */
 export function refuseUnsupported(tokens: Tokens): void {
   const { key } = tokens.peek()
-  if (key === 'SELECT') throw new S3Error('UnsupportedSqlStructure', 'S3 Select has no subqueries.')
-  if (unsupported.has(key)) throw new S3Error('UnsupportedSqlOperation', `S3 Select has no ${key}. As a name it needs double quotes.`)
+  if (key === 'SELECT') throw new S3Error('UnsupportedSqlStructure', 'Subqueries are not supported.')
+  if (unsupported.has(key))
+    throw new S3Error('UnsupportedSqlOperation', `${key} is not supported. To use it as a name, enclose it in double quotes.`)
 }
 
 export function acceptName(tokens: Tokens): Name | undefined {

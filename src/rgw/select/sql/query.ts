@@ -1,4 +1,4 @@
-// One run of a statement: takes the records of the input one by one, and gives the rows of the result.
+// Query execution: consumes input records one at a time, and produces result rows.
 import { S3Error } from '../../common/errors.ts'
 import { Budget } from '../limits.ts'
 import { asTruth } from '../values/convert.ts'
@@ -12,7 +12,7 @@ import type { Column, Statement } from './syntax.ts'
 
 const asRow = (value: Value): Struct => (value instanceof Struct ? value : new Struct([], [value]))
 
-/** Its alias, or the last name of its path, or its position. */
+/** Returns a column's name: its alias, the last name in its path, or its position. */
 function nameOf({ expression, alias }: Column, index: number): string {
   const name = alias ?? (expression.kind === 'path' ? (expression.steps.at(-1) ?? expression.root) : undefined)
   return name instanceof Name ? name.text : `_${index + 1}`
@@ -47,7 +47,7 @@ export class Query {
   readonly #feeds: Compiler['feeds']
   #rowsLeft: number
 
-  /** @throws S3Error for a statement that parses but has no meaning. */
+  /** @throws S3Error for a statement that is syntactically valid but semantically invalid. */
   constructor(statement: Statement, format: 'CSV' | 'JSON', nowMs: number) {
     const { columns, where, limit } = statement
     const budget = this.#budget
@@ -57,11 +57,11 @@ export class Query {
     this.#feeds = compiler.feeds
     this.#rowsLeft = limit
     if (compiler.feeds.length > 0 && compiler.readsFields) {
-      throw new S3Error('UnsupportedSqlStructure', 'A query selects aggregates or fields, not both.')
+      throw new S3Error('UnsupportedSqlStructure', 'A query cannot select both aggregates and individual fields.')
     }
   }
 
-  /** LIMIT is reached. */
+  /** Whether LIMIT has been reached. */
   get isDone(): boolean {
     return this.#rowsLeft === 0
   }

@@ -1,4 +1,4 @@
-// Parses the one statement of S3 Select: SELECT, FROM, WHERE and LIMIT.
+// The parser for the SELECT statement and its FROM, WHERE and LIMIT clauses.
 import { S3Error } from '../../common/errors.ts'
 import type { ReportMemory } from '../limits.ts'
 import type { Name } from '../values/path.ts'
@@ -7,19 +7,22 @@ import { acceptName, parseSteps, refuseUnsupported } from './names.ts'
 import type { Column, Statement } from './syntax.ts'
 import { Tokens } from './tokens.ts'
 
-/** About what a token takes in memory, parsed and compiled. */
+/** The approximate memory of a parsed and compiled token. */
 const TOKEN_BYTES = 200
 
 const parseAlias = (tokens: Tokens): Name | undefined =>
   tokens.accept('AS') ? (acceptName(tokens) ?? tokens.fail('ParseExpectedIdentForAlias', 'a name')) : acceptName(tokens)
 
 function parseColumns(tokens: Tokens): Statement['columns'] {
-  if (tokens.peek().key === 'FROM') tokens.fail('ParseEmptySelect', 'something to select')
+  if (tokens.peek().key === 'FROM') tokens.fail('ParseEmptySelect', 'a column list')
   const columns: Column[] = []
   do {
     if (tokens.accept('*')) {
       if (columns.length === 0 && tokens.peek().key !== ',') return '*'
-      throw new S3Error('ParseAsteriskIsNotAloneInSelectList', 'Beside other columns, * needs the alias of the table: s.*')
+      throw new S3Error(
+        'ParseAsteriskIsNotAloneInSelectList',
+        'To select * together with other columns, qualify it with the table alias, as in s.*',
+      )
     }
     columns.push({ expression: parseExpression(tokens), alias: parseAlias(tokens) })
   } while (tokens.accept(','))
@@ -30,9 +33,9 @@ function parseSource(tokens: Tokens): Pick<Statement, 'from' | 'alias'> {
   tokens.expect('FROM', 'ParseSelectMissingFrom')
   if (!tokens.accept('S3OBJECT')) tokens.fail('InvalidDataSource', 'S3Object')
   const from = parseSteps(tokens)
-  if (from.length > 0 && from[0] !== '[*]') throw new S3Error('InvalidKeyPath', 'A path behind FROM begins with S3Object[*].')
+  if (from.length > 0 && from[0] !== '[*]') throw new S3Error('InvalidKeyPath', 'A path in the FROM clause must start with S3Object[*].')
   const alias = parseAlias(tokens)
-  if (tokens.accept(',')) throw new S3Error('MultipleDataSourcesUnsupported', 'A query reads one source.')
+  if (tokens.accept(',')) throw new S3Error('MultipleDataSourcesUnsupported', 'A query can have only one data source.')
   return { from, alias }
 }
 
@@ -42,7 +45,7 @@ function parseLimit(tokens: Tokens): number {
   return tokens.wholeNumber()
 }
 
-/** @throws S3Error with one of AWS's codes of parsing. */
+/** @throws S3Error with one of AWS's parse error codes. */
 export function parseStatement(sql: string, hold: ReportMemory): Statement {
   const tokens = new Tokens(sql)
   tokens.expect('SELECT')

@@ -29,7 +29,7 @@ export interface Column {
 
 export interface Statement {
   readonly columns: readonly Column[] | '*'
-  /** The steps behind `S3Object`: none, or `[*]` first. */
+  /** The steps after `S3Object`. If there are any, the first is `[*]`. */
   readonly from: readonly WildStep[]
   readonly alias: Name | undefined
   readonly where: Expression | undefined

@@ -1,4 +1,4 @@
-// Cuts SQL into tokens, which the parser takes one at a time.
+// The SQL tokenizer.
 import { type S3Code, S3Error } from '../../common/errors.ts'
 import { excerpt } from '../limits.ts'
 
@@ -51,7 +51,7 @@ export class Tokens {
       return { kind, text: kind === 'number' ? text : text.slice(1, -1).replaceAll(first + first, first), key: '', at }
     }
     if ('\'"`/'.includes(first)) throw new S3Error('LexerInvalidLiteral', `The quote or comment at ${this.#place(at)} is not closed.`)
-    throw new S3Error('LexerInvalidChar', `The character at ${this.#place(at)} means nothing in SQL.`)
+    throw new S3Error('LexerInvalidChar', `The character at ${this.#place(at)} is not valid in SQL.`)
   }
 
   #place(at: number): string {
@@ -80,7 +80,7 @@ export class Tokens {
   wholeNumber(code: S3Code = 'ParseExpectedNumber'): number {
     return this.#next.kind === 'number' && /^\d+$/.test(this.#next.text) ? Number(this.take().text) : this.fail(code, 'a whole number')
   }
-  /** Refuses the next token. */
+  /** Throws a parse error for the next token. */
   fail(code: S3Code, expected: string): never {
     const { kind, text, at } = this.#next
     throw new S3Error(code, `Expected ${expected} at ${this.#place(at)}, found ${kind === 'end' ? 'the end' : excerpt(text)}.`)

@@ -18,7 +18,7 @@ function compareAlike(a: Value, b: Value): number | undefined {
   return typeof a === 'boolean' && typeof b === 'boolean' ? Number(a) - Number(b) : undefined
 }
 
-/** Reads text as the type of `other`, if it can be read so. */
+/** Converts text to the type of `other`, if possible. */
 function adapted(value: Value, other: Value): Value {
   if (typeof value !== 'string') return value
   if (isNumeric(other)) return parseNumber(value) ?? value
@@ -26,7 +26,7 @@ function adapted(value: Value, other: Value): Value {
   return typeof other === 'boolean' ? (parseBool(value) ?? value) : value
 }
 
-/** Equality without conversion of text. The order of an object's members does not count. */
+/** Equality without conversion of text. The order of an object's members is ignored. */
 export function isSame(a: Value, b: Value): boolean {
   if (typeof a === 'string' || !isKnown(a)) return a === b
   if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((one, i) => isSame(one, b[i]))

@@ -1,4 +1,4 @@
-// Conversions between types: by CAST, and unasked where text stands in the place of another type, as every field of CSV does.
+// Type conversions: explicit ones by CAST, and implicit ones from text, which every CSV field needs.
 import { S3Error } from '../../common/errors.ts'
 import { excerpt, SCALAR_MAX_LENGTH } from '../limits.ts'
 import { Decimal } from './decimal.ts'
@@ -13,7 +13,7 @@ export function parseBool(text: string): boolean | undefined {
 
 type Mismatch = 'InvalidCast' | 'InvalidDataType' | 'IncorrectSqlFunctionArgumentType' | 'LikeInvalidInputs'
 
-/** @throws S3Error CastFailed for text that does not parse, `mismatch` for what is no text. */
+/** @throws S3Error CastFailed for text that does not parse, or `mismatch` for a value that is not text. */
 function fromText<T>(value: KnownValue, wanted: string, parse: (text: string) => T | undefined, mismatch?: Mismatch): T {
   if (typeof value !== 'string') {
     throw new S3Error(mismatch ?? 'IncorrectSqlFunctionArgumentType', `Expected ${wanted}, found a value of type ${typeOf(value)}.`)
@@ -45,7 +45,7 @@ export const casts = {
   FLOAT: (value: KnownValue): number => finite(toFloat(castNumber(value))),
   DECIMAL(value: KnownValue): Decimal {
     const number = castNumber(value)
-    // Text with an exponent would lose digits on its way through a FLOAT.
+    // Text with an exponent would lose digits if it were converted through FLOAT.
     return typeof value === 'string' && typeof number === 'number' ? Decimal.parse(value.trim()) : toDecimal(number)
   },
   STRING: textOf,

@@ -11,7 +11,7 @@ const tenTo = (exponent: number): bigint => (powers[exponent] ??= 10n ** BigInt(
 const magnitude = (n: bigint): bigint => (n < 0n ? -n : n)
 const digitsOf = (n: bigint): number => magnitude(n).toString().length
 
-/** Drops the last digits; a half goes to the even neighbour. */
+/** Drops the last digits, rounding half to even. */
 function rounded(units: bigint, dropped: number): bigint {
   const divisor = tenTo(dropped)
   const kept = units / divisor
@@ -30,7 +30,8 @@ export class Decimal {
     const excess = magnitude(units) < tenTo(PRECISION) ? 0 : digitsOf(units) - PRECISION
     this.units = excess === 0 ? units : rounded(units, excess)
     this.scale = scale - excess
-    if (Math.abs(this.scale) > SCALE_MAX) throw new S3Error('IntegerOverflow', `The exponent of a DECIMAL is beyond ${SCALE_MAX}.`)
+    if (Math.abs(this.scale) > SCALE_MAX)
+      throw new S3Error('IntegerOverflow', `The exponent of a DECIMAL exceeds the limit of ${SCALE_MAX}.`)
   }
 
   /** @param text known to be a number. */
@@ -67,7 +68,7 @@ export class Decimal {
     const extra = PRECISION + 1 + digitsOf(other.units)
     const widened = this.units * tenTo(extra)
     const quotient = widened / other.units
-    // One more digit stands for the rest, so that a little more than a half is not rounded as a half.
+    // An extra digit represents the remainder, so that a value slightly above a half is not rounded as a half.
     if (widened % other.units !== 0n) return new Decimal(quotient * 10n + (quotient < 0n ? -1n : 1n), scale + extra + 1)
     const digits = quotient.toString()
     const zeros = Math.min(extra, digits.length - trimTrailing(digits, '0').length)

@@ -1,4 +1,4 @@
-// Arithmetic on INT (bigint), DECIMAL and FLOAT (number). Of two types the result has the later one in this list.
+// Arithmetic on INT (bigint), DECIMAL and FLOAT (number). With mixed operands, the result has the later type in this list.
 import { S3Error } from '../../common/errors.ts'
 import { SCALAR_MAX_LENGTH } from '../limits.ts'
 import { Decimal } from './decimal.ts'
@@ -13,20 +13,20 @@ export const toDecimal = (n: Numeric): Decimal =>
 
 const fitsInt = (n: bigint): boolean => BigInt.asIntN(64, n) === n
 
-/** Cuts off a fraction. @throws S3Error IntegerOverflow. */
+/** Truncates a number to an INT. @throws S3Error IntegerOverflow. */
 export function toInt(n: Numeric): bigint {
   const whole = typeof n === 'bigint' ? n : n instanceof Decimal ? n.truncated() : BigInt(Math.trunc(n))
-  if (!fitsInt(whole)) throw new S3Error('IntegerOverflow', 'A number does not fit the 64 bits of an INT.')
+  if (!fitsInt(whole)) throw new S3Error('IntegerOverflow', 'A number is too large for a 64-bit INT.')
   return whole
 }
 
-/** @throws S3Error IntegerOverflow: JSON has no way to write an infinity. */
+/** @throws S3Error IntegerOverflow for an infinite value, which JSON cannot represent. */
 export function finite(n: number): number {
   if (!Number.isFinite(n)) throw new S3Error('IntegerOverflow', 'A number is too large for a FLOAT.')
   return n
 }
 
-/** `1` is an INT, `1.0` a DECIMAL and `1e0` a FLOAT; undefined for text that is no number. */
+/** Parses `1` as an INT, `1.0` as a DECIMAL and `1e0` as a FLOAT. Returns undefined if the text is not a number. */
 export function parseNumber(given: string): Numeric | undefined {
   if (given.length > SCALAR_MAX_LENGTH) return undefined
   const text = given.trim()

@@ -1,11 +1,11 @@
-// Paths into records, such as `.books[0].title`, and how their names find members.
+// Paths into records, such as `.books[0].title`, and the matching of names.
 import { S3Error } from '../../common/errors.ts'
 import { type Budget, excerpt } from '../limits.ts'
 import { Struct, type Value } from './value.ts'
 
 export class Name {
   readonly text: string
-  /** Undefined for a name in quotes, whose case counts. */
+  /** Undefined for a quoted name, which is case-sensitive. */
   readonly #folded: string | undefined
 
   constructor(text: string, quoted = false) {
@@ -17,7 +17,7 @@ export class Name {
     return other === this.text || (other.length === this.text.length && other.toLowerCase() === this.#folded)
   }
 
-  /** -1 when it is not there. @throws S3Error AmbiguousFieldName. */
+  /** Returns the index of the matching name, or -1. @throws S3Error AmbiguousFieldName. */
   indexIn(names: readonly string[], budget: Budget): number {
     let found = -1
     for (let i = 0; i < names.length; i++) {
@@ -31,16 +31,19 @@ export class Name {
   }
 
   ambiguous(): S3Error {
-    return new S3Error('AmbiguousFieldName', `${excerpt(this.text)} names several fields. In double quotes the case of a name counts.`)
+    return new S3Error(
+      'AmbiguousFieldName',
+      `${excerpt(this.text)} matches multiple fields. Enclose the name in double quotes to match its case exactly.`,
+    )
   }
 }
 
 /** A member of an object, or an element of a list. */
 export type Step = Name | number
-/** The path behind FROM may also go to all members, or to all elements. */
+/** A step of a FROM path, which may also select all members or all elements. */
 export type WildStep = Step | '.*' | '[*]'
 
-/** MISSING where the path leads nowhere. */
+/** Returns the value at a path, or MISSING if the path matches nothing. */
 export function follow(start: Value, steps: readonly Step[], budget: Budget): Value {
   let value = start
   for (const step of steps) {

@@ -40,7 +40,8 @@ const STEPS_PER_PATTERN_CHARACTER = 8
 
 /** The code points of a pattern, with the two above for its wildcards. */
 function likePattern(pattern: string, escaper: string | undefined): number[] {
-  if (escaper !== undefined && lengthOf(escaper) !== 1) throw new S3Error('LikeInvalidInputs', 'ESCAPE takes one character.')
+  if (escaper !== undefined && lengthOf(escaper) !== 1)
+    throw new S3Error('LikeInvalidInputs', 'The ESCAPE value must be a single character.')
   const points: number[] = []
   let escaped = false
   for (const character of pattern) {
@@ -50,10 +51,13 @@ function likePattern(pattern: string, escaper: string | undefined): number[] {
     escaped = !escaped && character === escaper
   }
   if (!escaped) return points
-  throw new S3Error('EvaluatorLikePatternInvalidEscapeSequence', `In ${excerpt(pattern)} the escape must stand before %, _ or itself.`)
+  throw new S3Error(
+    'EvaluatorLikePatternInvalidEscapeSequence',
+    `In the pattern ${excerpt(pattern)}, the escape character must be followed by %, _ or itself.`,
+  )
 }
 
-/** Goes back to the last `%` alone: a regular expression would try all of them, in exponential time. */
+/** Matches a LIKE pattern, backtracking only to the last `%`. A regular expression would try all of them, in exponential time. */
 export function isLike(text: string, pattern: string, escaper: string | undefined, budget: Budget): boolean {
   budget.spend(pattern.length * STEPS_PER_PATTERN_CHARACTER)
   const points = likePattern(pattern, escaper)

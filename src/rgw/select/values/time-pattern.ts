@@ -19,7 +19,7 @@ function offset(time: Timestamp, width: number): string {
 
 const fraction = (time: Timestamp, width: number): string => time.fraction.slice(0, width).padEnd(width, '0')
 
-/** By letter: how often it may be repeated, and what it writes. */
+/** The maximum repetition count and the formatter of each pattern letter. */
 const letters: Readonly<Record<string, readonly [widthMax: number, write: (time: Timestamp, width: number) => string]>> = {
   y: [4, (time, width) => padded(width === 2 ? time.part('YEAR') % 100 : time.part('YEAR'), width)],
   M: [5, month],
@@ -47,6 +47,6 @@ export function formatTimestamp(time: Timestamp, pattern: string): string {
     const known = letters[letter]
     if (known && token.length <= known[0]) return known[1](time, token.length)
     const code = known ? 'EvaluatorInvalidTimestampFormatPatternSymbol' : 'EvaluatorInvalidTimestampFormatPatternToken'
-    throw new S3Error(code, `${excerpt(token)} means nothing in a pattern of TO_STRING.`)
+    throw new S3Error(code, `${excerpt(token)} is not valid in a TO_STRING pattern.`)
   })
 }

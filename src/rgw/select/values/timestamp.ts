@@ -1,4 +1,4 @@
-// TIMESTAMP: a moment in the years 1 to 9999 that remembers its offset from UTC and how precisely it was written.
+// TIMESTAMP: a time in the years 1 to 9999, with its UTC offset and its precision.
 import { S3Error } from '../../common/errors.ts'
 import { SCALAR_MAX_LENGTH } from '../limits.ts'
 
@@ -35,7 +35,7 @@ export class Timestamp {
   /** The local time in whole seconds, held in the date's UTC fields. */
   readonly #local: Date
   readonly #precision: Unit
-  /** The digits behind the seconds. */
+  /** The digits of the fractional seconds. */
   readonly fraction: string
   /** Minutes ahead of UTC. An unknown offset counts as 0, and is written -00:00. */
   readonly offset: number | undefined
@@ -51,7 +51,7 @@ export class Timestamp {
     return new Timestamp(new Date(ms - (ms % 1000)), 'SECOND', padded(Math.floor(ms % 1000), 3), 0)
   }
 
-  /** From `2007T` to `2007-02-23T12:14:33.079-08:00`; undefined for text that is no timestamp. */
+  /** Parses forms from `2007T` to `2007-02-23T12:14:33.079-08:00`. Returns undefined if the text is not a timestamp. */
   static parse(text: string): Timestamp | undefined {
     const date = text.length <= SCALAR_MAX_LENGTH && DATE.exec(text.trim())
     if (!date) return undefined
@@ -105,7 +105,7 @@ export class Timestamp {
     return new Timestamp(local, precision, this.fraction, this.offset)
   }
 
-  /** The whole units from here to `end`. */
+  /** Returns the number of whole units from this time to `end`. */
   until(end: Timestamp, unit: Unit): number {
     const ms = end.compare(this)
     if (unit !== 'YEAR' && unit !== 'MONTH') return Math.trunc(ms / MS[unit])

@@ -3,7 +3,7 @@ import { Decimal } from './decimal.ts'
 import type { Numeric } from './numbers.ts'
 import { Timestamp } from './timestamp.ts'
 
-/** An object of JSON or a line of CSV. Lines share their names, of which there may be more or fewer than values. */
+/** A JSON object or a CSV record. CSV records share one list of names, which may be longer or shorter than their values. */
 export class Struct {
   readonly names: readonly string[]
   readonly values: readonly Value[]
@@ -30,10 +30,10 @@ export function typeOf(value: KnownValue): string {
   return value instanceof Struct ? 'STRUCT' : 'LIST'
 }
 
-/** Handling a value costs about as much as looking at so many characters. */
+/** The fixed cost of handling a value, in steps. */
 const STEPS_PER_VALUE = 8
 
-/** About how many steps it takes to go through a value. */
+/** Returns the approximate number of steps needed to process a value. */
 export function sizeOf(value: Value): number {
   if (typeof value === 'string') return STEPS_PER_VALUE + value.length
   if (value instanceof Decimal) return STEPS_PER_VALUE + Math.abs(value.scale)
@@ -43,7 +43,7 @@ export function sizeOf(value: Value): number {
 }
 const sizeOfAll = (values: readonly Value[]): number => values.reduce<number>((sum, one) => sum + sizeOf(one), STEPS_PER_VALUE)
 
-/** Members that are MISSING are left out; those without a name are called by their position. */
+/** Formats a value as JSON. MISSING members are omitted, and unnamed members are named by their position. */
 export function jsonOf(value: Value): string {
   if (typeof value === 'string' || value instanceof Timestamp) return JSON.stringify(String(value))
   if (Array.isArray(value)) return `[${value.map(jsonOf).join(',')}]`

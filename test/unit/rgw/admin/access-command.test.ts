@@ -29,25 +29,25 @@ test('a decision is explained: who, what, by which statement', async () => {
   const ask = (rest: string) => run(`bucket policy test --bucket photos ${rest}`)
   expect(await ask('--action s3:GetObject --object a --uid bob')).toEqual({
     allowed: false,
-    reason: 'no policy allows it, and there is no such object',
+    reason: 'no policy allows it, and the object does not exist',
     principal: 'arn:aws:iam:::user/bob',
     action: 's3:GetObject',
     resource: 'arn:aws:s3:::photos/a',
     statement: null,
     statements: [
-      { statement: 'office', effect: 'Allow', applies: false, because: 'IpAddress of aws:sourceip does not hold' },
-      { statement: '2', effect: 'Deny', applies: false, because: 'another resource' },
+      { statement: 'office', effect: 'Allow', applies: false, because: 'the condition IpAddress on aws:sourceip is not met' },
+      { statement: '2', effect: 'Deny', applies: false, because: 'the resource does not match' },
     ],
   })
   expect(await ask('--action GetObject --object a --condition aws:SourceIp=192.0.2.7')).toMatchObject({
     allowed: true,
-    reason: "the bucket's policy allows it in statement office",
+    reason: 'the bucket policy allows it in statement office',
     principal: 'anonymous',
     statement: { Sid: 'office' },
   })
   expect(await ask('--action s3:GetObject --object xy --uid alice')).toMatchObject({
     allowed: false,
-    reason: "the bucket's policy denies it in statement 2",
+    reason: 'the bucket policy denies it in statement 2',
   })
   expect(await ask('--action s3:ListBucket --uid alice')).toMatchObject({ allowed: true, reason: 'the requester owns the bucket' })
   files.set('new.json', bytes({ Principal: { AWS: 'arn:aws:iam:::user/bob' } }))

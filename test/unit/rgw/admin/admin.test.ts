@@ -86,7 +86,7 @@ test('stats count what is there, rounded up to blocks, and what unfinished uploa
   })
   expect(await run('user stats --uid tester')).toMatchObject({ stats: main })
   expect(await run('bucket limit check --warnings-only')).toEqual([{ user_id: 'tester', buckets: [] }])
-  await expect(run('bucket stats --bucket none')).rejects.toMatchObject({ code: 'ENOENT', message: "there is no bucket 'none'" })
+  await expect(run('bucket stats --bucket none')).rejects.toMatchObject({ code: 'ENOENT', message: "bucket 'none' does not exist" })
   await expect(run('user stats --uid none')).rejects.toMatchObject({ code: 'ENOENT' })
 })
 
@@ -108,7 +108,7 @@ test('objects of any name are shown, written and removed', async () => {
   expect(all.map(({ name }) => name)).toEqual([...names, 'mid'].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b))))
   const first = (await run('bucket list --bucket photos --max-entries 2')) as { name: string }[]
   expect(first).toHaveLength(2)
-  expect(said).toEqual([`there are more: --marker='${first[1]?.name}' goes on`])
+  expect(said).toEqual([`the listing is truncated; continue with --marker='${first[1]?.name}'`])
   expect(await run('bucket', 'list', '--bucket', 'photos', '--marker', first[1]?.name ?? '')).toHaveLength(4)
   const { objects } = await run('object manifest --bucket photos --object mid')
   expect(objects.map(({ offset, size }: { offset: number; size: number }) => [offset, size])).toEqual([
@@ -128,7 +128,7 @@ test('a bucket goes with all that is in it when that is asked for, and leaves no
   const { run, rados } = await photos()
   await expect(run('bucket rm --bucket photos')).rejects.toMatchObject({
     code: 'ENOTEMPTY',
-    message: expect.stringContaining('--purge-objects removes'),
+    message: expect.stringContaining('use --purge-objects to delete'),
   })
   expect(await run('bucket list --bucket photos')).toHaveLength(6)
   await run('bucket rm --bucket photos --purge-objects --bypass-gc')
@@ -158,7 +158,7 @@ test('buckets change hands and names; their owners may use them, and others not 
   expect(await run('object stat --bucket pics --object mid')).toMatchObject({ size: 150_000 })
   await fixture?.rgw.store.buckets.create('other', 'bob', 0)
   const taken = run('bucket link --bucket pics --uid tester --bucket-new-name other')
-  await expect(taken).rejects.toMatchObject({ code: 'EEXIST', message: "there is a bucket 'other' already" })
+  await expect(taken).rejects.toMatchObject({ code: 'EEXIST', message: "bucket 'other' already exists" })
   await expect(run('bucket link --bucket pics --uid tester --bucket-new-name A')).rejects.toMatchObject({ code: 'EINVAL' })
   await expect(run('bucket link --bucket pics --uid none')).rejects.toMatchObject({ code: 'ENOENT' })
 
@@ -167,7 +167,7 @@ test('buckets change hands and names; their owners may use them, and others not 
   expect([await listOf('tester'), await run('bucket list')]).toEqual([[], ['other', 'pics']])
   const line = commandLine(rados)
   await line.run('user check --uid tester')
-  expect(line.said).toEqual(["bucket 'pics' is not listed; --fix mends the list"])
+  expect(line.said).toEqual(["bucket 'pics' is not listed; use --fix to repair the list"])
   await line.run('user check --uid tester --fix')
   expect(await listOf('tester')).toEqual(['pics'])
 })

@@ -231,7 +231,7 @@ test('a receiver that switches protocols has refused the event', async () => {
   await using server = createServer((_request, response) => response.writeHead(101, { connection: 'upgrade', upgrade: 'x' }).end())
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  await expect(push(url, '{}', { verifyTls: true, signal: new AbortController().signal })).rejects.toThrow('answered 101')
+  await expect(push(url, '{}', { verifyTls: true, signal: new AbortController().signal })).rejects.toThrow('returned status 101')
 })
 
 test('a program hears of every change, and again when it has thrown', async () => {

@@ -62,14 +62,14 @@ test('codes, operations by pattern, and requests that are only late', async () =
 })
 
 test.each([
-  [{ on: '' }, /for an operation/],
-  [{ on: 'PutObjekt photos/*', status: 503 }, /'PutObjekt' is no operation/],
-  [{ on: 'PutObject' }, /what is to happen/],
-  [{ on: 'PutObject', status: 302 }, /from 400 to 599/],
-  [{ on: 'PutObject', code: 'SlowDown' }, /comes with a status/],
-  [{ on: 'PutObject', status: 503, cut: true }, /not several/],
-  [{ on: 'PutObject', delayMs: 0.5 }, /delays by 1 to/],
-  [{ on: 'PutObject', cut: true, times: 0 }, /happens 1 to/],
+  [{ on: '' }, /requires an operation/],
+  [{ on: 'PutObjekt photos/*', status: 503 }, /unknown S3 operation 'PutObjekt'/],
+  [{ on: 'PutObject' }, /requires an effect/],
+  [{ on: 'PutObject', status: 302 }, /expected 400 to 599/],
+  [{ on: 'PutObject', code: 'SlowDown' }, /also requires a status/],
+  [{ on: 'PutObject', status: 503, cut: true }, /can have only one of/],
+  [{ on: 'PutObject', delayMs: 0.5 }, /invalid delay 0.5 ms.*expected 1 to/],
+  [{ on: 'PutObject', cut: true, times: 0 }, /invalid count 0.*expected 1 to/],
 ] as const)('%j is refused', (fault, why) => {
   expect(() => checkFault(fault)).toThrow(why)
 })

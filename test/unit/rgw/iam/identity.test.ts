@@ -207,5 +207,5 @@ test('a call is decided by the name that it acts on, and a session refuses what 
   expect((await iam('ListAccessKeys', { UserName: 'tester' }, erin)).code).toBe('AccessDenied')
   expect((await iam('ListAccessKeys', { UserName: 'tester', RoleName: 'erin' }, erin)).code).toBe('ValidationError')
   const bound = await sts('AssumeRole', { RoleArn: 'arn:aws:iam:::role/any', RoleSessionName: 'job', 'PolicyArns.member.1.arn': 'x' })
-  expect(text(bound, 'Message')).toBe('The parameter PolicyArns of AssumeRole is not supported. Leave it out.')
+  expect(text(bound, 'Message')).toBe('The parameter PolicyArns of AssumeRole is not supported. Remove it from the request.')
 })

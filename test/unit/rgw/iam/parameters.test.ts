@@ -133,7 +133,7 @@ describe.each(operations)('$service $name', (operation) => {
 
 test('a permissions boundary is refused, and an empty list is not', async () => {
   const bounded = await call(fixture, 'CreateUser', { UserName: 'bounded', PermissionsBoundary: ADMINISTRATOR })
-  expect(textOf(bounded, 'Message')).toBe('The parameter PermissionsBoundary of CreateUser is not supported. Leave it out.')
+  expect(textOf(bounded, 'Message')).toBe('The parameter PermissionsBoundary of CreateUser is not supported. Remove it from the request.')
   await must(call(fixture, 'AssumeRole', { RoleArn: 'arn:aws:iam:::role/team/full', RoleSessionName: 'job', PolicyArns: '', Tags: '' }))
 })
 

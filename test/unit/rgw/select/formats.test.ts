@@ -172,7 +172,7 @@ test.each([
 test.each([
   ['a\r\n\r\ncafé\r\n', 'byte 5 (line 3) is not UTF-8'],
   ['a\rb\rcafé\r', 'byte 4 (line 3) is not UTF-8'],
-  ['a\n"b\nc"\n', 'byte 2 (line 2) ends inside quotes'],
+  ['a\n"b\nc"\n', 'byte 2 (line 2) ends inside a quoted field'],
   ['a\n"b', 'byte 2 (line 2) is not closed'],
 ])('the error for the CSV %j in Latin-1 names the line', (text, cause) => {
   const dialect = { format: 'CSV', recordDelimiter: '\n', fieldDelimiter: ',', quote: '"', quoteEscape: '"' } as const

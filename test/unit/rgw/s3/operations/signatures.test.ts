@@ -80,7 +80,7 @@ async function send({ method, path, query, headers, body }: Request): Promise<st
   // An operation that ran and failed is no refusal.
   const isRefusal =
     method === 'HEAD' ||
-    /SignatureDoesNotMatch|were not signed|must be spelled|different values|given once|another query parameter/.test(text)
+    /SignatureDoesNotMatch|were not signed|must be spelled|different values|specified more than once|another query parameter/.test(text)
   return isRefusal && (answer.status === 400 || answer.status === 403) ? 'refused' : `${answer.status} ${text}`
 }
 
