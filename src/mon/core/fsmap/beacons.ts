@@ -1,10 +1,18 @@
-// Beacons of MDS daemons, on the leader: daemons boot by them, ask for the next state of their rank, and count as dead when they fall silent. The times
-// at which they came are known to this reign alone: a new leader gives everyone the grace anew.
-import type { MdsInfo, MdsState } from '../../../maps/mod.ts'
+// MDS beacon handling on the leader. A daemon uses beacons to boot and to request the next state of its rank, and is considered dead when
+// they stop. Beacon times are kept only for the current term, so a new leader gives every daemon a full grace period.
+import type { FSMap, MdsInfo, MdsState } from '../../../maps/mod.ts'
 import type { DaemonReply, DaemonMessage as Message, MonContext } from '../common/service.ts'
 import { addrString, isAddr } from '../osdmap/address.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
-import type { FsMapService } from './service.ts'
+import type { PendingFsMap } from './pending.ts'
+
+/** The part of the FSMap service that beacon handling needs. */
+export interface BeaconHost {
+  readonly map: FSMap | undefined
+  readonly pending: PendingFsMap
+  removeDaemon(mds: MdsInfo, context: MonContext, options?: { hasStopped?: boolean; isDamaged?: boolean }): void
+  fillRanks(context: MonContext): void
+}
 
 type Beacon = Extract<Message, { type: 'MdsBeacon' }>['body']
 type Failure = Extract<Message, { type: 'MdsFailure' }>['body']
@@ -13,12 +21,12 @@ const DAEMONS_MAX = 256
 const METADATA_MAX = 64
 const HEALTH_MAX = 32
 const TEXT_CHARS_MAX = 1024
-/** So many beacons missed, and the port is tried. */
+/** The number of missed beacons after which the daemon's port is probed. */
 const SUSPECT_BEACONS = 2
-/** A leader whose ticks come this late was not listening: nobody's silence counts. */
+/** A tick this late means that the leader itself was stalled, so all grace periods restart. */
 const LATE_TICK_MS = 3000
 
-/** What a holder of a rank may go on to (Ceph's MDSMap::state_transition_valid, for one rank). */
+/** The valid state transitions of a rank holder (Ceph's MDSMap::state_transition_valid, for a single rank). */
 const NEXT: Readonly<Partial<Record<MdsState, readonly MdsState[]>>> = {
   'up:creating': ['up:active'],
   'up:replay': ['up:reconnect'],
@@ -33,12 +41,12 @@ interface LastBeacon {
 }
 
 export class MdsBeacons {
-  readonly #service: FsMapService
+  readonly #service: BeaconHost
   readonly #osdmap: OsdMapService
   readonly #lastBeacons = new Map<number, LastBeacon>()
   #lastTickMs = 0
 
-  constructor(service: FsMapService, osdmap: OsdMapService) {
+  constructor(service: BeaconHost, osdmap: OsdMapService) {
     this.#service = service
     this.#osdmap = osdmap
   }
@@ -77,10 +85,10 @@ export class MdsBeacons {
     for (const mds of silent) {
       if (mds.rank < 0 || hasSpare) {
         const forText = (this.#silentMs(mds, context) / 1000).toFixed(3)
-        context.clog(mds.rank < 0 ? 'info' : 'warn', `daemon mds.${mds.name} is silent for ${forText} seconds: it is removed`)
+        context.clog(mds.rank < 0 ? 'info' : 'warn', `daemon mds.${mds.name} removed after no beacon for ${forText} seconds`)
         this.#service.removeDaemon(mds, context)
       } else if (mds.laggySinceMs === 0) {
-        // Nobody could take over: it may yet come back to its rank.
+        // No standby can take over, so the daemon keeps its rank in case it recovers.
         pending.editDaemon(mds.gid, { laggySinceMs: context.nowMs })
       }
     }
@@ -88,7 +96,7 @@ export class MdsBeacons {
     this.#wantStandby()
   }
 
-  /** Once there has been a standby beside an active daemon, one is wanted (as Ceph's standby_count_wanted, unset). */
+  /** Sets an unset standby_count_wanted to 1 once an active file system has had a standby, as Ceph does. */
   #wantStandby(): void {
     const { pending } = this.#service
     if (!pending.daemons.some((mds) => mds.state === 'up:standby')) return
@@ -104,7 +112,7 @@ export class MdsBeacons {
     return []
   }
 
-  /** Its port refuses connections: that life of it is over. */
+  /** The daemon's port refuses connections, so that process instance is dead. */
   #failure({ gid, reporter }: Failure, context: MonContext): void {
     const mds = this.#service.pending.daemon(gid)
     if (!mds) return
@@ -133,25 +141,25 @@ export class MdsBeacons {
     return [replyTo(body, isEmpty ? base.epoch : epoch, pending.daemon(body.gid)?.state ?? 'down:dne')]
   }
 
-  /** @returns whether it is in the map now. */
+  /** @returns true if the daemon was added to the map. */
   #boot(body: Beacon, context: MonContext): boolean {
     const { pending } = this.#service
     const { gid, name, addr, radosAddr } = body
     const refuse = (why: string): false => {
-      context.clog('error', `mds.${name} boots ${why}: ignored`)
+      context.clog('error', `ignoring boot request from mds.${name}: ${why}`)
       return false
     }
-    if (gid <= 0 || !isAddr(addr)) return refuse('without an id or address')
+    if (gid <= 0 || !isAddr(addr)) return refuse('it has no id or no address')
     if (!/^[0-9A-Za-z.:[\]-]{1,255}:0\/\d{1,10}$/.test(radosAddr))
-      return refuse(`as client '${radosAddr.slice(0, 64)}', which cannot be fenced`)
-    // A life that was replaced cannot come back: what it may have begun is fenced for good.
+      return refuse(`its client address '${radosAddr.slice(0, 64)}' is invalid and could not be blocklisted`)
+    // A replaced instance cannot rejoin, because its writes in flight must stay fenced.
     const osds = this.#osdmap.pending
-    if (osds.base.blocklist.has(radosAddr)) return refuse(`as client ${radosAddr}, which is blocklisted`)
+    if (osds.base.blocklist.has(radosAddr)) return refuse(`its client address ${radosAddr} is blocklisted`)
     const former = pending.daemonByName(name)
     if (former) {
       context.clog('info', `daemon mds.${name} has been restarted`)
       this.#service.removeDaemon(former, context)
-    } else if (pending.daemons.length >= DAEMONS_MAX) return refuse(`where ${DAEMONS_MAX} are known already`)
+    } else if (pending.daemons.length >= DAEMONS_MAX) return refuse(`the limit of ${DAEMONS_MAX} MDS daemons has been reached`)
     pending.addDaemon({
       name,
       gid,
@@ -184,7 +192,7 @@ export class MdsBeacons {
       return
     }
     if (body.damage !== '' && known.rank >= 0) {
-      context.clog('error', `daemon mds.${known.name} reports damage of rank ${known.rank}: ${body.damage.slice(0, TEXT_CHARS_MAX)}`)
+      context.clog('error', `daemon mds.${known.name} reports that rank ${known.rank} is damaged: ${body.damage.slice(0, TEXT_CHARS_MAX)}`)
       this.#service.removeDaemon(known, context, { isDamaged: true })
       return
     }
@@ -194,9 +202,9 @@ export class MdsBeacons {
       pending.editDaemon(known.gid, { health })
     }
     if (body.state === known.state) return
-    // A beacon from before the daemon saw what the map gave it asks for nothing: its state is an old one, no legal next.
+    // A beacon sent before the daemon saw the latest map carries an old state, which is not a valid transition.
     if (!NEXT[known.state]?.includes(body.state as MdsState)) {
-      context.log.debug({ mds: known.name, has: known.state, says: body.state }, 'a beacon whose state is not a next one')
+      context.log.debug({ mds: known.name, has: known.state, says: body.state }, 'ignoring a beacon with an invalid state transition')
       return
     }
     pending.editDaemon(known.gid, { state: body.state as MdsState, stateSeq: body.seq })

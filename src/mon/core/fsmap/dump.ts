@@ -1,10 +1,10 @@
-// The FSMap as `ceph fs dump`, `mds stat` and `status` show it, in text and with Ceph Pacific's JSON fields.
+// FSMap formatting for `ceph fs dump`, `mds stat` and `status`, as text and as JSON with Ceph Pacific's fields.
 
 import { stamp } from '../../../base/mod.ts'
 import type { FSMap, MdsInfo, MdsMap } from '../../../maps/mod.ts'
 import { addrString } from '../osdmap/address.ts'
 
-/** What Ceph prints of every file system although nothing here has it. */
+/** Fields that Ceph prints for every file system. They are always empty here. */
 const COMPAT = { compat: {}, ro_compat: {}, incompat: {} }
 
 const addrvec = ({ addr }: MdsInfo): object => ({
@@ -128,7 +128,7 @@ export function fsMapText(map: FSMap): string {
   ].join('\n')
 }
 
-/** "cephfs:1 {0=a=up:active} 1 up:standby", as `mds stat` and `status` have it. */
+/** Returns the summary for `mds stat` and `status`: "cephfs:1 {0=a=up:active} 1 up:standby". */
 export function fsSummaryText(map: FSMap): string {
   const many = map.filesystems.length > 1
   const count = (fs: MdsMap): string => {

@@ -1,4 +1,4 @@
-// The next epoch of the FSMap, as the leader gathers it: reads answer as if it were committed already, edits change nothing else.
+// The pending FSMap: the next epoch as the leader builds it. Reads include the pending edits, and edits do not affect the committed map.
 import { FSMap, type MdsInfo, type MdsMap } from '../../../maps/mod.ts'
 
 export type MdsMetadata = Readonly<Record<string, string>>
@@ -44,7 +44,7 @@ export class PendingFsMap {
   get filesystems(): MdsMap[] {
     return [...this.#filesystems.values()]
   }
-  /** In the order in which they came. */
+  /** In order of registration. */
   get daemons(): MdsInfo[] {
     return [...this.#daemons.values()]
   }

@@ -1,7 +1,7 @@
-// The FSMap as a Paxos service (after Ceph's MDSMonitor): file systems, their ranks, and the MDS daemons that hold them or stand by.
-//   fsmap/latest  pb.FsMap      fsmap/metadata_NAME  what mds.NAME said of its host at boot
-// A daemon that is replaced goes onto the OSDMap's blocklist in the same Paxos value, so that nothing it has under way reaches an OSD
-// once its successor has the OSDMap named by last_failure_osd_epoch.
+// The FSMap service, modelled on Ceph's MDSMonitor: file systems, their ranks, and the active and standby MDS daemons.
+//   fsmap/latest  pb.FsMap      fsmap/metadata_NAME  the host metadata that mds.NAME reported at boot
+// A replaced daemon is added to the OSDMap's blocklist in the same Paxos value. Once its successor has the OSDMap epoch in
+// last_failure_osd_epoch, none of the old daemon's operations in flight can reach an OSD.
 import type { pb } from '../../../../proto/mod.ts'
 import { assert, fromUtf8, utf8 } from '../../../base/mod.ts'
 import { FSMap, type MdsInfo, type MdsMap } from '../../../maps/mod.ts'
@@ -29,13 +29,13 @@ export class FsMapService implements MonService {
     this.#beacons = new MdsBeacons(this, osdmap)
   }
 
-  /** The newest committed map; undefined until the cluster has its first. */
+  /** The newest committed map, or undefined before the first commit. */
   get map(): FSMap | undefined {
     return this.#map
   }
-  /** Leader only: the next epoch in the making. */
+  /** Leader only. The pending next epoch. */
   get pending(): PendingFsMap {
-    assert(this.#map, 'edits follow the first map')
+    assert(this.#map, 'the FSMap is edited only after its first commit')
     if (this.#pending?.base !== this.#map) this.#pending = new PendingFsMap(this.#map)
     return this.#pending
   }
@@ -43,7 +43,7 @@ export class FsMapService implements MonService {
     const bytes = this.#store?.get('fsmap', `metadata_${name}`)
     return bytes && (JSON.parse(fromUtf8(bytes)) as MdsMetadata)
   }
-  /** Daemons that have been silent for so long that their port should be tried. Leader only. */
+  /** Leader only. Returns the daemons that have missed enough beacons for their ports to be probed. */
   suspects(context: MonContext): MdsInfo[] {
     return this.#beacons.suspects(context)
   }
@@ -111,8 +111,8 @@ export class FsMapService implements MonService {
   // ---- ranks
 
   /**
-   * Takes a daemon out of the map. Its rank, if it holds one, has failed, or is damaged; one that was still being created has never been.
-   * `hasStopped`: by its own word it writes no more, so it need not be fenced.
+   * Removes a daemon from the map and marks its rank as failed or damaged. A rank that was still being created is left unassigned.
+   * `hasStopped` means that the daemon has confirmed that it no longer writes, so it is not blocklisted.
    */
   removeDaemon(mds: MdsInfo, context: MonContext, { hasStopped = false, isDamaged = false } = {}): void {
     const { pending } = this
@@ -129,7 +129,7 @@ export class FsMapService implements MonService {
     else if (mds.state !== 'up:creating') pending.editFs(fs.fscid, { failed: add(fs.failed) })
   }
 
-  /** Gives each rank without a holder to a standby. */
+  /** Assigns each vacant rank to a standby. */
   fillRanks(context: MonContext): void {
     const { pending } = this
     for (const fs of pending.filesystems) {

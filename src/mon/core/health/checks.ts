@@ -1,29 +1,14 @@
-// Health checks, under Ceph's codes and in its words. Pure: from the maps and reports to the list of what is wrong.
-import { type FSMap, type MapFlagName, mapFlagNames, type OSDMap, OsdState, osdStateNames, PoolFlag } from '../../../maps/mod.ts'
+// Health checks, with Ceph's codes and messages. Pure functions of the maps and reports.
+import { type MapFlagName, mapFlagNames, type OSDMap, OsdState, osdStateNames, PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import { bytesText, percent, setText } from '../common/text.ts'
 import { autoscaleMode, poolTarget } from '../osdmap/autoscale.ts'
 import { locationText } from '../osdmap/reports.ts'
-import type { PgMapService, PgView } from '../pgmap/service.ts'
+import type { PgView } from '../pgmap/service.ts'
 import { checkFilesystems } from './fs-checks.ts'
+import { type Check, check, type HealthInputs } from './result.ts'
 import { checkScrubs } from './scrub-checks.ts'
 
-export type Severity = 'HEALTH_WARN' | 'HEALTH_ERR'
-export interface Check {
-  readonly code: string
-  readonly severity: Severity
-  readonly summary: string
-  readonly count: number
-  readonly detail: readonly string[]
-}
-export interface HealthInputs {
-  readonly map: OSDMap | undefined
-  readonly fsmap: FSMap | undefined
-  readonly pgmap: PgMapService
-  readonly context: MonContext
-}
-
-const DETAIL_MAX = 50
 /** A PG that has been in a bad state for this long is "stuck" in it. */
 const STUCK_MS = 60_000
 /** With less free space a monitor has used up its reserve, and its next write can fail. */
@@ -50,7 +35,7 @@ const AVAILABILITY = ['inactive', 'down', 'peering', 'incomplete', 'stale', 'unk
 const DEGRADED = ['degraded', 'undersized'] as const
 const DAMAGED = ['inconsistent', 'recovery_unfound', 'backfill_unfound', 'snaptrim_error', 'failed_repair'] as const
 
-/** In the order of their codes, as Ceph keeps them. */
+/** Returns the failing checks, sorted by code as in Ceph. */
 export function checkHealth(inputs: HealthInputs): Check[] {
   const found = [
     checkMons(inputs.context),
@@ -64,16 +49,6 @@ export function checkHealth(inputs: HealthInputs): Check[] {
   return found.filter((check) => check !== undefined).sort((a, b) => (a.code < b.code ? -1 : a.code > b.code ? 1 : 0))
 }
 
-export function check(
-  code: string,
-  severity: Severity,
-  summary: string,
-  detail: readonly string[],
-  count = detail.length,
-): Check | undefined {
-  if (count === 0) return undefined
-  return { code, severity, summary, count, detail: detail.slice(0, DETAIL_MAX) }
-}
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
 
 function checkMons({ mons, quorum }: MonContext): Check | undefined {
@@ -148,7 +123,7 @@ function* checkOsds({ map, pgmap, context }: HealthInputs): Generator<Check | un
   )
 }
 
-/** Buckets whose every OSD that is in is down: OSD_HOST_DOWN, OSD_RACK_DOWN, ... */
+/** Reports buckets in which every OSD that is in is down: OSD_HOST_DOWN, OSD_RACK_DOWN and so on. */
 function* checkSubtrees(map: OSDMap, down: ReadonlySet<number>): Generator<Check | undefined> {
   if (down.size === 0) return
   const byType = new Map<number, { text: string; osds: number }[]>()
@@ -212,7 +187,7 @@ function* checkPools({ map, pgmap, context }: HealthInputs): Generator<Check | u
       such.map(({ name }) => `pool '${name}' is ${word}`),
     )
   }
-  // Where one copy is what the cluster was set up for, a pool with one copy is no news.
+  // Do not warn about pools of size 1 if that is the cluster's default size.
   const single = context.options.get('osd_pool_default_size') > 1 ? pools.filter(({ size, type }) => size === 1 && type === 1) : []
   yield check(
     'POOL_NO_REDUNDANCY',
@@ -249,7 +224,7 @@ function* checkPgs({ pgmap, context }: HealthInputs): Generator<Check | undefine
     words.map((word) => ({ word, views: having(word) })).filter((group) => group.views.length > 0)
   const summary = (list: readonly Group[]): string[] => list.map((group) => `${plural(group.views.length, 'pg')} ${group.word}`)
 
-  // Every inactive PG is something else besides; being unknown or stale says it all.
+  // Every inactive PG also has another state. Detail lines use the most specific one, such as unknown or stale.
   const unavailable = groups(AVAILABILITY)
   yield check(
     'PG_AVAILABILITY',
@@ -306,7 +281,7 @@ function* checkPgs({ pgmap, context }: HealthInputs): Generator<Check | undefine
   }
 }
 
-/** One line a PG, under the first group that has it. */
+/** Returns one line per PG, for the first group that contains it. */
 function pgLines(groups: readonly Group[], context: MonContext): string[] {
   const seen = new Set<string>()
   const lines: string[] = []

@@ -1,6 +1,6 @@
-// Health checks of file systems and their MDSs, under Ceph's codes and in its words. Pure.
+// Health checks for file systems and MDS daemons, with Ceph's codes and messages. Pure.
 import type { FSMap, MdsMap } from '../../../maps/mod.ts'
-import type { Check, Severity } from './checks.ts'
+import type { Check, Severity } from './result.ts'
 
 const RECOVERING: ReadonlySet<string> = new Set(['up:replay', 'up:reconnect', 'up:rejoin', 'up:clientreplay'])
 
@@ -35,7 +35,7 @@ export function checkFilesystems(map: FSMap | undefined): Check[] {
       `${filesystems(degraded)} degraded`,
       degraded.flatMap((fs) => [
         `fs ${fs.name} is degraded`,
-        ...laggy(fs).map((mds) => `mds.${mds.name} is laggy: it is silent, and there is no standby to replace it`),
+        ...laggy(fs).map((mds) => `mds.${mds.name} is laggy: it has stopped sending beacons, and no standby is available to replace it`),
       ]),
     ),
     ...check(
@@ -54,7 +54,7 @@ export function checkFilesystems(map: FSMap | undefined): Check[] {
   ]
 }
 
-/** What the daemons complain of themselves: "MDS_SLOW_REQUEST: 3 slow requests". */
+/** Converts the warnings that daemons report, such as "MDS_SLOW_REQUEST: 3 slow requests". */
 function reported(map: FSMap): Check[] {
   const byCode = new Map<string, string[]>()
   for (const mds of map.daemons) {
@@ -68,7 +68,7 @@ function reported(map: FSMap): Check[] {
   return [...byCode].flatMap(([code, lines]) => {
     const summaries: Readonly<Record<string, string>> = {
       MDS_CLIENT_LATE_RELEASE: `${plural(lines.length, 'client')} failing to respond to capability release`,
-      // As Ceph has it, also of one.
+      // Ceph uses the plural even for one MDS.
       MDS_SLOW_REQUEST: `${lines.length} MDSs report slow requests`,
     }
     return check(

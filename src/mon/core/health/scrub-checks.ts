@@ -1,7 +1,7 @@
-// Health checks of scrubs: damage that they found, PGs that wait for one too long, and OSDs that had to be given too many copies anew.
+// Scrub-related health checks: scrub errors, overdue scrubs, and OSDs with too many repairs or with lost records.
 import { stamp } from '../../../base/mod.ts'
 import { scrubIntervalMs } from '../../../maps/mod.ts'
-import { type Check, check, type HealthInputs } from './checks.ts'
+import { type Check, check, type HealthInputs } from './result.ts'
 
 const LARGE_OMAP_HINT = "Search the cluster log for 'Large omap object found' for more details."
 
@@ -40,7 +40,7 @@ export function* checkScrubs({ map, pgmap, context }: HealthInputs): Generator<C
     'HEALTH_WARN',
     `${lost.length} osds have lost records of their stores`,
     lost.map(({ osd, lostRecords, doubtfulPgs }) => {
-      const why = lostRecords || 'it came back without writes that it had acknowledged'
+      const why = lostRecords || 'it restarted without some writes that it had acknowledged'
       if (doubtfulPgs > 0)
         return `osd.${osd}: ${why}; ${doubtfulPgs} of its pgs are yet to be compared with other copies: have all OSDs up, and wait`
       return `osd.${osd}: ${why}; its pgs have been compared with other copies since: check its disk, then run 'tell osd.${osd} clear_shards_repaired'`
@@ -52,7 +52,7 @@ export function* checkScrubs({ map, pgmap, context }: HealthInputs): Generator<C
     views.flatMap(({ id, pg, report }) => {
       const lastMs = (isDeep ? report?.scrub?.lastDeepScrubMs : report?.scrub?.lastScrubMs) ?? 0
       const intervalMs = scrubIntervalMs(map.pools.get(pg.pool), isDeep ? 'deep_scrub_interval' : 'scrub_max_interval', defaultMs)
-      // Nothing is scrubbed in a saved state, or while a clock leaps.
+      // Do not count time spent in a cluster snapshot or skipped by a clock jump, because no scrub could run.
       const sinceMs = context.isClockMoved ? 0 : context.nowMs - Math.max(lastMs, options.get('mon_restored_ms'))
       if (ratio === 0 || lastMs === 0 || sinceMs <= intervalMs * (1 + ratio)) return []
       return [`pg ${id} not ${isDeep ? 'deep-' : ''}scrubbed since ${stamp(lastMs)}`]

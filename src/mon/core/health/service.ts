@@ -1,15 +1,16 @@
-// The cluster's health: checks made anew from the maps, mutes kept in the store, and a line in the cluster log for each change.
+// The health service. Computes checks from the maps on demand, stores mutes, and writes each health change to the cluster log.
 import { fromUtf8, stamp, utf8 } from '../../../base/mod.ts'
 import { answer, committed, durationMs, failure, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import type { FsMapService } from '../fsmap/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
-import { type Check, checkHealth, type Severity } from './checks.ts'
+import { checkHealth } from './checks.ts'
+import type { Check, Severity } from './result.ts'
 
 interface Mute {
   readonly code: string
-  /** 0: until it is taken back. */
+  /** 0 means until it is unmuted. */
   readonly untilMs: number
   readonly sticky: boolean
   readonly summary: string
@@ -45,14 +46,14 @@ export class HealthService implements MonService {
       },
       {
         prefix: 'health mute',
-        description: 'mute a health alert, for a time (10m, 2h, 1d) if one is given',
+        description: 'mute a health alert, optionally for a duration such as 10m, 2h or 1d',
         args: ['code', 'ttl?', 'sticky?'],
         permission: 'rw',
         run: (request, context) => this.#mute(request, context),
       },
       {
         prefix: 'health unmute',
-        description: 'unmute a health alert, or all',
+        description: 'unmute one health alert, or all alerts',
         args: ['code?'],
         permission: 'rw',
         run: (request) => this.#unmute(request),
@@ -92,12 +93,12 @@ export class HealthService implements MonService {
   tick(context: MonContext): void {
     const { checks, status } = this.health(context)
     const now = new Map(checks.map((check) => [check.code, check]))
-    // Every monitor follows what is wrong; the leader alone says so, and a new one says what is new since.
+    // Every monitor tracks the checks but only the leader logs changes, so a new leader does not repeat old entries.
     if (context.isLeader && this.#logged) logChanges(this.#logged, now, status, context)
     this.#logged = now
     if (context.isLeader) this.#expire(now, context)
   }
-  /** A mute ends with its time, and unless sticky when its check has cleared or grown worse. */
+  /** A mute expires at its deadline. A mute that is not sticky also expires when its check clears or gets worse. */
   #expire(checks: ReadonlyMap<string, Check>, context: MonContext): void {
     const kept = this.#mutes.filter(({ code, untilMs, sticky, count }) => {
       const check = checks.get(code)
@@ -108,7 +109,8 @@ export class HealthService implements MonService {
 
   #show(request: CommandRequest, context: MonContext): CommandResult {
     const wanted = textArg(request, 'detail')
-    if (wanted !== undefined && wanted !== 'detail' && wanted !== 'true') return failure('EINVAL', `health takes 'detail', not '${wanted}'`)
+    if (wanted !== undefined && wanted !== 'detail' && wanted !== 'true')
+      return failure('EINVAL', `invalid argument '${wanted}' for health: expected 'detail'`)
     const health = this.health(context)
     return answer(request, healthJson(health, wanted !== undefined), () => healthText(health, wanted !== undefined))
   }
@@ -116,7 +118,8 @@ export class HealthService implements MonService {
     const code = textArg(request, 'code') ?? ''
     const ttl = textArg(request, 'ttl')
     const forMs = durationMs(ttl ?? '')
-    if (ttl !== undefined && ttl !== 'true' && forMs === undefined) return failure('EINVAL', `not a time such as 10m or 2h: '${ttl}'`)
+    if (ttl !== undefined && ttl !== 'true' && forMs === undefined)
+      return failure('EINVAL', `invalid duration '${ttl}': expected a value such as 10m or 2h`)
     const sticky = textArg(request, 'sticky') !== undefined
     const check = this.health(context).checks.find((known) => known.code === code)
     if (!check && !sticky) return failure('ENOENT', `health alert ${code} is not currently raised`)

@@ -1,11 +1,11 @@
-// The PG autoscaler: the number of PGs that a pool should have by Ceph's rule. Every OSD has about so many, and pools share them by what they hold.
-// Where a pool's pg_autoscale_mode is `on`, its pg_num follows; where it is `warn`, health says what is off.
+// The PG autoscaler. Following Ceph's rule, each OSD has a target number of PGs, which pools share in proportion to their data.
+// With pg_autoscale_mode `on`, pg_num is adjusted automatically. With `warn`, a health check reports the difference.
 import type { OSDMap, Pool } from '../../../maps/mod.ts'
 import { PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import { doubleCountedBytes } from '../pgmap/shared-disks.ts'
-import type { OsdMapService } from './service.ts'
+import type { OsdMapSource } from './source.ts'
 
 export const autoscaleModes = ['off', 'warn', 'on'] as const
 export type AutoscaleMode = (typeof autoscaleModes)[number]
@@ -15,7 +15,7 @@ export const autoscaleMode = ({ options }: Pick<Pool, 'options'>): AutoscaleMode
 /** Ceph's mon_target_pg_per_osd. */
 const PGS_PER_OSD = 100
 const PGS_MIN = 32
-/** A pool is left alone until it is off by this factor: PGs that move cost more than PGs that are a few too many. */
+/** A pool is adjusted only when it is off by this factor, because moving PGs costs more than having a few too many. */
 const THRESHOLD = 3
 
 const nearestPowerOfTwo = (n: number): number => {
@@ -50,8 +50,8 @@ export function poolTarget(map: OSDMap, pgmap: PgMapService, pool: Pool) {
   return { root, rate, used, ratio, ideal, final, now, adjust: final > now * THRESHOLD || final < now / THRESHOLD }
 }
 
-/** Each second, on the leader. A pool is left alone while anything of it is unknown or moves. */
-export function autoscale(osdmap: OsdMapService, pgmap: PgMapService, context: MonContext): void {
+/** Called every second on the leader. Skips a pool until all of its PGs are active+clean and its PG counts have settled. */
+export function autoscale(osdmap: OsdMapSource, pgmap: PgMapService, context: MonContext): void {
   const { pending } = osdmap
   for (const pool of pending.base.pools.values()) {
     if (autoscaleMode(pool) !== 'on' || (pool.flags & PoolFlag.nopgchange) !== 0 || pool.lastChange === pending.epoch) continue

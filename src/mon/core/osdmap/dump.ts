@@ -1,4 +1,4 @@
-// The OSDMap as `ceph osd dump` shows it, in text and with Ceph Pacific's JSON fields.
+// OSDMap formatting for `ceph osd dump`, as text and as JSON with Ceph Pacific's fields.
 
 import { applicationMetadata, type Eversion, type Intervals, pgIdString, stamp } from '../../../base/mod.ts'
 import {
@@ -35,7 +35,7 @@ const POOL_FLAG_NAMES: readonly [bit: number, name: string][] = [
   [PoolFlag.poolSnaps, 'pool_snaps'],
   [PoolFlag.ecOverwrites, 'ec_overwrites'],
 ]
-// What Ceph prints of every pool although nothing here has it.
+// Fields that Ceph prints for every pool, for features that Sepiola does not have.
 const NO_CACHE_TIER = {
   target_max_bytes: 0,
   target_max_objects: 0,
@@ -56,21 +56,21 @@ const NO_HIT_SETS = {
   hit_set_search_last_n: 0,
   grade_table: [],
 }
-/** Ceph prints no date for no time. */
+/** Ceph prints a zero time as a number, not as a date. */
 const time = (ms: number): string => (ms === 0 ? '0.000000' : stamp(ms))
 const poolFlags = (flags: number): string =>
   POOL_FLAG_NAMES.filter(([bit]) => (flags & bit) !== 0)
     .map(([, name]) => name)
     .join(',')
 
-/** Ceph's releases, by their numbers from 1 on. */
+/** Ceph's release names. The first is release 1. */
 export const RELEASES = [
   ...['argonaut', 'bobtail', 'cuttlefish', 'dumpling', 'emperor', 'firefly', 'giant', 'hammer', 'infernalis', 'jewel', 'kraken'],
   ...['luminous', 'mimic', 'nautilus', 'octopus', 'pacific', 'quincy', 'reef', 'squid'],
 ]
 export const requiredClient = (map: OSDMap): string => RELEASES[map.minCompatClient - 1] ?? 'unknown'
 
-/** The mode has a field of its own. */
+/** Excludes pg_autoscale_mode, which is printed as a separate field. */
 const ownOptions = ({ options }: Pool): [string, string][] => Object.entries(options).filter(([key]) => key !== 'pg_autoscale_mode')
 
 export function poolJson(pool: Pool): object {
@@ -123,12 +123,12 @@ export function poolJson(pool: Pool): object {
     application_metadata: applicationsJson(pool),
   }
 }
-/** As Ceph prints an interval set: [first~count,...], in hex. */
+/** Formats an interval set as Ceph does: [first~count,...], in hex. */
 const intervalsText = (set: Intervals): string =>
   `[${intervalsJson(set)
     .map(({ start, length }) => `${start}~${length}`)
     .join(',')}]`
-/** The same as objects; Ceph prints snapshot ids in hex. */
+/** Returns either the network ranges or the plain addresses in the blocklist, with their expiry times. */
 const blocklistJson = ({ blocklist }: OSDMap, ranges: boolean): Record<string, string> =>
   Object.fromEntries([...blocklist].filter(([addr]) => isRange(addr) === ranges).map(([addr, untilMs]) => [addr, stamp(untilMs)]))
 
@@ -141,7 +141,7 @@ export function intervalsJson(set: Intervals): { start: string; length: string }
 }
 const spansJson = (set: Intervals): { begin: number; length: number }[] =>
   Array.from({ length: set.length / 2 }, (_, i) => ({ begin: set[2 * i] as number, length: set[2 * i + 1] as number }))
-/** Of the last merges, which may be several at a time: the first. */
+/** Several PGs can merge in one round. This reports the first merge of the last round. */
 function lastMerge(pool: Pool): object {
   const merge = pool.merges[0]
   const version = (v: Eversion | undefined): string => `${v?.epoch ?? 0}'${v?.version ?? 0}`
@@ -154,7 +154,7 @@ function lastMerge(pool: Pool): object {
     target_version: version(merge?.targetVersion),
   }
 }
-/** As Ceph tells them: those that are not where they should be. */
+/** Like Ceph, prints only the targets that differ from the current values. */
 const targetsText = ({ pgNum, pgpNum, pgNumTarget, pgpNumTarget, pgNumPending }: Pool): string =>
   [
     pgNumTarget === pgNum ? '' : ` pg_num_target ${pgNumTarget}`,
@@ -182,7 +182,7 @@ const stateOf = (osd: OsdInfo): string[] => [
   ...(osd.up ? ['up'] : []),
   ...osdStateNames(osd.state),
 ]
-/** As Ceph's blank address where there is none. */
+/** Formats a missing address like Ceph's blank address. */
 const blank = (addr: MapAddr | undefined): string => (addr ? addrString(addr) : '(unrecognized address family 0)/0')
 
 function addrvec(addr: MapAddr | undefined): object {
@@ -316,6 +316,6 @@ export function osdText(osd: OsdInfo): string {
   return `osd.${osd.id} ${osd.up ? 'up  ' : 'down'} ${osd.weight > 0 ? 'in ' : 'out'} weight ${weight}${affinity} up_from ${osd.upFrom} up_thru ${osd.upThru} down_at ${osd.downAt} last_clean_interval [${osd.lastCleanBegin},${osd.lastCleanEnd})${lost}${addrs} ${stateOf(osd).join(',')} ${osd.uuid}`
 }
 
-/** A pool's applications with what they note of it, as Ceph dumps them. */
+/** Returns a pool's applications and their metadata in Ceph's dump format. */
 export const applicationsJson = ({ application }: Pick<Pool, 'application'>): Record<string, Record<string, string>> =>
   Object.fromEntries(Object.entries(application).map(([app, stored]) => [app, applicationMetadata(stored)]))

@@ -1,6 +1,6 @@
-// Failure reports of OSDs about one another: believed once reporters of enough different subtrees have heard nothing for the grace.
+// OSD failure reports. An OSD is considered failed once reporters in enough different subtrees have had no response for the grace period.
 export interface FailureReport {
-  /** Monotonic time since which the reporter has heard nothing. */
+  /** The monotonic time since which the reporter has had no response. */
   readonly sinceMs: number
   readonly reporter: number
 }
@@ -8,14 +8,14 @@ export interface FailureReport {
 export class FailureReports {
   readonly #byTarget = new Map<number, Map<number, FailureReport>>()
 
-  /** The earliest silence counts: a reporter that repeats itself does not start anew. */
+  /** Keeps the earliest time, so a repeated report does not restart the grace period. */
   add(target: number, reporter: number, sinceMs: number): void {
     let reports = this.#byTarget.get(target)
     if (!reports) this.#byTarget.set(target, (reports = new Map()))
     const known = reports.get(reporter)
     reports.set(reporter, { reporter, sinceMs: Math.min(sinceMs, known?.sinceMs ?? sinceMs) })
   }
-  /** The reporter hears from it again. */
+  /** Cancels a report, because the reporter has received a response again. */
   retract(target: number, reporter: number): boolean {
     const reports = this.#byTarget.get(target)
     const known = reports?.delete(reporter) ?? false
@@ -39,7 +39,7 @@ export class FailureReports {
     return [...(this.#byTarget.get(target)?.values() ?? [])]
   }
 
-  /** Whether reporters of enough different subtrees have been without an answer for the grace. */
+  /** Returns true if reporters in enough different subtrees have had no response for the grace period. */
   hasEnoughReporters(target: number, terms: { nowMs: number; graceMs: number; needed: number; subtreeOf(osd: number): string }): boolean {
     const late = this.of(target).filter(({ sinceMs }) => terms.nowMs - sinceMs >= terms.graceMs)
     return new Set(late.map(({ reporter }) => terms.subtreeOf(reporter))).size >= terms.needed
@@ -48,29 +48,29 @@ export class FailureReports {
 
 const LAGGARD_MS = 300_000
 const LAGGARD_FACTOR_MAX = 4
-/** Who comes back later than this, in graces, was gone indeed: paused, or cut off. */
+/** An OSD that returns after more than this many grace periods was really unavailable (paused or partitioned), not just slow. */
 const AWAY_GRACES_MAX = 2
 
 /**
- * OSDs that were marked down for their silence and were soon there again (after Ceph's mon_osd_adjust_heartbeat_grace): on a machine that starves
- * them, each gets more grace for a while, instead of going down and up again.
+ * Tracks OSDs that were marked down for missing heartbeats but returned quickly, like Ceph's mon_osd_adjust_heartbeat_grace. They get a
+ * longer grace period for a while, so that they do not flap on an overloaded machine.
  */
 export class Laggards {
   readonly #marked = new Map<number, number>()
   readonly #times = new Map<number, number[]>()
 
-  /** It was marked down for its silence. */
+  /** Records that the OSD was marked down for missing heartbeats. */
   marked(osd: number, nowMs: number): void {
     this.#marked.set(osd, nowMs)
   }
-  /** The same life of it is there again. */
+  /** Records that the same process instance has booted again. */
   returned(osd: number, nowMs: number, graceMs: number): void {
     const markedMs = this.#marked.get(osd)
     this.#marked.delete(osd)
     if (markedMs === undefined || nowMs - markedMs > AWAY_GRACES_MAX * graceMs) return
     this.#times.set(osd, [...this.#recent(osd, nowMs), nowMs].slice(-LAGGARD_FACTOR_MAX))
   }
-  /** By how much its grace is longer. */
+  /** Returns the multiplier for the OSD's grace period. */
   factor(osd: number, nowMs: number): number {
     return Math.min(LAGGARD_FACTOR_MAX, 1 + this.#recent(osd, nowMs).length)
   }

@@ -1,4 +1,4 @@
-// The next epoch of the OSDMap, as the leader gathers it: reads answer as if it were committed already, edits change nothing else.
+// The pending OSDMap: the next epoch as the leader builds it. Reads include the pending edits, and edits do not affect the committed map.
 import { pb } from '../../../../proto/mod.ts'
 import { type PgId, utf8 } from '../../../base/mod.ts'
 import {
@@ -56,7 +56,7 @@ export class PendingMap {
   #crush: CrushMap | undefined
   readonly #pgTemp = new Map<number, readonly number[]>()
   readonly #primaryTemp = new Map<number, number>()
-  /** PGs that another member leads for this epoch only, and what their primary_temp was. */
+  /** PGs that have a different primary for this epoch only, with their previous primary_temp. */
   readonly #repeering = new Map<number, number>()
   readonly #upmap = new Map<number, readonly number[] | undefined>()
   readonly #upmapItems = new Map<number, readonly (readonly [number, number])[] | undefined>()
@@ -75,7 +75,7 @@ export class PendingMap {
     this.#flags = base.flags
   }
 
-  /** The epoch that this will be. */
+  /** The epoch that this map will have once it is committed. */
   get epoch(): number {
     return this.base.epoch + 1
   }
@@ -138,7 +138,7 @@ export class PendingMap {
     this.#maxOsd = count
   }
 
-  /** Down from this epoch on. `dead`: its process is known to be gone, so nobody need wait for what it may still serve. */
+  /** Marks an OSD down. `dead` means that its process is known to have exited, so peers need not wait for it to stop serving. */
   markDown(id: number, nowMs: number, dead: boolean): void {
     this.editOsd(id, { up: false, downAt: this.epoch, downStampMs: nowMs, ...(dead ? { deadEpoch: this.epoch } : {}) })
   }
@@ -174,7 +174,7 @@ export class PendingMap {
     if (this.base.pools.has(id)) this.#removedPools.add(id)
   }
 
-  // ---- the rest
+  // ---- flags, CRUSH and other fields
 
   get flags(): number {
     return this.#flags
@@ -182,11 +182,11 @@ export class PendingMap {
   setFlags(flags: number): void {
     this.#flags = flags
   }
-  /** To read; edits go through editCrush. */
+  /** For reading only. Use editCrush to make changes. */
   get crush(): CrushMap {
     return this.#crush ?? this.base.crush
   }
-  /** Edits a copy, which counts only if `edit` does not throw and does not answer false. */
+  /** Edits a copy, which is kept unless `edit` throws or returns false. */
   editCrush(edit: (crush: CrushMap) => unknown): void {
     const copy = this.crush.clone()
     if (edit(copy) === false) return
@@ -208,13 +208,15 @@ export class PendingMap {
   setPrimaryTemp(pg: PgId, osd: number): void {
     this.#primaryTemp.set(pgKey(pg.pool, pg.seed), osd)
   }
-  /** A new interval for a PG whose members stay: `primary` leads it for one epoch, which the next follows at once (`followUp`). */
+  /**
+   * Starts a new interval without changing a PG's OSDs. `primary` is the primary for one epoch, and `followUp` reverts that immediately.
+   */
   repeer(pg: PgId, primary: number): void {
     const key = pgKey(pg.pool, pg.seed)
     this.#repeering.set(key, this.base.primaryTemp.get(key) ?? -1)
     this.#primaryTemp.set(key, primary)
   }
-  /** What takes back that which holds for this epoch only. @param built the map of this epoch. */
+  /** Returns the next epoch, which reverts the one-epoch changes of `repeer`. @param built The map of this epoch. */
   followUp(built: OSDMap): PendingMap | undefined {
     if (this.#repeering.size === 0) return undefined
     const next = new PendingMap(built)
@@ -253,7 +255,7 @@ export class PendingMap {
     this.#ratios[which] = ratio
   }
 
-  /** The incremental and the map it leads to. Exceptions to CRUSH that no longer say anything, or nothing that may be, go. */
+  /** Returns the incremental and the resulting map. Redundant or invalid placement overrides are removed. */
   build(nowMs: number): { incremental: Incremental; map: OSDMap } {
     const incremental = this.#incremental(nowMs)
     const map = this.base.apply(incremental)
@@ -304,9 +306,9 @@ export class PendingMap {
 export const encodeIncremental = (inc: Incremental): Uint8Array => pb.OsdMapIncremental.encode(inc)
 export const encodeMetadata = (metadata: OsdMetadata): Uint8Array => utf8(JSON.stringify(metadata))
 
-/** Flags that the whole map or a single OSD can have. */
+/** Flags that can be set cluster-wide or on a single OSD. */
 export type OsdFlag = 'noup' | 'nodown' | 'noin' | 'noout'
 
-/** Whether the map holds for all OSDs, or for this one, what the flag says. */
+/** Returns true if the flag is set cluster-wide or on this OSD. */
 export const hasOsdFlag = (pending: PendingMap, osd: number, flag: OsdFlag): boolean =>
   (pending.flags & MapFlag[flag]) !== 0 || ((pending.osd(osd)?.state ?? 0) & OsdState[flag]) !== 0

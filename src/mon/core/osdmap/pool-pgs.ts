@@ -1,23 +1,24 @@
-// Moves pg_num and pgp_num of pools to their targets (in Ceph: ceph-mgr's adjust_pgs and the monitors' ready-to-merge books). More PGs come
-// at once, on the OSDs where their parents are; pgp_num, which moves data, follows in steps that keep the misplaced share low. Fewer come in
-// rounds: pgp_num first, so that sources lie where their targets do; then pg_num_pending stops some pairs; and when the primaries of all of them
-// have said how far their PGs are, pg_num follows. A round that is not ready soon is taken back.
+// Stepwise adjustment of pg_num and pgp_num towards their targets (in Ceph, ceph-mgr's adjust_pgs and the monitors' ready-to-merge state).
+//
+// Splits happen immediately, on the OSDs of the parent PGs. pgp_num, which moves data, follows in steps that keep the misplaced ratio low.
+// Merges happen in rounds. First pgp_num is lowered, so that each source is on the same OSDs as its target. Then pg_num_pending stops some
+// pairs. Once all of their primaries have reported their versions, pg_num is lowered. A round that is not ready soon is cancelled.
 import { type Eversion, pgIdString } from '../../../base/mod.ts'
 import { ancestorOf, mergeFloor, pgKey, pgOfKey } from '../../../maps/mod.ts'
 import type { DaemonMessage, MonContext } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import type { PendingMap } from './pending.ts'
-import type { OsdMapService } from './service.ts'
+import type { OsdMapSource } from './source.ts'
 
 type Fields = NonNullable<ReturnType<PendingMap['pool']>>
 type ReadyToMergeMessage = Extract<DaemonMessage, { type: 'OsdPgReadyToMerge' }>
 
-/** A PG becomes at most so many at a time: what an OSD writes for it is one transaction. */
+/** The maximum number of PGs that one PG splits into in one step. An OSD writes a split as a single transaction. */
 const SPLIT_MAX = 16
-/** Pairs that are stopped at a time. */
+/** The maximum number of pairs that are stopped in one round. */
 const MERGES_MAX = 16
 const READY_TIMEOUT_MS = 10_000
-/** So long after a round that was taken back until the next. */
+/** The delay between a cancelled round and the next. */
 const PAUSE_MS = 5000
 
 interface MergeReadiness {
@@ -27,24 +28,24 @@ interface MergeReadiness {
 }
 const sameList = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((x, i) => x === b[i])
 
-/** Changes of a pool's pg_num at an epoch. */
+/** Returns the pool fields for a change of pg_num at an epoch. */
 const atEpoch = (epoch: number, pgNum: number, pgNumPending: number): Partial<Fields> => ({ pgNum, pgNumPending, pgNumEpoch: epoch })
 
 export class PoolPgs {
-  readonly #service: OsdMapService
+  readonly #service: OsdMapSource
   readonly #pgmap: PgMapService
-  /** Of PGs that have stopped for a merge, by pgKey: what their primaries say. */
+  /** The reports from the primaries of PGs that have stopped for a merge, by pgKey. */
   readonly #ready = new Map<number, MergeReadiness>()
-  /** Since when a pool's round is under way, or when the last was taken back; monotonic. */
+  /** The monotonic start time of each pool's current round. #pauses has the earliest start of the next round after a cancellation. */
   readonly #rounds = new Map<number, { readonly epoch: number; readonly sinceMs: number }>()
   readonly #pauses = new Map<number, number>()
 
-  constructor(service: OsdMapService, pgmap: PgMapService) {
+  constructor(service: OsdMapSource, pgmap: PgMapService) {
     this.#service = service
     this.#pgmap = pgmap
   }
 
-  /** A new reign: primaries say again what they have said. */
+  /** Resets the state for a new term. The primaries resend their reports. */
   clear(): void {
     this.#ready.clear()
     this.#rounds.clear()
@@ -59,7 +60,7 @@ export class PoolPgs {
   adjust(id: number, context: MonContext): void {
     const { pending } = this.#service
     const pool = pending.pool(id)
-    // One step an epoch: what reports say is of the map that is committed.
+    // At most one step per epoch, because the reports describe the committed map.
     if (!pool || pool.pgNumEpoch === pending.epoch) return
     if (pool.pgNumPending < pool.pgNum) this.#round(pool, context)
     else if (pool.pgNumTarget > pool.pgNum) this.#grow(pool, context)
@@ -68,7 +69,7 @@ export class PoolPgs {
 
   #grow(pool: Fields, context: MonContext): void {
     const { pending } = this.#service
-    // An OSD makes a PG that nobody has only as long as pg_num has never changed: so all must have been there by then.
+    // An OSD creates a missing PG only if pg_num has never changed, so all PGs must exist before the first change.
     const made = pool.pgNumEpoch > 0 || this.#reportsOf(pool).every((report) => (report?.lastActiveMs ?? 0) > 0)
     if (!made) return
     const next = Math.min(pool.pgNumTarget, pool.pgNum * SPLIT_MAX)
@@ -79,7 +80,7 @@ export class PoolPgs {
     return Array.from({ length: pool.pgNum }, (_, seed) => this.#pgmap.report({ pool: pool.id, seed }))
   }
 
-  /** Takes pgp_num a step on; false: it is where it should be. */
+  /** Moves pgp_num one step towards its target if possible. Returns false if it is already at the target. */
   #moveTowards(pool: Fields, context: MonContext): boolean {
     const target = Math.min(pool.pgpNumTarget, pool.pgNum, Math.max(pool.pgNumTarget, 1))
     if (pool.pgpNum === target) return false
@@ -87,16 +88,16 @@ export class PoolPgs {
     const views = this.#pgmap.views().filter(({ pg }) => pg.pool === pool.id)
     if (pool.lastChange === pending.epoch || views.some(({ states }) => !states.has('active'))) return true
     const { misplaced, degraded, copies } = this.#pgmap.sum()
-    const room = context.options.get('target_max_misplaced_ratio') - (copies > 0 ? misplaced / copies : 0)
-    if (degraded > 0 || room <= 0) return true
-    const step = Math.max(1, Math.floor(pool.pgNum * room))
+    const budget = context.options.get('target_max_misplaced_ratio') - (copies > 0 ? misplaced / copies : 0)
+    if (degraded > 0 || budget <= 0) return true
+    const step = Math.max(1, Math.floor(pool.pgNum * budget))
     const pgpNum = target > pool.pgpNum ? Math.min(target, pool.pgpNum + step) : Math.max(target, pool.pgpNum - step)
     pending.editPool(pool.id, { pgpNum })
     return true
   }
 
   // --- merges ---
-  /** The PGs that would go, from the last on, as long as they and those they go into are clean in one place. */
+  /** Starts a round. Selects source PGs from the last one down, while each source and its target are clean and on the same OSDs. */
   #begin(pool: Fields, context: MonContext): void {
     const { pending } = this.#service
     if (context.monotonicMs < (this.#pauses.get(pool.id) ?? 0)) return
@@ -109,7 +110,7 @@ export class PoolPgs {
       if (!source || !target || pair.some((view) => !view?.states.has('active') || !view.states.has('clean'))) break
       if (!sameList(source.placed.up, source.placed.acting) || !sameList(source.placed.acting, target.placed.acting)) break
       if (source.placed.actingPrimary !== target.placed.actingPrimary) {
-        // A primary that was named by hand would hold the merge up for ever.
+        // A manually set primary would block the merge indefinitely.
         for (const { pg } of [source, target]) if (pending.base.primaryTemp.has(pgKey(pg.pool, pg.seed))) pending.setPrimaryTemp(pg, -1)
         break
       }
@@ -120,22 +121,22 @@ export class PoolPgs {
 
   #round(pool: Fields, context: MonContext): void {
     if (pool.pgNumTarget >= pool.pgNum) {
-      this.#cancelRound(pool, context, 'pg_num is to grow')
+      this.#cancelRound(pool, context, 'pg_num is being increased')
       return
     }
     if (this.#merge(pool, context)) return
     const round = this.#rounds.get(pool.id)
     if (round?.epoch !== pool.pgNumEpoch) this.#rounds.set(pool.id, { epoch: pool.pgNumEpoch, sinceMs: context.monotonicMs })
-    else if (context.monotonicMs - round.sinceMs > READY_TIMEOUT_MS) this.#cancelRound(pool, context, 'not all of them are ready')
+    else if (context.monotonicMs - round.sinceMs > READY_TIMEOUT_MS) this.#cancelRound(pool, context, 'not all PGs are ready')
   }
   #cancelRound(pool: Fields, context: MonContext, why: string): void {
     const { pending } = this.#service
-    context.clog('info', `pool '${pool.name}' merge of PGs from ${pool.pgNumPending} on is put off: ${why}`)
+    context.clog('info', `pool '${pool.name}' merge to pg_num ${pool.pgNumPending} postponed: ${why}`)
     this.#pauses.set(pool.id, context.monotonicMs + PAUSE_MS)
     pending.editPool(pool.id, atEpoch(pending.epoch, pool.pgNum, pool.pgNum))
   }
 
-  /** A primary says that its PG stands still, clean, or that it will not soon. */
+  /** Handles a primary's report that its PG is clean and stopped for a merge, or that it will not be ready soon. */
   said({ body }: ReadyToMergeMessage, context: MonContext): void {
     const { pending, map } = this.#service
     const pg = { pool: body.pg?.pool ?? 0, seed: body.pg?.seed ?? 0 }
@@ -153,18 +154,18 @@ export class PoolPgs {
     this.#merge(pool, context)
   }
 
-  /** Ends the round when all have stopped and are where the map has them; true: it has. */
+  /** Completes the round if all PGs have stopped on the OSDs that the map assigns to them. Returns true if it did. */
   #merge(pool: Fields, context: MonContext): boolean {
     const { pending } = this.#service
     const { base } = pending
-    const word = (seed: number): MergeReadiness | undefined => {
-      const said = this.#ready.get(pgKey(pool.id, seed))
-      return said && said.interval >= pool.pgNumEpoch ? said : undefined
+    const readiness = (seed: number): MergeReadiness | undefined => {
+      const report = this.#ready.get(pgKey(pool.id, seed))
+      return report && report.interval >= pool.pgNumEpoch ? report : undefined
     }
     const merges: Fields['merges'][number][] = []
     for (let seed = pool.pgNumPending; seed < pool.pgNum; seed++) {
       const into = ancestorOf(seed, pool.pgNumPending)
-      const [source, target] = [word(seed), word(into)]
+      const [source, target] = [readiness(seed), readiness(into)]
       const { acting } = base.pgToUpActing({ pool: pool.id, seed })
       if (!source || !target || !sameList(source.acting, acting) || !sameList(target.acting, acting)) return false
       if (!sameList(base.pgToUpActing({ pool: pool.id, seed: into }).acting, acting)) return false
@@ -180,7 +181,7 @@ export class PoolPgs {
   }
 }
 
-/** What the map says of a PG beside CRUSH. */
+/** Removes all placement overrides of a PG. */
 function forgetPlacement(pending: PendingMap, pg: { pool: number; seed: number }): void {
   const key = pgKey(pg.pool, pg.seed)
   const { base } = pending

@@ -1,5 +1,5 @@
-// Reports of OSDs to the leader: that they boot, live, fail or stop, the epochs that they have activated, the acting sets that they want. State here is
-// the reign's own; a new leader learns it again from the reports that follow.
+// OSD report handling on the leader: boots, beacons, failures, shutdowns, up_thru requests and pg_temp requests. The state is kept only for
+// the current term. A new leader rebuilds it from later reports.
 
 import { fromUtf8 } from '../../../base/mod.ts'
 import {
@@ -19,7 +19,7 @@ import type { DaemonReply, DaemonMessage as Message, MonContext } from '../commo
 import { addrString, isAddr, isAddressed, type LooseAddr, sameAddr } from './address.ts'
 import { FailureReports, Laggards } from './failures.ts'
 import { hasOsdFlag } from './pending.ts'
-import type { OsdMapService } from './service.ts'
+import type { OsdMapSource } from './source.ts'
 
 type Boot = Extract<Message, { type: 'OsdBoot' }>
 type Failure = Extract<Message, { type: 'OsdFailure' }>
@@ -28,7 +28,9 @@ type PgTemp = Extract<Message, { type: 'OsdPgTemp' }>
 const PG_TEMP_MAX = 10_000
 const METADATA_MAX = 64
 const TIB = 2 ** 40
-/** Reports of silence do not take the cluster below this share of OSDs up: then it is more likely the reporters who are cut off. */
+/**
+ * Failure reports never reduce the share of OSDs that are up below this ratio, because the reporters themselves are then probably cut off.
+ */
 const MIN_UP_RATIO = 0.3
 
 interface Beacon {
@@ -37,14 +39,14 @@ interface Beacon {
 }
 
 export class OsdReports {
-  readonly #service: OsdMapService
+  readonly #service: OsdMapSource
   readonly failures = new FailureReports()
   readonly #beacons = new Map<number, Beacon>()
   readonly #laggards = new Laggards()
-  /** Boots of OSDs that the map still has up in an earlier life: they go on once that is down. */
+  /** Boots that are deferred until the OSD's previous instance has been marked down. */
   #boots: { message: Boot; context: MonContext }[] = []
 
-  constructor(service: OsdMapService) {
+  constructor(service: OsdMapSource) {
     this.#service = service
   }
 
@@ -62,7 +64,7 @@ export class OsdReports {
     this.failures.keepOnly((id) => map.isUp(id))
     for (const id of before ? map.osdsChangedSince(before) : [...this.#beacons.keys()]) if (!map.isUp(id)) this.#beacons.delete(id)
   }
-  /** When an OSD that is up last spoke to the monitors, monotonic. */
+  /** Returns the monotonic time of the last beacon from an OSD that is up. */
   lastBeaconMs(id: number, context: MonContext): number {
     const beacon = this.#beacons.get(id)
     if (beacon) return beacon.atMs
@@ -106,7 +108,7 @@ export class OsdReports {
 
   // ---- boot
 
-  /** Takes up boots whose former life is down by now. */
+  /** Resumes deferred boots whose previous instance is now down. */
   replayBoots(map: OSDMap): void {
     if (this.#boots.length === 0) return
     const ready = this.#boots.filter(({ message }) => !map.isUp(message.body.osd))
@@ -120,31 +122,31 @@ export class OsdReports {
     const id = body.osd
     if (!map || !isAddr(body.addr)) return
     if (body.fsid !== '' && body.fsid !== map.fsid) {
-      context.clog('error', `osd.${id} boots with cluster fsid ${body.fsid}, not ${map.fsid}: ignored`)
+      context.clog('error', `ignoring boot request from osd.${id}: it belongs to cluster ${body.fsid}, not ${map.fsid}`)
       return
     }
     const known = pending.osd(id)
     if (known?.uuid && body.uuid && known.uuid !== body.uuid) {
-      context.clog('error', `osd.${id} boots with uuid ${body.uuid}, but the map has ${known.uuid}: ignored`)
+      context.clog('error', `ignoring boot request from osd.${id}: its uuid is ${body.uuid}, but the map has ${known.uuid}`)
       return
     }
     if (known && (known.state & OsdState.destroyed) !== 0) {
-      context.clog('error', `osd.${id} boots, but it has been destroyed: ignored`)
+      context.clog('error', `ignoring boot request from osd.${id}: it has been destroyed`)
       return
     }
     if (hasOsdFlag(pending, id, 'noup')) {
-      context.log.info({ osd: id }, 'boot is ignored while noup is set')
+      context.log.info({ osd: id }, 'ignoring a boot request because noup is set')
       return
     }
     if (known && map.isUp(id) && !sameAddr(known.addr, body.addr)) {
-      // Another life of this OSD is up in the map. Its store is ours now, so it is dead. Some epoch must have it down, also where that is pending
-      // already: by that alone Ceph's clients send their requests again.
+      // The map has an earlier instance of this OSD up. The new instance holds the store, so the old one is dead. A committed epoch must
+      // show it down, even if that is already pending, because only that makes Ceph clients resend their requests.
       if (known.up) pending.markDown(id, context.nowMs, true)
       this.#boots = [...this.#boots.filter((b) => b.message.body.osd !== id), { message, context }]
       return
     }
     if (known?.up) return
-    // The same life again: it was not dead when it was taken to be.
+    // The same instance is booting again, so it was wrongly marked down.
     if (known && !known.up && sameAddr(known.addr, body.addr) && known.deadEpoch < known.downAt)
       this.#laggards.returned(id, context.monotonicMs, context.options.get('osd_heartbeat_grace_ms'))
     if (!known) pending.createOsd(id, {})
@@ -183,12 +185,12 @@ export class OsdReports {
     const deviceClass = body.deviceClass || undefined
     const { pending } = this.#service
     try {
-      // An edit copies the map, which takes long when all OSDs of a large cluster boot.
+      // An edit copies the CRUSH map, which is slow when all OSDs of a large cluster boot.
       if (isWhereItBelongs(pending.crush, body.osd, location, deviceClass)) return
       pending.editCrush((crush) => createOrMove(crush, body.osd, weight, location, deviceClass ? { deviceClass } : {}))
     } catch (error) {
       if (!(error instanceof CrushError)) throw error
-      context.clog('warn', `osd.${body.osd} has no place in the CRUSH map: ${error.message}`)
+      context.clog('warn', `cannot add osd.${body.osd} to the CRUSH map: ${error.message}`)
     }
   }
 
@@ -199,7 +201,7 @@ export class OsdReports {
     const reporter = Number(from.slice('osd.'.length))
     const target = map?.osd(body.target)
     if (!map?.isUp(reporter) || !target?.up || !pending.osd(body.target)?.up) return
-    // A report about an earlier life says nothing of this one.
+    // Ignore a report about an earlier instance.
     if (!isAddressed(body.targetAddr, target.addr)) return
     if (!body.failed) {
       if (this.failures.retract(body.target, reporter)) {
@@ -218,7 +220,7 @@ export class OsdReports {
     this.checkFailure(body.target, context)
   }
 
-  /** Marks an OSD down when enough reporters have missed it for long enough. */
+  /** Marks an OSD down if enough reporters have had no response from it for long enough. */
   checkFailure(id: number, context: MonContext): void {
     const { map, pending } = this.#service
     if (!map || !pending.osd(id)?.up || hasOsdFlag(pending, id, 'nodown')) return
@@ -268,7 +270,7 @@ export class OsdReports {
       const now = pending.pgTempOf(id)
       if (!body.forced && now.length === wanted.length && now.every((osd, i) => osd === wanted[i])) continue
       pending.setPgTemp(id, wanted)
-      // The acting set begins a new interval, whose primary will ask for this next.
+      // The new acting set starts a new interval, whose primary would request up_thru next.
       this.#alive(body.osd, Math.min(body.epoch, map.epoch))
     }
     context.log.debug({ osd: body.osd, pgs: body.pgTemp.length }, 'pg_temp')
@@ -276,8 +278,8 @@ export class OsdReports {
 }
 
 /**
- * What counts as one reporter: a subtree of the level that is configured; where there are not enough of those to be had, of the next below, down
- * to OSDs, so that a cluster on one host finds its failures too. Where even fewer OSDs can report than are asked for, all who can are enough.
+ * Chooses the CRUSH level at which reporters are counted. If the configured level has too few subtrees, falls back to lower levels down to
+ * OSDs, so that a single-host cluster also detects failures. If fewer OSDs can report than are required, all of them together are enough.
  */
 function reporterLevel(
   map: OSDMap,
@@ -297,14 +299,14 @@ function reporterLevel(
   const subtreeOf = subtreeAt(0)
   return { subtreeOf, needed: Math.max(1, countReporters(map, target, subtreeOf, wanted)), levelName: 'osd' }
 }
-/** Subtrees that have an OSD which can report, up to `enough`: each report asks, and a large cluster has them among its first few OSDs. */
+/** Counts the subtrees with an OSD that can report. Stops at `enough`, because this runs for every report and the cluster may be large. */
 function countReporters(map: OSDMap, target: number, subtreeOf: (osd: number) => string, enough: number): number {
   const subtrees = new Set<string>()
   for (let osd = 0; osd < map.maxOsd && subtrees.size < enough; osd++) if (osd !== target && map.isUp(osd)) subtrees.add(subtreeOf(osd))
   return subtrees.size
 }
 
-/** OSDs that exist, each once; in an erasure-coded pool there may be holes, and an OSD may have several shards. */
+/** An acting set consists of distinct, existing OSDs. In an erasure-coded pool it may have holes, and one OSD may hold several shards. */
 function isActingSet(map: OSDMap, pool: { readonly type: number }, osds: readonly number[]): boolean {
   if (pool.type !== PoolType.erasure) return osds.every((osd) => map.exists(osd)) && new Set(osds).size === osds.length
   return osds.every((osd) => osd === ITEM_NONE || map.exists(osd)) && (osds.length === 0 || osds.some((osd) => osd !== ITEM_NONE))

@@ -1,6 +1,6 @@
-// The OSDMap as a Paxos service: every committed epoch as an increment, some in full, the pending next one, and its feed to subscribers.
-//   osdmap/N  pb.OsdMapIncremental      osdmap/full_N  pb.OsdMap, each 32nd     osdmap/first, osdmap/last  epochs kept
-//   osdmap/metadata_N  what osd.N said of its host at boot           osdmap/stamps  when OSDs last went up or down, in or out
+// The OSDMap service. Stores every epoch as an incremental and some in full, holds the pending epoch, and publishes maps to subscribers.
+//   osdmap/N  pb.OsdMapIncremental      osdmap/full_N  pb.OsdMap, every 32nd    osdmap/first, osdmap/last  the stored range
+//   osdmap/metadata_N  the host metadata from osd.N's boot           osdmap/stamps  the times of the last up/down and in/out changes
 import { pb } from '../../../../proto/mod.ts'
 import { assert, type EntityName, fromUtf8, utf8 } from '../../../base/mod.ts'
 import { createDefaultMap, encodeCrushMap, MapFlag, OSDMap } from '../../../maps/mod.ts'
@@ -12,11 +12,11 @@ import { OsdReports } from './reports.ts'
 import { OsdTicker } from './tick.ts'
 
 const EPOCHS_PER_MESSAGE_MAX = 40
-/** At most so many old epochs go with one new one. */
+/** The maximum number of old epochs that one commit trims. */
 const TRIM_PER_COMMIT_MAX = 200
 /**
- * So often an epoch is kept in full, and so many old ones go at a time, for both take the longer the larger the cluster is, while clients wait for
- * the epoch. The oldest that is kept is always there in full.
+ * The interval between full maps, and the unit of trimming. Both take longer in a larger cluster, and clients wait for the new epoch
+ * meanwhile. The oldest stored epoch is always a full map.
  */
 const FULL_EVERY = 32
 const DEFAULT_RATIOS = { full: 950_000, backfillfull: 900_000, nearfull: 850_000 }
@@ -36,7 +36,7 @@ export class OsdMapService implements MonService {
   commands: readonly Command[] = []
   /** Leader only: the file system that a pool belongs to. */
   poolUser: (poolId: number) => string | undefined = () => undefined
-  /** Leader only: takes an entity's key away with the next change. */
+  /** Leader only. Removes an entity's key in the next commit. */
   forgetKey: (entity: string, context: MonContext) => void = () => {}
   readonly #pgmap: PgMapService
   readonly #reports: OsdReports
@@ -53,10 +53,10 @@ export class OsdMapService implements MonService {
     this.#pgmap = pgmap
     this.#reports = new OsdReports(this)
     this.poolPgs = new PoolPgs(this, pgmap)
-    this.#ticker = new OsdTicker(this, this.#reports, pgmap)
+    this.#ticker = new OsdTicker(this, this.#reports, pgmap, this.poolPgs)
   }
 
-  /** The newest committed map; undefined until the cluster has its first. */
+  /** The newest committed map, or undefined before the first commit. */
   get map(): OSDMap | undefined {
     return this.#map
   }
@@ -66,13 +66,13 @@ export class OsdMapService implements MonService {
   get stamps(): Stamps {
     return this.#stamps
   }
-  /** Leader only: the next epoch in the making. */
+  /** Leader only. The pending next epoch. */
   get pending(): PendingMap {
-    assert(this.#map, 'edits follow the first map')
+    assert(this.#map, 'the OSDMap is edited only after its first commit')
     if (this.#pending?.base !== this.#map) this.#pending = new PendingMap(this.#map)
     return this.#pending
   }
-  /** A committed epoch, when it is still kept. */
+  /** Returns a committed epoch, or undefined if it is not stored. */
   mapAt(epoch: number): OSDMap | undefined {
     if (epoch === this.#map?.epoch) return this.#map
     return this.#store && storedMap(this.#store, epoch)
@@ -174,7 +174,9 @@ export class OsdMapService implements MonService {
     for (let gone = this.#oldest; gone > 0 && gone < oldest; gone++) writes.push(erase(`full_${gone}`), erase(String(gone)))
     return writes
   }
-  /** The oldest epoch to keep: as many as configured, and all that a PG which is not clean may need to find its past. */
+  /**
+   * Returns the oldest epoch to keep. Keeps the configured number of epochs, and all that an unclean PG may need for its past intervals.
+   */
   #trimTo(newest: number, context: MonContext): number {
     const oldest = Math.max(1, this.#oldest)
     const wanted = newest - context.options.get('paxos_max_versions')
@@ -200,7 +202,8 @@ export class OsdMapService implements MonService {
     if (!map || start > map.epoch) return undefined
     const { fsid } = map
     const span = { oldest: this.#oldest, newest: map.epoch }
-    // Who wants no history gets the newest map alone; so does a client that has fallen behind what is kept. OSDs need every epoch there is.
+    // A subscriber that wants no history gets only the newest map, as does a client whose epoch has been trimmed. OSDs need every stored
+    // epoch.
     if (start === 0 || (start < this.#oldest && !subscriber.startsWith('osd.'))) {
       return { type: 'OsdMaps', body: { fsid, full: [map.toPb()], ...span }, next: map.epoch + 1 }
     }
@@ -222,7 +225,7 @@ export class OsdMapService implements MonService {
   }
 }
 
-/** From the last epoch before it that is there in full. */
+/** Rebuilds an epoch from the nearest earlier full map. */
 function storedMap(store: StoreReader, epoch: number): OSDMap | undefined {
   let at = epoch
   while (at > epoch - FULL_EVERY && !store.get('osdmap', `full_${at}`)) at--

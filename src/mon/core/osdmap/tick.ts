@@ -1,22 +1,25 @@
-// Changes the OSDMap as time passes: silent OSDs go down, those down for long go out, pools fill, blocklist entries expire.
+// Periodic OSDMap updates: marks silent OSDs down and long-down OSDs out, sets fullness flags, and expires blocklist entries.
 import { differenceOf, intersectionOf } from '../../../base/mod.ts'
 import { type OSDMap, OsdState, PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import { autoscale } from './autoscale.ts'
 import { hasOsdFlag } from './pending.ts'
+import type { PoolPgs } from './pool-pgs.ts'
 import type { OsdReports } from './reports.ts'
-import type { OsdMapService } from './service.ts'
+import type { OsdMapSource } from './source.ts'
 
 export class OsdTicker {
-  readonly #service: OsdMapService
+  readonly #service: OsdMapSource
   readonly #reports: OsdReports
   readonly #pgmap: PgMapService
+  readonly #poolPgs: PoolPgs
 
-  constructor(service: OsdMapService, reports: OsdReports, pgmap: PgMapService) {
+  constructor(service: OsdMapSource, reports: OsdReports, pgmap: PgMapService, poolPgs: PoolPgs) {
     this.#service = service
     this.#reports = reports
     this.#pgmap = pgmap
+    this.#poolPgs = poolPgs
   }
 
   tick(context: MonContext): void {
@@ -27,7 +30,7 @@ export class OsdTicker {
     this.#updatePoolFullness(context)
     forgetPurgedSnaps(this.#service, this.#pgmap)
     autoscale(this.#service, this.#pgmap, context)
-    this.#service.poolPgs.tick(context)
+    this.#poolPgs.tick(context)
     const { pending } = this.#service
     for (const [addr, untilMs] of pending.base.blocklist) if (untilMs <= context.nowMs) pending.setBlocklist(addr, undefined)
   }
@@ -59,7 +62,7 @@ export class OsdTicker {
     }
   }
 
-  /** Each OSD's level in the map, from what it last said of its disk. */
+  /** Sets each OSD's fullness state from its last reported disk usage. */
   #updateOsdFullness(): void {
     const { pending } = this.#service
     for (const { osd, totalBytes, usedBytes } of this.#pgmap.osdStatsUp(pending.base)) {
@@ -70,7 +73,7 @@ export class OsdTicker {
     }
   }
 
-  /** A pool is full when an OSD that it may write to is, or its quota is used up. */
+  /** A pool is full if any OSD that it can write to is full, or if it has reached its quota. */
   #updatePoolFullness(context: MonContext): void {
     const { pending } = this.#service
     const { crush } = pending.base
@@ -107,15 +110,15 @@ export class OsdTicker {
 }
 
 const ANY_FULL = OsdState.full | OsdState.nearfull | OsdState.backfillfull
-/** The highest level that a used share reaches; a ratio of 0 is none. */
+/** Returns the highest fullness state for a used fraction. A ratio of 0 disables that state. */
 function fullness({ fullRatio, backfillfullRatio, nearfullRatio }: OSDMap, used: number): number {
   if (fullRatio > 0 && used >= fullRatio) return OsdState.full
   if (backfillfullRatio > 0 && used >= backfillfullRatio) return OsdState.backfillfull
   return nearfullRatio > 0 && used >= nearfullRatio ? OsdState.nearfull : 0
 }
 
-/** Forgets removed snapshots that every PG has trimmed: a report of that stays true, however old it is, as long as PGs neither split nor merge. */
-function forgetPurgedSnaps({ pending }: OsdMapService, pgmap: PgMapService): void {
+/** Drops removed snapshots that every PG has trimmed. Such a report stays valid at any age, as long as no PG splits or merges. */
+function forgetPurgedSnaps({ pending }: OsdMapSource, pgmap: PgMapService): void {
   for (const pool of pending.base.pools.values()) {
     let purged = pool.removedSnaps
     for (const pg of purged.length > 0 ? pending.base.pgsOfPool(pool.id) : []) {

@@ -1,0 +1,33 @@
+// The inputs and the result of a health check.
+import type { FSMap, OSDMap } from '../../../maps/mod.ts'
+import type { MonContext } from '../common/service.ts'
+import type { PgMapService } from '../pgmap/service.ts'
+
+export type Severity = 'HEALTH_WARN' | 'HEALTH_ERR'
+export interface Check {
+  readonly code: string
+  readonly severity: Severity
+  readonly summary: string
+  readonly count: number
+  readonly detail: readonly string[]
+}
+export interface HealthInputs {
+  readonly map: OSDMap | undefined
+  readonly fsmap: FSMap | undefined
+  readonly pgmap: PgMapService
+  readonly context: MonContext
+}
+
+const DETAIL_MAX = 50
+
+/** Returns a failing check, or undefined if `count` is 0. */
+export function check(
+  code: string,
+  severity: Severity,
+  summary: string,
+  detail: readonly string[],
+  count = detail.length,
+): Check | undefined {
+  if (count === 0) return undefined
+  return { code, severity, summary, count, detail: detail.slice(0, DETAIL_MAX) }
+}
