@@ -7,8 +7,8 @@
 //
 // The decision is pure and synchronous. The caller supplies the bucket record and the object's head.
 import { type AclRule, aclRuleOf, type Grant, grants } from './acl.ts'
+import type { Requester } from './policy.ts'
 import { type AccessQuery, explain, findStatement, type Policy, type StatementMatch, supportedPart } from './policy.ts'
-import type { Requester } from './principals.ts'
 
 export type Ownership = 'ObjectWriter' | 'BucketOwnerPreferred' | 'BucketOwnerEnforced'
 

@@ -1,5 +1,7 @@
 // The values of the condition keys that requests of every service carry (IAM user guide, "Global condition context keys").
-import { type Requester, roleArn, type Tag, userArn } from './principals.ts'
+
+import type { Requester } from './policy.ts'
+import { roleArn, type Tag, userArn } from './principals.ts'
 
 export interface RequestContext {
   readonly who: Requester

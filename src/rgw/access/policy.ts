@@ -3,7 +3,7 @@ import { Budget } from './budget.ts'
 import type { Condition } from './conditions.ts'
 import type { Keys, Pattern } from './pattern.ts'
 import { EvaluationError } from './policy-error.ts'
-import { includes, type Principals, type Requester } from './principals.ts'
+import { includes, type Principals, type RequesterIdentity } from './principals.ts'
 
 export interface Statement {
   /** The position in the policy, starting at 1. */
@@ -27,6 +27,14 @@ export interface Policy {
   /** The name that explanations of decisions use. */
   readonly name: string
   readonly statements: readonly Statement[]
+}
+
+/** The sender of a request, with the policies that apply to it. */
+export interface Requester extends RequesterIdentity {
+  /** The identity-based policies. */
+  readonly policies: readonly Policy[]
+  /** Policies that limit the session. Each of them must also allow the action. */
+  readonly sessionPolicies?: readonly Policy[] | undefined
 }
 
 export interface AccessQuery {

@@ -5,7 +5,6 @@
 import { trimTrailing } from '../../base/mod.ts'
 import type { Budget } from './budget.ts'
 import { arnParts, Pattern } from './pattern.ts'
-import type { Policy } from './policy.ts'
 import { PolicyError, quote } from './policy-error.ts'
 
 export interface Tag {
@@ -22,8 +21,8 @@ export interface TokenInfo {
   readonly claims?: ReadonlyMap<string, readonly string[]> | undefined
 }
 
-/** The identity that sends a request. */
-export interface Requester {
+/** The identity that sends a request. `Requester` (policy.ts) adds its policies. */
+export interface RequesterIdentity {
   /** The user that owns the buckets and objects that the requester creates. Undefined for an anonymous request. */
   readonly uid: string | undefined
   /** The user's IAM path. Default: '/'. */
@@ -44,10 +43,6 @@ export interface Requester {
   readonly tags?: readonly Tag[] | undefined
   /** Set if the request is signed with temporary credentials. */
   readonly token?: TokenInfo | undefined
-  /** The identity-based policies. */
-  readonly policies: readonly Policy[]
-  /** Policies that limit the session. Each of them must also allow the action. */
-  readonly sessionPolicies?: readonly Policy[] | undefined
 }
 
 /** The only service principal. The gateway uses it to deliver access logs. */
@@ -57,7 +52,7 @@ export const userArn = (uid: string, path = '/'): string => `arn:aws:iam:::user$
 export const roleArn = (name: string, path = '/'): string => `arn:aws:iam:::role${path}${name}`
 export const sessionArn = (role: string, session: string): string => `arn:aws:sts:::assumed-role/${role}/${session}`
 /** Returns the requester's ARN, or undefined for an anonymous request. */
-export const arnOf = ({ uid, path, role }: Requester): string | undefined =>
+export const arnOf = ({ uid, path, role }: RequesterIdentity): string | undefined =>
   role ? sessionArn(role.name, role.session) : uid === undefined ? undefined : userArn(uid, path)
 
 /** An empty `account` matches every account. */
@@ -146,7 +141,7 @@ export function parsePrincipals(value: unknown, not: boolean, federated: boolean
  */
 export type MatchMode = 'broad' | 'narrow' | 'direct'
 
-function isNamed(principal: Principal, who: Requester, reading: MatchMode, budget: Budget): boolean {
+function isNamed(principal: Principal, who: RequesterIdentity, reading: MatchMode, budget: Budget): boolean {
   const { uid, role, subuser } = who
   if (uid === undefined) return principal.type === 'service' && principal.name === who.service
   if (who.provider !== undefined) return principal.type === 'provider' && `${PROVIDER_ARN}${principal.name}` === who.provider
@@ -180,7 +175,7 @@ function isNamed(principal: Principal, who: Requester, reading: MatchMode, budge
 }
 
 /** Whether the element includes the requester. An exemption by NotPrincipal is always matched narrowly. @throws EvaluationError. */
-export const includes = ({ not, anybody, named }: Principals, who: Requester, reading: MatchMode, budget: Budget): boolean =>
+export const includes = ({ not, anybody, named }: Principals, who: RequesterIdentity, reading: MatchMode, budget: Budget): boolean =>
   (anybody || named.some((one) => isNamed(one, who, not ? 'narrow' : reading, budget))) !== not
 
 /** Whether the element names a fixed set of users and roles, as opposed to every authenticated user. */

@@ -1,6 +1,5 @@
 // Request authentication: identifies the sender by any form of signature, or as anonymous.
-import type { Policy } from '../access/policy.ts'
-import type { Requester } from '../access/principals.ts'
+import type { Policy, Requester } from '../access/policy.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
 import { anonymous, requesterOf } from '../identity/users.ts'

@@ -41,6 +41,9 @@ export const historyName = (bucketId: string, key: string): string => `.ver.${bu
 export const stripeName = (bucketId: string, tag: string, stripe: number): string => `${bucketId}__shadow_${tag}_${stripe}`
 export const uploadName = (bucketId: string, key: string, uploadId: string): string => `${bucketId}_${escaped(key)}.${uploadId}`
 
+/** The object whose omap lists a user's buckets. It cannot collide with a user record, because a user ID cannot contain '/'. */
+export const userBuckets = (uid: string): string => `${uid}/buckets`
+
 export const entryKey = (key: string): string => `k${key}`
 /** The entry of a key whose newest version is a delete marker. */
 export const hiddenKey = (key: string): string => `o${key}`

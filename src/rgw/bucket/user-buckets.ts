@@ -5,9 +5,8 @@ import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
-import { userBuckets } from '../identity/users.ts'
 import { type StoreContext, sleep } from './context.ts'
-import { type Bucket, decodeRecord, encodeRecord } from './layout.ts'
+import { type Bucket, decodeRecord, encodeRecord, userBuckets } from './layout.ts'
 
 export interface UserBucket {
   readonly name: string

@@ -23,10 +23,10 @@ import {
   Query,
   type WireRequest,
 } from '../request/request.ts'
-import type { CallAccess } from '../s3/authorize.ts'
 import { corsHeaders, preflight } from '../s3/cors.ts'
 import { logCall } from '../s3/log-record.ts'
 import { type Route, route } from '../s3/mod.ts'
+import type { CallAccess } from '../s3/operation.ts'
 import { type Operation, protocolOf, type S3Call, type S3Response } from '../s3/operation.ts'
 import { operationName } from '../s3/operation-names.ts'
 import { isCharged } from '../s3/request-payment.ts'

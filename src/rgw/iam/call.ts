@@ -1,7 +1,7 @@
 // AWS's query protocol, which IAM, STS and SNS use: reads a call's form parameters, and builds its response or error document.
 
 import { SepiolaError } from '../../base/mod.ts'
-import type { Requester } from '../access/principals.ts'
+import type { Requester } from '../access/policy.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import { ServiceError } from '../common/service-error.ts'
 import type { FetchJson } from '../identity/provider-keys.ts'

@@ -1,8 +1,8 @@
 // STS operations, which issue temporary credentials for the caller or for a role that the caller can assume.
 import { claimKeys, sessionClaims } from '../access/condition-keys.ts'
 import { userIdOf } from '../access/global-keys.ts'
-import { type AccessQuery, explain, findStatement } from '../access/policy.ts'
-import { arnOf, type Requester, roleArn, sessionArn } from '../access/principals.ts'
+import { type AccessQuery, explain, findStatement, type Requester } from '../access/policy.ts'
+import { arnOf, roleArn, sessionArn } from '../access/principals.ts'
 import { WEB_IDENTITY } from '../auth/key-holder.ts'
 import { ServiceError } from '../common/service-error.ts'
 import { providerArn, providerName } from '../identity/providers.ts'

@@ -4,9 +4,9 @@ import { pb } from '../../../proto/mod.ts'
 import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { identityPolicies } from '../access/identity.ts'
-import type { Requester } from '../access/principals.ts'
+import type { Requester } from '../access/policy.ts'
 import { TtlCache } from '../bucket/cache.ts'
-import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
+import { decodeRecord, encodeRecord, userBuckets } from '../bucket/layout.ts'
 import { isCode } from '../common/errors.ts'
 import { ensurePools, optionsToReplace, type Pools, type RgwRados } from '../common/rados.ts'
 
@@ -446,9 +446,6 @@ export class UserStore {
     })
   }
 }
-
-/** The object whose omap lists a user's buckets. It cannot collide with a user record, because a user ID cannot contain '/'. */
-export const userBuckets = (uid: string): string => `${uid}/buckets`
 
 const shownPermissions: Readonly<Record<string, string>> = {
   read: 'read',

@@ -1,7 +1,7 @@
 // Transfer acceleration (`?accelerate`). The setting is stored and returned, but has no effect.
 import { S3Error } from '../common/errors.ts'
 import { xmlDocument } from '../xml/mod.ts'
-import type { Setting } from './settings.ts'
+import type { Setting } from './operation.ts'
 
 export const acceleration: Setting = {
   name: 'accelerate',

@@ -10,9 +10,8 @@ import { settingOf, withSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { type XmlElement, xmlDocument } from '../xml/mod.ts'
-import { updateBucket } from './authorize.ts'
-import { type Operation, ownBucket } from './operation.ts'
-import type { Setting } from './settings.ts'
+import { ownBucket, updateBucket } from './authorize.ts'
+import type { Operation, Setting } from './operation.ts'
 
 const POLICY_MAX_BYTES = 20 << 10
 

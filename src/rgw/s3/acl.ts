@@ -6,10 +6,10 @@ import type { Bucket, Head } from '../bucket/layout.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { escapeXml, parseXml, xmlDocument } from '../xml/mod.ts'
-import { concealing, openObject, permitHead, updateBucket } from './authorize.ts'
+import { concealing, openObject, ownBucket, permitHead, updateBucket } from './authorize.ts'
 import { checkAcl, grantsOfDocument, grantsOfHeaders } from './grantees.ts'
 import { announce } from './notifications.ts'
-import { type Operation, ownBucket, ownerNode, type S3Call } from './operation.ts'
+import { type Operation, ownerNode, type S3Call } from './operation.ts'
 import { versionOf } from './version-ids.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10

@@ -1,7 +1,4 @@
-// The policy action of each S3 operation, keyed like the routing tables in mod.ts. The types ensure that every operation has an action.
-import type { bucketOperations, objectOperations } from './mod.ts'
-
-type Actions<Operations> = Readonly<Record<keyof Operations, string>> & Readonly<Record<string, string>>
+// The policy action of each S3 operation, keyed like the routing tables in mod.ts. The types in mod.ts ensure that every operation has an action.
 
 /** Deleting a setting requires the same action as setting it. */
 const setting = <Name extends string>(name: Name, action: string) =>
@@ -10,7 +7,7 @@ const setting = <Name extends string>(name: Name, action: string) =>
     string
   >
 
-export const bucketActions: Actions<typeof bucketOperations> = {
+export const bucketActions = {
   ...setting('abac', 'BucketAbac'),
   ...setting('accelerate', 'AccelerateConfiguration'),
   ...setting('acl', 'BucketAcl'),
@@ -49,7 +46,7 @@ export const bucketActions: Actions<typeof bucketOperations> = {
   'POST delete': 's3:DeleteObject',
 }
 
-export const objectActions: Actions<typeof objectOperations> = {
+export const objectActions = {
   'GET ': 's3:GetObject',
   'HEAD ': 's3:GetObject',
   'PUT ': 's3:PutObject',

@@ -4,31 +4,17 @@ import { aclRuleOf } from '../access/acl.ts'
 import { Budget, REQUEST_STEPS } from '../access/budget.ts'
 import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../access/decide.ts'
 import type { PendingValues } from '../access/policy.ts'
-import type { Requester } from '../access/principals.ts'
 import { accessOf, grantsOf } from '../bucket/access.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
 import { S3Error } from '../common/errors.ts'
-import { type Peer, Query } from '../request/request.ts'
+import { Query } from '../request/request.ts'
 import { actionFor } from './actions.ts'
 import { requestKeys } from './condition-key-values.ts'
 import type { S3Call } from './operation.ts'
 import { checkPayer } from './request-payment.ts'
 import type { Tag } from './tagging-header.ts'
 import { versionOf } from './version-ids.ts'
-
-export interface CallAccess {
-  readonly requester: Requester
-  /** The action as policies name it. */
-  readonly action: string
-  readonly peer: Peer
-  /** Whether an access decision has been made for the call. */
-  decided: boolean
-  /** The budget for policy evaluation. It is created at the first decision. */
-  budget?: Budget
-  /** The call's bucket, once it has been looked up. The call is recorded in that bucket's access log. */
-  bucket?: Bucket | undefined
-}
 
 /** The action and resource to authorize. The defaults are the call's own action and key. */
 export interface AccessScope {

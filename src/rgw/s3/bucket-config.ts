@@ -1,7 +1,8 @@
 // Read-only bucket sub-resources: the location, and the replication configuration, which never exists.
 import { S3Error } from '../common/errors.ts'
 import { xmlDocument } from '../xml/mod.ts'
-import { type Operation, ownBucket, regionOf } from './operation.ts'
+import { ownBucket } from './authorize.ts'
+import { type Operation, regionOf } from './operation.ts'
 
 export const getBucketLocation: Operation = async (call) => {
   const region = regionOf(await ownBucket(call), call.region)

@@ -5,8 +5,7 @@ import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
 import { isHeaderText } from '../common/header-text.ts'
 import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
-import type { S3Response } from './operation.ts'
-import type { Setting } from './settings.ts'
+import type { S3Response, Setting } from './operation.ts'
 
 interface CorsRule {
   /** Each origin contains at most one '*'. */

@@ -3,12 +3,13 @@
 import { type ChecksumType, defaultChecksumType, supportsType, wantedAlgorithm } from '../checksum/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { xmlDocument } from '../xml/mod.ts'
+import { ownBucket } from './authorize.ts'
 import { cryptHeaders, newCrypt } from './encryption.ts'
 import { abortHeaders } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
 import { accessRecord } from './multipart-access.ts'
 import { newObject } from './new-object.ts'
-import { type Operation, ownBucket, refuseHeaders } from './operation.ts'
+import { type Operation, refuseHeaders } from './operation.ts'
 
 export const createMultipartUpload: Operation = async (call) => {
   const { headers, store, key } = call

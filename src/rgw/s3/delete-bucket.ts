@@ -1,6 +1,7 @@
 // DeleteBucket: DELETE /bucket. Incomplete multipart uploads are aborted. The request fails if the bucket contains objects.
 import { S3Error } from '../common/errors.ts'
-import { type Operation, ownBucket } from './operation.ts'
+import { ownBucket } from './authorize.ts'
+import type { Operation } from './operation.ts'
 
 export const deleteBucket: Operation = async (call) => {
   const { store } = call

@@ -1,8 +1,9 @@
 // DeleteObject: DELETE /bucket/key
 import type { RemoveResult } from '../bucket/versions.ts'
+import { ownBucket } from './authorize.ts'
 import { announceRemoval } from './notifications.ts'
 import { bypassOf } from './object-lock.ts'
-import { type Operation, ownBucket } from './operation.ts'
+import type { Operation } from './operation.ts'
 import { removalCondition, removalPreconditions } from './preconditions.ts'
 import { versionHeaders, versionOf } from './version-ids.ts'
 

@@ -10,8 +10,7 @@ import { S3Error } from '../common/errors.ts'
 import { isHeaderText } from '../common/header-text.ts'
 import { DEFAULT_KEY_ID } from '../kms/master-keys.ts'
 import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
-import type { S3Call } from './operation.ts'
-import type { Setting } from './settings.ts'
+import type { S3Call, Setting } from './operation.ts'
 
 const HEADER = 'x-amz-server-side-encryption'
 const CUSTOMER = `${HEADER}-customer-`

@@ -6,9 +6,9 @@ import { type ChecksumAlgorithm, checksumElement } from '../checksum/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { wholeNumber } from '../request/request.ts'
 import { type XmlNode, xmlDocument } from '../xml/mod.ts'
-import { openObject, permit, readAction } from './authorize.ts'
+import { openObject, ownBucket, permit, readAction } from './authorize.ts'
 import { objectKey } from './encryption.ts'
-import { httpTime, type Operation, ownBucket } from './operation.ts'
+import { httpTime, type Operation } from './operation.ts'
 import { versionHeaders, versionOf } from './version-ids.ts'
 
 const known = new Set(['ETag', 'Checksum', 'ObjectParts', 'StorageClass', 'ObjectSize'])

@@ -2,8 +2,8 @@
 import type { Bucket } from '../bucket/layout.ts'
 import { allVersions } from '../bucket/list-versions.ts'
 import { Query } from '../request/request.ts'
-import { isAllowed } from './authorize.ts'
-import { type Operation, ownBucket, regionOf, type S3Call } from './operation.ts'
+import { isAllowed, ownBucket } from './authorize.ts'
+import { type Operation, regionOf, type S3Call } from './operation.ts'
 
 /** Ceph's `read-stats` extension, which lists the whole bucket. */
 async function statsOf({ store }: S3Call, bucket: Bucket): Promise<Record<string, number>> {

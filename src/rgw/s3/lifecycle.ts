@@ -8,9 +8,9 @@ import { S3Error } from '../common/errors.ts'
 import { activeRules, appliesTo, dueMs, expiryOf, hasTags, LIFECYCLE_SETTING, MINIMUM_SETTING, rulesOf } from '../lifecycle/rules.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { contentOf, parseXml, xmlDocument } from '../xml/mod.ts'
-import { updateBucket } from './authorize.ts'
-import { httpTime, type Operation, ownBucket } from './operation.ts'
-import { getSetting, type Setting } from './settings.ts'
+import { ownBucket, updateBucket } from './authorize.ts'
+import { httpTime, type Operation, type Setting } from './operation.ts'
+import { getSetting } from './settings.ts'
 
 const DOCUMENT_MAX_BYTES = 1 << 20
 const MINIMUM = 'x-amz-transition-default-minimum-object-size'

@@ -4,9 +4,10 @@ import { listUploads } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'
 import { wholeNumber } from '../request/request.ts'
 import { xmlDocument } from '../xml/mod.ts'
+import { ownBucket } from './authorize.ts'
 import { ownerNames } from './list-objects.ts'
 import { initiatorOf } from './multipart-access.ts'
-import { encodeKey, encodingType, isoTime, type Operation, ownBucket, ownerNode } from './operation.ts'
+import { encodeKey, encodingType, isoTime, type Operation, ownerNode } from './operation.ts'
 
 const LAST_ID = '\u{10ffff}'
 

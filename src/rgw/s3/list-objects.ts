@@ -5,7 +5,8 @@ import { classOf } from '../bucket/storage-classes.ts'
 import { S3Error } from '../common/errors.ts'
 import { wholeNumber } from '../request/request.ts'
 import { type XmlNode, xmlDocument } from '../xml/mod.ts'
-import { encodeKey, encodingType, isoTime, type Operation, ownBucket, ownerNode, quoted, type S3Call } from './operation.ts'
+import { ownBucket } from './authorize.ts'
+import { encodeKey, encodingType, isoTime, type Operation, ownerNode, quoted, type S3Call } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
 
 const MAX_KEYS = 1000

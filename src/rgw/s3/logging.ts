@@ -10,9 +10,9 @@ import { checkTarget, LOGGING, logKey, parseTarget, targetOf } from '../logs/tar
 import { isBucketName } from '../request/request.ts'
 import { readDocument, uploadOfBytes } from '../request/verified-body.ts'
 import { parseXml, xmlDocument } from '../xml/mod.ts'
-import { updateBucket } from './authorize.ts'
+import { ownBucket, updateBucket } from './authorize.ts'
 import { newCrypt } from './encryption.ts'
-import { type Operation, ownBucket, regionOf, type S3Call } from './operation.ts'
+import { type Operation, regionOf, type S3Call } from './operation.ts'
 import { getSetting } from './settings.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10

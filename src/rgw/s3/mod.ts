@@ -140,6 +140,11 @@ export const objectOperations = {
   'DELETE uploadId': abortMultipartUpload,
 } as const satisfies Readonly<Record<string, Operation>>
 
+/** Fails to compile if an operation has no action. */
+type Actions<Operations> = Readonly<Record<keyof Operations, string>> & Readonly<Record<string, string>>
+const bucketActionOf: Actions<typeof bucketOperations> = bucketActions
+const objectActionOf: Actions<typeof objectOperations> = objectActions
+
 const find = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined => (Object.hasOwn(table, name) ? table[name] : undefined)
 
 /** Whether a parameter looks like a sub-resource, and is not one of the parameters that clients send with an empty value. */
@@ -177,11 +182,11 @@ export function route(method: string, bucket: string, key: string, query: Query,
   if (bucket === '') operation = method === 'GET' && sub === '' && !query.has('usage') ? listBuckets : undefined
   else if (key === '') {
     operation = find(bucketOperations, name)
-    action = bucketActions[name] ?? ''
+    action = bucketActionOf[name] ?? ''
     if (operation === listObjectsV1 && query.get('list-type') === '2') operation = listObjectsV2
   } else {
     operation = find(objectOperations, name)
-    action = actionFor(objectActions[name] ?? '', query.get('versionId'))
+    action = actionFor(objectActionOf[name] ?? '', query.get('versionId'))
     if (copies) operation = operation === uploadPart ? uploadPartCopy : operation === putObject ? copyObject : operation
   }
   if (!operation) {

@@ -4,7 +4,8 @@
 // - A WRITE grant covers only the grantee's own uploads: completing another user's upload would end it, and use its ACL and lock.
 // - UploadPart and CompleteMultipartUpload cannot carry the headers that describe the object. Policy conditions see those of CreateMultipartUpload instead.
 import type { pb } from '../../../proto/mod.ts'
-import { arnOf, type Requester } from '../access/principals.ts'
+import type { Requester } from '../access/policy.ts'
+import { arnOf } from '../access/principals.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
 import { checkNotDenied, expectedBucket, isAllowed, permit, permitDespite } from './authorize.ts'

@@ -6,9 +6,9 @@ import { settingOf, withSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { contentOf, type DocumentRoot, parseTrustedXml, parseXml, xmlDocument } from '../xml/mod.ts'
-import { updateBucket } from './authorize.ts'
+import { ownBucket, updateBucket } from './authorize.ts'
 import { parseToken, tokenOf } from './list-objects.ts'
-import { type Operation, ownBucket, type S3Call } from './operation.ts'
+import type { Operation, S3Call } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 const PAGE = 100

@@ -8,9 +8,8 @@ import { S3Error } from '../common/errors.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
 import { parseIsoTime } from '../xml/schema.ts'
-import { type AccessScope, isAllowed, openObject } from './authorize.ts'
-import { type Operation, ownBucket, type S3Call } from './operation.ts'
-import type { Setting } from './settings.ts'
+import { type AccessScope, isAllowed, openObject, ownBucket } from './authorize.ts'
+import type { Operation, S3Call, Setting } from './operation.ts'
 import { versionHeaders } from './version-ids.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10

@@ -1,8 +1,10 @@
 // The request and response types of S3 operations, and shared helpers. Each operation is implemented in a file of this folder.
 
 import type { Options } from '../../base/mod.ts'
+import type { Budget } from '../access/budget.ts'
+import type { Requester } from '../access/policy.ts'
 import type { Bucket, Metadata } from '../bucket/layout.ts'
-import { S3Error } from '../common/errors.ts'
+import { type S3Code, S3Error } from '../common/errors.ts'
 import type { MemoryAccount } from '../common/memory-budget.ts'
 import type { User } from '../identity/users.ts'
 import type { MasterKeys } from '../kms/master-keys.ts'
@@ -10,11 +12,23 @@ import type { LogBatcher } from '../logs/batcher.ts'
 import type { Peer, Query, RawBody } from '../request/request.ts'
 import type { VerifiedSignature } from '../signatures/version-4.ts'
 import type { Store } from '../store.ts'
-import type { CallAccess } from './authorize.ts'
-
-export { ownBucket, sourceBucket } from './authorize.ts'
+import type { DocumentRoot, XmlElement } from '../xml/mod.ts'
 
 const DAY_MS = 86_400_000
+
+/** The authorization state of a call (authorize.ts). */
+export interface CallAccess {
+  readonly requester: Requester
+  /** The action as policies name it. */
+  readonly action: string
+  readonly peer: Peer
+  /** Whether an access decision has been made for the call. */
+  decided: boolean
+  /** The budget for policy evaluation. It is created at the first decision. */
+  budget?: Budget
+  /** The call's bucket, once it has been looked up. The call is recorded in that bucket's access log. */
+  bucket?: Bucket | undefined
+}
 
 export interface S3Call {
   readonly id: string
@@ -52,6 +66,18 @@ export interface S3Response {
   readonly resume?: (offset: number) => AsyncIterable<Uint8Array>
   /** An injected fault (gateway/faults.ts): the connection closes before the response, or halfway through its body. */
   readonly cut?: 'whole' | 'half'
+}
+
+/** A bucket sub-resource that consists of one XML document (settings.ts). */
+export interface Setting {
+  /** The name of the sub-resource. */
+  readonly name: string
+  /** The document's root element. */
+  readonly root: DocumentRoot
+  /** The response if the setting does not exist: an error code or a default document. */
+  readonly absent: S3Code | { readonly document: string }
+  /** Rules beyond the document's schema. @throws S3Error. */
+  readonly check?: (document: XmlElement, bucket: Bucket) => void
 }
 
 export type Operation = (call: S3Call) => Promise<S3Response>

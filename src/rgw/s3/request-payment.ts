@@ -3,8 +3,7 @@ import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
 import { parseTrustedXml, xmlDocument } from '../xml/mod.ts'
-import type { S3Call } from './operation.ts'
-import type { Setting } from './settings.ts'
+import type { S3Call, Setting } from './operation.ts'
 
 export const requestPayment: Setting = {
   name: 'requestPayment',

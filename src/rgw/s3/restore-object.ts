@@ -7,9 +7,9 @@ import { S3Error } from '../common/errors.ts'
 import { dueMs } from '../lifecycle/rules.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { parseXml, type XmlNode } from '../xml/mod.ts'
-import { openObject } from './authorize.ts'
+import { openObject, ownBucket } from './authorize.ts'
 import { announce } from './notifications.ts'
-import { httpTime, isoTime, type Operation, ownBucket, type S3Call } from './operation.ts'
+import { httpTime, isoTime, type Operation, type S3Call } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 const DAYS_MAX = 30_000

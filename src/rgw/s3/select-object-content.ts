@@ -3,9 +3,10 @@
 import { type MemoryAccount, memoryExhausted } from '../common/memory-budget.ts'
 import { readDocument } from '../request/verified-body.ts'
 import type { ReportMemory } from '../select/limits.ts'
+import { ownBucket } from './authorize.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { openData } from './object-data.ts'
-import { type Operation, ownBucket } from './operation.ts'
+import type { Operation } from './operation.ts'
 import { checkReadable } from './restore-object.ts'
 import { versionHeaders } from './version-ids.ts'
 

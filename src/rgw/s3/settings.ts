@@ -1,25 +1,13 @@
 // Generic GET, PUT and DELETE operations for bucket sub-resources that consist of one XML document, such as `?cors`.
 
-import type { Bucket } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
 import { type S3Code, S3Error } from '../common/errors.ts'
 import { readDocument } from '../request/verified-body.ts'
-import { type DocumentRoot, parseXml, type XmlElement } from '../xml/mod.ts'
-import { updateBucket } from './authorize.ts'
-import { type Operation, ownBucket } from './operation.ts'
+import { parseXml } from '../xml/mod.ts'
+import { ownBucket, updateBucket } from './authorize.ts'
+import type { Operation, Setting } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
-
-export interface Setting {
-  /** The name of the sub-resource. */
-  readonly name: string
-  /** The document's root element. */
-  readonly root: DocumentRoot
-  /** The response if the setting does not exist: an error code or a default document. */
-  readonly absent: S3Code | { readonly document: string }
-  /** Rules beyond the document's schema. @throws S3Error. */
-  readonly check?: (document: XmlElement, bucket: Bucket) => void
-}
 
 export const getSetting =
   ({ name, absent }: Pick<Setting, 'name' | 'absent'>): Operation =>

@@ -4,8 +4,8 @@ import { hasObjectLock } from '../bucket/locks.ts'
 import { S3Error } from '../common/errors.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { parseXml, xmlDocument } from '../xml/mod.ts'
-import { permitAgain } from './authorize.ts'
-import { type Operation, ownBucket } from './operation.ts'
+import { ownBucket, permitAgain } from './authorize.ts'
+import type { Operation } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 

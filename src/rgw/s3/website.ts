@@ -3,7 +3,7 @@ import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
 import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
-import type { Setting } from './settings.ts'
+import type { Setting } from './operation.ts'
 
 const RULES_MAX = 50
 

@@ -3,8 +3,11 @@
 import { createHmac } from 'node:crypto'
 import { S3Error } from '../common/errors.ts'
 import { subResources } from '../common/sub-resources.ts'
-import type { ParsedRequest } from '../request/request.ts'
+import type { SignedHead } from './canonical.ts'
 import { equalSignatures, MAX_SKEW_MS } from './version-4.ts'
+
+/** A request head with the bucket and key that it addresses. */
+type SignedRequest = SignedHead & { readonly bucket: string; readonly key: string }
 
 /**
  * The query parameters that a signature must cover. AWS's list lacks the newer sub-resources, such as `retention`. They are required here: otherwise the
@@ -27,7 +30,7 @@ const signedParameters: ReadonlySet<string> = new Set([
 ])
 
 /** Values are signed unescaped, so `partNumber=1%26uploadId%3D2` would have the signature of `partNumber=1&uploadId=2`. @throws S3Error InvalidArgument. */
-function checkUnambiguous({ query }: ParsedRequest): void {
+function checkUnambiguous({ query }: SignedRequest): void {
   for (const [name, value] of query) {
     if (!signedParameters.has(name)) continue
     const [, ...others] = value.split('&')
@@ -47,7 +50,7 @@ export interface ClaimV2 {
 }
 
 /** `AWS KEY:SIGNATURE`. */
-function parseHeader({ headers }: ParsedRequest, authorization: string, nowMs: number, skewMaxMs: number): ClaimV2 {
+function parseHeader({ headers }: SignedRequest, authorization: string, nowMs: number, skewMaxMs: number): ClaimV2 {
   const colon = authorization.lastIndexOf(':')
   const accessKey = authorization.slice('AWS '.length, colon).trim()
   const signature = authorization.slice(colon + 1).trim()
@@ -70,7 +73,7 @@ function parseHeader({ headers }: ParsedRequest, authorization: string, nowMs: n
 }
 
 /** Parses a Version 2 signature, or returns undefined if the request has none. @throws S3Error if it has expired or is incomplete. */
-export function parseClaimV2(request: ParsedRequest, nowMs: number, skewMaxMs = MAX_SKEW_MS): ClaimV2 | undefined {
+export function parseClaimV2(request: SignedRequest, nowMs: number, skewMaxMs = MAX_SKEW_MS): ClaimV2 | undefined {
   const authorization = request.headers.get('authorization')
   if (authorization?.startsWith('AWS ')) return parseHeader(request, authorization, nowMs, skewMaxMs)
   const get = (name: string): string | undefined => request.query.find(([given]) => given === name)?.[1]
@@ -91,7 +94,7 @@ export function parseClaimV2(request: ParsedRequest, nowMs: number, skewMaxMs = 
   return { accessKey, signature, date: expires, presigned: true }
 }
 
-function stringToSignV2(request: ParsedRequest, date: string, hosted: boolean): string {
+function stringToSignV2(request: SignedRequest, date: string, hosted: boolean): string {
   const { method, headers, query, rawPath, bucket } = request
   const amz = [...headers]
     .filter(([name]) => name.startsWith('x-amz-'))
@@ -108,7 +111,7 @@ function stringToSignV2(request: ParsedRequest, date: string, hosted: boolean): 
 }
 
 /** @throws S3Error SignatureDoesNotMatch. */
-export function verifySignatureV2(request: ParsedRequest, claim: ClaimV2, secret: string, hosted: boolean): void {
+export function verifySignatureV2(request: SignedRequest, claim: ClaimV2, secret: string, hosted: boolean): void {
   checkUnambiguous(request)
   const text = stringToSignV2(request, claim.date, hosted)
   // Some clients request /bucket but sign /bucket/.

@@ -1,10 +1,11 @@
 // Swift calls, and their conversion to S3 calls. Access is decided on the S3 calls, so S3's rules apply to Swift too.
-import type { Requester } from '../access/principals.ts'
+import type { Requester } from '../access/policy.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
 import type { User } from '../identity/users.ts'
 import { CONTAINER_NAME_MAX_BYTES, isContainerName, KEY_MAX_BYTES, type Peer, Query, strictText } from '../request/request.ts'
-import { ownBucket, type S3Call, type S3Response } from '../s3/operation.ts'
+import { ownBucket } from '../s3/authorize.ts'
+import type { S3Call, S3Response } from '../s3/operation.ts'
 import { percentDecode } from '../signatures/canonical.ts'
 import { unsigned } from '../signatures/version-4.ts'
 import { SwiftError } from './errors.ts'

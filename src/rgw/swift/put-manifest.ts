@@ -1,7 +1,8 @@
 // PUT ?multipart-manifest=put: checks the segments of a static large object, and stores their list.
 import { forEachLimit } from '../../base/mod.ts'
+import { ownBucket } from '../s3/authorize.ts'
 import { parseRange, spanOf } from '../s3/get-object.ts'
-import { ownBucket, quoted, unquoted } from '../s3/operation.ts'
+import { quoted, unquoted } from '../s3/operation.ts'
 import { readText } from './bodies.ts'
 import { at, type SwiftCall, type SwiftOperation } from './call.ts'
 import { jsonContent, open } from './content.ts'

@@ -88,8 +88,8 @@ const policy = (...rules: Rule[]) =>
 const user = (uid: string) => ({ AWS: `arn:aws:iam:::user/${uid}` })
 
 test('every operation names its action', () => {
-  expect(Object.keys(bucketOperations).filter((name) => !/^s3:\w+$/.test(bucketActions[name] ?? ''))).toEqual([])
-  expect(Object.keys(objectOperations).filter((name) => !/^s3:\w+$/.test(objectActions[name] ?? ''))).toEqual([])
+  expect(Object.keys(bucketOperations).filter((name) => !/^s3:\w+$/.test(bucketActions[name as keyof typeof bucketOperations]))).toEqual([])
+  expect(Object.keys(objectOperations).filter((name) => !/^s3:\w+$/.test(objectActions[name as keyof typeof objectOperations]))).toEqual([])
 })
 
 describe('a bucket that is private', () => {

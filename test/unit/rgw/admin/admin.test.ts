@@ -100,7 +100,7 @@ test('objects of any name are shown, written and removed', async () => {
     })
     await run('object', 'rm', '--bucket', 'photos', '--object', name)
     const again = run('object', 'rm', '--bucket', 'photos', '--object', name)
-    await expect(again).rejects.toMatchObject({ code: 'ENOENT', message: `bucket 'photos' has no object '${name}'` })
+    await expect(again).rejects.toMatchObject({ code: 'ENOENT', message: `object '${name}' does not exist in bucket 'photos'` })
     files.set('f', Buffer.from(name))
     await run('object', 'put', '--bucket', 'photos', '--object', name, '--infile', 'f')
   }

@@ -1,8 +1,7 @@
 // The list of a user's buckets: one more costs the same however many there are.
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
-import { encodeRecord } from '../../../../src/rgw/bucket/layout.ts'
-import { userBuckets } from '../../../../src/rgw/identity/users.ts'
+import { encodeRecord, userBuckets } from '../../../../src/rgw/bucket/layout.ts'
 import type { Store } from '../../../../src/rgw/store.ts'
 import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { holdBefore, openTestStore } from '../harness.ts'
