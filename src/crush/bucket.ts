@@ -1,8 +1,9 @@
-// Makes buckets of each algorithm from items and weights, with what their choice needs precomputed.
+// CRUSH bucket construction. Builds a bucket of any algorithm from items and weights, and precomputes the data that the algorithm needs.
 import { checkOptions, type ResultFields } from '../base/mod.ts'
 import { powDouble } from './pow.ts'
 import { type Bucket, BucketAlg, CrushError } from './types.ts'
 
+/** The input of `makeBucket`. `alg` is a BucketAlg value, and `weights` has one 16.16 weight per item. */
 export interface BucketSpec {
   readonly id: number
   readonly type: number
@@ -24,7 +25,10 @@ const BUCKET_FIELDS: ResultFields<Bucket> = {
 }
 const EMPTY = new Float64Array(0)
 
-/** @throws CrushError for a wrong algorithm, unequal weights in a uniform bucket, or a weight sum beyond 32 bits. */
+/**
+ * Builds a bucket from its items and their 16.16 weights.
+ * @throws CrushError for an unknown algorithm, unequal weights in a uniform bucket, or a total weight that exceeds 32 bits.
+ */
 export function makeBucket(spec: BucketSpec, strawCalcVersion: number): Bucket {
   checkOptions(
     spec,
@@ -66,9 +70,10 @@ function runningSums(weights: Float64Array): Float64Array {
   return weights.map((w) => (sum += w))
 }
 
-/** Nodes of a tree bucket are numbered in order: leaf i is node 2i+1, a node's height is its count of trailing zero bits. */
+/** Returns the height of a node in a tree bucket: its number of trailing zero bits. Nodes are numbered in order, so leaf i is node 2i+1. */
 export const treeHeight = (node: number): number => 31 - Math.clz32(node & -node)
 
+/** Returns the number of nodes in a tree bucket with `size` items. */
 export function treeNodeCount(size: number): number {
   if (size === 0) return 0
   return 2 ** (33 - Math.clz32(size - 1))
@@ -90,8 +95,8 @@ function treeNodes(weights: Float64Array): Float64Array {
 }
 
 /**
- * Straw v1 lengths, so that the longest of scaled draws falls on items by weight. Version 0 is the formula that miscounts equal and
- * zero weights; version 1 mends it. Both are kept because placement depends on them.
+ * Computes straw (v1) lengths such that each item wins the scaled draw in proportion to its weight. Version 0 of the formula mishandles
+ * equal and zero weights, and version 1 fixes that. Both are kept because placement depends on them.
  */
 function strawLengths(weights: Float64Array, version: number): Float64Array {
   const size = weights.length

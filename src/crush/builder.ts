@@ -1,5 +1,5 @@
-// Edits of a CRUSH map, as `ceph osd crush ...` makes them. Each changes the map it is given (clone it first), keeps weights true up to
-// the roots, rebuilds shadow trees, and leaves the map as it was when it throws before its first change.
+// CRUSH map editing, as performed by `ceph osd crush ...`. Each function modifies the given map in place (clone it first), propagates
+// weights up to the roots, and rebuilds the shadow trees. A function that throws before its first change leaves the map intact.
 import { checkOptions, unknownName } from '../base/mod.ts'
 import { makeBucket } from './bucket.ts'
 import { populateClasses, rebuildClasses } from './classes.ts'
@@ -20,7 +20,7 @@ import {
 
 export { populateClasses, rebuildClasses }
 
-/** Ceph's default types, 0 = osd upward. */
+/** Ceph's default bucket types, indexed by type id (0 is `osd`). */
 export const DEFAULT_TYPES = [
   'osd',
   'host',
@@ -35,12 +35,15 @@ export const DEFAULT_TYPES = [
   'region',
   'root',
 ] as const
-/** Type name -> bucket name. */
+/** A position in the hierarchy. Maps type names to bucket names, for example `{ root: 'default', host: 'a' }`. */
 export type CrushLocation = ReadonlyMap<string, string> | Readonly<Record<string, string>>
-/** 1.0 -> 0x10000. */
+/** Converts a weight to 16.16 fixed point: 1.0 becomes 0x10000. */
 export const toFixedWeight = (weight: number): number => Math.round(weight * WEIGHT_ONE)
 
-/** A map as a new cluster has it: default types, an empty root "default", and (unless `rule` is false) "replicated_rule" across hosts. */
+/**
+ * Creates the CRUSH map of a new cluster: the default types, an empty root named "default" and, unless `rule` is false, the rule
+ * "replicated_rule". The rule's `failureDomain` defaults to 'host'.
+ */
 export function createDefaultMap(options: { rule?: boolean; failureDomain?: string } = {}): CrushMap {
   checkOptions(options, { rule: 'boolean', failureDomain: 'string' })
   const map = new CrushMap()
@@ -69,7 +72,8 @@ function requireItem(map: CrushMap, name: string | number): number {
   const id = typeof name === 'number' ? name : map.itemId(name)
   if (id === undefined || (id < 0 && !map.bucket(id)) || (id >= 0 && !map.itemNames.has(id)))
     throw new CrushError(`item '${name}' does not exist`, { code: 'ENOENT' })
-  if (map.isShadow(id)) throw new CrushError(`'${map.itemName(id)}' is the shadow of a device class and follows its bucket`)
+  if (map.isShadow(id))
+    throw new CrushError(`cannot modify '${map.itemName(id)}': it is a shadow bucket of a device class; modify the original bucket instead`)
   return id
 }
 function checkWeight(id: number, weight: number): void {
@@ -77,12 +81,15 @@ function checkWeight(id: number, weight: number): void {
     throw new CrushError(`weight ${weight / WEIGHT_ONE} is out of range`)
 }
 
-/** Adds an empty bucket and returns its id. @throws CrushError EEXIST, EINVAL. */
+/**
+ * Adds an empty bucket and returns its id.
+ * @throws CrushError EEXIST if the name or id is in use, ENOENT for an unknown type, EINVAL for an invalid name or the device type.
+ */
 export function addBucket(map: CrushMap, name: string, type: string, options: { id?: number; alg?: number } = {}): number {
   checkOptions(options, { id: 'number', alg: 'number' })
   requireName(name)
   const typeId = requireType(map, type)
-  if (typeId === 0) throw new CrushError(`type '${type}' is for devices`)
+  if (typeId === 0) throw new CrushError(`cannot create a bucket of type '${type}': that type is reserved for devices`)
   if (map.itemId(name) !== undefined) throw new CrushError(`'${name}' already exists`, { code: 'EEXIST' })
   const id = options.id ?? map.freeBucketId()
   if (map.bucket(id)) throw new CrushError(`bucket id ${id} is used by '${map.itemName(id)}'`, { code: 'EEXIST' })
@@ -94,7 +101,7 @@ export function addBucket(map: CrushMap, name: string, type: string, options: { 
   return id
 }
 
-/** Puts other items and weights into a bucket and carries its new weight up to every root above it. */
+/** Replaces a bucket's items and weights, and propagates its new weight to every root above it. */
 function replaceItems(map: CrushMap, bucket: Bucket, items: readonly number[], weights: readonly number[]): void {
   const next = makeBucket(
     { id: bucket.id, type: bucket.type, alg: bucket.alg, hash: bucket.hash, items, weights },
@@ -115,7 +122,7 @@ function replaceItems(map: CrushMap, bucket: Bucket, items: readonly number[], w
   }
 }
 
-/** Weight sets keep the weights of items that stay; new ones begin with their plain weight. */
+/** Updates a bucket's weight sets. Remaining items keep their weights, and new items start with their CRUSH weight. */
 function followChooseArgs(map: CrushMap, before: Bucket, after: Bucket): void {
   const index = -1 - after.id
   for (const args of map.chooseArgs.values()) {
@@ -150,8 +157,9 @@ function detachAll(map: CrushMap, item: number): void {
 }
 
 /**
- * Makes the buckets of a location that are missing, each inside the next larger one that is named, and returns the smallest.
- * A bucket that is there already stays where it is. @throws CrushError.
+ * Creates the missing buckets of a location, each inside the next larger one, and returns the smallest bucket. Existing buckets are not
+ * moved.
+ * @throws CrushError.
  */
 function ensureLocation(map: CrushMap, location: CrushLocation, below: number): number {
   const steps = locationEntries(location).map(([type, name]) => ({ type: requireType(map, type), name }))
@@ -159,12 +167,12 @@ function ensureLocation(map: CrushMap, location: CrushLocation, below: number): 
   for (const { type, name } of steps) {
     requireName(name)
     const known = map.itemId(name)
-    if (type <= below) throw new CrushError(`'${name}' (${map.typeName(type)}) cannot hold a ${map.typeName(below)}`)
+    if (type <= below) throw new CrushError(`'${name}' (${map.typeName(type)}) cannot contain a ${map.typeName(below)}`)
     if (known !== undefined && map.itemType(known) !== type)
       throw new CrushError(`'${name}' is a ${map.typeName(map.itemType(known))}, not a ${map.typeName(type)}`)
   }
   const first = steps[0]
-  if (!first) throw new CrushError('a location such as root=default is needed')
+  if (!first) throw new CrushError('a CRUSH location is required, for example root=default')
   let child: number | undefined
   for (const { type, name } of steps) {
     const known = map.itemId(name)
@@ -184,7 +192,10 @@ function isInside(map: CrushMap, id: number, location: CrushLocation): boolean {
   return smallest !== undefined && parent !== undefined && map.itemName(parent.id) === smallest.name
 }
 
-/** Names a device and gives it a weight (16.16) and a place; one that has a place already moves there and takes the weight. Class: only where it has none. */
+/**
+ * Adds a device at a location with a 16.16 weight. A device that is already in the map is moved and reweighted. `name` defaults to
+ * `osd.ID`. `deviceClass` applies only if the device has no class yet.
+ */
 export function insertItem(
   map: CrushMap,
   device: number,
@@ -198,7 +209,8 @@ export function insertItem(
   const name = options.name ?? `osd.${device}`
   requireName(name)
   const named = map.itemId(name)
-  if (named !== undefined && named !== device) throw new CrushError(`'${name}' is item ${named}`, { code: 'EEXIST' })
+  if (named !== undefined && named !== device)
+    throw new CrushError(`the name '${name}' is already used by item ${named}`, { code: 'EEXIST' })
   if (!isInside(map, device, location)) {
     const parent = ensureLocation(map, location, 0)
     detachAll(map, device)
@@ -213,12 +225,15 @@ export function insertItem(
   rebuildClasses(map)
 }
 
-/** Whether `createOrMove` would change nothing. */
+/** Returns true if `createOrMove` would change nothing. */
 export function isWhereItBelongs(map: CrushMap, device: number, location: CrushLocation, deviceClass?: string): boolean {
   return (deviceClass === undefined || map.classOf.has(device)) && map.parentOf(device) !== undefined && isInside(map, device, location)
 }
 
-/** As `ceph osd crush create-or-move`: a device that has a place keeps its weight; it moves only when the location is another. True when the map changed. */
+/**
+ * Adds a device or moves it to `location`, like `ceph osd crush create-or-move`. An existing device keeps its weight. Returns true if the
+ * map changed.
+ */
 export function createOrMove(
   map: CrushMap,
   device: number,
@@ -255,12 +270,18 @@ function setWeight(map: CrushMap, id: number, weight: number): number {
   return changed
 }
 
-/** Sets an item's weight (16.16) wherever it is held, and the weights above. @throws CrushError ENOENT. */
+/**
+ * Sets a device's 16.16 weight in every bucket that contains it, and updates the weights above.
+ * @throws CrushError ENOENT if the device does not exist or is in no bucket, EINVAL for a bucket.
+ */
 export function adjustWeight(map: CrushMap, item: string | number, weight: number): void {
   const id = requireItem(map, item)
   checkWeight(id, weight)
-  if (id < 0) throw new CrushError(`'${map.itemName(id)}' is a bucket: its weight is the sum of its items'; reweight its subtree`)
-  if (setWeight(map, id, weight) === 0) throw new CrushError(`'${map.itemName(id)}' is in no bucket`, { code: 'ENOENT' })
+  if (id < 0)
+    throw new CrushError(
+      `cannot reweight bucket '${map.itemName(id)}': its weight is the sum of its items; use 'osd crush reweight-subtree' instead`,
+    )
+  if (setWeight(map, id, weight) === 0) throw new CrushError(`'${map.itemName(id)}' is not in any bucket`, { code: 'ENOENT' })
   rebuildClasses(map)
 }
 
@@ -278,14 +299,17 @@ export function reweightAll(map: CrushMap): void {
   rebuildClasses(map)
 }
 
-/** Moves a bucket, with all in it, to a location. @throws CrushError ENOENT, EINVAL (into itself). */
+/**
+ * Moves a bucket and its contents to a location.
+ * @throws CrushError ENOENT if the bucket does not exist, EINVAL if the location is inside the bucket.
+ */
 export function moveBucket(map: CrushMap, name: string | number, location: CrushLocation): void {
   const id = requireItem(map, name)
   if (isInside(map, id, location)) return
   for (const [, target] of locationEntries(location)) {
     const into = map.itemId(target)
     for (let at: number | undefined = into; at !== undefined; at = map.parentOf(at)?.id)
-      if (at === id) throw new CrushError(`'${map.itemName(id)}' cannot move into itself`)
+      if (at === id) throw new CrushError(`cannot move '${map.itemName(id)}' into itself`)
   }
   const weight = map.itemWeight(id)
   const parent = ensureLocation(map, location, map.itemType(id))
@@ -295,7 +319,7 @@ export function moveBucket(map: CrushMap, name: string | number, location: Crush
   rebuildClasses(map)
 }
 
-/** Links a bucket into one more place. */
+/** Links a bucket into an additional location. */
 export function linkBucket(map: CrushMap, name: string | number, location: CrushLocation): void {
   const id = requireItem(map, name)
   if (isInside(map, id, location)) return
@@ -307,7 +331,10 @@ export function linkBucket(map: CrushMap, name: string | number, location: Crush
   rebuildClasses(map)
 }
 
-/** Takes an item out of the map. @throws CrushError ENOENT, ENOTEMPTY (a bucket that holds items), EBUSY (a rule takes it). */
+/**
+ * Removes a device or bucket from the map.
+ * @throws CrushError ENOENT if it does not exist, ENOTEMPTY if the bucket has items, EBUSY if a rule uses it.
+ */
 export function removeItem(map: CrushMap, name: string | number): void {
   const id = requireItem(map, name)
   const bucket = map.bucket(id)
@@ -328,11 +355,14 @@ export function removeItem(map: CrushMap, name: string | number): void {
   map.finalize()
 }
 
-/** @throws CrushError ENOENT, EEXIST. */
+/**
+ * Renames a bucket and its shadow buckets.
+ * @throws CrushError ENOENT if `from` does not exist, EEXIST if `to` already exists.
+ */
 export function renameBucket(map: CrushMap, from: string, to: string): void {
   requireName(to)
   const id = requireItem(map, from)
-  if (id >= 0) throw new CrushError(`'${from}' is a device`)
+  if (id >= 0) throw new CrushError(`cannot rename '${from}': it is a device, not a bucket`)
   if (map.itemId(to) !== undefined) throw new CrushError(`'${to}' already exists`, { code: 'EEXIST' })
   map.itemNames.set(id, to)
   for (const [cls, shadow] of map.classBucket.get(id) ?? []) map.itemNames.set(shadow, map.shadowName(id, cls))
@@ -342,7 +372,10 @@ function setClass(map: CrushMap, device: number, name: string): void {
   requireName(name)
   map.classOf.set(device, map.classIdOrNew(name))
 }
-/** @throws CrushError EBUSY when the device has another class already, as Ceph does. */
+/**
+ * Assigns a class to a device.
+ * @throws CrushError EBUSY if the device already has a different class, as in Ceph.
+ */
 export function setDeviceClass(map: CrushMap, device: number, name: string): void {
   const known = map.deviceClass(device)
   if (known !== undefined && known !== name)
@@ -350,24 +383,29 @@ export function setDeviceClass(map: CrushMap, device: number, name: string): voi
   setClass(map, device, name)
   rebuildClasses(map)
 }
+/** Removes a device's class and rebuilds the shadow trees. */
 export function removeDeviceClass(map: CrushMap, device: number): void {
   map.classOf.delete(device)
   rebuildClasses(map)
 }
 
+/** The options of `addSimpleRule`. */
 export interface SimpleRule {
   readonly name: string
-  /** A bucket's name. */
+  /** The name of the bucket at which the rule starts. */
   readonly root: string
-  /** A type's name: copies go to different ones. 'osd' or '' chooses devices alone. */
+  /** The name of a bucket type. Each replica is placed in a different bucket of this type. 'osd' or '' only requires distinct devices. */
   readonly failureDomain: string
   readonly deviceClass?: string | undefined
-  /** Default 'firstn' (replicated). */
+  /** 'firstn' (the default) for replicated pools, 'indep' for erasure-coded pools. */
   readonly mode?: 'firstn' | 'indep' | undefined
   readonly id?: number | undefined
 }
 
-/** Adds a rule that takes a root and chooses across a failure domain; returns its id. @throws CrushError EEXIST, ENOENT. */
+/**
+ * Adds a rule that starts at a root and spreads replicas across a failure domain. Returns the rule's id.
+ * @throws CrushError EEXIST if the name or id is in use, ENOENT if the root or type does not exist.
+ */
 export function addSimpleRule(map: CrushMap, rule: SimpleRule): number {
   checkOptions(rule, { name: 'string', root: 'string', failureDomain: 'string', deviceClass: 'string', mode: 'string', id: 'number' })
   const modes = ['firstn', 'indep']
@@ -391,7 +429,7 @@ export function addSimpleRule(map: CrushMap, rule: SimpleRule): number {
   const tries = firstn ? [] : [step(RuleOp.setChooseleafTries, 5), step(RuleOp.setChooseTries, 100)]
   let id = rule.id ?? map.rules.indexOf(undefined)
   if (id < 0) id = map.rules.length
-  if (id >= MAX_RULES) throw new CrushError('there are too many rules')
+  if (id >= MAX_RULES) throw new CrushError(`cannot add a rule: a CRUSH map can have at most ${MAX_RULES} rules`)
   if (map.rules[id]) throw new CrushError(`rule ${id} already exists`, { code: 'EEXIST' })
   while (map.rules.length <= id) map.rules.push(undefined)
   map.rules[id] = {
@@ -405,13 +443,17 @@ export function addSimpleRule(map: CrushMap, rule: SimpleRule): number {
   return id
 }
 
-/** @throws CrushError ENOENT. */
+/**
+ * Removes a rule by name or id.
+ * @throws CrushError ENOENT if the rule does not exist.
+ */
 export function removeRule(map: CrushMap, name: string | number): void {
   const id = typeof name === 'number' ? name : map.ruleId(name)
   if (id === undefined || !map.rules[id]) throw new CrushError(`rule '${name}' does not exist`, { code: 'ENOENT' })
   map.rules[id] = undefined
   map.ruleNames.delete(id)
 }
+/** Renames a rule. @throws CrushError ENOENT if `from` does not exist, EEXIST if `to` already exists. */
 export function renameRule(map: CrushMap, from: string, to: string): void {
   requireName(to)
   const id = map.ruleId(from)

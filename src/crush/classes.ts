@@ -1,12 +1,12 @@
-// Shadow trees: for each device class a copy of every tree with the devices of that class alone, so that a rule can take "default~ssd".
-// Rebuilt whole after each edit; shadow ids stay what they were, since placement depends on them.
+// Shadow trees for device classes. Each class has a copy of every tree that contains only its devices, so that a rule can take
+// "default~ssd". The trees are rebuilt after each edit. Shadow ids are preserved because placement depends on them.
 import { makeBucket } from './bucket.ts'
 import type { CrushMap } from './map.ts'
 import { BucketAlg, type ChooseArg, CrushError } from './types.ts'
 
 type Shadows = ReadonlyMap<number, ReadonlyMap<number, number>>
 
-/** Drops all shadow trees and builds them from the classes of devices. Ids come from the old trees, else the first free ones. */
+/** Rebuilds all shadow trees from the device classes. Existing shadow ids are reused, and new shadow buckets get the first free ids. */
 export function rebuildClasses(map: CrushMap): void {
   const old = map.classBucket
   const inUse = new Set<number>([...map.classOf].filter(([item]) => item >= 0).map(([, cls]) => cls))
@@ -21,7 +21,8 @@ export function rebuildClasses(map: CrushMap): void {
   populateClasses(map, old)
   for (const rule of map.rules)
     for (const take of rule ? map.takesOf(rule) : []) {
-      if (take < 0 && !map.bucket(take)) throw new CrushError(`a rule takes bucket ${take}, which would no longer exist`, { code: 'EBUSY' })
+      if (take < 0 && !map.bucket(take))
+        throw new CrushError(`the change would remove bucket ${take}, which a rule uses`, { code: 'EBUSY' })
     }
 }
 
@@ -32,7 +33,7 @@ function dropShadow(map: CrushMap, id: number): void {
   for (const args of map.chooseArgs.values()) args.delete(-1 - id)
 }
 
-/** Builds the shadow trees of a map that has none. `ids`: ids to use again. */
+/** Builds the shadow trees of a map that has none. `ids` contains the shadow ids to reuse. */
 export function populateClasses(map: CrushMap, ids: Shadows): void {
   const taken = new Set<number>()
   for (const shadows of ids.values()) for (const id of shadows.values()) taken.add(id)
@@ -71,7 +72,7 @@ function cloneForClass(
   })
   const shadow = ids.get(id)?.get(cls) ?? map.freeBucketId(taken)
   if (map.bucket(shadow)) throw new CrushError(`bucket id ${shadow} is used twice`)
-  // A uniform bucket's children may have unequal shares of a class.
+  // The children of a uniform bucket may have unequal weights within one class.
   const alg = original.alg === BucketAlg.uniform && weights.some((w) => w !== weights[0]) ? BucketAlg.straw2 : original.alg
   map.putBucket(makeBucket({ id: shadow, type: original.type, alg, hash: original.hash, items, weights }, map.tunables.strawCalcVersion))
   map.itemNames.set(shadow, name)
@@ -83,7 +84,7 @@ function cloneForClass(
   return shadow
 }
 
-/** A shadow bucket's weight sets follow those of the bucket it stands for; a child bucket counts what its own set sums up to. */
+/** Derives a shadow bucket's weight sets from those of the original bucket. A child bucket's weight is the sum of its own weight set. */
 function cloneChooseArgs(
   map: CrushMap,
   id: number,

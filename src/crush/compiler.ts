@@ -1,8 +1,8 @@
-// Compiles the text form of a CRUSH map (crushtool's grammar). Every complaint names its line.
+// The compiler for the text form of a CRUSH map (crushtool's grammar). Every error includes its line number.
 //   map      = (tunable | device | type)* bucket* rule* choose_args*
 //   bucket   = TYPE NAME { (id N [class C])* alg A hash H (item NAME [weight W] [pos N])* }
 //   rule     = rule [NAME] { (id|ruleset) N  type T  [min_size N  max_size N]  step... }
-// Bucket weights, straw lengths and shadow trees are worked out anew; ids are kept as written.
+// Bucket weights, straw lengths and shadow trees are recomputed. Ids are kept as written.
 
 import { makeBucket } from './bucket.ts'
 import { populateClasses } from './classes.ts'
@@ -69,14 +69,14 @@ class Parser {
   }
   #next(what: string): string {
     const token = this.#tokens[this.#at]
-    if (!token) this.#fail(`the text ends where ${what} should be`)
+    if (!token) this.#fail(`expected ${what}, but reached the end of the file`)
     this.#at++
     return token.text
   }
   #expect(text: string): void {
     const line = this.#line()
     const found = this.#next(`'${text}'`)
-    if (found !== text) this.#fail(`'${found}' found where '${text}' should be`, line)
+    if (found !== text) this.#fail(`expected '${text}', but found '${found}'`, line)
   }
   #accept(text: string): boolean {
     if (this.#peek() !== text) return false
@@ -86,22 +86,21 @@ class Parser {
   #name(what: string): string {
     const line = this.#line()
     const name = this.#next(what)
-    if (!isValidCrushName(name)) this.#fail(`'${name}' is not ${what}`, line)
+    if (!isValidCrushName(name)) this.#fail(`expected ${what}, but found '${name}'`, line)
     return name
   }
   #integer(what: string, min: number, max: number): number {
     const line = this.#line()
     const text = this.#next(what)
     const n = Number(text)
-    if (!/^[+-]?\d+$/.test(text) || n < min || n > max)
-      this.#fail(`${what} must be a whole number from ${min} to ${max}, not '${text}'`, line)
+    if (!/^[+-]?\d+$/.test(text) || n < min || n > max) this.#fail(`${what} must be an integer from ${min} to ${max}, not '${text}'`, line)
     return n
   }
-  /** A weight, 16.16: through single precision and cut off, as crushtool reads it. */
+  /** Reads a 16.16 weight. Like crushtool, converts through single precision and truncates. */
   #weight(max: number): number {
     const line = this.#line()
     const text = this.#next('a weight')
-    if (!/^[+-]?(\d+(?:\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)) this.#fail(`'${text}' is not a weight`, line)
+    if (!/^[+-]?(\d+(?:\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)) this.#fail(`invalid weight '${text}': expected a number`, line)
     const weight = Math.trunc(Math.fround(Math.fround(Number(text)) * WEIGHT_ONE))
     if (weight < 0 || weight > max) this.#fail(`weight ${text} is out of range (at most ${max / WEIGHT_ONE})`, line)
     return weight
@@ -123,7 +122,7 @@ class Parser {
     return this.#map
   }
 
-  /** Ids written anywhere are taken before the first bucket without one gets its own. */
+  /** Reserves all explicit ids, so that a bucket without an id is not assigned one of them. */
   #noteIds(): void {
     this.#tokens.forEach(({ text }, i) => {
       const n = Number(this.#tokens[i + 1]?.text)
@@ -167,7 +166,7 @@ class Parser {
     const typeName = this.#next('a bucket')
     const type = this.#types.get(typeName)
     if (type === undefined) this.#fail(`bucket type '${typeName}' is not defined`, line)
-    if (type === 0) this.#fail(`'${typeName}' is the type of devices`, line)
+    if (type === 0) this.#fail(`a bucket cannot have type '${typeName}': that type is reserved for devices`, line)
     if (this.#sawRule) this.#fail('buckets must be defined before rules', line)
     const name = this.#name('a bucket name')
     if (this.#items.has(name)) this.#fail(`bucket or device '${name}' is already defined`, line)
@@ -193,9 +192,9 @@ class Parser {
         if (alg < 1) this.#fail(`unknown bucket alg '${text}'`, at)
       } else if (word === 'hash') {
         const text = this.#next('a hash')
-        if (text !== '0' && text !== 'rjenkins1') this.#fail(`unknown hash '${text}': only 0 (rjenkins1) is known`, at)
+        if (text !== '0' && text !== 'rjenkins1') this.#fail(`unknown hash '${text}': only 0 (rjenkins1) is supported`, at)
       } else if (word === 'item') entries.push(this.#item(name))
-      else this.#fail(`'${word}' does not belong into a bucket`, at)
+      else this.#fail(`unexpected '${word}' in a bucket`, at)
     }
     if (alg === undefined) this.#fail(`bucket '${name}' has no alg`, line)
     id ??= this.#freeId()
@@ -234,7 +233,8 @@ class Parser {
     const placed: ((typeof entries)[number] | undefined)[] = new Array(size).fill(undefined)
     for (const entry of entries) {
       if (entry.pos === undefined) continue
-      if (entry.pos >= size) this.#fail(`item '${this.#map.itemName(entry.item)}' has pos ${entry.pos} in a bucket of ${size}`, entry.line)
+      if (entry.pos >= size)
+        this.#fail(`item '${this.#map.itemName(entry.item)}' has pos ${entry.pos}, but the bucket has only ${size} items`, entry.line)
       if (placed[entry.pos]) this.#fail(`two items of bucket '${name}' have pos ${entry.pos}`, entry.line)
       placed[entry.pos] = entry
     }
@@ -259,7 +259,7 @@ class Parser {
     }
   }
 
-  /** Once the hierarchy is whole, device classes get their shadow trees. */
+  /** Builds the shadow trees of the device classes once the hierarchy is complete. */
   #finishBuckets(): void {
     try {
       checkHierarchyLimits(this.#map)
@@ -293,9 +293,9 @@ class Parser {
       else if (word === 'min_size') minSize = this.#integer('min_size', 0, 255)
       else if (word === 'max_size') maxSize = this.#integer('max_size', 0, 255)
       else if (word === 'step') steps.push(this.#step())
-      else this.#fail(`'${word}' does not belong into a rule`, at)
+      else this.#fail(`unexpected '${word}' in a rule`, at)
     }
-    if (steps.length === 0) this.#fail('a rule needs steps', line)
+    if (steps.length === 0) this.#fail('a rule must have at least one step', line)
     if (id === undefined) {
       id = map.rules.indexOf(undefined)
       if (id < 0) id = map.rules.length
@@ -324,7 +324,7 @@ class Parser {
     if (setting) return { op: setting[0], arg1: this.#integer(word, 0, 0x7fffffff), arg2: 0 }
     const mode = word === 'choose' || word === 'chooseleaf' ? this.#next("'firstn' or 'indep'") : ''
     const choose = chooseSteps.find(([, name]) => name === `${word} ${mode}`)
-    if (!choose) this.#fail(mode === '' ? `unknown step '${word}'` : `'${mode}' found where 'firstn' or 'indep' should be`, line)
+    if (!choose) this.#fail(mode === '' ? `unknown step '${word}'` : `expected 'firstn' or 'indep', but found '${mode}'`, line)
     const count = this.#integer('a number of items', -0x7fffffff, 0x7fffffff)
     this.#expect('type')
     const typeName = this.#next('a type')
@@ -363,7 +363,7 @@ class Parser {
     const id = this.#integer('a bucket id', -MAX_BUCKETS, -1)
     const bucket: Bucket | undefined = this.#map.bucket(id)
     if (!bucket) this.#fail(`bucket ${id} does not exist`, line)
-    if (args.has(-1 - id)) this.#fail(`bucket ${id} has choose_args already`, line)
+    if (args.has(-1 - id)) this.#fail(`bucket ${id} already has choose_args`, line)
     const size = bucket.items.length
     const weightSet: Float64Array[] = []
     let ids: Int32Array | undefined
@@ -380,7 +380,7 @@ class Parser {
       } else if (word === 'ids') {
         ids = Int32Array.from(this.#list(() => this.#integer('an id', -0x80000000, 0x7fffffff)))
         if (ids.length !== size) this.#fail(`${ids.length} ids for a bucket of ${size} items`, at)
-      } else this.#fail(`'${word}' does not belong into choose_args`, at)
+      } else this.#fail(`unexpected '${word}' in choose_args`, at)
     }
     args.set(-1 - id, { weightSet, ids })
   }
@@ -392,7 +392,10 @@ class Parser {
   }
 }
 
-/** @throws CrushError with the line of the first mistake. */
+/**
+ * Compiles the text form of a CRUSH map, like `crushtool -c`.
+ * @throws CrushError with the line number of the first error.
+ */
 export function compileCrushMap(source: string): CrushMap {
   return new Parser(source).parse()
 }

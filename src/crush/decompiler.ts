@@ -1,4 +1,4 @@
-// The text form of a CRUSH map, exactly as `crushtool -d` of Ceph 16 prints it.
+// The CRUSH map decompiler. Prints the text form exactly as `crushtool -d` of Ceph 16 does.
 import type { CrushMap } from './map.ts'
 import { isValidCrushName } from './map.ts'
 import {
@@ -14,7 +14,7 @@ import {
   WEIGHT_ONE,
 } from './types.ts'
 
-/** Text names of tunables, in the order they are printed; one that has its legacy value is left out. */
+/** The text names of the tunables, in the order in which they are printed. A tunable that has its legacy value is not printed. */
 export const tunableNames: readonly [keyof Tunables, string][] = [
   ['chooseLocalTries', 'choose_local_tries'],
   ['chooseLocalFallbackTries', 'choose_local_fallback_tries'],
@@ -25,7 +25,7 @@ export const tunableNames: readonly [keyof Tunables, string][] = [
   ['strawCalcVersion', 'straw_calc_version'],
   ['allowedBucketAlgs', 'allowed_bucket_algs'],
 ]
-/** Steps that are a name and a number. */
+/** Rule steps that consist of a name and a number. */
 export const settingSteps: readonly [op: number, name: string][] = [
   [RuleOp.setChooseTries, 'set_choose_tries'],
   [RuleOp.setChooseleafTries, 'set_chooseleaf_tries'],
@@ -41,7 +41,7 @@ export const chooseSteps: readonly [op: number, name: string][] = [
   [RuleOp.chooseleafIndep, 'chooseleaf indep'],
 ]
 
-/** "%.3f" of a single-precision quotient: C rounds the exact binary value, ties to even, and so must this. */
+/** Formats a single-precision quotient like C's "%.3f", which rounds the exact binary value with ties to even. */
 function fixed(weight: number): string {
   const value = Math.fround(Math.fround(weight) / WEIGHT_ONE)
   // value * 1000 has at most 24 + 10 significant bits: exact in a double.
@@ -52,6 +52,7 @@ function fixed(weight: number): string {
   return `${Math.floor(rounded / 1000)}.${String(rounded % 1000).padStart(3, '0')}`
 }
 
+/** Returns the text form of a CRUSH map, like `crushtool -d`. */
 export function decompileCrushMap(map: CrushMap): string {
   const out: string[] = ['# begin crush map\n']
   for (const [key, name] of tunableNames) if (map.tunables[key] !== legacyTunables[key]) out.push(`tunable ${name} ${map.tunables[key]}\n`)
@@ -78,7 +79,7 @@ export function decompileCrushMap(map: CrushMap): string {
   return out.join('')
 }
 
-/** Buckets from -1 down, each after the buckets it holds; shadow trees are left out, since they follow from the classes. */
+/** Returns the buckets from id -1 down, children before parents. Shadow trees are omitted because they are derived from the classes. */
 function bottomUp(map: CrushMap): Bucket[] {
   const seen = new Set<number>()
   const order: Bucket[] = []
@@ -135,6 +136,7 @@ function decompileRule(map: CrushMap, id: number, rule: Rule, out: string[]): vo
   out.push('}\n')
 }
 
+/** Returns the text form of a rule step, without the leading "step". */
 export function decompileStep(map: CrushMap, { op, arg1, arg2 }: RuleStep): string {
   if (op === RuleOp.take) {
     const shadowed = map.shadowed(arg1)

@@ -1,6 +1,6 @@
-// Ceph's binary form of a CRUSH map (little endian; CrushWrapper's encoding up to device classes and choose_args).
+// Ceph's binary encoding of a CRUSH map (little endian, as CrushWrapper encodes it, including device classes and choose_args).
 //   magic u32, max_buckets s32, max_rules u32, max_devices s32, buckets, rules, three name maps, tunables, classes, choose_args
-// Decoding checks every count against the bytes that are left before it allocates, and the result for consistency.
+// The decoder checks every count against the remaining bytes before it allocates, and checks the result for consistency.
 import { treeNodeCount } from './bucket.ts'
 import { CrushMap } from './map.ts'
 import {
@@ -20,6 +20,7 @@ import {
 } from './types.ts'
 
 const MAGIC = 0x00010000
+/** Returns true if the bytes begin with the magic number of a binary CRUSH map. */
 export const looksLikeCrushMap = (bytes: Uint8Array): boolean =>
   bytes.length >= 16 && bytes[0] === 0 && bytes[1] === 0 && bytes[2] === 1 && bytes[3] === 0
 
@@ -35,7 +36,7 @@ class Reader {
     return this.#bytes.length - this.#at
   }
   #take(size: number): number {
-    if (this.left < size) throw new CrushError('CRUSH map ends too early')
+    if (this.left < size) throw new CrushError('the CRUSH map is truncated')
     this.#at += size
     return this.#at - size
   }
@@ -56,10 +57,10 @@ class Reader {
     if (BigInt(Number(value)) !== value) throw new CrushError('a choose_args id is out of range')
     return Number(value)
   }
-  /** A count of things that take at least `size` bytes each. */
+  /** Reads a count of elements that occupy at least `size` bytes each. */
   count(size: number, what: string): number {
     const n = this.u32()
-    if (n * size > this.left) throw new CrushError(`CRUSH map: ${n} ${what} do not fit into it`)
+    if (n * size > this.left) throw new CrushError(`the CRUSH map is truncated or corrupt: it is too short for ${n} ${what}`)
     return n
   }
   text(length: number): string {
@@ -68,7 +69,10 @@ class Reader {
   }
 }
 
-/** @throws CrushError for anything but a whole, consistent map. Sections that old encoders did not write get Ceph's legacy values. */
+/**
+ * Decodes a binary CRUSH map. Sections that older encoders did not write get Ceph's legacy values.
+ * @throws CrushError if the map is incomplete or inconsistent.
+ */
 export function decodeCrushMap(bytes: Uint8Array): CrushMap {
   const r = new Reader(bytes)
   if (r.u32() !== MAGIC) throw new CrushError('not a binary CRUSH map (wrong magic)')
@@ -89,7 +93,7 @@ export function decodeCrushMap(bytes: Uint8Array): CrushMap {
   decodeTunables(r, map)
   if (r.left > 0) decodeClasses(r, map)
   if (r.left > 0) decodeChooseArgs(r, map)
-  if (r.left > 0) throw new CrushError(`CRUSH map: ${r.left} bytes too many`)
+  if (r.left > 0) throw new CrushError(`CRUSH map: ${r.left} unexpected bytes at the end`)
   map.finalize()
   return map
 }
@@ -105,7 +109,7 @@ function decodeBucket(r: Reader, index: number): Bucket | undefined {
   const size = r.count(4, 'bucket items')
   if (id !== -1 - index || alg !== marker) throw new CrushError(`CRUSH map: bucket ${-1 - index} is damaged`)
   if (hash !== 0) throw new CrushError(`bucket ${id}: unknown hash ${hash}`)
-  if (type === 0) throw new CrushError(`bucket ${id} has the type of devices`)
+  if (type === 0) throw new CrushError(`bucket ${id} has type 0, which is reserved for devices`)
   const items = new Int32Array(size)
   for (let i = 0; i < size; i++) {
     items[i] = r.s32()
@@ -148,7 +152,7 @@ function decodeRule(r: Reader): Rule | undefined {
   if (r.u32() === 0) return undefined
   const length = r.u32()
   const [ruleset, type, minSize, maxSize] = [r.u8(), r.u8(), r.u8(), r.u8()]
-  if (length * 12 > r.left) throw new CrushError(`CRUSH map: ${length} rule steps do not fit into it`)
+  if (length * 12 > r.left) throw new CrushError(`the CRUSH map is truncated or corrupt: it is too short for ${length} rule steps`)
   const steps: RuleStep[] = []
   for (let i = 0; i < length; i++) steps.push({ op: r.u32(), arg1: r.s32(), arg2: r.s32() })
   const rule = { ruleset, type, minSize, maxSize, steps }
@@ -156,18 +160,19 @@ function decodeRule(r: Reader): Rule | undefined {
   return rule
 }
 
-/** Bounds the work that one placement can cost. */
+/** Validates rule steps, to bound the cost of one placement. */
 export function checkSteps(steps: readonly RuleStep[]): void {
   for (const { op, arg1 } of steps) {
     if (op > RuleOp.setChooseleafStable || op === 5) throw new CrushError(`unknown rule step ${op}`)
     const choose =
       op === RuleOp.chooseFirstn || op === RuleOp.chooseIndep || op === RuleOp.chooseleafFirstn || op === RuleOp.chooseleafIndep
     if (choose && Math.abs(arg1) > MAX_STEP_ITEMS) throw new CrushError(`a rule step cannot choose ${arg1} items`)
-    if (op >= RuleOp.setChooseTries && arg1 > MAX_TRIES) throw new CrushError(`a rule step cannot set ${arg1} (at most ${MAX_TRIES})`)
+    if (op >= RuleOp.setChooseTries && arg1 > MAX_TRIES)
+      throw new CrushError(`the value ${arg1} in a rule step exceeds the maximum of ${MAX_TRIES}`)
   }
 }
 
-/** Some old encoders wrote 64-bit keys: then the length reads as zero and the true one follows. */
+/** Some old encoders wrote 64-bit keys. In that case the length reads as zero and the real length follows. */
 function decodeNames(r: Reader): Map<number, string> {
   const names = new Map<number, string>()
   for (let n = r.count(8, 'names'); n > 0; n--) {
@@ -224,7 +229,7 @@ function decodeChooseArgs(r: Reader, map: CrushMap): void {
       for (let i = 0; i < ids.length; i++) ids[i] = r.s32()
       if (size === undefined) continue
       if (weightSet.some((set) => set.length !== size) || (ids.length > 0 && ids.length !== size))
-        throw new CrushError(`choose_args ${index}: bucket ${-1 - bucketIndex} has ${size} items`)
+        throw new CrushError(`choose_args ${index}: expected ${size} entries for bucket ${-1 - bucketIndex}, one per item`)
       args.set(bucketIndex, { weightSet, ids: ids.length > 0 ? ids : undefined })
     }
     map.chooseArgs.set(index, args)
@@ -274,6 +279,7 @@ class Writer {
 
 const byKey = <V>(map: ReadonlyMap<number, V>): [number, V][] => [...map].sort((a, b) => a[0] - b[0])
 
+/** Encodes a CRUSH map in Ceph's binary format. */
 export function encodeCrushMap(map: CrushMap): Uint8Array {
   const w = new Writer()
   w.u32(MAGIC)

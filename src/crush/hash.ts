@@ -1,9 +1,10 @@
-// Robert Jenkins' 32-bit mix as CRUSH uses it (rjenkins1), and the string hash that names PGs. All results are unsigned 32-bit.
+// CRUSH's hash functions: Robert Jenkins' 32-bit mix (rjenkins1), and the string hash that maps object names to PGs. All results are
+// unsigned 32-bit integers.
 const SEED = 1315423911
 const X = 231232
 const Y = 1232
 
-// One mix works on these three; results stay here until the next call. Integer registers, no allocation.
+// The outputs of `mix`, valid until its next call. Module variables avoid an allocation.
 let ma = 0
 let mb = 0
 let mc = 0
@@ -26,12 +27,14 @@ function mix(a0: number, b0: number, c0: number): void {
   mc = c
 }
 
+/** CRUSH's hash of one 32-bit integer. */
 export function hash32(a: number): number {
   mix(a, X, SEED ^ a)
   mix(Y, a, mc)
   return mc >>> 0
 }
 
+/** CRUSH's hash of two 32-bit integers. */
 export function hash32_2(a: number, b: number): number {
   mix(a, b, SEED ^ a ^ b)
   const a1 = ma
@@ -41,7 +44,7 @@ export function hash32_2(a: number, b: number): number {
   return mc >>> 0
 }
 
-/** The hash behind every straw: the five mixes written out, since placement spends its time here. */
+/** The three-input hash used for every straw draw. The five mixes are inlined because this function dominates placement time. */
 export function hash32_3(a0: number, b0: number, c0: number): number {
   let a = a0 | 0
   let b = b0 | 0
@@ -97,6 +100,7 @@ export function hash32_3(a0: number, b0: number, c0: number): number {
   return h >>> 0
 }
 
+/** CRUSH's hash of four 32-bit integers. */
 export function hash32_4(a: number, b: number, c: number, d: number): number {
   mix(a, b, SEED ^ a ^ b ^ c ^ d)
   const a1 = ma
@@ -113,6 +117,7 @@ export function hash32_4(a: number, b: number, c: number, d: number): number {
   return mc >>> 0
 }
 
+/** CRUSH's hash of five 32-bit integers. */
 export function hash32_5(a: number, b: number, c: number, d: number, e: number): number {
   mix(a, b, SEED ^ a ^ b ^ c ^ d ^ e)
   const a1 = ma
@@ -134,7 +139,7 @@ export function hash32_5(a: number, b: number, c: number, d: number, e: number):
   return mc >>> 0
 }
 
-/** Ceph's string hash (CEPH_STR_HASH_RJENKINS) over bytes: twelve at a time, then the tail with the length in the lowest byte of c. */
+/** Ceph's string hash (CEPH_STR_HASH_RJENKINS). Mixes twelve bytes at a time, then the tail with the length in the lowest byte of c. */
 export function strHashRjenkins(bytes: Uint8Array, length = bytes.length): number {
   let a = 0x9e3779b9
   let b = 0x9e3779b9

@@ -1,15 +1,15 @@
-// The limits of a CRUSH map that a user supplies. Every monitor, OSD and client walks the hierarchy and runs the rules, so their cost is bounded.
+// Limits on user-supplied CRUSH maps. Every monitor, OSD and client walks the hierarchy and runs the rules, so their cost must be bounded.
 import type { CrushMap } from './map.ts'
 import { CrushError, type Rule, RuleOp } from './types.ts'
 
 /** Ceph's own tools assume at most 10 levels. */
 const DEPTH_MAX = 64
-/** Of a tree, in which an item counts once for each path that leads to it. */
+/** The maximum number of items in a tree. An item is counted once for each path that leads to it. */
 const TREE_ITEMS_MAX = 1 << 21
-/** A rule with Ceph's defaults has 51 attempts, and its rule for erasure-coded pools has 500. */
+/** The maximum number of attempts per replica. Ceph's default rule needs 51, and its rule for erasure-coded pools needs 500. */
 const ATTEMPTS_MAX = 1 << 17
 
-/** The hierarchy must have no cycle. @throws CrushError. */
+/** Checks the depth and size of a hierarchy that has no cycles. @throws CrushError. */
 export function checkHierarchyLimits(map: CrushMap): void {
   const measured = new Map<number, { levels: number; items: number }>()
   function measure(id: number, above: number): { levels: number; items: number } {
@@ -28,7 +28,7 @@ export function checkHierarchyLimits(map: CrushMap): void {
   for (const { id } of map.buckets()) measure(id, 0)
 }
 
-/** About how often a rule draws for one replica if every draw fails. The retries for a leaf multiply those for its bucket. */
+/** Estimates the number of draws for one replica if every draw fails. Leaf retries multiply the retries of the enclosing bucket. */
 function attemptsOf({ tunables }: CrushMap, { steps }: Rule): number {
   let tries = tunables.chooseTotalTries + 1
   let leafTries = 0
@@ -48,7 +48,10 @@ function attemptsOf({ tunables }: CrushMap, { steps }: Rule): number {
   return attempts
 }
 
-/** Maps that a cluster has stored are not checked. @throws CrushError. */
+/**
+ * Checks a user-supplied map against the limits on depth, size and retries. Maps that a cluster has already stored are not checked.
+ * @throws CrushError if a limit is exceeded.
+ */
 export function checkCrushLimits(map: CrushMap): void {
   checkHierarchyLimits(map)
   for (const [id, rule] of map.rules.entries()) {
@@ -56,7 +59,7 @@ export function checkCrushLimits(map: CrushMap): void {
     if (attempts <= ATTEMPTS_MAX) continue
     const name = map.ruleNames.get(id) ?? id
     throw new CrushError(
-      `rule '${name}' may need ${attempts} attempts for a replica, and at most ${ATTEMPTS_MAX} are allowed: lower its tries or the tunables`,
+      `rule '${name}' may need ${attempts} attempts per replica, but the limit is ${ATTEMPTS_MAX}; lower the tries in the rule or in the tunables`,
     )
   }
 }

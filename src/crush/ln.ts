@@ -1,6 +1,6 @@
-// CRUSH's fixed-point logarithm. Placement depends on every bit of it, so its two tables are data, not formulas:
-// LH[k] is about 2^48 * log2(1 + k/128) and LL[k] about 2^48 * log2(1 + k/2^15), with the irregular entries that the
-// function has had since it was first deployed. RH[k] is exactly ceil(2^55 / (128 + k)).
+// CRUSH's fixed-point logarithm. Placement depends on every bit, so the two tables are stored as data and not computed.
+// LH[k] is about 2^48 * log2(1 + k/128) and LL[k] about 2^48 * log2(1 + k/2^15). Both include the irregular entries of Ceph's original
+// tables. RH[k] is exactly ceil(2^55 / (128 + k)).
 const LH_HEX = `
 0 2dfca16dde1 5b9e5a170b4 88e68ea899a b5d69bac77e e26fd5c8555 10eb389fa29f 13aa2fdd27f1 1663f6fac913 1918a16e4633 1bc84240adab
 1e72ec117fa5 2118b119b4f3 23b9a32eaa56 2655d3c4f15c 28ed53f307ee 2b803473f7ad 2e0e85a9de04 309857a05e07 331dba0efce1 359ebc5b69d9
@@ -52,10 +52,10 @@ const TWO_24 = 2 ** 24
 const lh = parse(LH_HEX)
 const ll = parse(LL_HEX)
 const rh = lh.map((_, k) => Number((2n ** 55n + BigInt(128 + k) - 1n) / BigInt(128 + k)))
-/** Filled as it is used, with 0 for what is not known yet: to fill it all would take each program 4 ms at its start. */
+/** A lazily filled cache, in which 0 means not yet computed. Filling it eagerly would add 4 ms to every program's startup. */
 const known = new Float64Array(65536)
 
-/** With doubles alone: the one product that needs 66 bits is split in two of at most 42. */
+/** Uses only doubles. The single product that needs 66 bits is split into two of at most 42 bits. */
 function computeNegLn(u: number): number {
   let x = u + 1
   let exponent = 15
@@ -73,5 +73,5 @@ function computeNegLn(u: number): number {
   return known[u]
 }
 
-/** 2^48 - crush_ln(u) for a 16-bit u: the (positive) exponent of straw2's draw, exact in a double since it is at most 2^48. */
+/** Returns 2^48 - crush_ln(u) for a 16-bit u: the positive exponent of a straw2 draw. It is at most 2^48, so it is exact in a double. */
 export const negLn = (u: number): number => known[u] || computeNegLn(u)

@@ -1,5 +1,5 @@
-// CrushMap: the hierarchy, its rules and names. What a map means is here; how it is edited is in builder.ts.
-// A map that an OSDMap holds is never changed: `clone` it, edit the clone. Buckets and rules are shared between clones.
+// CrushMap: the hierarchy, its rules and its names. This file has the queries, and builder.ts has the edits.
+// A map that belongs to an OSDMap is never modified: `clone` it and edit the clone. Clones share buckets and rules.
 import { checkOptions } from '../base/mod.ts'
 import {
   type Bucket,
@@ -15,9 +15,10 @@ import {
 
 /** Separates a bucket's name from its device class in the name of a shadow bucket. */
 const SHADOW = '~'
+/** Returns true if a name consists of letters, digits, '_', '.' and '-'. */
 export const isValidCrushName = (name: string): boolean => /^[A-Za-z0-9_.-]+$/.test(name)
 
-/** Ids of the buckets that hold an item, by device and by -1 - bucket; 0: none does. */
+/** The id of each item's parent bucket, indexed by device id or by -1 - bucket id. 0 means no parent. */
 interface ParentIndex {
   readonly ofDevices: Int32Array
   readonly ofBuckets: Int32Array
@@ -26,7 +27,7 @@ function parentsIn(map: CrushMap): ParentIndex {
   const buckets = [...map.buckets()].filter(({ id }) => !map.isShadow(id))
   const devices = buckets.reduce((most, { items }) => items.reduce((a, b) => Math.max(a, b), most), -1) + 1
   const parents = { ofDevices: new Int32Array(devices), ofBuckets: new Int32Array(map.bucketTable.length) }
-  // The first bucket that holds an item is its parent.
+  // The first bucket that contains an item is its parent.
   for (const { id, items } of buckets.reverse()) {
     for (const item of items) {
       if (item >= 0) parents.ofDevices[item] = id
@@ -36,11 +37,12 @@ function parentsIn(map: CrushMap): ParentIndex {
   return parents
 }
 
+/** A CRUSH map: the hierarchy of buckets (negative ids) and devices (ids from 0), the placement rules, and their names. */
 export class CrushMap {
   tunables: Tunables = { ...optimalTunables }
-  /** By -1 - id. Its length is the map's max_buckets. */
+  /** The buckets, indexed by -1 - id. The length is the map's max_buckets. */
   bucketTable: (Bucket | undefined)[] = []
-  /** By rule id. */
+  /** The rules, indexed by rule id. */
   rules: (Rule | undefined)[] = []
   maxDevices = 0
   typeNames = new Map<number, string>()
@@ -52,7 +54,7 @@ export class CrushMap {
   /** Shadow bucket ids: bucket -> class -> shadow. */
   classBucket = new Map<number, Map<number, number>>()
   chooseArgs = new Map<number, Map<number, ChooseArg>>()
-  /** Found when it is asked for, until a bucket changes. */
+  /** Built on demand and discarded when a bucket changes. */
   #parents: ParentIndex | undefined
 
   clone(): CrushMap {
@@ -75,7 +77,7 @@ export class CrushMap {
   bucket(id: number): Bucket | undefined {
     return id < 0 ? this.bucketTable[-1 - id] : undefined
   }
-  /** In order of falling ids: -1 first. */
+  /** Iterates over the buckets by descending id, starting at -1. */
   *buckets(): IterableIterator<Bucket> {
     for (const bucket of this.bucketTable) if (bucket) yield bucket
   }
@@ -92,7 +94,7 @@ export class CrushMap {
     this.bucketTable[-1 - id] = undefined
     this.#parents = undefined
   }
-  /** The first bucket id from -1 down that nothing has. */
+  /** Returns the first unused bucket id, counting down from -1. */
   freeBucketId(taken?: ReadonlySet<number>): number {
     let id = -1
     while (this.bucket(id) || taken?.has(id)) id--
@@ -141,19 +143,19 @@ export class CrushMap {
   shadowName(id: number, cls: number): string {
     return `${this.itemName(id)}${SHADOW}${this.classNames.get(cls) ?? cls}`
   }
-  /** The bucket and class that a shadow bucket stands for. */
+  /** Returns the original bucket and the class of a shadow bucket. */
   shadowed(id: number): { bucket: number; cls: number } | undefined {
     for (const [bucket, shadows] of this.classBucket) for (const [cls, shadow] of shadows) if (shadow === id) return { bucket, cls }
     return undefined
   }
 
-  /** Every item that some bucket holds. */
+  /** Returns every item that is in a bucket. */
   placedItems(): Set<number> {
     const items = new Set<number>()
     for (const bucket of this.buckets()) for (const item of bucket.items) items.add(item)
     return items
   }
-  /** Buckets that no bucket holds, by rising id. */
+  /** Returns the ids of the buckets that have no parent, in ascending order. Shadow roots are included only if `shadow` is true. */
   roots(options: { shadow?: boolean } = {}): number[] {
     checkOptions(options, { shadow: 'boolean' })
     const held = this.placedItems()
@@ -161,24 +163,24 @@ export class CrushMap {
     for (const { id } of this.buckets()) if (!held.has(id) && (options.shadow || !this.isShadow(id))) roots.push(id)
     return roots.sort((a, b) => a - b)
   }
-  /** The bucket outside the shadow trees that holds the item. */
+  /** Returns the bucket that contains the item, ignoring shadow trees. */
   parentOf(id: number): Bucket | undefined {
     this.#parents ??= parentsIn(this)
     const parent = id >= 0 ? this.#parents.ofDevices[id] : this.#parents.ofBuckets[-1 - id]
     return parent ? this.bucket(parent) : undefined
   }
-  /** Type name -> bucket name, from the item's parent to the root. */
+  /** Returns the item's location (type name to bucket name), from its parent up to the root. */
   locationOf(id: number): Map<string, string> {
     const location = new Map<string, string>()
     for (let at = this.parentOf(id); at; at = this.parentOf(at.id)) location.set(this.typeName(at.type), this.itemName(at.id))
     return location
   }
-  /** The nearest ancestor of that type. */
+  /** Returns the id of the nearest ancestor of the given type. */
   ancestorOfType(id: number, type: number): number | undefined {
     for (let at = this.parentOf(id); at; at = this.parentOf(at.id)) if (at.type === type) return at.id
     return undefined
   }
-  /** Devices below an item, each once. */
+  /** Returns the distinct devices below an item, in ascending order. */
   devicesUnder(id: number): number[] {
     const found = new Set<number>()
     const todo = [id]
@@ -188,29 +190,32 @@ export class CrushMap {
     }
     return [...found].sort((a, b) => a - b)
   }
-  /** An item's weight where it is held; a root's own. 16.16. */
+  /** Returns an item's 16.16 weight in its parent bucket, or the bucket's own weight for a root. */
   itemWeight(id: number): number {
     const parent = this.parentOf(id)
     if (parent) return parent.weights[parent.items.indexOf(id)] as number
     return this.bucket(id)?.weight ?? 0
   }
-  /** Items that a rule takes. */
+  /** Returns the items that a rule's `take` steps refer to. */
   takesOf(rule: Rule): number[] {
     return rule.steps.filter((step) => step.op === 1).map((step) => step.arg1)
   }
 
-  /** The set for a pool: its own, else the default one. */
+  /** Returns a pool's choose_args set, or the default set if the pool has none. */
   chooseArgsFor(index: number): ChooseArgs | undefined {
     return this.chooseArgs.get(index) ?? this.chooseArgs.get(DEFAULT_CHOOSE_ARGS)
   }
 
-  /** Recomputes what follows from the buckets, and checks that the hierarchy is one: no bucket missing, none within itself. */
+  /**
+   * Recomputes `maxDevices` and validates the hierarchy.
+   * @throws CrushError if a referenced bucket is missing or a bucket contains itself.
+   */
   finalize(): void {
     this.maxDevices = 0
     for (const bucket of this.buckets()) {
       for (const item of bucket.items) {
         if (item >= this.maxDevices) this.maxDevices = item + 1
-        if (item < 0 && !this.bucket(item)) throw new CrushError(`bucket ${bucket.id} holds bucket ${item}, which does not exist`)
+        if (item < 0 && !this.bucket(item)) throw new CrushError(`bucket ${bucket.id} contains bucket ${item}, which does not exist`)
       }
     }
     this.#checkAcyclic()
@@ -223,7 +228,7 @@ export class CrushMap {
       const path: { bucket: Bucket; next: number }[] = []
       const enter = (bucket: number): void => {
         if (done.has(bucket)) return
-        if (open.has(bucket)) throw new CrushError(`bucket ${bucket} is inside itself`)
+        if (open.has(bucket)) throw new CrushError(`bucket ${bucket} contains itself`)
         open.add(bucket)
         path.push({ bucket: this.bucket(bucket) as Bucket, next: 0 })
       }

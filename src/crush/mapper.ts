@@ -1,19 +1,19 @@
-// Placement: which devices a rule gives for an input. A pure function of map, rule, input, device weights and choose_args.
-// The scratch arrays below are shared: doRule is synchronous and never re-entered.
+// The CRUSH mapper. Computes the devices that a rule selects, as a pure function of map, rule, input, device weights and choose_args.
+// The scratch arrays below are shared, which is safe because doRule is synchronous and never re-entered.
 import { treeHeight } from './bucket.ts'
 import { hash32_2, hash32_3, hash32_4 } from './hash.ts'
 import { negLn } from './ln.ts'
 import type { CrushMap } from './map.ts'
 import { type Bucket, BucketAlg, type ChooseArg, type ChooseArgs, ITEM_NONE, RuleOp } from './types.ts'
 
-/** By device id, 16.16; a Uint32Array is one. */
+/** 16.16 weights indexed by device id. A Uint32Array satisfies this interface. */
 export interface DeviceWeights {
   readonly length: number
   at(device: number): number | undefined
 }
 
 const UNDEF = 0x7ffffffe
-/** Longest result that may be asked for. */
+/** The maximum number of devices in a result. */
 export const MAX_RESULT = 4096
 
 let scratch: Int32Array[] = [0, 1, 2].map(() => new Int32Array(64))
@@ -23,17 +23,20 @@ let maxDevices = 0
 let chooseArgs: ChooseArgs | undefined
 let observer: Observer | undefined
 
-/** Hears of the choices of a rule as they are made. */
+/** Receives each choice that a rule makes. */
 export interface Observer {
-  /** The rule's next step begins. */
+  /** Called at the start of each rule step. */
   step(): void
-  /** A bucket has drawn an item for a `slot` of the step's result. `position` selects the weights of choose_args; undefined: no weights took part. */
+  /**
+   * Called when a bucket draws an item for a `slot` of the step's result. `position` selects the choose_args weight set, and is undefined
+   * if the draw ignored weights.
+   */
   drew(slot: number, bucket: Bucket, r: number, position: number | undefined, item: number): void
-  /** About the item drawn last. A bucket that a chooseleaf has descended from is judged after its device. */
+  /** Reports the verdict on the last item drawn. In a chooseleaf step, a bucket is reported after its device. */
   judged(verdict: 'chosen' | 'collision' | 'rejected'): void
 }
 
-/** `doRule`, observed. */
+/** Runs `doRule` with an observer. */
 export function observeRule(by: Observer, ...call: Parameters<typeof doRule>): number[] {
   observer = by
   try {
@@ -44,9 +47,10 @@ export function observeRule(by: Observer, ...call: Parameters<typeof doRule>): n
 }
 
 /**
- * The devices that `rule` selects for input `x` (32 bits), at most `numRep`. firstn results may be shorter; indep results have
- * ITEM_NONE in their holes. `deviceWeights` are 16.16 reweights by device id (in = 0x10000, out = 0); a device beyond it is out.
- * `args` is a choose_args set of the map. An unknown rule gives [].
+ * Returns up to `numRep` devices that `rule` selects for the 32-bit input `x`. A firstn result may be shorter. An indep result has
+ * ITEM_NONE in each unfilled position. An unknown rule returns [].
+ * @param deviceWeights 16.16 reweights by device id (0x10000 is in, 0 is out). Devices beyond its length are out.
+ * @param args One of the map's choose_args sets.
  */
 export function doRule(map: CrushMap, rule: number, x: number, numRep: number, deviceWeights: DeviceWeights, args?: ChooseArgs): number[] {
   const steps = map.rules[rule]?.steps
@@ -62,7 +66,7 @@ export function doRule(map: CrushMap, rule: number, x: number, numRep: number, d
   chooseArgs = args
   const { tunables } = map
   const input = x | 0
-  // The counter of total tries is historically one short of the tries it allows.
+  // As in Ceph, choose_total_tries is one less than the number of tries that it allows.
   let tries = tunables.chooseTotalTries + 1
   let leafTries = 0
   let localTries = tunables.chooseLocalTries
@@ -155,7 +159,7 @@ export function doRule(map: CrushMap, rule: number, x: number, numRep: number, d
   return result
 }
 
-/** Replicas: as many distinct items as can be found, without holes. `out` and `leaves` are used from `base` on. */
+/** Selection for replicas: finds as many distinct items as possible, without gaps. `out` and `leaves` are used from index `base`. */
 function chooseFirstn(
   from: Bucket,
   x: number,
@@ -164,7 +168,7 @@ function chooseFirstn(
   out: Int32Array,
   base: number,
   start: number,
-  room: number,
+  capacity: number,
   tries: number,
   leafTries: number,
   localTries: number,
@@ -176,7 +180,7 @@ function chooseFirstn(
   parentR: number,
 ): number {
   let outPos = start
-  let count = room
+  let count = capacity
   for (let rep = stable ? 0 : outPos; rep < numRep && count > 0; rep++) {
     let failed = 0
     let item = 0
@@ -256,7 +260,9 @@ function chooseFirstn(
   return outPos
 }
 
-/** Erasure-coded shards: each position chooses on its own, so that one failure moves one shard; what cannot be filled is a hole. */
+/**
+ * Selection for erasure-coded shards: each position is chosen independently, so one failure moves one shard. Unfilled positions are holes.
+ */
 function chooseIndep(
   from: Bucket,
   x: number,
@@ -285,7 +291,7 @@ function chooseIndep(
       for (;;) {
         const inSize = within.items.length
         if (inSize === 0) break
-        // A uniform bucket whose size the count divides would draw the same items again and again.
+        // A uniform bucket whose size is a multiple of numRep would otherwise draw the same items repeatedly.
         const step = within.alg === BucketAlg.uniform && inSize % numRep === 0 ? numRep + 1 : numRep
         const r = (rep + parentR + step * failed) | 0
         const item = chooseItem(within, x, r, start)
@@ -359,9 +365,9 @@ function chooseItem(bucket: Bucket, x: number, r: number, position: number): num
 }
 
 /**
- * Each item draws ln(hash)/weight; the greatest wins, the first among equals. Here with the sign turned: the least of floor(n/weight).
- * n is below 2^49 and the quotient's distance to the next integer at least 1/weight, so a double division and floor are exact;
- * and since `best` is an integer, q < best just when floor(q) < best.
+ * Each item draws ln(hash)/weight. The greatest draw wins, and the first item wins a tie. This code negates the draw and picks the smallest
+ * floor(n/weight). n is below 2^49 and the quotient is at least 1/weight from the next integer, so a double division followed by floor is
+ * exact. Because `best` is an integer, q < best if and only if floor(q) < best.
  */
 function chooseStraw2(bucket: Bucket, x: number, r: number, position: number): number {
   const items = bucket.items
@@ -402,7 +408,7 @@ function chooseStraw(bucket: Bucket, x: number, r: number): number {
   return items[high] as number
 }
 
-/** The r-th item of a permutation of the bucket that x and the bucket's id decide; only its beginning is worked out. */
+/** Returns the r-th item of the permutation determined by x and the bucket id. Only the required prefix of the permutation is computed. */
 function choosePerm(bucket: Bucket, x: number, r: number): number {
   const { items, id } = bucket
   const size = items.length

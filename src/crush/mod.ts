@@ -1,4 +1,4 @@
-// CRUSH: placement bit for bit as Ceph's. Pure: no I/O, no time, no randomness.
+// CRUSH placement, bit-for-bit compatible with Ceph. The module is pure: it uses no I/O, clock or randomness.
 export * from './bucket.ts'
 export * from './builder.ts'
 export { compileCrushMap } from './compiler.ts'

@@ -1,4 +1,4 @@
-// x ** y rounded correctly to a double. Engines' own pow may be off in the last bit, and straw lengths are placement.
+// A correctly rounded x ** y. An engine's built-in pow may be wrong in the last bit, which would change straw lengths and so placement.
 const BITS = 160n
 const ONE = 1n << BITS
 const LN2 = lnNear(2n * ONE)

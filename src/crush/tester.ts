@@ -1,18 +1,19 @@
-// `crushtool --test`: works out mappings and prints them, line by line as crushtool does.
+// The implementation of `crushtool --test`. Computes mappings and prints them in crushtool's format.
 import { checkOptions, type OptionTypes } from '../base/mod.ts'
 import type { CrushMap } from './map.ts'
 import { doRule } from './mapper.ts'
 import { CrushError, ITEM_NONE, RuleOp, WEIGHT_ONE } from './types.ts'
 
+/** The options of a placement test: maps each input from `minX` to `maxX` to `numRep` devices with the rule whose id is `rule`. */
 export interface TestOptions {
   readonly map: CrushMap
   readonly rule: number
   readonly numRep: number
   readonly minX: number
   readonly maxX: number
-  /** Reweights by device, 0..1; devices not named have 1. */
+  /** Reweights from 0 to 1, by device id. Unlisted devices have weight 1. */
   readonly weights?: ReadonlyMap<number, number>
-  /** choose_args set; crushtool takes 0. */
+  /** The id of the choose_args set. Defaults to 0, as in crushtool. */
   readonly chooseArgs?: number
 }
 const TEST_OPTIONS: OptionTypes<TestOptions> = {
@@ -25,7 +26,7 @@ const TEST_OPTIONS: OptionTypes<TestOptions> = {
   chooseArgs: 'number',
 }
 
-/** The device weights of a test: 1 for each device in the hierarchy, unless named otherwise; clamped to 0..1. */
+/** Returns the 16.16 device weights for a test. Each device in the hierarchy has weight 1 unless `named` overrides it (clamped to 0..1). */
 export function testWeights(map: CrushMap, named: ReadonlyMap<number, number> = new Map()): Uint32Array {
   const weights = new Uint32Array(map.maxDevices)
   for (const item of map.placedItems()) if (item >= 0) weights[item] = WEIGHT_ONE
@@ -36,12 +37,16 @@ export function testWeights(map: CrushMap, named: ReadonlyMap<number, number> = 
   return weights
 }
 
+/** The devices that a rule selects for the input `x`. */
 export interface Mapping {
   readonly x: number
   readonly osds: number[]
 }
 
-/** Each input's placement; none at all, as with crushtool, when no device has weight. @throws CrushError when there is no such rule. */
+/**
+ * Yields the placement of each input from `minX` to `maxX`. Like crushtool, yields nothing if no device has a weight.
+ * @throws CrushError ENOENT if the rule does not exist.
+ */
 export function* mappings(options: TestOptions): Generator<Mapping> {
   checkOptions(options, TEST_OPTIONS)
   const { map, rule, numRep, minX, maxX } = options
@@ -52,7 +57,9 @@ export function* mappings(options: TestOptions): Generator<Mapping> {
   for (let x = minX; x <= maxX; x++) yield { x, osds: doRule(map, rule, x, numRep, weights, args) }
 }
 
+/** Formats a mapping as one line of `crushtool --test --show-mappings`. */
 export const mappingLine = (rule: number, { x, osds }: Mapping): string => `CRUSH rule ${rule} x ${x} [${osds.join(',')}]`
+/** Returns true if a result has a hole or does not have `numRep` devices. */
 export const isBadMapping = (osds: readonly number[], numRep: number): boolean => osds.length !== numRep || osds.includes(ITEM_NONE)
 
 /** The lines of `crushtool --test --show-mappings`. */
@@ -61,15 +68,16 @@ export function* showMappings(options: TestOptions): Generator<string> {
   for (const mapping of mappings(options)) yield mappingLine(options.rule, mapping)
 }
 
+/** The result of a `StatisticsCollector`. */
 export interface RuleStatistics {
-  /** Mappings by how many devices they have; a hole does not count. */
+  /** The number of mappings by result size. Holes are not counted in the size. */
   readonly bySize: ReadonlyMap<number, number>
-  /** Per device: how often it was chosen, and how often its share of the weight lets expect. */
+  /** The number of times each device was chosen. `expected` is the number predicted by its share of the weight. */
   readonly stored: Uint32Array
   readonly expected: Float32Array
 }
 
-/** Gathers what `--show-statistics` and `--show-utilization` print; feed it every mapping. */
+/** Collects the statistics that `--show-statistics` and `--show-utilization` print. Call `add` with every mapping. */
 export class StatisticsCollector {
   readonly #options: TestOptions
   readonly #bySize = new Map<number, number>()

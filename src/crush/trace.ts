@@ -1,28 +1,30 @@
-// Traces a rule: every descent through the tree that the mapper makes for one input, with each bucket's draw and what became of it.
+// Rule tracing. Records every descent that the mapper makes for one input, with each bucket's draw and the outcome.
 import { hash32_3 } from './hash.ts'
 import { negLn } from './ln.ts'
 import { type doRule, type Observer, observeRule } from './mapper.ts'
 import { type Bucket, BucketAlg, type ChooseArgs } from './types.ts'
 
+/** One bucket's choice of an item. */
 export interface Draw {
   readonly bucket: Bucket
-  /** The number that makes this draw differ from the bucket's others for the same input. */
+  /** The number that distinguishes this draw from the bucket's other draws for the same input. */
   readonly r: number
   readonly winner: number
-  /** Of a straw2 bucket: each item's straw, from 0 to 1. The longest wins. */
+  /** For a straw2 bucket, returns each item's straw length from 0 to 1. The longest straw wins. */
   straws(): number[] | undefined
 }
+/** One attempt to fill a position in the result: the draws from the starting bucket downwards. */
 export interface Descent {
   /** Index of the rule's step. */
   readonly step: number
-  /** The place in that step's result that is to be filled. */
+  /** The position in the step's result that this descent tries to fill. */
   readonly slot: number
   readonly draws: Draw[]
-  /** About the last winner. collision: an earlier descent has it. rejected: a device that is out, or nothing that the step can use. */
+  /** The verdict on the last winner. 'collision': an earlier descent chose it. 'rejected': it is out, or the step cannot use it. */
   verdict: Parameters<Observer['judged']>[0]
 }
 
-/** Takes what `doRule` takes, and gives its result too. */
+/** Runs `doRule` with the same arguments, and returns its result together with the descents that produced it. */
 export function traceRule(...call: Parameters<typeof doRule>): { result: number[]; descents: Descent[] } {
   const [, , x, , , args] = call
   const descents: Descent[] = []
@@ -51,7 +53,7 @@ export function traceRule(...call: Parameters<typeof doRule>): { result: number[
 /** `negLn` is -log2 in these units. */
 const LOG_ONE = 2 ** 44
 
-/** The mapper compares ln(u) / weight. u ^ (mean weight / weight) has the same order, and can be drawn. */
+/** The mapper compares ln(u) / weight. u ^ (mean weight / weight) has the same order and is suitable for display. */
 function strawsOf(bucket: Bucket, x: number, r: number, position: number | undefined, args: ChooseArgs | undefined): number[] | undefined {
   if (bucket.alg !== BucketAlg.straw2 || position === undefined) return undefined
   const { weightSet = [], ids = bucket.items } = args?.get(-1 - bucket.id) ?? {}

@@ -1,13 +1,14 @@
-// The blocklist: clients and daemons that may no longer act. entries are instance addresses, HOST:PORT/NONCE. A client has no port and often does not
-// know the host that others see, so an instance is found by its nonce; host 0.0.0.0 (or ::) on either side stands for any. Nonce 0 with port 0 fences a
-// whole host; "cidr:ADDRESS:0/BITS" a network, as far as hosts are known.
+// The blocklist of fenced clients and daemons. An entry is an instance address, HOST:PORT/NONCE. A client has no port and often does not
+// know which address its peers see, so instances are matched by nonce. The host 0.0.0.0 (or ::) on either side matches any host. Nonce 0
+// with port 0 fences a whole host. "cidr:ADDRESS:0/BITS" fences a network, but only matches instances whose host is known.
 import { isInNetwork, type NetworkRange, parseNetwork } from '../base/mod.ts'
 import type { MapAddr } from './types.ts'
 
+/** The host that matches any host in the blocklist. */
 export const ANY_HOST = '0.0.0.0'
 const isAny = (host: string): boolean => host === ANY_HOST || host === '::' || host === ''
 
-/** The text form of an instance address; undefined when it is none. */
+/** Parses an instance address (HOST:PORT/NONCE). Returns undefined if the text is invalid. */
 export function parseInstance(text: string): MapAddr | undefined {
   const found = /^(?:\[([0-9a-fA-F:.]+)\]|([^\s:/[\]]+))(?::(\d{1,5}))?(?:\/(\d{1,10}))?$/.exec(text)
   if (!found) return undefined
@@ -15,13 +16,15 @@ export function parseInstance(text: string): MapAddr | undefined {
   if (port > 0xffff || nonce > 0xffff_ffff) return undefined
   return { host: (found[1] ?? found[2]) as string, port, nonce }
 }
+/** Formats an instance address as HOST:PORT/NONCE. */
 export const instanceString = ({ host, port, nonce }: MapAddr): string => `${host.includes(':') ? `[${host}]` : host}:${port}/${nonce}`
-/** Whether an entry fences anybody at all. */
+/** Returns true if a blocklist entry with this address would match a client instance or a host. */
 export const isFenceable = ({ host, port, nonce }: MapAddr): boolean => nonce !== 0 || (port === 0 && !isAny(host))
 
 const RANGE = 'cidr:'
+/** Returns true if a blocklist entry is a network range. */
 export const isRange = (entry: string): boolean => entry.startsWith(RANGE)
-/** The entry of a network, from "ADDRESS/BITS". */
+/** Converts "ADDRESS/BITS" to the blocklist entry for that network. */
 export const rangeString = (network: string): string => `${RANGE}${network.replace('/', ':0/')}`
 const parseRange = (entry: string): NetworkRange | undefined => parseNetwork(entry.slice(RANGE.length).replace(':0/', '/'))
 
@@ -47,7 +50,7 @@ class BlocklistIndex {
   }
 }
 
-/** Epochs that do not change the blocklist share its map, and so its index. */
+/** Epochs that do not change the blocklist share the same Map object, and therefore its index. */
 const indexes = new WeakMap<ReadonlyMap<string, number>, BlocklistIndex>()
 export function blocklistHas(blocklist: ReadonlyMap<string, number>, instance: MapAddr): boolean {
   if (blocklist.size === 0) return false

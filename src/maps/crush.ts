@@ -1,4 +1,4 @@
-// The part of the CRUSH room that the cluster map's users need: to read, edit and encode the CRUSH map in it.
+// The part of the CRUSH module that users of the OSDMap need to read, edit and encode its CRUSH map.
 export {
   addBucket,
   addSimpleRule,

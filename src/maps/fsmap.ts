@@ -1,8 +1,9 @@
-// FSMap: the file systems with their pools and ranks, and every MDS daemon that the monitors know, at one epoch. Immutable; edits make copies.
+// FSMap: the file systems with their pools and ranks, and all registered MDS daemons, at one epoch. It is immutable, so edits create
+// copies.
 import { pb } from '../../proto/mod.ts'
 import type { MapAddr } from './types.ts'
 
-/** Ceph's words for what an MDS does. */
+/** The state of an MDS, using Ceph's names. */
 export type MdsState =
   | 'up:boot'
   | 'up:standby'
@@ -16,29 +17,31 @@ export type MdsState =
   | 'down:damaged'
   | 'down:dne'
 
+/** An MDS daemon in the FSMap. */
 export interface MdsInfo {
-  /** "a" of mds.a */
+  /** The daemon's id: "a" for mds.a. */
   readonly name: string
-  /** Names this life of the daemon for ever. */
+  /** The global id of this process instance. It is never reused. */
   readonly gid: number
   readonly addr: MapAddr | undefined
-  /** The instance of its own librados client, as the OSDMap's blocklist names it. */
+  /** The instance address of the daemon's librados client, in the form that the OSDMap's blocklist uses. */
   readonly radosAddr: string
   readonly state: MdsState
-  /** -1: none. */
+  /** The rank that the daemon holds, or -1. */
   readonly rank: number
-  /** Whose rank it holds; 0: none. */
+  /** The id of the file system whose rank the daemon holds, or 0. */
   readonly fscid: number
-  /** Grows with each holder of the rank; 0 without one. */
+  /** Increases with each new holder of the rank. 0 if the daemon holds no rank. */
   readonly incarnation: number
   readonly stateSeq: number
   readonly bootMs: number
-  /** Since when it has been silent, and nobody could take over; 0: it is heard. */
+  /** The time at which the daemon was marked laggy (silent, with no standby to replace it). 0 if it is responsive. */
   readonly laggySinceMs: number
-  /** Its own complaints, "CODE: text". */
+  /** The health warnings that the daemon reports, each as "CODE: text". */
   readonly health: readonly string[]
 }
 
+/** A file system in the FSMap. */
 export interface MdsMap {
   readonly fscid: number
   readonly name: string
@@ -56,9 +59,9 @@ export interface MdsMap {
   readonly damaged: readonly number[]
   readonly stopped: readonly number[]
   readonly isJoinable: boolean
-  /** A new holder of a rank reads nothing before it has this OSDMap: its predecessor is blocklisted in it. */
+  /** The OSDMap epoch that blocklists the previous holder of the rank. A new holder must have this epoch before it reads anything. */
   readonly lastFailureOsdEpoch: number
-  /** Holders that rank 0 has had. */
+  /** The number of daemons that have held rank 0. */
   readonly incarnations: number
   readonly options: Readonly<Record<string, string>>
 }
@@ -74,11 +77,12 @@ interface FsMapFields {
 
 const NOT_JOINABLE = 1
 
+/** The file systems and MDS daemons of a cluster at one epoch. Immutable. */
 export class FSMap implements FsMapFields {
   readonly fsid: string
   readonly epoch: number
   readonly modifiedMs: number
-  /** Ids are never used again; 1 while there has been no file system. */
+  /** The id for the next file system, starting at 1. Ids are never reused. */
   readonly nextFscid: number
   readonly filesystems: readonly MdsMap[]
   readonly daemons: readonly MdsInfo[]
@@ -104,11 +108,11 @@ export class FSMap implements FsMapFields {
   daemonByName(name: string): MdsInfo | undefined {
     return this.daemons.find((mds) => mds.name === name)
   }
-  /** Who holds a rank, whatever state it is in. */
+  /** Returns the daemon that holds a rank, in any state. */
   holder(fscid: number, rank = 0): MdsInfo | undefined {
     return this.daemons.find((mds) => mds.fscid === fscid && mds.rank === rank)
   }
-  /** Holders of a file system's ranks, by rank. */
+  /** Returns the daemons that hold a file system's ranks, sorted by rank. */
   holders(fscid: number): MdsInfo[] {
     return this.daemons.filter((mds) => mds.fscid === fscid && mds.rank >= 0).sort((a, b) => a.rank - b.rank)
   }

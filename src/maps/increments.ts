@@ -1,4 +1,4 @@
-// The parts of an OSDMap after an increment. A part that it does not change is the same object as before.
+// Helpers that apply an incremental to each part of an OSDMap. An unchanged part is returned as the same object.
 import type { pb } from '../../proto/mod.ts'
 import type { PgId } from '../base/mod.ts'
 import { MAX_DEVICES } from '../crush/mod.ts'
@@ -55,7 +55,7 @@ export function without<V>(old: ReadonlyMap<number, V>, pgs: readonly pb.PgId.$P
   return next
 }
 
-/** Entries set or (undefined) removed; those of pools that are gone go too. */
+/** Sets entries, or removes those whose value is undefined. Also removes the entries of deleted pools. */
 export function withEdits<V, E>(
   old: ReadonlyMap<number, V>,
   entries: readonly E[] | null | undefined,

@@ -1,4 +1,4 @@
-// Cluster maps: where everything is, at one epoch. Pure.
+// The cluster maps: OSDMap, MonMap and FSMap. Each describes the cluster at one epoch. The module is pure.
 export { ANY_HOST, instanceString, isFenceable, isRange, parseInstance, rangeString } from './blocklist.ts'
 export * from './crush.ts'
 export * from './deprecated.ts'

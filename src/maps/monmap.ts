@@ -2,6 +2,7 @@
 import { pb } from '../../proto/mod.ts'
 import { badMap, type MapAddr } from './types.ts'
 
+/** A monitor in the MonMap. */
 export interface MonInfo {
   readonly name: string
   readonly addr: MapAddr
@@ -11,12 +12,13 @@ export interface MonInfo {
 }
 const MAX_MONS = 255
 
+/** The monitors of a cluster at one epoch. Immutable. */
 export class MonMap {
   readonly fsid: string
   readonly epoch: number
   readonly createdMs: number
   readonly modifiedMs: number
-  /** By rank. */
+  /** The monitors, sorted by rank. */
   readonly mons: readonly MonInfo[]
 
   constructor(fields: { fsid: string; epoch: number; createdMs?: number; modifiedMs?: number; mons: readonly Omit<MonInfo, 'rank'>[] }) {
@@ -26,7 +28,7 @@ export class MonMap {
     this.modifiedMs = fields.modifiedMs ?? 0
     if (fields.mons.length > MAX_MONS) throw badMap(`${fields.mons.length} monitors`)
     this.mons = fields.mons.map(({ name, addr, grpcAddr }, rank) => ({ name, addr, grpcAddr, rank }))
-    if (new Set(this.mons.map((mon) => mon.name)).size !== this.mons.length) throw badMap('two monitors of one name')
+    if (new Set(this.mons.map((mon) => mon.name)).size !== this.mons.length) throw badMap('two monitors have the same name')
   }
 
   get size(): number {
@@ -45,12 +47,12 @@ export class MonMap {
     return this.mons.findIndex((mon) => mon.name === name)
   }
 
-  /** The next epoch with other monitors. */
+  /** Returns the next epoch with a different list of monitors. */
   withMons(mons: readonly Omit<MonInfo, 'rank'>[], modifiedMs: number): MonMap {
     return new MonMap({ fsid: this.fsid, epoch: this.epoch + 1, createdMs: this.createdMs, modifiedMs, mons })
   }
 
-  /** @throws SepiolaError EINVAL for a map that cannot be. */
+  /** Builds a map from its protobuf form. @throws SepiolaError EINVAL if the map is invalid. */
   static fromPb(from: pb.MonMap.$Properties): MonMap {
     const m = new pb.MonMap(from)
     const mons = [...m.mons].sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0))
@@ -63,7 +65,7 @@ export class MonMap {
       modifiedMs: m.modifiedMs,
       mons: mons.map((mon) => {
         const at = addr(mon.addr)
-        if (!mon.name || !at) throw badMap('a monitor without name or address')
+        if (!mon.name || !at) throw badMap('a monitor has no name or no address')
         return { name: mon.name, addr: at, grpcAddr: addr(mon.grpcAddr) }
       }),
     })

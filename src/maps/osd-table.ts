@@ -1,21 +1,21 @@
-// OSDs by id. The next epoch copies the few nodes above what it changes and shares the rest, so that a client's work for an OSD that goes down
-// grows with the logarithm of the cluster's size.
+// A persistent table of OSDs by id. The next epoch copies only the nodes above a changed OSD and shares the rest, so a client's cost for
+// one OSD going down is logarithmic in the cluster size.
 import type { OsdInfo } from './types.ts'
 
 const BITS = 5
 const WIDTH = 1 << BITS
 const MASK = WIDTH - 1
 
-/** OSDs at the lowest level, else nodes; nothing where there is no OSD below. */
+/** An OSD at the lowest level, otherwise a node. Undefined if the subtree has no OSDs. */
 type Entry = Node | OsdInfo | undefined
 type Node = readonly Entry[]
 const EMPTY: Node = new Array<undefined>(WIDTH).fill(undefined)
 
-/** Ids from 0 up to `length`. */
+/** An immutable table for the ids from 0 to `length` - 1. */
 export class OsdTable {
   readonly length: number
   readonly #root: Node
-  /** Bits of an id below those that choose among the root's entries. */
+  /** The number of low id bits below the bits that index the root. */
   readonly #shift: number
 
   private constructor(length: number, root: Node, shift: number) {
@@ -35,12 +35,14 @@ export class OsdTable {
     return node[id & MASK] as OsdInfo | undefined
   }
 
-  /** @param changes each below `length`; undefined takes an OSD away, as a smaller length does. */
+  /**
+   * Returns an updated table. Each id in `changes` must be below `length`. An undefined value removes an OSD, as does a smaller `length`.
+   */
   with(length: number, changes: Iterable<readonly [id: number, osd: OsdInfo | undefined]>): OsdTable {
     let root = this.#root
     let shift = this.#shift
     for (; length > WIDTH << shift; shift += BITS) root = root === EMPTY ? EMPTY : [root, ...EMPTY.slice(1)]
-    // Nodes made here are nobody else's yet.
+    // Nodes created in this call are not shared yet, so they can be modified in place.
     const own = new Set<Node>()
     const set = (id: number, osd: OsdInfo | undefined): void => {
       root = replaced(root, shift, id, osd, own)
@@ -50,14 +52,14 @@ export class OsdTable {
     return new OsdTable(length, root, shift)
   }
 
-  /** By id. */
+  /** Returns all OSDs, sorted by id. */
   all(): OsdInfo[] {
     const osds: OsdInfo[] = []
     collect(this.#root, this.#shift, osds)
     return osds
   }
 
-  /** Ids whose OSD is another object than in `other`, or there in one of them only. */
+  /** Returns the ids whose entry is a different object in `other`, or exists in only one table. */
   changedFrom(other: OsdTable): number[] {
     const changed: number[] = []
     if (this.#shift === other.#shift) differences(this.#root, other.#root, this.#shift, 0, changed)

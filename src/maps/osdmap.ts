@@ -1,5 +1,6 @@
-// OSDMap: pools, OSDs and CRUSH at one epoch, and where each PG lives. Immutable: `apply` makes the next epoch and shares what stays.
-// The rules from raw to acting are Ceph's: crush -> upmap -> up -> primary affinity -> pg_temp / primary_temp.
+// OSDMap: the pools, OSDs, CRUSH map and PG placement at one epoch. It is immutable: `apply` returns the next epoch, sharing unchanged
+// parts.
+// The steps from the raw set to the acting set are Ceph's: crush -> upmap -> up -> primary affinity -> pg_temp / primary_temp.
 
 import { pb } from '../../proto/mod.ts'
 import type { Epoch, PgId } from '../base/mod.ts'
@@ -28,7 +29,7 @@ import {
 
 type PbMap = pb.OsdMap.$Properties
 
-/** Everything a map is made of; what an epoch does not change is the previous one's own object. */
+/** The fields of a map. A field that an epoch does not change is the same object as in the previous epoch. */
 interface OsdMapFields {
   readonly epoch: Epoch
   readonly fsid: string
@@ -37,7 +38,7 @@ interface OsdMapFields {
   readonly flags: number
   readonly pools: ReadonlyMap<number, Pool>
   readonly poolMax: number
-  /** As long as max_osd. */
+  /** Its length is max_osd. */
   readonly osdTable: OsdTable
   readonly crush: CrushMap
   readonly crushBytes: Uint8Array
@@ -56,9 +57,10 @@ interface OsdMapFields {
 
 const NONE: UpActing = { up: [], upPrimary: -1, acting: [], actingPrimary: -1 }
 
+/** The pools, OSDs and CRUSH map of a cluster at one epoch. Immutable. Maps objects to PGs, and PGs to OSDs. */
 export class OSDMap {
   readonly #parts: OsdMapFields
-  /** What CRUSH answers, by PG: shared with the next epoch as long as crush, pools and weights stay. */
+  /** Cached CRUSH results by PG. Shared with the next epoch if the CRUSH map, pools and weights are unchanged. */
   readonly #raw: Map<number, readonly number[]>
   readonly #placed: Map<number, UpActing>
   readonly #byName = new Map<string, Pool>()
@@ -89,7 +91,7 @@ export class OSDMap {
   get pools(): ReadonlyMap<number, Pool> {
     return this.#parts.pools
   }
-  /** The highest pool id ever given. */
+  /** The highest pool id ever assigned. */
   get poolMax(): number {
     return this.#parts.poolMax
   }
@@ -105,7 +107,7 @@ export class OSDMap {
   get crushVersion(): number {
     return this.#parts.crushVersion
   }
-  /** By pgKey. */
+  /** The pg_temp mappings, keyed by `pgKey`. */
   get pgTemp(): ReadonlyMap<number, readonly number[]> {
     return this.#parts.pgTemp
   }
@@ -118,11 +120,11 @@ export class OSDMap {
   get pgUpmapItems(): ReadonlyMap<number, readonly (readonly [number, number])[]> {
     return this.#parts.pgUpmapItems
   }
-  /** Address text -> until when, ms. */
+  /** Maps each blocklisted address to its expiry time, in milliseconds since 1970. */
   get blocklist(): ReadonlyMap<string, number> {
     return this.#parts.blocklist
   }
-  /** 0..1. */
+  /** The fraction of an OSD's capacity, from 0 to 1, at which it is marked full. */
   get fullRatio(): number {
     return this.#parts.fullRatio
   }
@@ -132,7 +134,7 @@ export class OSDMap {
   get nearfullRatio(): number {
     return this.#parts.nearfullRatio
   }
-  /** The oldest release of Ceph whose clients must be served. librbd chooses its format of clones by it. */
+  /** The oldest Ceph release whose clients must be supported. librbd uses it to choose the clone format. */
   get minCompatClient(): number {
     return this.#parts.minCompatClient ?? LUMINOUS
   }
@@ -146,16 +148,16 @@ export class OSDMap {
   poolByName(name: string): Pool | undefined {
     return this.#byName.get(name)
   }
-  /** An OSD that exists. */
+  /** Returns the OSD with this id, or undefined if it does not exist. */
   osd(id: number): OsdInfo | undefined {
     const osd = this.#parts.osdTable.get(id)
     return osd?.exists ? osd : undefined
   }
-  /** OSDs that exist, by id. */
+  /** The existing OSDs, sorted by id. */
   get osds(): OsdInfo[] {
     return this.#parts.osdTable.all().filter((osd) => osd.exists)
   }
-  /** OSDs that an earlier map, or any other, tells otherwise or not at all. */
+  /** Returns the ids of the OSDs whose entries differ between this map and `other`, including added and removed OSDs. */
   osdsChangedSince(other: OSDMap): number[] {
     return this.#parts.osdTable.changedFrom(other.#parts.osdTable)
   }
@@ -171,14 +173,14 @@ export class OSDMap {
   isIn(id: number): boolean {
     return this.weight(id) !== 0
   }
-  /** 16.16 reweight; 0 for one that does not exist. */
+  /** Returns an OSD's 16.16 reweight, or 0 if it does not exist. */
   weight(id: number): number {
     return this.osd(id)?.weight ?? 0
   }
   addrOf(id: number): MapAddr | undefined {
     return this.osd(id)?.addr
   }
-  /** Whether an instance is fenced off; host 0.0.0.0 when it is not known. */
+  /** Returns true if an instance is blocklisted. Pass the host 0.0.0.0 if the instance's host is unknown. */
   isBlocklisted(addr: MapAddr | string): boolean {
     const instance = typeof addr === 'string' ? parseInstance(addr) : addr
     return instance !== undefined && blocklistHas(this.#parts.blocklist, instance)
@@ -187,7 +189,7 @@ export class OSDMap {
   objectHash(name: string, namespace = '', key = ''): number {
     return objectHash(name, namespace, key)
   }
-  /** The PG of an object; undefined when there is no such pool. */
+  /** Returns the PG of an object, or undefined if the pool does not exist. */
   objectToPg(poolId: number, object: { name: string; namespace?: string; key?: string }): PgId | undefined {
     const pool = this.pools.get(poolId)
     return pool && this.hashToPg(pool, objectHash(object.name, object.namespace, object.key))
@@ -200,13 +202,13 @@ export class OSDMap {
     for (let seed = 0; seed < (pool?.pgNum ?? 0); seed++) yield { pool: poolId, seed }
   }
 
-  /** What CRUSH alone says, without OSDs that do not exist; holes (ITEM_NONE) for erasure-coded pools only. */
+  /** Returns the raw CRUSH result without nonexistent OSDs. In an erasure-coded pool they leave holes (ITEM_NONE). */
   pgToRaw(pg: PgId): readonly number[] {
     const pool = this.pools.get(pg.pool)
     return pool && pg.seed < pool.pgNum ? this.#rawOf(pool, pg.seed) : []
   }
 
-  /** Where a PG lives at this epoch. Nobody, for a PG that the pool does not have. Cached. */
+  /** Returns a PG's up and acting sets at this epoch. The sets are empty if the PG does not exist. Results are cached. */
   pgToUpActing(pg: PgId): UpActing {
     const key = pgKey(pg.pool, pg.seed)
     const known = this.#placed.get(key)
@@ -218,13 +220,13 @@ export class OSDMap {
     return placed
   }
 
-  /** What CRUSH is asked about a PG: the arguments of `doRule` and `traceRule`. */
+  /** Returns the arguments of `doRule` and `traceRule` for a PG. */
   crushCall(pool: Pool, seed: number): Parameters<typeof doRule> {
     const { crush } = this.#parts
     const weights = { length: this.maxOsd, at: (id: number) => this.weight(id) }
     return [crush, pool.crushRule, placementSeed(pool, seed), pool.size, weights, crush.chooseArgsFor(pool.id)]
   }
-  /** What CRUSH and the upmaps say, whether those OSDs are up or not. */
+  /** Returns the CRUSH result with upmaps applied, including OSDs that are down. */
   pgToUpmapped(pg: PgId): readonly number[] {
     return this.#upmapped(this.pgToRaw(pg), pgKey(pg.pool, pg.seed))
   }
@@ -248,13 +250,13 @@ export class OSDMap {
     const acting = canShift(pool) ? temp.filter((id) => this.isUp(id)) : temp.map((id) => (this.isUp(id) ? id : ITEM_NONE))
     const members = acting.length === 0 ? up : acting
     const wantedPrimary = this.#parts.primaryTemp.get(key)
-    // One that is not there to serve is no primary, whatever the map asks for.
+    // primary_temp is ignored unless that OSD is in the acting set.
     const tempPrimary = wantedPrimary !== undefined && members.includes(wantedPrimary) ? wantedPrimary : undefined
     const primary = acting.length === 0 ? upPrimary : (acting.find((id) => id !== ITEM_NONE) ?? -1)
     return { up, upPrimary, acting: members, actingPrimary: tempPrimary ?? primary }
   }
 
-  /** pg_upmap replaces the whole set, pg_upmap_items single members; neither ever places on an OSD that is out. */
+  /** pg_upmap replaces the whole set, and pg_upmap_items replaces single OSDs. Neither places a PG on an OSD that is out. */
   #upmapped(raw: readonly number[], key: number): number[] {
     const { pgUpmap, pgUpmapItems } = this.#parts
     const whole = pgUpmap.get(key)
@@ -270,7 +272,10 @@ export class OSDMap {
     return id >= 0 && id < this.maxOsd && this.weight(id) === 0
   }
 
-  /** An OSD of lesser affinity passes on being primary for its share of PGs. Moves the one chosen to the front where order is free. */
+  /**
+   * Applies primary affinity: an OSD with a lower affinity declines to be primary for that share of its PGs. In a replicated pool the
+   * chosen primary moves to the front.
+   */
   #applyAffinity(pool: Pool, seed: number, osds: number[]): number {
     const first = osds.findIndex((id) => id !== ITEM_NONE)
     if (first < 0) return -1
@@ -291,11 +296,14 @@ export class OSDMap {
     return primary
   }
 
-  /** The next epoch. @throws SepiolaError EINVAL when the incremental is not of epoch + 1, of another cluster, or damaged. */
+  /**
+   * Applies an incremental and returns the next epoch.
+   * @throws SepiolaError EINVAL if the incremental is not for epoch + 1, belongs to another cluster, or is corrupt.
+   */
   apply(inc: PbIncremental): OSDMap {
     const old = this.#parts
     if (inc.epoch !== old.epoch + 1) throw badMap(`incremental ${inc.epoch} does not follow epoch ${old.epoch}`)
-    if (inc.fsid && old.fsid && inc.fsid !== old.fsid) throw badMap(`incremental of cluster ${inc.fsid}, not ${old.fsid}`)
+    if (inc.fsid && old.fsid && inc.fsid !== old.fsid) throw badMap(`the incremental belongs to cluster ${inc.fsid}, not ${old.fsid}`)
     if (inc.full) {
       if (inc.full.epoch !== inc.epoch) throw badMap(`full map ${inc.full.epoch} in incremental ${inc.epoch}`)
       return OSDMap.fromPb(inc.full)
@@ -351,7 +359,7 @@ export class OSDMap {
     return new OSDMap(parts, sameRaw ? this.#raw : undefined, same ? this.#placed : undefined)
   }
 
-  /** @throws SepiolaError EINVAL for a map that cannot be. */
+  /** Builds a map from its protobuf form. @throws SepiolaError EINVAL if the map is invalid. */
   static fromPb(from: PbMap): OSDMap {
     const m = new pb.OsdMap(from)
     const pools = new Map(m.pools.map((pool) => [pool.id ?? 0, poolFromPb(pool)]))
@@ -372,7 +380,7 @@ export class OSDMap {
       poolMax: Math.max(m.poolMax, 0, ...pools.keys()),
       osdTable: nextOsds(OsdTable.empty, { newMaxOsd: m.maxOsd, newOsds: m.osds }),
       crush: decodeCrushMap(m.crush),
-      crushBytes: new Uint8Array(m.crush), // a copy: the bytes decoded from may be part of a large receive buffer
+      crushBytes: new Uint8Array(m.crush), // copied, because the source may be part of a large receive buffer
       crushVersion: m.crushVersion,
       pgTemp: keyed(m.pgTemp, (e): readonly number[] => [...(e.osds ?? [])]),
       primaryTemp: keyed(m.primaryTemp, (e) => e.osd ?? 0),
@@ -386,7 +394,7 @@ export class OSDMap {
       erasureProfiles: new Map(m.erasureProfiles.map(({ name, values }) => [name ?? '', { ...values }])),
     })
   }
-  /** @throws an Error for bytes that are no map. */
+  /** Decodes the output of `encode`. @throws Error if the bytes are not a valid map. */
   static decode(bytes: Uint8Array): OSDMap {
     return OSDMap.fromPb(pb.OsdMap.decode(bytes))
   }
@@ -426,7 +434,7 @@ export class OSDMap {
   }
 }
 
-/** Replicas may close ranks; a shard's place in an erasure-coded set is its meaning. */
+/** Replicas may shift to fill a gap. In an erasure-coded pool the position identifies the shard, so it must not change. */
 const canShift = (pool: Pool): boolean => pool.type !== PoolType.erasure
 
 const ratio = (ppm: number | null | undefined, otherwise: number): number => (ppm == null ? otherwise : ppm / 1e6)
@@ -439,7 +447,7 @@ function pairs(e: pb.UpmapItems.$Properties): [number, number][] {
 const weightOf = (osd: OsdInfo | undefined): number => (osd?.exists ? osd.weight : 0)
 
 const PLACEMENT_FIELDS = ['type', 'size', 'crushRule', 'pgNum', 'pgpNum', 'flags'] as const satisfies readonly (keyof Pool)[]
-/** Whether pools have changed in nothing that CRUSH looks at: a snapshot moves no PG. */
+/** Returns true if no pool field that CRUSH uses has changed. For example, a snapshot does not move any PG. */
 function haveSamePlacement(a: ReadonlyMap<number, Pool>, b: ReadonlyMap<number, Pool>): boolean {
   if (a === b) return true
   return a.size === b.size && [...a].every(([id, pool]) => PLACEMENT_FIELDS.every((field) => b.get(id)?.[field] === pool[field]))
@@ -447,6 +455,6 @@ function haveSamePlacement(a: ReadonlyMap<number, Pool>, b: ReadonlyMap<number, 
 
 const EXCEPTIONS = ['pgTemp', 'primaryTemp', 'pgUpmap', 'pgUpmapItems'] as const satisfies readonly (keyof OsdMapFields)[]
 const sameExceptions = (a: OsdMapFields, b: OsdMapFields): boolean => EXCEPTIONS.every((field) => a[field] === b[field])
-/** Whether an OSD has changed in nothing that places PGs. */
+/** Returns true if the OSD's existence, up state and primary affinity are unchanged. */
 const hasSameServingState = (a: OsdInfo | undefined, b: OsdInfo | undefined): boolean =>
   a?.exists === b?.exists && a?.up === b?.up && a?.primaryAffinity === b?.primaryAffinity

@@ -1,12 +1,12 @@
-// Maps object names to placement groups, and these to the seeds of their placement: Ceph's arithmetic, bit for bit.
+// Object placement arithmetic, bit-for-bit compatible with Ceph. Maps object names to PGs, and PGs to CRUSH inputs.
 import { nameBytes, type PgId } from '../base/mod.ts'
 import { hash32_2, strHashRjenkins } from '../crush/mod.ts'
 
-/** Separates the namespace from the name in what is hashed. */
+/** Separates the namespace from the name in the hashed string. */
 const NAMESPACE_SEPARATOR = '\x1f'
 
 const ascii = new Uint8Array(512)
-/** Of the name's bytes. Every operation asks for one, and nearly all names are short and plain. */
+/** Hashes a name's bytes. Every operation needs this hash and nearly all names are short ASCII, so they take a fast path. */
 function textHash(text: string): number {
   const { length } = text
   if (length > ascii.length) return strHashRjenkins(nameBytes(text))
@@ -18,7 +18,7 @@ function textHash(text: string): number {
   return strHashRjenkins(ascii, length)
 }
 
-/** The object's 32-bit hash. A locator key stands in for the name, so that objects can be kept together. */
+/** Returns an object's 32-bit hash. A locator `key` is hashed instead of the name, so that objects with the same key share a PG. */
 export function objectHash(name: string, namespace = '', key = ''): number {
   const text = key === '' ? name : key
   return textHash(namespace === '' ? text : `${namespace}${NAMESPACE_SEPARATOR}${text}`)
@@ -27,19 +27,20 @@ export function objectHash(name: string, namespace = '', key = ''): number {
 /** The mask for stableMod over n: 2^ceil(log2 n) - 1. */
 export const modMask = (n: number): number => (n <= 1 ? 0 : 2 ** (32 - Math.clz32(n - 1)) - 1)
 
-/** x mod n so that most values stay where they are when n grows. */
+/** Computes x mod n such that most results are unchanged when n grows. `mask` is `modMask(n)`. */
 export function stableMod(x: number, n: number, mask: number): number {
   const folded = (x & mask) >>> 0
   return folded < n ? folded : (x & (mask >>> 1)) >>> 0
 }
 
+/** The bits of `Pool.flags`. The values are Ceph's. */
 export const PoolFlag = {
   hashpspool: 1 << 0,
   full: 1 << 1,
   nodelete: 1 << 4,
   nopgchange: 1 << 5,
   nosizechange: 1 << 6,
-  /** A hint to Ceph's caches: kept and shown. */
+  /** A hint for Ceph's caches. Sepiola only stores and displays it. */
   writeFadviseDontneed: 1 << 7,
   noscrub: 1 << 8,
   nodeepScrub: 1 << 9,
@@ -51,6 +52,7 @@ export const PoolFlag = {
   ecOverwrites: 1 << 17,
 } as const
 
+/** The pool fields that `placementSeed` needs. */
 export interface PlacementPool {
   readonly id: number
   readonly flags: number
@@ -58,12 +60,13 @@ export interface PlacementPool {
   readonly pgpNumMask: number
 }
 
-/** CRUSH's input for a PG. Without hashpspool the PGs of all pools lie on one line, and pools overlap. */
+/** Returns the CRUSH input for a PG. Without hashpspool the input is seed + pool id, so the placements of different pools overlap. */
 export function placementSeed(pool: PlacementPool, seed: number): number {
   const folded = stableMod(seed, pool.pgpNum, pool.pgpNumMask)
   return (pool.flags & PoolFlag.hashpspool) !== 0 ? hash32_2(folded, pool.id) : (folded + pool.id) >>> 0
 }
 
-/** A PG as one number: exact, for map keys. */
+/** Encodes a PG id as one exact number, for use as a Map key. */
 export const pgKey = (pool: number, seed: number): number => pool * 2 ** 32 + seed
+/** Reverses `pgKey`. */
 export const pgOfKey = (key: number): PgId => ({ pool: Math.floor(key / 2 ** 32), seed: key % 2 ** 32 })

@@ -1,25 +1,29 @@
-// Pools and OSDs as an OSDMap has them. Fields are those of proto/osdmap.proto; all of it is read-only.
+// The pool and OSD records of an OSDMap. The fields mirror proto/osdmap.proto and are read-only.
 import { pb } from '../../proto/mod.ts'
 import { epoch as asEpoch, type Epoch, type Eversion, type Intervals, isIntervals, type PgId, SepiolaError } from '../base/mod.ts'
 import { MAX_DEVICES } from '../crush/mod.ts'
 import { modMask } from './placement.ts'
 
+/** The address of one process instance. */
 export interface MapAddr {
   readonly host: string
   readonly port: number
   readonly nonce: number
 }
 
-/** Ceph's words and values. */
+/** An erasure code profile, with Ceph's keys and values. */
 export type ErasureProfile = Readonly<Record<string, string>>
 
+/** The values of `Pool.type`. */
 export const PoolType = { replicated: 1, erasure: 3 } as const
 
+/** A named pool snapshot. */
 export interface PoolSnap {
   readonly id: number
   readonly name: string
   readonly stampMs: number
 }
+/** A merge of the PG `source` into the PG `target`, with the last version of each. */
 export interface PgMerge {
   readonly source: number
   readonly target: number
@@ -27,6 +31,7 @@ export interface PgMerge {
   readonly targetVersion: Eversion
 }
 
+/** A pool in the OSDMap. */
 export interface Pool {
   readonly id: number
   readonly name: string
@@ -49,33 +54,34 @@ export interface Pool {
   readonly codingChunks?: number | undefined
   readonly createdMs: number
   readonly options: Readonly<Record<string, string>>
-  /** The newest snapshot id given out. */
+  /** The most recently allocated snapshot id. */
   readonly snapSeq: number
   /** Snapshots that are being trimmed: [first, count, ...]. */
   readonly removedSnaps: Intervals
-  /** The pool's own snapshots, by id; none where its users manage theirs. */
+  /** The pool snapshots, sorted by id. Empty if the pool uses self-managed snapshots. */
   readonly poolSnaps: readonly PoolSnap[]
-  /** Where pg_num and pgp_num are to go. */
+  /** The target values of pg_num and pgp_num. */
   readonly pgNumTarget: number
   readonly pgpNumTarget: number
-  /** Less than pgNum: PGs from here on are about to be merged, and they and those they go into serve nobody. */
+  /** If less than pgNum, the PGs from this number up are about to be merged. They and their merge targets serve no I/O. */
   readonly pgNumPending: number
-  /** Of the last decrease of pgNum: how far both sides of each merge were when they had stopped for it. */
+  /** The merges of the last pgNum decrease, with the version at which each source and target stopped. */
   readonly merges: readonly PgMerge[]
-  /** The last epoch that changed pgNum or pgNumPending; 0: none. */
+  /** The last epoch that changed pgNum or pgNumPending, or 0. */
   readonly pgNumEpoch: number
   /** Derived, not encoded. */
   readonly pgNumMask: number
   readonly pgpNumMask: number
 }
 
+/** An OSD in the OSDMap. */
 export interface OsdInfo {
   readonly id: number
   readonly exists: boolean
   readonly up: boolean
   /** 16.16 reweight; 0 = out. */
   readonly weight: number
-  /** 16.16; 0x10000 = no preference against it. */
+  /** 16.16 primary affinity. 0x10000 is the default and the maximum. */
   readonly primaryAffinity: number
   readonly addr: MapAddr | undefined
   readonly hbAddr: MapAddr | undefined
@@ -97,23 +103,27 @@ export interface OsdInfo {
 const namesIn = <N extends string>(table: Readonly<Record<N, number>>, bits: number): N[] =>
   (Object.keys(table) as N[]).filter((name) => (bits & table[name]) !== 0)
 
-/** What an OSD is beside up and in: how full its disk is, and flags that an administrator set for it alone. Ceph's bits. */
+/** OSD state bits other than up and in: disk fullness, and per-OSD flags set by an administrator. The values are Ceph's. */
 export const OsdState = {
   full: 1 << 4,
   nearfull: 1 << 5,
   backfillfull: 1 << 6,
-  /** Its data and its key are gone; the id waits for a new OSD. */
+  /** The OSD's data and key have been deleted, and its id is reserved for a replacement. */
   destroyed: 1 << 7,
   noup: 1 << 8,
   nodown: 1 << 9,
   noin: 1 << 10,
   noout: 1 << 11,
 } as const
+/** The name of an OsdState bit. */
 export type OsdStateName = keyof typeof OsdState
 /** Names of the bits that are set, in bit order. */
 export const osdStateNames = (state: number): OsdStateName[] => namesIn(OsdState, state)
 
-/** up: where CRUSH and upmap put the PG, among those up. acting: who serves it now (pg_temp may say otherwise). Primaries: -1 = none. */
+/**
+ * The placement of a PG. `up` lists the running OSDs that CRUSH and upmaps select. `acting` lists the OSDs that currently serve the PG,
+ * which pg_temp can override. A primary of -1 means none.
+ */
 export interface UpActing {
   readonly up: readonly number[]
   readonly upPrimary: number
@@ -121,7 +131,7 @@ export interface UpActing {
   readonly actingPrimary: number
 }
 
-/** Flags of the whole map, Ceph's bits. */
+/** Cluster-wide OSDMap flags. The values are Ceph's. */
 export const MapFlag = {
   nearfull: 1 << 0,
   full: 1 << 1,
@@ -144,24 +154,31 @@ export const MapFlag = {
   nosnaptrim: 1 << 21,
   pglog_hardlimit: 1 << 22,
 } as const
+/** The name of a MapFlag bit. */
 export type MapFlagName = keyof typeof MapFlag
 /** Names of the flags that are set, in bit order. */
 export const mapFlagNames = (flags: number): MapFlagName[] => namesIn(MapFlag, flags)
 
-/** The release of Ceph that brought pg_upmap: no map asks less of a client. */
+/** The Ceph release that introduced pg_upmap. Every map requires at least this release of its clients. */
 export const LUMINOUS = 12
+/** The 16.16 reweight of an OSD that is fully in. */
 export const OSD_IN = 0x10000
+/** The default and maximum primary affinity: 1, in 16.16 fixed point. */
 export const MAX_PRIMARY_AFFINITY = 0x10000
 const MAX_PG_NUM = 1 << 20
 const MAX_POOL_ID = 1 << 20
 
-/** A map that no monitor would make. */
+/** Returns the error for an invalid map. */
 export const badMap = (what: string): SepiolaError => new SepiolaError('EINVAL', `bad map: ${what}`)
 
+/** The protobuf form of a pool. */
 export type PbPool = pb.PoolInfo.$Properties
+/** The protobuf form of an OSD. */
 export type PbOsd = pb.OsdInfo.$Properties
+/** The protobuf form of an address. */
 export type PbAddr = pb.Addr.$Properties
 
+/** Converts a protobuf pool record. @throws SepiolaError EINVAL if it is invalid. */
 export function poolFromPb(from: PbPool): Pool {
   const p = new pb.PoolInfo(from)
   const { id, pgNum, pgpNum, size } = p
@@ -209,14 +226,14 @@ const mergeFromPb = (m: pb.PgMerge.$Properties): PgMerge => ({
   sourceVersion: versionFromPb(m.sourceVersion),
   targetVersion: versionFromPb(m.targetVersion),
 })
-/** A pool as its record is written. */
+/** Converts a pool to its protobuf record. */
 export const poolToPb = (pool: Omit<Pool, 'pgNumMask' | 'pgpNumMask'>): PbPool => ({
   ...pool,
   removedSnaps: [...pool.removedSnaps],
   poolSnaps: [...pool.poolSnaps],
   merges: pool.merges.map((merge) => ({ ...merge })),
 })
-/** An erasure-coded pool says how its objects are cut. */
+/** Reads and validates the chunk layout of an erasure-coded pool. */
 function chunksFromPb(p: pb.PoolInfo): Pick<Pool, 'dataChunks' | 'codingChunks'> {
   const [dataChunks, codingChunks] = [p.dataChunks ?? 0, p.codingChunks ?? 0]
   if (dataChunks < 1 || codingChunks < 1 || dataChunks + codingChunks !== p.size || p.stripeWidth < 1 || p.stripeWidth % dataChunks !== 0)
@@ -227,6 +244,7 @@ function chunksFromPb(p: pb.PoolInfo): Pick<Pool, 'dataChunks' | 'codingChunks'>
 const addrFromPb = (a: PbAddr | null | undefined): MapAddr | undefined =>
   a?.host ? { host: a.host, port: a.port ?? 0, nonce: a.nonce ?? 0 } : undefined
 
+/** Converts a protobuf OSD record. @throws SepiolaError EINVAL if its id is out of range. */
 export function osdFromPb(from: PbOsd): OsdInfo {
   const o = new pb.OsdInfo(from)
   if (o.id >= MAX_DEVICES) throw badMap(`osd id ${o.id}`)
@@ -253,9 +271,10 @@ export function osdFromPb(from: PbOsd): OsdInfo {
   }
 }
 
-/** A PG off the wire. @throws SepiolaError when it is absent. */
+/** Converts a protobuf PG id. @throws SepiolaError EINVAL if it is missing. */
 export function pgFromPb(pg: pb.PgId.$Properties | null | undefined): PgId {
-  if (!pg) throw badMap('an entry without its pg')
+  if (!pg) throw badMap('an entry has no PG id')
   return { pool: pg.pool ?? 0, seed: pg.seed ?? 0 }
 }
+/** Converts a protobuf epoch. A missing value is 0. */
 export const epochFromPb = (n: number | null | undefined): Epoch => asEpoch(n ?? 0)

@@ -1,5 +1,6 @@
-// Finds exceptions to CRUSH that have become meaningless: pg_upmap and pg_upmap_items that name what is not there any more or would break the rule's
-// failure domains, pg_temp and primary_temp that say what holds anyway. After Ceph's check_pg_upmaps and clean_temps. Pure.
+// Detection of stale placement overrides, modelled on Ceph's check_pg_upmaps and clean_temps. Pure.
+// A pg_upmap or pg_upmap_items entry is stale if it refers to something that no longer exists or violates the rule's failure domains. A
+// pg_temp or primary_temp entry is stale if it is redundant or unusable.
 import type { PgId } from '../base/mod.ts'
 import { ITEM_NONE, RuleOp } from '../crush/mod.ts'
 import type { OSDMap } from './osdmap.ts'
@@ -9,7 +10,7 @@ type Pairs = readonly (readonly [from: number, to: number])[]
 
 export interface StaleMappings {
   readonly upmaps: readonly PgId[]
-  /** What remains of each; empty: nothing. */
+  /** The pairs that remain valid for each PG. An empty list means that the entry should be removed. */
   readonly items: readonly { readonly pg: PgId; readonly pairs: Pairs }[]
   readonly pgTemps: readonly PgId[]
   readonly primaryTemps: readonly PgId[]
@@ -18,7 +19,7 @@ export interface StaleMappings {
 const hasPg = (map: OSDMap, { pool, seed }: PgId): boolean => seed < (map.pools.get(pool)?.pgNum ?? 0)
 const isOut = (map: OSDMap, osd: number): boolean => map.exists(osd) && map.weight(osd) === 0
 
-/** Whether a set keeps the rule of its pool: OSDs that the rule draws from, no two in one of its failure domains. */
+/** Returns true if a set satisfies its pool's rule: the rule can select every OSD, and no two OSDs share a failure domain. */
 function fitsRule(map: OSDMap, pool: number, osds: readonly number[]): boolean {
   const { crush } = map
   const rule = crush.rules[map.pools.get(pool)?.crushRule ?? -1]
@@ -43,7 +44,7 @@ function isUpmapValid(map: OSDMap, pg: PgId, osds: readonly number[]): boolean {
   return !redundant && fitsRule(map, pg.pool, osds)
 }
 
-/** The pairs that still move something to somewhere, as long as the outcome fits. */
+/** Returns the pairs that still remap an OSD, or none if the resulting set would violate the rule. */
 function validPairs(map: OSDMap, pg: PgId, pairs: Pairs): Pairs {
   if (!hasPg(map, pg)) return []
   const raw = map.pgToRaw(pg)
@@ -54,7 +55,10 @@ function validPairs(map: OSDMap, pg: PgId, pairs: Pairs): Pairs {
 
 const equal = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((osd, i) => osd === b[i])
 
-/** `upmaps`: also look at those, which only pools, CRUSH and OSDs that are removed or out can make stale. */
+/**
+ * Returns the placement overrides that should be removed. Upmaps are checked only if `upmaps` is true, because only changes to pools or
+ * CRUSH, and OSDs that are removed or out, can make them stale.
+ */
 export function staleExceptions(map: OSDMap, { upmaps }: { upmaps: boolean }): StaleMappings {
   const each = <V>(entries: ReadonlyMap<number, V>): [PgId, V][] => [...entries].map(([key, value]) => [pgOfKey(key), value])
   const items = each(map.pgUpmapItems).map(([pg, pairs]) => ({ pg, pairs, left: upmaps ? validPairs(map, pg, pairs) : pairs }))

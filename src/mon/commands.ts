@@ -1,4 +1,4 @@
-// The commands that monitors answer, for help and for parsing command lines, without a monitor.
+// The table of monitor commands, for generating help and parsing command lines without a running monitor.
 import { pb } from '../../proto/mod.ts'
 import type { Command } from './core/common/service.ts'
 import { createServices } from './core/services.ts'
@@ -9,4 +9,5 @@ function commandShapes(): readonly Command[] {
   return createServices({ monmap, keyring: new Map(), config: {}, codec }).commands
 }
 
+/** All monitor commands, with their arguments, descriptions and required permissions. */
 export const monCommands: readonly Pick<Command, 'prefix' | 'args' | 'description' | 'permission'>[] = commandShapes()

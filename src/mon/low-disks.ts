@@ -1,5 +1,5 @@
-// Tracks which monitors are low on disk space, for the health checks. It is kept in memory, because a monitor with a full disk can commit nothing.
-// A monitor reports to its peers every second while its space is low, and once more when that has ended.
+// Low disk space tracking for the monitors' health checks. The state is kept in memory, because a monitor with a full disk cannot commit.
+// A monitor reports to its peers every second while its space is low, and once more after it has recovered.
 import { fromUtf8, utf8 } from '../base/mod.ts'
 
 /** The name of these reports in `MonMemory` messages. Older releases ignore it. */

@@ -1,9 +1,9 @@
-// Probes an MDS that may be dead. A dead one's port refuses connections, and then a standby can take over at once, without waiting out the grace of its
-// beacons. Tried when its session ends, and by the leader when it has missed beacons.
+// The liveness probe for MDS daemons. A dead daemon's port refuses connections, so a standby can take over without waiting for the beacon
+// grace period. A daemon is probed when its session closes, and by the leader when it has missed beacons.
 import type { Env } from '../env/mod.ts'
 import type { MdsInfo } from '../maps/mod.ts'
 
-/** A process that is being killed loses its sessions a moment before its port: tried again after these times. */
+/** The delays before each probe. A killed process loses its sessions slightly before its port closes, so the probe is retried. */
 const TRIES_AFTER_MS = [0, 50, 250, 1000]
 const CONNECT_TIMEOUT_MS = 1000
 
@@ -14,7 +14,7 @@ export class MdsProbe {
   readonly #running = new Set<number>()
   #closed = false
 
-  /** `isKnown`: whether the map still has that life. */
+  /** `isKnown` returns true while that process instance is in the map. */
   constructor(env: Env, isKnown: (gid: number) => boolean, onDead: (mds: MdsInfo) => void) {
     this.#env = env
     this.#isKnown = isKnown

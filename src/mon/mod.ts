@@ -1,4 +1,4 @@
-// The monitors: the cluster's maps, keys, configuration and log, agreed by Paxos.
+// The monitors, which replicate the cluster's maps, keys, configuration and log with Paxos.
 export { monCommands } from './commands.ts'
 export type { MonPlace } from './core/cluster/mon-addresses.ts'
 export { unsupportedCommandHints } from './core/commands/unsupported.ts'

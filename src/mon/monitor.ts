@@ -1,5 +1,6 @@
-// The monitor daemon: drives the Paxos core with messages, timers and disk completions, carries out its effects, keeps the services in step
-// with committed state, and proposes what they have pending: at once when no round is under way, else together in the next one.
+// The monitor daemon. Drives the Paxos core with messages, timers and disk completions, refreshes the services after each commit, and
+// proposes their pending changes. Changes are proposed immediately if no round is in progress, and are otherwise batched into the next
+// round.
 
 import type { MessageName } from '../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, entity, type Logger, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
@@ -26,7 +27,7 @@ import type { OpenedStore } from './store/mkfs.ts'
 import type { MonStore } from './store/store.ts'
 
 const TICK_MS = 1000
-/** A monitor this long out of quorum closes its clients' sessions, so that they find another. */
+/** A monitor that has been out of quorum for this long closes its client sessions, so that the clients use another monitor. */
 const CLOSE_SESSIONS_AFTER_MS = 2000
 
 export interface MonitorParts extends OpenedStore {
@@ -157,12 +158,12 @@ export class MonitorDaemon {
     })
   }
 
-  // ---- what others may ask
+  // ---- public interface
 
   get addr(): Endpoint {
     return this.#members.addr
   }
-  /** Where gRPC is to listen. */
+  /** The address on which the gRPC server should listen. */
   get grpcAddr(): Endpoint | undefined {
     return this.#members.grpcAddr
   }
@@ -191,7 +192,7 @@ export class MonitorDaemon {
     return this.#node.lastCommitted
   }
 
-  /** The secret and caps of who shows a key. All monitors share one secret, also those that are yet to be added. */
+  /** Returns an entity's secret and capabilities. All monitors share one secret, including monitors that have not been added yet. */
   lookupKey(name: EntityName): (Entity & { secret: Uint8Array; pendingSecret?: Uint8Array | undefined }) | undefined {
     const parsed = parseEntity(name)
     if (parsed?.type === 'mon') return { key: this.#monSecret, secret: this.#monSecret, caps: { mon: 'allow *' } }
@@ -199,13 +200,13 @@ export class MonitorDaemon {
     return found && { ...found, secret: found.key, pendingSecret: found.pendingKey }
   }
 
-  /** An entity has shown its pending key: from now on that is its key. */
+  /** Promotes an entity's pending key after the entity has authenticated with it. */
   keyUsed(name: EntityName): void {
     const self = entity(`mon.${this.name}`)
     this.handleCommand(self, { mon: 'allow *' }, { prefix: 'auth commit-pending', entity: name }, EMPTY_BYTES).catch(() => {})
   }
 
-  /** A command as if it had come over a session of `who`; waits while there is no quorum. */
+  /** Runs a command as if it had arrived on a session of `who`. Waits while there is no quorum. */
   handleCommand(who: EntityName, caps: Readonly<Record<string, string>>, args: object, data: Uint8Array, host?: string): Promise<Reply> {
     return new Promise((resolve, reject) => {
       if (this.#stopped) reject(new SepiolaError('ESHUTDOWN', `mon.${this.name} is stopped`))
@@ -213,7 +214,7 @@ export class MonitorDaemon {
     })
   }
 
-  /** Takes a subscriber that is no messenger session (the gRPC service): the session's `peer`, `send`, `pendingBytes`, `closed` are used. */
+  /** Adds a subscriber that is not a messenger session (gRPC). Uses only the session's `peer`, `send`, `pendingBytes` and `closed`. */
   subscribe(session: Session, topic: string, start: number, onetime: boolean): void {
     this.#subscriptions.subscribe(session, topic, start, onetime)
     if (this.isReadable) this.#subscriptions.pushTo(session, this.#context())
@@ -222,7 +223,7 @@ export class MonitorDaemon {
     this.#subscriptions.drop(session)
   }
 
-  // ---- life
+  // ---- start and stop
 
   async start(): Promise<void> {
     this.#refresh()
@@ -248,7 +249,7 @@ export class MonitorDaemon {
 
   #fatal(error: Error, told = error.stack ?? String(error)): void {
     if (this.#stopped) return
-    this.#log.error({ error: told }, `mon.${this.name} cannot go on`)
+    this.#log.error({ error: told }, `mon.${this.name} cannot continue`)
     void this.stop().catch(() => {})
     this.#onFatal(error)
   }
@@ -274,7 +275,7 @@ export class MonitorDaemon {
     if (this.#proposals.hasPending()) this.#proposals.soon()
   }
 
-  /** The others once what is for those who wait is on its way. */
+  /** Notifies waiting subscribers immediately, and the others in the next turn of the event loop. */
   #notifySubscribers(): void {
     this.#guarded('subscriptions', () => this.#subscriptions.pushToWaiting(this.#context()))
     if (this.#isPushScheduled) return
@@ -285,7 +286,7 @@ export class MonitorDaemon {
     })
   }
 
-  /** What goes wrong for one request or service is logged and leaves the others be. Not so in refresh and proposals: they must not diverge. */
+  /** Logs and isolates a failure of one request or service. Not used for refreshes or proposals, where monitors must not diverge. */
   #guarded(what: string, run: () => void): void {
     try {
       run()
@@ -303,11 +304,11 @@ export class MonitorDaemon {
 
   #applyConfig(): void {
     this.#options.configure(this.#services.config.valuesFor(`mon.${this.name}`), (option, why) =>
-      this.#log.warn({ option, error: why }, 'an option of the central configuration is not valid here'),
+      this.#log.warn({ option, error: why }, 'ignoring an invalid option in the central configuration'),
     )
   }
 
-  // ---- each second
+  // ---- periodic work
 
   #tick(): void {
     if (this.#stopped) return
@@ -325,7 +326,7 @@ export class MonitorDaemon {
     if (!this.#leadership.isLeading) this.#sendLog()
   }
 
-  /** Also out of quorum, which a full disk can be the reason for. */
+  /** Also runs out of quorum, because a full disk can be the cause. */
   #reportDisk(): void {
     const state = this.#lowDisks.tick(this.#store.freeBytes, this.#env.clock.monotonic())
     if (!state) return
@@ -342,7 +343,7 @@ export class MonitorDaemon {
     if (this.#proposals.hasPending()) this.#proposals.soon()
   }
 
-  /** A peon's own lines for the cluster log. */
+  /** Sends a peon's cluster log entries to the leader. */
   #sendLog(): void {
     const lines = this.#services.log.takeOutgoing()
     if (lines.length === 0) return
@@ -401,13 +402,13 @@ export class MonitorDaemon {
     else if (!this.#members.handle(session, message)) this.#onPeerMessage(this.#members.links.rankOf(session), message)
   }
 
-  /** An MDS whose session ends may have been killed. */
+  /** An MDS whose session has closed may have been killed. */
   #suspectMds(peer: EntityName): void {
     if (this.#stopped || !peer.startsWith('mds.')) return
     const mds = this.#services.fsmap.map?.daemonByName(peer.slice('mds.'.length))
     if (mds) this.#mdsProbe.suspect(mds)
   }
-  /** What this monitor has seen for itself, on its way to the leader as any report. */
+  /** Dispatches a failure that this monitor has detected, like any other report. */
   #report(type: 'MdsFailure', body: { gid: number; reporter: string }): void {
     const request = reportRequest(this.name, type, body)
     if (request && !this.#stopped) this.#dispatch.handle(request)
@@ -434,7 +435,7 @@ export class MonitorDaemon {
         return
       }
       default:
-        throw new SepiolaError('EINVAL', `monitors do not send ${message.type} to one another`)
+        throw new SepiolaError('EINVAL', `unexpected ${message.type} message from another monitor`)
     }
   }
 

@@ -1,4 +1,4 @@
-// Starts a monitor: opens its store, joins the others, and serves the gRPC API where that is wanted.
+// Monitor startup. Opens the store, joins the other monitors, and optionally serves the gRPC API.
 import type { EntityName, Logger, Options } from '../base/mod.ts'
 import { checkOptions, EMPTY_BYTES } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
@@ -9,44 +9,52 @@ import { MonitorDaemon } from './monitor.ts'
 import type { Reply } from './requests/local-requests.ts'
 import { openMonitorStore } from './store/mkfs.ts'
 
+/** The options of `startMonitor`. */
 export interface StartMonitorOptions {
   readonly env: Env
-  /** Its id in the monmap, "a". */
+  /** The monitor's name in the monmap, such as "a". */
   readonly name: string
   readonly dataDir: string
-  /** Where the monitors of this machine listen, if the map does not say so: the map follows. One that joins needs its own. */
+  /** The addresses of this machine's monitors. They override the monmap, which is then updated. A joining monitor must be listed. */
   readonly places?: readonly MonPlace[] | undefined
   readonly options: Options
   readonly log: Logger
   /** Also serve the gRPC API, at the monmap's grpcAddr. */
   readonly grpc?: boolean
-  /** gRPC over TLS, PEM. The messenger's is the Env's. */
+  /** The PEM certificate and key for gRPC over TLS. The messenger uses the TLS settings of the Env. */
   readonly tls?: { readonly cert: string | Uint8Array; readonly key: string | Uint8Array } | undefined
   /** Signs the certificates of machines that join. */
   readonly certify?: Certify | undefined
-  /** The monitor cannot go on (its disk failed, an invariant broke, it has been removed) and has stopped: its process must end. */
+  /** Called after the monitor has stopped because of a disk failure, a broken invariant or its removal. The process must then exit. */
   readonly onFatal?: (error: Error) => void
 }
+/** A running monitor. */
 export interface Monitor {
   readonly name: string
   readonly addr: Endpoint
   /** Where the gRPC API is served, if it is. */
   readonly grpcAddr: Endpoint | undefined
-  /** For inspection. */
+  /** The daemon's internal state, for inspection. */
   readonly daemon: Pick<MonitorDaemon, 'role' | 'isReadable' | 'lastCommitted' | 'services'>
   readonly isLeader: boolean
-  /** Odd while an election runs. */
+  /** The election epoch. It is odd during an election. */
   readonly electionEpoch: number
-  /** Names of the monitors in quorum with this one; none: it answers nobody. */
+  /** The names of the monitors in the quorum. Empty while this monitor is out of quorum and serves no requests. */
   readonly quorum: readonly string[]
-  /** A command with all capabilities, as if from client.admin. */
+  /** Runs a command with full capabilities, as client.admin. */
   command(args: object, data?: Uint8Array): Promise<Reply>
   stop(): Promise<void>
-  /** Lets go at once of what does not go through the Env, the gRPC server: for whoever kills the Env of a daemon in its own process. */
+  /**
+   * Immediately closes the gRPC server, the only resource that does not use the Env. Call this when killing the Env of an in-process
+   * monitor.
+   */
   abandon(): Promise<void>
 }
 
-/** Listens and joins the others; resolves before there is a quorum. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY (store or port in use). */
+/**
+ * Starts a monitor and joins the other monitors. Resolves without waiting for a quorum.
+ * @throws SepiolaError ENOENT (no store, or the monitor was removed), EINVAL, EIO (damaged store) or EBUSY (store or port in use).
+ */
 export async function startMonitor(options: StartMonitorOptions): Promise<Monitor> {
   checkOptions(options, {
     env: 'object',
@@ -66,7 +74,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
   let isStarted = false
   let ended: Error | undefined
   const onFatal = (error: Error): void => {
-    log.error({ error: error.message }, `mon.${name} ends`)
+    log.error({ error: error.message }, `mon.${name} is exiting`)
     void daemon?.stop().catch(() => {})
     void grpc?.close().catch(() => {})
     ended ??= error
@@ -78,7 +86,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     await daemon.start()
     const at = daemon.grpcAddr
     if (options.grpc && at) grpc = await createGrpcServer({ env, at, handlers: daemon, log, tls: options.tls })
-    // One that has been removed may hear of it at once.
+    // A removed monitor may be notified during startup.
     if (ended) throw ended
   } catch (error) {
     await grpc?.close()

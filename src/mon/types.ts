@@ -1,2 +1,2 @@
-// The monitors' contract with the machines that run daemons, for programs that load no monitor.
+// The types of the machine protocol, for programs that do not load the monitor itself.
 export * from './core/machines/types.ts'

@@ -1,4 +1,4 @@
-// The accepting side of the handshake on one connection: nothing of a peer is believed, and little is kept for it, until it has proved itself.
+// The accepting side of the handshake. Until a peer has authenticated, none of its data is trusted and little memory is allocated for it.
 import { pb } from '../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, errno, joinChunks, type Logger, parseEntity, SepiolaError } from '../base/mod.ts'
 import type { Connection, Random, Timers } from '../env/mod.ts'
@@ -17,29 +17,29 @@ import {
 import { Link } from './link.ts'
 import type { AuthServer, OtherProtocol } from './types.ts'
 
-/** Of a process' name: longer ones are nobody's. */
+/** The maximum length of a process identifier. Valid identifiers are shorter. */
 const PROCESS_CHARS_MAX = 200
-/** How long a handshake may occupy one of the descriptors that are kept for daemons. */
+/** The time for which a handshake may occupy one of the file descriptors reserved for daemons. */
 const SCARCE_TIMEOUT_MS = 2000
 
-/** A peer that has proved who it is, and what it asked for. */
+/** An authenticated peer and the session that it requested. */
 export interface AcceptedHandshake {
   readonly link: Link
   readonly name: EntityName
   readonly nonce: number
   readonly process: string
   readonly caps: Readonly<Record<string, string>>
-  /** The key that was proved; undefined: a ticket. */
+  /** The key with which the peer authenticated, or undefined if it used a ticket. */
   readonly secret: Uint8Array | undefined
-  /** Whether its ticket is still good; undefined: it showed a key. */
+  /** Returns true while the peer's ticket is valid. Undefined if the peer used a key. */
   readonly isGood: (() => boolean) | undefined
   readonly policy: 'lossless' | 'lossy'
   readonly sessionId: string
   readonly resume: boolean
   readonly attempt: number
-  /** The last message of ours that the peer has. */
+  /** The sequence number of the last message that the peer has received from this side. */
   readonly inSeq: number
-  /** Opens the session: our own proof, and the last message of the peer's that we have. */
+  /** Opens the session by sending this side's proof and the sequence number of the last message received from the peer. */
   ready(inSeq: number): void
   refuse(code: 'ESTALE', reason: string): void
 }
@@ -54,17 +54,17 @@ export interface AcceptorOptions {
   readonly timeoutMs: number
   readonly log: Logger
   onAccepted(accepted: AcceptedHandshake): void
-  /** The handshake is over, one way or the other. Before onAccepted. */
+  /** Called when the handshake succeeds or fails, before onAccepted. */
   onDone(link: Link): void
 }
 
-/** Takes a new connection through the handshake. */
+/** Runs the handshake on a new connection. */
 export function acceptHandshake(connection: Connection, options: AcceptorOptions): Link {
   const link = new Link(connection, HANDSHAKE_FRAME_BYTES_MAX)
   let answered = false
   const { isForDaemonsOnly } = connection
   const timeoutMs = isForDaemonsOnly ? Math.min(options.timeoutMs, SCARCE_TIMEOUT_MS) : options.timeoutMs
-  const timer = options.timers.after(timeoutMs, () => link.fail(new SepiolaError('ETIMEDOUT', 'no handshake in time')))
+  const timer = options.timers.after(timeoutMs, () => link.fail(new SepiolaError('ETIMEDOUT', 'the handshake timed out')))
   const done = (): void => {
     timer.cancel()
     options.onDone(link)
@@ -101,7 +101,7 @@ export function acceptHandshake(connection: Connection, options: AcceptorOptions
     })
     link.writeFrame(outFrame(FrameType.challenge, 0, challenge), true)
     answered = true
-    // An unknown entity gets as far as one with a wrong key, so that names cannot be probed.
+    // An unknown entity is treated like a wrong key, so that clients cannot probe for names.
     const secrets = known ? [known.secret, known.pendingSecret].flatMap(formsOf) : [options.random.bytes(32)]
     link.onFrame = (next) => {
       if (next.type !== FrameType.proof || next.data.byteLength > 0) throw new BadFrame('a proof was expected')
@@ -145,7 +145,7 @@ export function acceptHandshake(connection: Connection, options: AcceptorOptions
   return link
 }
 
-/** Holds a connection's first bytes back until they tell whose it is. */
+/** Buffers a connection's first bytes until they identify its protocol. */
 function divert(connection: Connection, other: OtherProtocol, onDiverted: () => void): void {
   const { onData: ours, place } = connection
   connection.place = undefined
@@ -177,18 +177,18 @@ interface Hello {
   peerNonce: number
 }
 
-/** A sentence when it cannot be accepted. @throws BadFrame when it is no hello at all. */
+/** Returns an error message if the hello is unacceptable. @throws BadFrame if the frame is not a hello. */
 function readHello(frame: InFrame, self: EntityName): Hello | string {
   if (frame.type !== FrameType.hello || frame.data.byteLength > 0) throw new BadFrame('a hello was expected')
   const hello = decode(() => pb.MsgrHello.decode(frame.header))
   const entity = parseEntity(hello.entity)
   if (hello.version !== HANDSHAKE_VERSION) return `handshake version ${hello.version} is not supported`
-  if (!entity) return 'that is not an entity name'
+  if (!entity) return 'invalid entity name'
   if (self.split('.')[0] !== hello.peerType) return `this is ${self}, not a ${hello.peerType}`
   if (hello.policy !== Policy.lossless && hello.policy !== Policy.lossy) return 'unknown session policy'
   if (hello.auth !== AuthKind.key && hello.auth !== AuthKind.ticket) return 'unknown authentication method'
   if (hello.challenge.length !== CHALLENGE_BYTES || hello.session.length !== SESSION_ID_BYTES)
-    return 'challenge or session id of wrong length'
+    return 'the challenge or session id has the wrong length'
   return {
     name: entity.name,
     nonce: hello.nonce,
@@ -222,6 +222,6 @@ function decode<T>(read: () => T): T {
   try {
     return read()
   } catch (error) {
-    throw new BadFrame(`handshake does not decode: ${(error as Error).message}`)
+    throw new BadFrame(`cannot decode the handshake: ${(error as Error).message}`)
   }
 }

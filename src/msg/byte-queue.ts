@@ -1,21 +1,21 @@
-// The received bytes of a connection, taken out in pieces of known length with as few copies as can be.
+// The receive queue of a connection. Returns pieces of a known length with as few copies as possible.
 //
-//   socket -> the landing, shared by all queues -> a small piece: copied to a slab, behind the one before
-//                                               -> a large piece: copied to a buffer of its own
-//   socket -> the rest of a large piece, straight to its buffer
+//   socket -> the read buffer shared by all queues -> a small piece: appended to a slab
+//                                                  -> a large piece: copied to its own buffer
+//   socket -> the rest of a large piece, directly into its buffer
 import { allocateBytes, allocateForDisk, EMPTY_BYTES } from '../base/mod.ts'
 
 /** A payload keeps at most this many times its size of receive buffer alive; smaller ones are copied out. */
 const VIEW_SHARE = 16
-/** So much is read at a time: it is still in the processor's cache when it is hashed. */
+/** The size of one read: small enough that the data is still in the CPU cache when it is hashed. */
 const READ_BYTES = 256 << 10
-/** For less a read of its own does not pay. */
+/** Below this size, a direct read into the destination is not worthwhile. */
 const PLACE_BYTES_MIN = 64 << 10
 const SLAB_BYTES = 64 << 10
 const SLAB_PIECE_BYTES_MAX = SLAB_BYTES / 4
 const NO_VIEW = new DataView(EMPTY_BYTES.buffer)
 
-/** Not zeroed: every byte is written before anyone sees it. */
+/** The memory is not zeroed, because every byte is written before it is read. */
 const allocate = (length: number): ArrayBufferLike => Buffer.allocUnsafeSlow(length).buffer
 
 const readBuffer = new Uint8Array(allocate(READ_BYTES))
@@ -33,48 +33,52 @@ function allocatePiece(length: number): Uint8Array {
   return new Uint8Array(slab, slabUsed - length, length)
 }
 
+/** A connection's received bytes, which a parser takes out in pieces of a known length. */
 export class ByteQueue {
   readonly #chunks: Uint8Array[] = []
   #at = 0 // in the first chunk
-  /** The last chunk, while it lies in the landing. */
+  /** The last chunk, while it is still in the shared read buffer. */
   #sharedChunk: Uint8Array | undefined
-  /** What began in an earlier chunk, and how much of it there is. */
+  /** An incomplete piece that began in an earlier chunk. #filled is its length so far. */
   #partial: Uint8Array | undefined
   #filled = 0
-  /** The chunk that `view` shows. */
+  /** The chunk that `view` covers. */
   #viewed: Uint8Array | undefined
   /** Holds the bytes of the last `takeViewed`. */
   view: DataView = NO_VIEW
-  /** Whether large data is an OSD's to store. */
+  /** True if large data is going to be stored by an OSD, so that it is allocated for disk I/O. */
   isForDisk = false
 
-  /** The queue owns the chunk from here on. After one that was read to `place()`, `keep` must be called before any connection reads again. */
+  /** Appends a chunk and takes ownership of it. If the chunk was read into `place()`, call `keep` before any connection reads again. */
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return
     this.#chunks.push(chunk)
     if (chunk.buffer === readBufferView.buffer) this.#sharedChunk = chunk
   }
 
-  /** Where the next bytes are best read to: whoever does saves a copy. */
+  /** Returns the buffer into which the next bytes should be read to avoid a copy. */
   place(): Uint8Array {
     const partial = this.#partial
     if (!partial || this.#chunks.length > 0 || partial.length - this.#filled < PLACE_BYTES_MIN) return readBuffer
     return partial.subarray(this.#filled, this.#filled + READ_BYTES)
   }
 
-  /** Copies what has not been taken out of the landing. */
+  /** Copies any unconsumed bytes out of the shared read buffer. */
   keep(): void {
     const landed = this.#sharedChunk
     this.#sharedChunk = undefined
     if (landed && this.#chunks.length > 0) this.#chunks[this.#chunks.length - 1] = landed.slice()
   }
 
-  /** The beginning of a piece that has not come whole. */
+  /** The bytes received so far of an incomplete piece. */
   get begun(): Uint8Array {
     return this.#partial?.subarray(0, this.#filled) ?? EMPTY_BYTES
   }
 
-  /** `length` bytes in one piece, which may share a buffer with others; undefined: ask for the same again once more has come. */
+  /**
+   * Returns `length` contiguous bytes, which may share a buffer with other pieces. If it returns undefined, call it again with the same
+   * length after more data has arrived.
+   */
   take(length: number): Uint8Array | undefined {
     if (length === 0) return EMPTY_BYTES
     const first = this.#chunks[0]
@@ -84,12 +88,14 @@ export class ByteQueue {
     return this.#fill((this.#partial ??= allocatePiece(length)))
   }
 
-  /** As `take`, for large data, which gets a buffer of its own. */
+  /** Like `take`, but returns large data in its own buffer. */
   takeAlone(length: number): Uint8Array | undefined {
     return this.#fill((this.#partial ??= this.isForDisk ? allocateForDisk(length) : allocateBytes(length)))
   }
 
-  /** As `take`, for bytes that are read at once, with one DataView for a whole chunk. @returns where they begin in `view`. */
+  /**
+   * Like `take`, for bytes that the caller parses immediately. One DataView is reused for a whole chunk. @returns their offset in `view`.
+   */
   takeViewed(length: number): number | undefined {
     const first = this.#chunks[0]
     const isInFirst = first && !this.#partial && first.length - this.#at >= length
@@ -118,7 +124,7 @@ export class ByteQueue {
     return target
   }
 
-  /** @returns where it stood in the first chunk. */
+  /** @returns the previous offset in the first chunk. */
   #advance(n: number): number {
     const from = this.#at
     this.#at += n
@@ -130,7 +136,7 @@ export class ByteQueue {
   }
 }
 
-/** Received data as it may be kept for long. */
+/** Returns received data in a form that is safe to retain. The data is copied if it would keep a much larger buffer alive. */
 export function ownData(data: Uint8Array): Uint8Array {
   if (data.length * VIEW_SHARE >= data.buffer.byteLength) return data
   const own = new Uint8Array(allocate(data.length))

@@ -1,48 +1,49 @@
-// Frames on a byte stream, free of sockets: an encoder, and a parser that takes any chunks and refuses what is not a frame. The grammar is in
-// proto/FORMATS.md ("Messenger"). Header and data lie side by side on both ends, so that one call makes their checksum: XXH64 through WASM takes 0.7 us
-// for 4 KiB, the copy into its memory included, where `zlib.crc32` takes 1.3.
+// The frame encoder and parser, independent of sockets. The parser accepts chunks of any size and rejects invalid frames. The format is in
+// proto/FORMATS.md ("Messenger").
+// Header and data are contiguous on both sides, so one call computes their checksum. XXH64 in WASM takes 0.7 us for 4 KiB, including the
+// copy into WASM memory, whereas `zlib.crc32` takes 1.3 us.
 
 import { allocateBytes, type Chunks, chunksLength, EMPTY_BYTES, pieceSums, SepiolaError, xxh64 } from '../base/mod.ts'
 import { ByteQueue, ownData } from './byte-queue.ts'
 import { LargeData } from './large-data.ts'
 import type { EncodedMessage } from './types.ts'
 
-/** "sepiola" and the version of the grammar. */
+/** "sepiola" followed by the format version. */
 export const BANNER = Uint8Array.of(0x73, 0x65, 0x70, 0x69, 0x6f, 0x6c, 0x61, 2)
 export const PREAMBLE_BYTES = 40
 
-/** Frame types below 16 are the messenger's own. */
+/** Frame types below 16 are reserved for the messenger. */
 export const FrameType = { hello: 1, challenge: 2, proof: 3, ready: 4, refuse: 5, ack: 6, bye: 7 } as const
 
 export interface OutFrame {
   readonly seq: number
   readonly message: EncodedMessage
-  /** Called once it has gone out, where there is nothing that could ask for it again. */
+  /** Called once the frame has been sent, if it can never be replayed. */
   readonly sent?: (() => void) | undefined
 }
-/** A frame as it came. `header` is a view into the receive buffer; `data` is the receiver's to keep. */
+/** A received frame. `header` is a view into the receive buffer. The receiver may retain `data`. */
 export interface InFrame {
   readonly type: number
   readonly seq: number
   readonly ack: number
   readonly header: Uint8Array
   readonly data: Uint8Array
-  /** Of large data, which has its buffer to itself: XXH32 of each 4 KiB, as the data came. */
+  /** For large data, which has its own buffer: the XXH32 of each 4 KiB as received. */
   readonly sums: Uint32Array | undefined
 }
 
-/** The stream is not, or no longer, one of frames: nothing after this point can be trusted. */
+/** A framing error. Nothing later in the stream can be trusted. */
 export class BadFrame extends SepiolaError {
   constructor(message: string) {
     super('EIO', `bad frame: ${message}`)
   }
 }
 
-/** A TLS alert or handshake record begins so: whoever speaks plain TCP to a TLS port is told in time. */
+/** Detects a TLS alert or handshake record, so that a client that connects to a TLS port without TLS gets a clear error. */
 const bannerError = (first: Uint8Array): SepiolaError =>
   (first[0] === 0x15 || first[0] === 0x16) && first[1] === 0x03
-    ? new SepiolaError('EACCES', 'TLS is spoken there, and not here: connect with the CA of the cluster (tls: { ca }, --tls-ca)')
-    : new BadFrame('this is not a sepiola messenger')
+    ? new SepiolaError('EACCES', "the server requires TLS; connect with the cluster's CA certificate (--tls-ca, or the option tls: { ca })")
+    : new BadFrame('the peer is not using the Sepiola messenger protocol')
 
 export const encoded = (type: number, header: Uint8Array, data: Chunks = []): EncodedMessage => ({
   type,
@@ -59,7 +60,9 @@ export const outFrame = (type: number, seq: number, header: Uint8Array, data?: C
 const noBytesSum = xxh64(EMPTY_BYTES)
 const sumOf = (bytes: Uint8Array): bigint => (bytes.length === 0 ? noBytesSum : xxh64(bytes))
 
-/** Data over this size is summed by pieces, as stores keep their blocks: who has those sums need not read the data for them. */
+/**
+ * Larger data is checksummed in pieces that match the store's blocks, so existing piece checksums can be reused without reading the data.
+ */
 const LARGE_BYTES = 32 << 10
 
 function sumOfLarge(header: Uint8Array, sums: Uint32Array): bigint {
@@ -77,7 +80,7 @@ const P3 = 0xc2b2ae3d | 0
 const P4 = 0x27d4eb2f
 const rotated = (x: number, by: number): number => (x << by) | (x >>> (32 - by))
 const round = (lane: number, word: number): number => Math.imul(rotated((lane + Math.imul(word, P2)) | 0, 13), P1)
-/** XXH32 of the 36 bytes behind a preamble's sum: here it costs a tenth of a call into WASM. */
+/** Computes the XXH32 of the 36 bytes after a preamble's checksum. This inline version costs a tenth of a call into WASM. */
 function preambleSum(view: DataView, preamble: number): number {
   const at = preamble + 4
   let a = round((P1 + P2) | 0, view.getUint32(at, true))
@@ -110,10 +113,10 @@ function writePreamble(view: DataView, at: number, { seq, message }: OutFrame, a
   view.setUint32(at, preambleSum(view, at), true)
 }
 
-/** Smaller data is gathered with preambles and headers: copying it costs less than more pieces in the system call. */
+/** Smaller data is copied next to its preamble and header, which is cheaper than passing more buffers to the system call. */
 const GATHER_BYTES = LARGE_BYTES
 
-/** Where frames are gathered: a buffer and a view of all of it. */
+/** A buffer in which frames are assembled, with a DataView over all of it. */
 export class FrameBuffer {
   readonly bytes: Buffer
   readonly view: DataView
@@ -123,14 +126,14 @@ export class FrameBuffer {
   }
 }
 
-/** The bytes of frames, back to back, in `room` if they fit: most in one piece, large data as it is. */
-export function encodeFrames(frames: readonly OutFrame[], ack: number, room?: FrameBuffer): Uint8Array[] {
+/** Encodes frames back to back, into `buffer` if they fit. Large data is not copied, and is returned as separate chunks. */
+export function encodeFrames(frames: readonly OutFrame[], ack: number, buffer?: FrameBuffer): Uint8Array[] {
   let gathered = 0
   for (const { message } of frames) {
     gathered += PREAMBLE_BYTES + message.header.byteLength
     if (message.dataBytes <= GATHER_BYTES) gathered += message.dataBytes
   }
-  const { bytes, view } = room && room.bytes.byteLength >= gathered ? room : new FrameBuffer(gathered)
+  const { bytes, view } = buffer && buffer.bytes.byteLength >= gathered ? buffer : new FrameBuffer(gathered)
   const chunks: Uint8Array[] = []
   let at = 0
   let start = 0
@@ -171,15 +174,15 @@ export class FrameParser {
   #headerBytes = 0
   #dataBytes = 0
   #sum = 0n
-  /** Of a frame with large data, once its header has come. */
+  /** The current frame with large data, once its header has arrived. */
   #large: { readonly header: Uint8Array; readonly coming: LargeData } | undefined
 
-  /** @param maxFrameBytes of header and data together. */
+  /** @param maxFrameBytes The limit on header and data together. */
   constructor(maxFrameBytes: number) {
     this.#maxFrameBytes = maxFrameBytes
   }
 
-  /** From the next frame on. */
+  /** Applies from the next frame. */
   set maxFrameBytes(bytes: number) {
     this.#maxFrameBytes = bytes
   }
@@ -188,7 +191,7 @@ export class FrameParser {
     this.#input.isForDisk = is
   }
 
-  /** These three are `ByteQueue`'s. */
+  /** `push`, `place` and `keep` delegate to `ByteQueue`. */
   push(chunk: Uint8Array): void {
     this.#input.push(chunk)
   }
@@ -199,7 +202,7 @@ export class FrameParser {
     this.#input.keep()
   }
 
-  /** The next whole frame; undefined: more bytes are needed. @throws BadFrame, after which the parser is of no more use. */
+  /** Returns the next complete frame, or undefined if more bytes are needed. @throws BadFrame, after which the parser is unusable. */
   next(): InFrame | undefined {
     if (!this.#bannerSeen && !this.#readBanner()) return undefined
     if (!this.#inFrame && !this.#readPreamble()) return undefined
@@ -229,7 +232,7 @@ export class FrameParser {
 
   #checked(sum: bigint, header: Uint8Array, data: Uint8Array, sums: Uint32Array | undefined): InFrame {
     this.#inFrame = false
-    if (sum !== this.#sum) throw new BadFrame('checksum of header and data')
+    if (sum !== this.#sum) throw new BadFrame('checksum mismatch in header or data')
     return { type: this.#type, seq: this.#seq, ack: this.#ack, header, data, sums }
   }
 
@@ -250,7 +253,7 @@ export class FrameParser {
     const at = this.#input.takeViewed(PREAMBLE_BYTES)
     if (at === undefined) return false
     const { view } = this.#input
-    if (preambleSum(view, at) !== view.getUint32(at, true)) throw new BadFrame('checksum of preamble')
+    if (preambleSum(view, at) !== view.getUint32(at, true)) throw new BadFrame('checksum mismatch in preamble')
     if (view.getUint16(at + 6, true) !== 0) throw new BadFrame('unknown flags')
     this.#type = view.getUint16(at + 4, true)
     this.#headerBytes = view.getUint32(at + 8, true)
@@ -259,7 +262,7 @@ export class FrameParser {
     this.#ack = view.getUint32(at + 24, true) + view.getUint32(at + 28, true) * TWO_32
     this.#sum = view.getBigUint64(at + 32, true)
     const size = this.#headerBytes + this.#dataBytes
-    if (size > this.#maxFrameBytes) throw new BadFrame(`${size} bytes where ${this.#maxFrameBytes} are allowed`)
+    if (size > this.#maxFrameBytes) throw new BadFrame(`its size of ${size} bytes exceeds the limit of ${this.#maxFrameBytes}`)
     this.#inFrame = true
     return true
   }

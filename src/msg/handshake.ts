@@ -1,12 +1,12 @@
-// Proofs of the handshake, pure. Both sides know a secret (the entity's key, or a ticket's session key) and show it with an HMAC over everything said so
-// far, each under its own label, so that no proof can be replayed or reflected. After the handshake frames carry checksums against accidents only:
-// nothing protects them from someone who can alter packets.
+// Handshake proofs. Pure. Both sides have a secret (the entity's key, or a ticket's session key) and prove it with an HMAC over the
+// handshake so far. Each side uses its own label, so a proof cannot be replayed or reflected.
+// After the handshake, frame checksums detect only accidental corruption. They do not protect against an attacker who can alter packets.
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto'
 
 export const HANDSHAKE_VERSION = 1
 export const CHALLENGE_BYTES = 16
 export const SESSION_ID_BYTES = 8
-/** Header bytes of a handshake frame, tickets included. Before a peer has proved itself it gets no more memory than this. */
+/** The maximum size of a handshake frame, including a ticket. An unauthenticated peer cannot make this side allocate more. */
 export const HANDSHAKE_FRAME_BYTES_MAX = 64 << 10
 
 export const Policy = { lossless: 1, lossy: 2 } as const

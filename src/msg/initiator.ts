@@ -1,4 +1,4 @@
-// The connecting side of one handshake: connects, shows a credential, makes the acceptor prove itself too.
+// The connecting side of the handshake. Connects, presents a credential, and verifies the acceptor's proof.
 import { pb } from '../../proto/mod.ts'
 import { type EntityName, errorCodeOf, parseEntity, SepiolaError } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
@@ -13,7 +13,7 @@ export interface HandshakeOptions {
   readonly to: Endpoint
   readonly peerType: 'mon' | 'osd' | 'mds'
   readonly expect: EntityName | undefined
-  /** 0: any life of the peer. */
+  /** 0 accepts any process instance of the peer. */
   readonly expectNonce: number
   readonly policy: SessionPolicy
   readonly sessionId: string
@@ -28,17 +28,17 @@ export interface HandshakeResult {
   readonly link: Link
   readonly peer: EntityName
   readonly peerNonce: number
-  /** The last message of ours that the peer has. */
+  /** The sequence number of the last message that the peer has received from this side. */
   readonly inSeq: number
 }
 
-/** The peer that answers is another life of the one we had a session with. */
+/** The peer has restarted since this session was opened. */
 export class PeerRestarted extends SepiolaError {
   constructor(peer: string) {
     super('ECONNRESET', `${peer} has restarted`)
   }
 }
-/** The two sides do not believe one another. */
+/** Authentication failed, in either direction. */
 export class NotAuthenticated extends SepiolaError {
   constructor(message: string) {
     super('EACCES', message)
@@ -46,8 +46,10 @@ export class NotAuthenticated extends SepiolaError {
 }
 
 /**
- * Connects and shakes hands. `onReady` runs in the turn in which the acceptor's proof came, before any frame behind it is read: it must take the link.
- * Settles after it. @throws NotAuthenticated, PeerRestarted; SepiolaError ESTALE: the acceptor has dropped the session; ECONNREFUSED, ETIMEDOUT, ECONNRESET.
+ * Connects and runs the handshake. `onReady` must take over the link. It runs in the turn in which the acceptor's proof arrives, before any
+ * later frame is read, and the promise settles afterwards.
+ * @throws NotAuthenticated, PeerRestarted, or SepiolaError ESTALE (the acceptor has dropped the session), ECONNREFUSED, ETIMEDOUT or
+ * ECONNRESET.
  */
 export async function initiateHandshake(
   env: Env,
@@ -62,10 +64,10 @@ export async function initiateHandshake(
     return
   }
   await new Promise<void>((resolve, reject) => {
-    const timer = env.timers.after(options.handshakeTimeoutMs, () => link.fail(new SepiolaError('ETIMEDOUT', 'no handshake in time')))
+    const timer = env.timers.after(options.handshakeTimeoutMs, () => link.fail(new SepiolaError('ETIMEDOUT', 'the handshake timed out')))
     link.onEnd = (error) => {
       timer.cancel()
-      reject(error ?? new SepiolaError('ECONNRESET', 'the peer ended the connection during the handshake'))
+      reject(error ?? new SepiolaError('ECONNRESET', 'the peer closed the connection during the handshake'))
     }
     shakeHands(env, options, link, (done) => {
       timer.cancel()
@@ -99,16 +101,16 @@ function shakeHands(env: Env, options: HandshakeOptions, link: Link, onReady: (d
     const challenge = expectFrame(frame, FrameType.challenge, () => pb.MsgrChallenge.decode(frame.header))
     const peer = parseEntity(challenge.entity)
     if (peer?.type !== options.peerType || challenge.challenge.length !== CHALLENGE_BYTES)
-      throw new BadFrame('not a challenge of such a peer')
+      throw new BadFrame('invalid challenge, or the peer is the wrong type of daemon')
     if (options.expect && peer.name !== options.expect)
-      throw new NotAuthenticated(`${options.expect} was expected, but ${peer.name} answers`)
+      throw new NotAuthenticated(`expected to reach ${options.expect}, but ${peer.name} is listening at that address`)
     link.writeFrame(outFrame(FrameType.proof, 0, pb.MsgrProof.encode({ proof: proofOf(secret, 'initiator', hello, frame.header) })))
     const challengeHeader = frame.header
     link.onFrame = (next) => {
       const restarted = options.expectNonce !== 0 && challenge.nonce !== options.expectNonce
       const ready = expectFrame(next, FrameType.ready, () => pb.MsgrReady.decode(next.header), restarted ? peer.name : undefined)
       if (!proofMatches(proofOf(secret, 'acceptor', hello, challengeHeader), ready.proof)) {
-        throw new NotAuthenticated(`${peer.name} does not know the key of ${options.self}`)
+        throw new NotAuthenticated(`cannot authenticate ${peer.name}: it does not have the key of ${options.self}`)
       }
       onReady({ link, peer: peer.name, peerNonce: challenge.nonce, inSeq: ready.inSeq })
     }
@@ -116,17 +118,17 @@ function shakeHands(env: Env, options: HandshakeOptions, link: Link, onReady: (d
   link.writeFrame(outFrame(FrameType.hello, 0, hello), true)
 }
 
-/** @throws what a refusal says, or BadFrame. */
+/** @throws the error in a refusal frame, or BadFrame. */
 function expectFrame<T>(frame: InFrame, type: number, read: () => T, restarted?: EntityName): T {
-  if (frame.data.byteLength > 0) throw new BadFrame('data in a handshake')
+  if (frame.data.byteLength > 0) throw new BadFrame('unexpected data in a handshake frame')
   try {
     if (frame.type === type) return read()
-    if (frame.type !== FrameType.refuse) throw new BadFrame(`frame type ${frame.type} in a handshake`)
+    if (frame.type !== FrameType.refuse) throw new BadFrame(`unexpected frame type ${frame.type} during the handshake`)
     const { errno, reason } = pb.MsgrRefuse.decode(frame.header)
     const code = errorCodeOf(-errno)
     if (code === 'ESTALE' && restarted) throw new PeerRestarted(restarted)
     throw code === 'EACCES' ? new NotAuthenticated(reason) : new SepiolaError(code, reason)
   } catch (error) {
-    throw error instanceof SepiolaError ? error : new BadFrame(`handshake does not decode: ${(error as Error).message}`)
+    throw error instanceof SepiolaError ? error : new BadFrame(`cannot decode the handshake: ${(error as Error).message}`)
   }
 }

@@ -1,7 +1,8 @@
-// Large data of a frame, which gets a buffer to itself and is summed as it comes, while it is in the processor's cache.
+// The reader for a frame's large data. The data gets its own buffer and is checksummed as it arrives, while it is in the CPU cache.
 import { hashPiecesInto, PIECE_BYTES } from '../base/mod.ts'
 import type { ByteQueue } from './byte-queue.ts'
 
+/** Receives one large data segment and computes its piece checksums. */
 export class LargeData {
   /** XXH32 of each 4 KiB. */
   readonly sums: Uint32Array
@@ -14,7 +15,7 @@ export class LargeData {
     this.sums = new Uint32Array(Math.ceil(length / PIECE_BYTES))
   }
 
-  /** @param onPart sees each byte once, in order. @returns all of it, once it has come. */
+  /** Consumes the available input and returns the data once it is complete. `onPart` receives each byte once, in order. */
   read(input: Pick<ByteQueue, 'takeAlone' | 'begun'>, onPart?: (part: Uint8Array) => void): Uint8Array | undefined {
     if (this.#whole) return this.#whole
     this.#whole = input.takeAlone(this.#length)

@@ -1,10 +1,12 @@
-// One connection as a stream of frames: parses what comes, hands frames on in order, and ends exactly once.
+// Link: one connection as a stream of frames. Parses incoming bytes, delivers frames in order, and reports its end exactly once.
 import { AssertionFailed } from '../base/mod.ts'
 import type { Connection, Timers } from '../env/mod.ts'
 import { BANNER, encodeFrames, FrameBuffer, FrameParser, type InFrame, type OutFrame } from './frame.ts'
 
 const FINISH_MS = 1000
-/** What one turn writes is gathered here, whoever writes it: a connection that takes it at once leaves the room to the next. */
+/**
+ * The size of the write buffer that all links share. If a connection writes its contents synchronously, the next link reuses the buffer.
+ */
 const WRITE_BUFFER_BYTES = 256 << 10
 let writeBuffer: FrameBuffer | undefined
 
@@ -21,12 +23,12 @@ export class Link {
   #ended = false
   #paused = false
   #draining = false
-  /** Whether the last write was taken at once, so that its buffer was free again. */
+  /** True if the last write completed synchronously, which left its buffer free. */
   #writesSynchronously = true
-  /** Chunks that have come so far: tells a silent peer from a busy one. */
+  /** The number of chunks received so far, to distinguish a silent peer from a busy one. */
   received = 0
   onFrame: ((frame: InFrame) => void) | undefined
-  /** Once, unless destroy() was called: the connection is gone, or what came on it (BadFrame) or a handler's error ended it. */
+  /** Called once when the connection closes, a frame is invalid or a handler throws. Not called after destroy(). */
   onEnd: ((error: Error | undefined) => void) | undefined
 
   constructor(connection: Connection, maxFrameBytes: number) {
@@ -49,12 +51,12 @@ export class Link {
   set maxFrameBytes(bytes: number) {
     this.#parser.maxFrameBytes = bytes
   }
-  /** As `ByteQueue`'s. */
+  /** See `ByteQueue.isForDisk`. */
   set isForDisk(is: boolean) {
     this.#parser.isForDisk = is
   }
 
-  /** All in one go. */
+  /** Sends all frames in one write. */
   write(frames: readonly OutFrame[], ack: number): void {
     if (this.#ended) return
     const { connection } = this
@@ -67,9 +69,9 @@ export class Link {
     connection.write(encodeFrames(frames, ack, writeBuffer), sentOf(frames))
     if (connection.bufferedBytes === 0) return
     this.#writesSynchronously = false
-    writeBuffer = undefined // the connection's until it has been sent
+    writeBuffer = undefined // the connection owns the buffer until it has been sent
   }
-  /** The first of a handshake goes out behind the banner. */
+  /** The first frame of a handshake is preceded by the banner. */
   writeFrame(frame: OutFrame, withBanner = false): void {
     if (!this.#ended) this.connection.write(withBanner ? [BANNER, ...encodeFrames([frame], 0)] : encodeFrames([frame], 0))
   }
@@ -79,7 +81,7 @@ export class Link {
     this.#paused = true
     this.connection.pause()
   }
-  /** What had been parsed in part is handed on before this returns. */
+  /** Buffered frames are delivered before this method returns. */
   resume(): void {
     if (!this.#paused) return
     this.#paused = false
@@ -92,12 +94,12 @@ export class Link {
     this.connection.destroy(error)
     this.#end(error)
   }
-  /** Ends at once, silently. */
+  /** Closes the connection immediately, without calling onEnd. */
   destroy(): void {
     this.#ended = true
     this.connection.destroy()
   }
-  /** Sends what was written, then ends, silently. A peer that does not end its side is not waited for. */
+  /** Flushes and closes the connection, without calling onEnd. It is destroyed after FINISH_MS if the peer does not close its side. */
   finish(timers: Timers): void {
     if (this.#ended) return
     this.#ended = true

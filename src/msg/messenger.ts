@@ -1,8 +1,8 @@
-// The messenger: listens, connects, keeps sessions, and writes what one turn produced in one go per connection.
+// The messenger. Listens, connects, manages sessions, and batches the output of each event loop turn into one write per connection.
 //
-// A session belongs to the side that opened it and is named by (initiator's entity, initiator's nonce, session id); replies travel on it.
-// Two daemons that connect to one another have two sessions, each ordered in itself, so simultaneous connects never race for one.
-// Only the initiator reconnects; the acceptor keeps its end and waits.
+// A session belongs to the side that opened it, and is identified by (initiator's entity, initiator's nonce, session id). Replies use the
+// same session. Two daemons that connect to each other have two independently ordered sessions, so simultaneous connects never race.
+// Only the initiator reconnects. The acceptor keeps its state and waits.
 import { checkOptions, type EntityName, type Logger, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
 import type { Connection, Endpoint, Env, Listener, TimerHandle } from '../env/mod.ts'
 import { type AcceptedHandshake, acceptHandshake } from './acceptor.ts'
@@ -12,18 +12,19 @@ import type { Link } from './link.ts'
 import { type SessionHost, SessionImpl } from './session.ts'
 import type { Addr, AuthClient, AuthServer, Credential, Dispatcher, Messenger, OtherProtocol, Session, SessionPolicy } from './types.ts'
 
+/** The options of `createMessenger`. */
 export interface MessengerOptions {
   env: Env
   self: EntityName
-  /** This life of the process; default random. Not 0. */
+  /** A non-zero number that identifies this process instance. Random by default. */
   nonce?: number
   auth: { client?: AuthClient; server?: AuthServer }
   dispatcher: Dispatcher
   options: Options
   log: Logger
-  /** Nobody here changes data that has come in: its sums are kept with it, for whoever stores it or sends it on. */
+  /** Set this if received data is never modified. Its checksums are then kept for reuse when it is stored or forwarded. */
   dataStays?: boolean
-  /** Shares the port, and is closed with the messenger. */
+  /** A second protocol that shares the port. It is closed with the messenger. */
   other?: OtherProtocol
 }
 
@@ -32,12 +33,13 @@ const HANDSHAKE_TIMEOUT_MS = 5000
 const UNAUTHENTICATED_MAX = 512
 const RETRY_FIRST_MS = 10
 const RETRY_MAX_MS = 1000
-/** Unacknowledged messages and not a byte moved between two looks: the connection is given up for a new one. */
+/** A connection with unacknowledged messages is replaced if it makes no progress between two checks this far apart. */
 const STALL_CHECK_MS = 3000
-/** A lossless session that its initiator has not come back to. */
+/** The time for which the acceptor keeps a disconnected lossless session. */
 const ORPHAN_MS = 300_000
 const TICKET_CHECK_MS = 1000
 
+/** Creates a messenger. It can connect to peers immediately, and accepts connections after `listen`. */
 export const createMessenger = (options: MessengerOptions): Messenger => {
   checkOptions(options, {
     env: 'object',
@@ -53,7 +55,7 @@ export const createMessenger = (options: MessengerOptions): Messenger => {
   return new MessengerImpl(options)
 }
 
-/** What the initiator of a session knows beyond the session itself. */
+/** The initiator's state for a session. */
 interface OutgoingSession {
   readonly session: SessionImpl
   readonly to: Endpoint
@@ -82,11 +84,11 @@ class MessengerImpl implements Messenger, SessionHost {
   readonly #byTarget = new Map<string, OutgoingSession>()
   readonly #accepted = new Map<string, SessionImpl>()
   readonly #orphans = new Map<SessionImpl, TimerHandle>()
-  /** Accepted sessions whose peers have shown tickets. */
+  /** Accepted sessions whose peers authenticated with tickets. */
   readonly #tickets = new Map<SessionImpl, () => boolean>()
   #ticketCheck: TimerHandle | undefined
   readonly #handshakes = new Set<Link>()
-  /** With something to write at the end of this turn; one may be there twice. */
+  /** The sessions to flush at the end of this turn. May contain duplicates. */
   #dirty: SessionImpl[] = []
   #stallCheck: TimerHandle | undefined
   readonly #forgetExit: (() => void) | undefined
@@ -102,10 +104,10 @@ class MessengerImpl implements Messenger, SessionHost {
     this.#nonce = options.nonce ?? randomNonce(options.env)
     this.#auth = options.auth
     this.#other = options.other
-    // A daemon's peers find out by its port, which tells them more.
+    // Only clients announce their exit. Peers detect a daemon's exit more reliably from its closed port.
     if (parseEntity(options.self)?.type === 'client') this.#forgetExit = options.env.processes?.onExit(() => this.#closeOnExit())
   }
-  /** Peers hold things for a client that may come back: this one will not. */
+  /** Notifies peers that this process is exiting, so that they release the state that they would keep for a reconnect. */
   #closeOnExit(): void {
     this.#closed = true
     for (const session of this.#outgoing.keys()) session.closeOnExit()
@@ -176,7 +178,7 @@ class MessengerImpl implements Messenger, SessionHost {
     this.#other?.close()
     for (const link of this.#handshakes) link.destroy()
     for (const session of [...this.#outgoing.keys(), ...this.#accepted.values()]) session.close()
-    // Closing the listener cuts what it accepted: what was just written goes out first.
+    // Closing the listener destroys its connections, so let pending writes go out first.
     await new Promise<void>((resolve) => this.env.timers.soon(resolve))
     await this.#listener?.close()
   }
@@ -198,7 +200,7 @@ class MessengerImpl implements Messenger, SessionHost {
     if (!outgoing) {
       this.dispatcher.onDisconnect?.(session)
       if (session.closed) return
-      const timer = this.env.timers.after(ORPHAN_MS, () => session.end('lost', new SepiolaError('ETIMEDOUT', 'the peer did not come back')))
+      const timer = this.env.timers.after(ORPHAN_MS, () => session.end('lost', new SepiolaError('ETIMEDOUT', 'the peer did not reconnect')))
       this.#orphans.get(session)?.cancel()
       this.#orphans.set(session, timer)
       return
@@ -230,7 +232,7 @@ class MessengerImpl implements Messenger, SessionHost {
     const cancelled = (): boolean => session.closed || session.attempt !== attempt
     let credential: Credential | undefined
     try {
-      if (!this.#auth.client) throw new NotAuthenticated('no key to connect with')
+      if (!this.#auth.client) throw new NotAuthenticated('cannot connect: no credentials are configured')
       credential = await this.#auth.client.credentialFor(outgoing.peerType)
       if (cancelled()) return
       const { to, peerType, expect } = outgoing
@@ -279,7 +281,7 @@ class MessengerImpl implements Messenger, SessionHost {
     }
     if (code === 'ECONNREFUSED') this.dispatcher.onRefused?.(session)
     if (code === 'EACCES') {
-      this.log.warn({ peer: session.peer, to: outgoing.to, err: error.message }, 'not authenticated')
+      this.log.warn({ peer: session.peer, to: outgoing.to, err: error.message }, 'authentication failed')
       if (credential) this.#auth.client?.credentialRefused?.(outgoing.peerType, credential)
     }
     if (session.closed) return
@@ -287,7 +289,7 @@ class MessengerImpl implements Messenger, SessionHost {
     else this.#retry(outgoing)
   }
 
-  /** At once after a connection that worked, then in growing steps, apart from others that wait for the same peer. */
+  /** Reconnects immediately after a working connection, then with exponential backoff and jitter. */
   #retry(outgoing: OutgoingSession): void {
     const n = outgoing.failures++
     const step = Math.min(RETRY_MAX_MS, RETRY_FIRST_MS * 2 ** (n - 1))
@@ -300,7 +302,7 @@ class MessengerImpl implements Messenger, SessionHost {
     this.#stallCheck ??= this.env.timers.every(STALL_CHECK_MS, () => {
       for (const session of [...this.#outgoing.keys(), ...this.#accepted.values()]) {
         if (session.policy === 'lossless' && session.stalled()) {
-          session.dropLink(new SepiolaError('ETIMEDOUT', `${session.peer} acknowledges nothing`))
+          session.dropLink(new SepiolaError('ETIMEDOUT', `${session.peer} has stopped acknowledging messages`))
         }
       }
     })
@@ -314,9 +316,9 @@ class MessengerImpl implements Messenger, SessionHost {
       return
     }
     if (this.#handshakes.size >= UNAUTHENTICATED_MAX) {
-      // The oldest has had its time; whoever holds connections open does not keep others out.
+      // Drop the oldest handshake, so that idle connections cannot lock other peers out.
       const [oldest] = this.#handshakes
-      oldest?.fail(new SepiolaError('EBUSY', 'too many connections that have not authenticated'))
+      oldest?.fail(new SepiolaError('EBUSY', 'too many unauthenticated connections'))
     }
     const link = acceptHandshake(connection, {
       self: this.self,
@@ -339,7 +341,7 @@ class MessengerImpl implements Messenger, SessionHost {
     const existing = this.#accepted.get(key)
     if (existing) {
       if (accepted.attempt <= existing.attempt || existing.policy !== 'lossless') {
-        link.destroy() // a connection the initiator has given up already
+        link.destroy() // the initiator has already abandoned this connection
         return
       }
       existing.attempt = accepted.attempt
@@ -351,7 +353,7 @@ class MessengerImpl implements Messenger, SessionHost {
       return
     }
     if (accepted.resume) {
-      accepted.refuse('ESTALE', 'the session is gone')
+      accepted.refuse('ESTALE', 'the session no longer exists')
       return
     }
     if (accepted.policy === 'lossless') {
@@ -385,7 +387,7 @@ class MessengerImpl implements Messenger, SessionHost {
     }
   }
 
-  /** A session lasts no longer than the ticket that its peer has shown: a client opens another one, a daemon's goes on over a new connection. */
+  /** When a ticket expires, a lossy session ends and the client opens another. A lossless session continues on a new connection. */
   #watchTicket(session: SessionImpl, isGood: (() => boolean) | undefined): void {
     this.#tickets.delete(session)
     if (!isGood || session.closed) return
@@ -394,7 +396,7 @@ class MessengerImpl implements Messenger, SessionHost {
       for (const [each, good] of [...this.#tickets]) {
         if (good()) continue
         this.#tickets.delete(each)
-        const error = new SepiolaError('ESTALE', `the ticket of ${each.peer} has run out`)
+        const error = new SepiolaError('ESTALE', `the ticket of ${each.peer} has expired`)
         this.log.debug({ peer: each.peer }, error.message)
         if (each.policy === 'lossy') each.end('expired', error)
         else each.dropLink(error)
@@ -403,8 +405,8 @@ class MessengerImpl implements Messenger, SessionHost {
   }
 
   /**
-   * A daemon lives once: sessions of its earlier life are over, and so are those of this life that it has left. Monitors on two hosts may have
-   * one name until the one that is not in the monmap has heard so.
+   * Only one instance of a daemon runs at a time, so this ends the sessions of its earlier instances, and the disconnected sessions of the
+   * current one. Monitors on two hosts can share a name until the monitor that is not in the monmap learns that.
    */
   #supersede(name: EntityName, nonce: number, host: string): void {
     const type = parseEntity(name)?.type
@@ -420,5 +422,5 @@ class MessengerImpl implements Messenger, SessionHost {
 
 const acceptedKey = (name: EntityName, nonce: number, id: string): string => `${name} ${nonce} ${id}`
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('hex')
-/** Tells this life of a process from others; never 0, which means "any". */
+/** Returns a random nonce that identifies this process instance. It is never 0, which means "any". */
 export const randomNonce = (env: Env): number => 1 + env.random.below(0xffff_fffe)

@@ -1,4 +1,4 @@
-// The messenger: typed messages over authenticated sessions; keyrings and tickets; the client's link to the monitors.
+// The messenger: typed messages over authenticated sessions, keyrings and tickets, and the monitor client.
 
 export * from './auth/ceph-key.ts'
 export * from './auth/keyring.ts'

@@ -1,5 +1,5 @@
-// One session: its queue, the messages that the peer has not acknowledged, and the number of the last that came. It outlives connections when lossless.
-// Promise (lossless): each message reaches the peer's dispatcher exactly once and in order while both processes live.
+// A messenger session: its send queue, its unacknowledged messages and its sequence numbers. A lossless session outlives its connections.
+// It guarantees that each message reaches the peer's dispatcher exactly once and in order, as long as both processes are running.
 import { type Codec, decodeBounded, type MessageBody, type MessageName, messageById, messageTypes, pb } from '../../proto/mod.ts'
 import {
   AssertionFailed,
@@ -20,7 +20,7 @@ import type { Dispatcher, EncodedMessage, Message, Session, SessionPolicy } from
 
 export type ResetReason = Parameters<NonNullable<Dispatcher['onReset']>>[1]
 
-/** What a session needs of its messenger. */
+/** The messenger facilities that a session needs. */
 export interface SessionHost {
   readonly env: Env
   readonly log: Logger
@@ -30,17 +30,17 @@ export interface SessionHost {
   readonly dataStays: boolean
   /** Flush this session once the turn's work is done. */
   dirty(session: SessionImpl): void
-  /** It has no connection any more: connect again, or wait for the initiator. */
+  /** Called when a session loses its connection. The host reconnects, or waits for the initiator. */
   linkLost(session: SessionImpl, error: Error | undefined): void
-  /** It is over: forget it. */
+  /** Called when a session has ended, so that the host can remove it. */
   ended(session: SessionImpl): void
 }
 
-/** A delayed acknowledgement waits this long for a message to ride on, or for so much to come in. */
+/** An acknowledgement waits this long for a message to piggyback on, unless one of the next two limits is reached first. */
 const ACK_DELAY_MS = 200
 const ACK_AFTER_MESSAGES = 256
 const ACK_AFTER_BYTES = 1 << 20
-/** Frames in a row that end their connection with nothing new received before them: the peer or the path is broken for good. */
+/** After this many consecutive bad frames without a new message, the peer or the path is considered permanently broken. */
 const BAD_FRAMES_MAX = 3
 const ACK = [outFrame(FrameType.ack, 0, EMPTY_BYTES)]
 const BYE = [outFrame(FrameType.bye, 0, EMPTY_BYTES)]
@@ -52,7 +52,7 @@ export function encodeMessage<N extends MessageName>(type: N, body: MessageBody<
   return encoded(id, (codec as Codec<object>).encode(body), data)
 }
 
-/** What `encodeMessage` took, for sessions that do not go over a messenger's connection. */
+/** Reverses `encodeMessage`, for sessions that do not use a messenger connection. */
 export function decodeEncoded({ type, header, data }: EncodedMessage): [MessageName, object, Chunks] {
   const name = messageById.get(type) as MessageName
   return [name, messageTypes[name].codec.decode(header), data]
@@ -80,10 +80,12 @@ export class SessionImpl implements Session {
 
   /** Not yet written on this connection. */
   #out: OutFrame[] = []
-  /** Lossless: written and not acknowledged, oldest first, all before those in #out. Those before #unackedFrom have been since. */
+  /**
+   * Lossless only: the written but unacknowledged frames, oldest first. They precede #out. Entries before #unackedFrom are acknowledged.
+   */
   #unacked: OutFrame[] = []
   #unackedFrom = 0
-  /** Of both. */
+  /** The total size of the unsent and unacknowledged frames. */
   #outBytes = 0
   #outSeq = 0
   #ackedOut = 0
@@ -96,11 +98,11 @@ export class SessionImpl implements Session {
   #badFrames = 0
   #progress = { ackedOut: -1, received: -1, buffered: -1 }
 
-  /** Has been open at least once. */
+  /** True once the session has been connected. */
   established = false
-  /** Connections tried by the initiator, or the newest accepted. */
+  /** On the initiator, the number of connection attempts. On the acceptor, the latest accepted attempt. */
   attempt = 0
-  /** Anything new came or was acknowledged on the present connection. */
+  /** True if a new message or acknowledgement has arrived on the current connection. */
   advanced = false
 
   constructor(host: SessionHost, identity: SessionIdentity) {
@@ -151,10 +153,16 @@ export class SessionImpl implements Session {
     const bytes = message.header.byteLength + message.dataBytes
     if (bytes > this.#host.maxFrameBytes) {
       const type = messageById.get(message.type)
-      throw new SepiolaError('E2BIG', `a ${type} of ${bytes} bytes is over ms_max_frame_bytes`)
+      throw new SepiolaError('E2BIG', `cannot send ${type}: its size of ${bytes} bytes exceeds ms_max_frame_bytes`)
     }
     if (this.pendingBytes + bytes > this.#host.maxQueueBytes) {
-      this.end('queue-full', new SepiolaError('ENOMEM', `${this.peer} has not taken ${this.pendingBytes} bytes (ms_max_send_queue_bytes)`))
+      this.end(
+        'queue-full',
+        new SepiolaError(
+          'ENOMEM',
+          `the send queue for ${this.peer} is full: ${this.pendingBytes} bytes are pending (ms_max_send_queue_bytes)`,
+        ),
+      )
       return
     }
     this.#out.push({ seq: ++this.#outSeq, message, sent: this.policy === 'lossy' ? sent : undefined })
@@ -162,7 +170,7 @@ export class SessionImpl implements Session {
     if (this.#link && this.#out.length === 1) this.#host.dirty(this)
   }
 
-  /** Writes what is new since the last flush in one go. */
+  /** Sends everything queued since the last flush in one write. */
   flush(): void {
     const link = this.#link
     if (!link || this.#closed) return
@@ -182,10 +190,13 @@ export class SessionImpl implements Session {
     this.#ackDue = false
   }
 
-  /** The handshake is done: `peerInSeq` is the last message of ours that the peer has. @throws BadFrame when that cannot be. */
+  /**
+   * Attaches a connection after its handshake. `peerInSeq` is the last message that the peer has received. @throws BadFrame if it is
+   * invalid.
+   */
   attach(link: Link, peerInSeq: number): void {
     if (this.policy === 'lossless') {
-      // What the peer does not have goes out again, before what it has not been sent yet.
+      // Resend the messages that the peer has not received, ahead of the unsent ones.
       this.#unacked = [...this.#unacked.slice(this.#unackedFrom), ...this.#out]
       this.#unackedFrom = 0
       this.#acknowledge(peerInSeq)
@@ -218,7 +229,7 @@ export class SessionImpl implements Session {
   close(): void {
     this.#close(BYE)
   }
-  /** This process is about to end, and nothing runs any more: all that is to be said is written before this returns. */
+  /** Closes the session during process exit. The event loop no longer runs, so everything is written synchronously. */
   closeOnExit(): void {
     this.#close(BYE_ON_EXIT)
   }
@@ -231,7 +242,7 @@ export class SessionImpl implements Session {
     link?.finish(this.#host.env.timers)
   }
 
-  /** Ends it for good from this side's machinery; the dispatcher hears of it once the present turn's work is done. */
+  /** Ends the session permanently, on the messenger's initiative. The dispatcher is notified after the current turn. */
   end(reason: ResetReason, error: Error | undefined): void {
     if (this.#closed) return
     if (reason === 'expired') this.flush()
@@ -243,7 +254,7 @@ export class SessionImpl implements Session {
     this.#host.env.timers.soon(() => this.#host.dispatcher.onReset?.(this, reason, error))
   }
 
-  /** Called at long intervals: true when messages wait for acknowledgement and nothing at all has moved since the last call. */
+  /** Called periodically. Returns true if messages are unacknowledged and there has been no progress since the last call. */
   stalled(): boolean {
     const link = this.#link
     if (!link || this.#out.length + this.#unacked.length === this.#unackedFrom || this.#paused) {
@@ -255,7 +266,7 @@ export class SessionImpl implements Session {
     this.#progress = now
     return before.ackedOut === now.ackedOut && before.received === now.received && before.buffered === now.buffered
   }
-  /** Gives the present connection up; a lossless session goes on with another. */
+  /** Drops the current connection. A lossless session continues on a new one. */
   dropLink(error: Error): void {
     this.#link?.fail(error)
   }
@@ -281,10 +292,10 @@ export class SessionImpl implements Session {
     }
     const name = messageById.get(frame.type)
     if (!name) throw new BadFrame(`message type ${frame.type} is unknown`)
-    if (frame.seq <= this.#inSeq && this.policy === 'lossless') return // replayed, though it had come
-    if (frame.seq !== this.#inSeq + 1) throw new BadFrame(`message ${frame.seq} after ${this.#inSeq}`)
+    if (frame.seq <= this.#inSeq && this.policy === 'lossless') return // a replayed duplicate
+    if (frame.seq !== this.#inSeq + 1) throw new BadFrame(`expected the message after ${this.#inSeq}, but got message ${frame.seq}`)
     const message = decodeMessage(name, frame, this.peer.startsWith('client.') ? MESSAGE_ITEMS_MAX : Number.POSITIVE_INFINITY)
-    // What an OSD has stored may be read from the same memory, as long as it has not been written to its place.
+    // An OSD may serve reads from this same memory until the data has been written to its final location.
     if (frame.sums && this.#host.dataStays) {
       noteSums(frame.data, frame.sums)
       markReceived(frame.data)
@@ -297,9 +308,9 @@ export class SessionImpl implements Session {
       this.#host.dispatcher.onMessage(this, message)
     } catch (error) {
       if (error instanceof AssertionFailed) throw error
-      const refused = error instanceof SepiolaError // a peer that may not, or a value out of bounds: not a fault of ours
+      const refused = error instanceof SepiolaError // a denied request or an invalid value, not a local bug
       const fields = { peer: this.peer, type: name, err: refused ? error.message : (error as Error).stack }
-      this.#host.log[refused ? 'warn' : 'error'](fields, 'a message could not be handled: session closed')
+      this.#host.log[refused ? 'warn' : 'error'](fields, 'failed to handle a message; closing the session')
       this.end('bad-frame', error as Error)
     }
   }
@@ -321,7 +332,7 @@ export class SessionImpl implements Session {
 
   #acknowledge(seq: number): void {
     if (seq <= this.#ackedOut) return
-    if (seq > this.#outSeq) throw new BadFrame(`acknowledges ${seq} of ${this.#outSeq} messages`)
+    if (seq > this.#outSeq) throw new BadFrame(`the peer acknowledged message ${seq}, but only ${this.#outSeq} were sent`)
     const frames = this.#unacked
     let from = this.#unackedFrom
     for (; from < frames.length; from++) {
@@ -329,7 +340,7 @@ export class SessionImpl implements Session {
       if (acked > seq) break
       this.#outBytes -= message.header.byteLength + message.dataBytes
     }
-    // Soon, for a frame holds on to the buffer that its data was received in; and seldom enough for a long queue.
+    // Compact early, because a frame pins the buffer that its data was received in. Waiting for half of the queue keeps the cost amortised.
     if (2 * from >= frames.length) {
       this.#unacked = frames.slice(from)
       from = 0
@@ -363,6 +374,6 @@ function decodeMessage(type: MessageName, frame: InFrame, itemsMax: number): Mes
     const body = decodeBounded<unknown>(messageTypes[type].codec, frame.header, itemsMax)
     return { type, body, header: frame.header, data: frame.data } as Message
   } catch (error) {
-    throw new BadFrame(`${type} does not decode: ${(error as Error).message}`)
+    throw new BadFrame(`cannot decode ${type}: ${(error as Error).message}`)
   }
 }

@@ -1,143 +1,163 @@
-// The messenger's shape: typed messages with a raw data segment over authenticated sessions.
+// The messenger's interfaces: typed messages with a raw data segment, sent over authenticated sessions.
 
 import type { MessageBody, MessageName } from '../../proto/mod.ts'
 import type { Chunks, EntityName } from '../base/mod.ts'
 import type { Connection, Endpoint } from '../env/mod.ts'
 
-/** Where a daemon listens. `nonce` differs in each life of the process, so that an old address never names a new life. */
+/** A daemon's listening address. `nonce` is different for each process instance, so an old address never matches a restarted daemon. */
 export interface Addr {
   readonly host: string
   readonly port: number
   readonly nonce: number
 }
+/** Formats an address as HOST:PORT/NONCE. */
 export const addrString = (a: Addr): string => `${a.host}:${a.port}/${a.nonce}`
 
 /**
- * A received message. `header` is the body's encoding as it travelled, `data` the raw segment in one piece. Nothing changes either while it is held,
- * unless its holder gives large data back; the header outlives that.
+ * A received message. `header` contains the wire bytes of the body, and `data` is the contiguous raw segment. Neither changes while the
+ * message is held, unless the holder releases large data to the buffer pool. The header stays valid after that.
  *
- * The header, `bytes` fields of the body and small data are views into a receive buffer, of 64 KiB as a rule and 256 KiB at most. Buffers are filled
- * in order of arrival, so the messages of the last second pin no more than came in that second. Copy what is to be kept for long.
+ * The header, the body's `bytes` fields and small data are views into a receive buffer of typically 64 KiB and at most 256 KiB. Buffers are
+ * filled in order of arrival, so the last second's messages pin no more memory than arrived in that second. Copy anything that you retain
+ * for long.
  */
 export type Message = {
   [N in MessageName]: { readonly type: N; readonly body: MessageBody<N>; readonly header: Uint8Array; readonly data: Uint8Array }
 }[MessageName]
 
-/** A message ready to be sent, to several peers if need be: `encodeMessage` makes it. */
+/** A message that is ready to be sent to one or more peers. Create it with `encodeMessage`. */
 export interface EncodedMessage {
   readonly type: number
   /** The body's encoding, which the receiver gets as `Message.header`. It never changes. */
   readonly header: Uint8Array
   readonly data: Chunks
   readonly dataBytes: number
-  /** Of header and data, once it is known: a second receiver or a replay does not hash again. */
+  /** The cached checksum of header and data, reused for further receivers and for replays. */
   sum: bigint | undefined
 }
 
 /**
- * 'lossless': daemon to daemon. Messages arrive once and in order for as long as both processes live, across any number of
- *   reconnects (sequence numbers, acknowledgement, replay). A new life of the peer (other nonce) is a reset.
- * 'lossy': clients. The first failure ends the session; whoever needs the answer opens another and asks again.
+ * The delivery guarantee of a session.
+ * - 'lossless', between daemons: messages arrive once and in order across any number of reconnects, as long as both processes are running.
+ *   A peer restart (a new nonce) resets the session.
+ * - 'lossy', for clients: the first failure ends the session. The client opens a new session and resends its requests.
  */
 export type SessionPolicy = 'lossless' | 'lossy'
 
+/** An authenticated, ordered message channel to one peer. */
 export interface Session {
   readonly peer: EntityName
-  /** The peer's instance in this life; a client's is its global id and nonce. */
+  /** Identifies the peer's process instance. A client instance is identified by its global id and this nonce. */
   readonly peerNonce: number
   readonly peerAddr: Endpoint | undefined
   readonly policy: SessionPolicy
-  /** What the peer may do, from its key or ticket. Empty for monitors. */
+  /** The peer's capabilities, from its key or ticket. Empty for monitors. */
   readonly peerCaps: Readonly<Record<string, string>>
-  /** The key that the peer proved that it has; undefined where it showed a ticket. */
+  /** The key with which the peer authenticated, or undefined if it used a ticket. */
   readonly peerSecret?: Uint8Array | undefined
-  /** The peer's process, for `Env.processes`; '' where it is not known. Of sessions that the peer has opened. */
+  /** The peer's process identifier for `Env.processes`, or '' if it is unknown. Set only on sessions that the peer opened. */
   readonly peerProcess?: string
-  /** The peer has said that its process ends: nobody comes back. */
+  /** True if the peer has announced that its process is exiting, so it will not reconnect. */
   readonly peerEnded?: boolean
-  /** The peer is one of Ceph's own clients, whose messages are translated on their way in and out. */
+  /** True if the peer is a Ceph client, whose messages are translated in both directions. */
   readonly speaksCeph?: boolean
   readonly closed: boolean
   /** Bytes queued or unacknowledged. */
   readonly pendingBytes: number
   /**
-   * Never throws for a broken connection: lossless sessions keep and replay, lossy ones drop. `data` is not copied: do not change it afterwards.
-   * `sent` may be called once a lossy session does not need it any more.
+   * Queues a message. Never throws for a broken connection: a lossless session replays the message, and a lossy session drops it.
+   * `data` is not copied, so do not modify it afterwards. `sent` may be called once a lossy session no longer needs the data.
    */
   send<N extends MessageName>(type: N, body: MessageBody<N> | object, data?: Chunks, sent?: () => void): void
-  /** The same for what `encodeMessage` has made: encoded and hashed once, however many sessions it goes to. */
+  /** Like `send`, for the result of `encodeMessage`. The message is encoded and hashed once for any number of sessions. */
   sendEncoded(message: EncodedMessage): void
-  /** Ends it for good, on both sides when the peer can be reached. The peer's dispatcher hears of it (onReset 'closed'), one's own does not. */
+  /** Closes the session permanently, on both sides if the peer is reachable. Only the peer's dispatcher gets onReset, with 'closed'. */
   close(): void
-  /** Stops and resumes reading from this session (back-pressure): a message may still come in the turn of the call. */
+  /** Stops reading from this session until `resume` is called (back-pressure). A message may still arrive in the current turn. */
   pause(): void
   resume(): void
-  /** A free slot for whoever serves the session (e.g. its subscriptions). */
+  /** Arbitrary state for the code that serves the session, such as its subscriptions. */
   context: unknown
 }
 
+/** The callbacks through which a messenger delivers messages and session events. */
 export interface Dispatcher {
-  /** Called in order of arrival. A throw closes this session only. */
+  /** Called in order of arrival. An exception closes only this session. */
   onMessage(session: Session, message: Message): void
-  /** A peer finished the handshake with us: once for a session we accepted; for ours each time it reconnects. */
+  /** Called after a handshake: once for an accepted session, and after each reconnect for an outgoing session. */
   onConnect?(session: Session): void
-  /** A session has ended for good: lossy and broken, closed, or the peer lives a new life (then what was unacknowledged is lost). */
+  /**
+   * Called when a session ends permanently: it was closed, a lossy connection failed, or the peer restarted. Unacknowledged messages are
+   * lost.
+   */
   onReset?(
     session: Session,
     reason: 'closed' | 'peer-restarted' | 'lost' | 'queue-full' | 'auth' | 'bad-frame' | 'expired',
     error: Error | undefined,
   ): void
-  /** A lossless session that the peer has opened has no connection now. The peer may come back, or not. */
+  /** Called when an accepted lossless session loses its connection. The peer may reconnect. */
   onDisconnect?(session: Session): void
-  /** Connecting was refused: nothing listens there, so that process is dead. Lossless sessions go on trying until closed. */
+  /**
+   * Called when a connection is refused, which means that the peer's process is not running. Lossless sessions retry until they are closed.
+   */
   onRefused?(session: Session): void
 }
 
-/** What an initiator shows. 'key': proves an entity's own secret (to monitors). 'ticket': proves a session key the monitors issued (to everyone else). */
+/**
+ * An initiator's credential. 'key' proves the entity's own secret to a monitor. 'ticket' proves a monitor-issued session key to other
+ * daemons.
+ */
 export type Credential =
   | { readonly kind: 'key'; readonly name: EntityName; readonly secret: Uint8Array }
   | { readonly kind: 'ticket'; readonly name: EntityName; readonly ticket: Uint8Array; readonly sessionKey: Uint8Array }
 
+/** Provides the credentials for outgoing sessions. */
 export interface AuthClient {
-  /** May wait for a ticket to be fetched. @throws SepiolaError EACCES when there is none to be had. */
+  /** Returns a credential, fetching a ticket if necessary. @throws SepiolaError EACCES if none is available. */
   credentialFor(peerType: 'mon' | 'osd' | 'mds'): Promise<Credential>
-  /** A peer did not accept it: do not give it out again where another can be had. */
+  /** Called when a peer rejects a credential, which should then be replaced if possible. */
   credentialRefused?(peerType: 'mon' | 'osd' | 'mds', credential: Credential): void
 }
+/** A verified ticket. */
 export interface OpenedTicket {
   readonly name: EntityName
   readonly globalId?: number
   readonly sessionKey: Uint8Array
   readonly caps: Readonly<Record<string, string>>
-  /** Once it is not any more, a session has to show another one. */
+  /** Returns true while the ticket is valid. After that, the peer must present a new ticket. */
   isGood(): boolean
 }
+/** Verifies the credentials of incoming sessions. */
 export interface AuthServer {
-  /** The secret and caps of an entity that shows a key, and the secret that is to take its place, if any; undefined: refuse. */
+  /** Returns an entity's secret, its pending secret if any, and its capabilities. Returning undefined rejects the entity. */
   lookupKey(
     name: EntityName,
   ): { secret: Uint8Array; pendingSecret?: Uint8Array | undefined; caps: Readonly<Record<string, string>> } | undefined
-  /** Opens a ticket; undefined: refuse (wrong service secret, expired). @throws SepiolaError EAGAIN: its service secret has not come yet, ask again soon. */
+  /**
+   * Opens a ticket. Returning undefined rejects it (wrong service secret, or expired).
+   * @throws SepiolaError EAGAIN if its service secret has not been received yet, so that the peer should retry.
+   */
   openTicket(blob: Uint8Array): OpenedTicket | undefined
 }
 
-/** A second protocol on a messenger's port, whose clients speak first. */
+/** A second protocol on a messenger's port. Its clients must send the first bytes. */
 export interface OtherProtocol {
-  /** How their first bytes begin. */
+  /** The bytes with which its connections begin. */
   readonly banner: Uint8Array
-  /** Takes a connection over, with all that has come on it. */
+  /** Takes over a connection. `first` contains all bytes received so far. */
   accept(connection: Connection, first: Uint8Array): void
   close(): void
 }
 
+/** An endpoint that opens and accepts sessions. */
 export interface Messenger {
   readonly self: EntityName
   readonly nonce: number
   readonly addr: Addr | undefined
   listen(at: Endpoint): Promise<Addr>
   /**
-   * The session with a peer; opened on first use, the same object for the same peer address afterwards while it lives.
-   * Returns at once: the connection is made behind it. `expect` undefined: whoever proves to be of `peerType`.
+   * Returns the session with a peer, opening it on first use. The same address returns the same session until that session ends.
+   * The connection is made in the background. If `expect` is undefined, any authenticated daemon of `peerType` is accepted.
    */
   connect(to: { addr: Endpoint & { nonce?: number }; peerType: 'mon' | 'osd' | 'mds'; expect?: EntityName; policy: SessionPolicy }): Session
   close(): Promise<void>

@@ -1,8 +1,8 @@
-// Encodes and decodes PaxosMessages. What a peer sent is checked here: the core sees only well-formed messages.
+// The PaxosMessage codec. Decoding validates the peer's input, so the core sees only well-formed messages.
 import type { pb } from '../../proto/mod.ts'
 import type { GrantAck, GuardReport, PaxosMessage, Versions } from './types.ts'
 
-// Numbers are on the wire: never reuse one.
+// These numbers are part of the wire format. Never reuse one.
 const ops = {
   probe: 1,
   'probe-reply': 2,
@@ -47,10 +47,10 @@ export function encodePaxos(m: PaxosMessage): Wire {
   return wire as Wire
 }
 
-/** Values stay in memory for long; as views they would keep the whole receive buffers they came in. */
+/** Values are retained for a long time, so they are copied. A view would pin its whole receive buffer. */
 const own = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes)
 
-/** undefined: not a message of a monitor of ours. */
+/** Returns undefined for an unknown or malformed message. */
 export function decodePaxos(w: pb.MonPaxos): PaxosMessage | undefined {
   const op = names.get(w.op)
   const have: Versions = { first: w.first, last: w.last }

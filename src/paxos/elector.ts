@@ -1,6 +1,6 @@
-// Elections, Ceph's classic strategy: the lowest rank that can be reached wins. Epochs are odd during an election and even in a reign.
-// Promise: at most one leader per epoch. A monitor that wants to follow a better candidate than the one it has voted for does so in a
-// later epoch, and its epoch is on disk before anything is said in it.
+// Leader election with Ceph's classic strategy: the lowest reachable rank wins. Epochs are odd during an election and even during a term.
+// Invariant: there is at most one leader per epoch. A monitor changes its vote to a better candidate only in a later epoch, and it persists
+// an epoch before it sends any proposal or vote in it.
 import { assert } from '../base/mod.ts'
 import { majorityOf } from './quorum.ts'
 import type { PaxosConfig, PaxosMessage, PersistWrite, Send, Versions } from './types.ts'
@@ -15,13 +15,13 @@ export interface ElectorHost {
   have(): Versions
   isDead(rank: number): boolean
   inQuorum(rank: number): boolean
-  /** An election is on: no longer leader or peon. */
+  /** Called when an election starts. This monitor is no longer a leader or peon. */
   onElecting(): void
   onVictory(quorum: readonly number[], votes: ReadonlyMap<number, { stamp: number }>): void
   onDefeat(leader: number, quorum: readonly number[]): void
-  /** That monitor no longer has the values that follow ours. */
+  /** Called when that monitor has trimmed the values that this monitor needs next. */
   onBehind(rank: number): void
-  /** Find out anew who is there. */
+  /** Restarts probing for the other monitors. */
   bootstrap(): void
 }
 
@@ -31,9 +31,9 @@ export class Elector {
   readonly #host: ElectorHost
   #candidate = false
   #votes = new Map<number, { stamp: number }>()
-  /** Whom this monitor has voted for in this epoch, itself excepted. */
+  /** The candidate that this monitor has voted for in this epoch, unless it is itself the candidate. */
   #votedFor: number | undefined
-  /** The epoch on disk at the start. Votes are not on disk: an earlier life may have given one in it. */
+  /** The persisted epoch at startup. Votes are not persisted, so an earlier instance may have voted in this epoch. */
   readonly #firstEpoch: number
 
   constructor(config: PaxosConfig, host: ElectorHost, epoch: number) {
@@ -47,12 +47,12 @@ export class Elector {
     return this.epoch % 2 === 1
   }
 
-  /** Takes part from here on only in elections after this epoch, whatever it may have said in earlier ones and forgotten. */
+  /** Restricts this monitor to elections after this epoch, because it may have cast votes in earlier epochs and lost them. */
   skipTo(epoch: number): void {
     this.#moveTo(Math.max(this.epoch, epoch))
   }
 
-  /** Ranks mean others now: a vote that was given in this epoch counts for nobody. */
+  /** Called when ranks are reassigned. Any vote cast in the current epoch becomes void. */
   renumber(): void {
     this.#moveTo(this.epoch + (this.epoch % 2))
   }
@@ -79,7 +79,7 @@ export class Elector {
     else this.#host.bootstrap()
   }
 
-  /** A peer can be reached again: it may not have heard the proposal. */
+  /** Called when a peer reconnects. It may have missed the proposal. */
   onConnected(rank: number): void {
     if (this.#candidate && !this.#votes.has(rank)) this.#host.send(rank, this.#proposal())
   }
@@ -122,7 +122,7 @@ export class Elector {
     this.#votes.clear()
     this.#votedFor = candidate
     this.#host.onElecting()
-    // Twice the candidate's own patience, for it may wait that long before it declares victory.
+    // Twice the candidate's timeout, because the candidate may wait that long before it declares victory.
     this.#host.setDeadline('election', this.#host.now + 2 * this.#config.electionTimeoutMs)
     const ack: PaxosMessage = { op: 'ack', epoch, have: this.#host.have(), stamp: this.#host.now }
     this.#host.persist({ electionEpoch: epoch }, true, [{ kind: 'send', to: candidate, message: ack }])
@@ -139,7 +139,7 @@ export class Elector {
       return
     }
     if (epoch < this.epoch) {
-      // It missed what has happened since. A member of the quorum learns of it by itself; an outsider wants in.
+      // The sender is out of date. A quorum member will catch up without help, but a monitor outside the quorum is asking to join.
       if (!this.isElecting && !this.#host.inQuorum(from)) this.start()
       else if (this.#candidate) this.#host.send(from, this.#proposal())
       return
@@ -159,7 +159,7 @@ export class Elector {
   #handleAck(from: number, epoch: number, have: Versions, stamp: number): void {
     if (epoch % 2 !== 1) return
     if (epoch < this.epoch) {
-      // A vote in an election long over, by someone who is not in its quorum: it wants in.
+      // A vote in a past election from a monitor outside the quorum is a request to join.
       if (!this.isElecting && !this.#host.inQuorum(from)) this.start()
       return
     }
@@ -188,7 +188,7 @@ export class Elector {
     this.#votedFor = undefined
     this.epoch++
     this.#host.setDeadline('election', undefined)
-    // No fsync: a monitor that forgets this epoch still knows the odd one before it, and goes on from there to a later one.
+    // No fsync is needed. A monitor that loses this epoch still has the preceding odd one, and continues from there to a later epoch.
     this.#host.persist({ electionEpoch: this.epoch }, false, [])
     for (const rank of quorum) if (rank !== this.#config.rank) this.#host.send(rank, { op: 'victory', epoch: this.epoch, quorum })
     this.#host.onVictory(quorum, votes)

@@ -1,12 +1,13 @@
-// Read leases by durations alone, safe for any message delay and any setting of the clocks (only their rates must agree within a tenth).
+// Read leases based only on durations. They are safe for any message delay and clock offset, provided that clock rates agree within 10%.
 //
-// The leader numbers rounds. A round carries back to each peon the last stamp of the peon's own clock that the leader had when it sent the
-// round, so that stamp is older than the round. A round is confirmed once a majority has answered it. Confirmed round n lets
-//   - the leader read until (its time of sending n) + VALID,
-//   - a peon read until (the stamp that came back in n) + VALID.
-// Both end by (sending of n) + VALID. A later leader's quorum shares a member with the majority that answered n, and that member answered
-// before it voted: so leases of an earlier reign end within VALID of the last answer that a member of the new quorum gave. The guard below
-// is that time; until it has passed, the new leader commits nothing, unless every monitor outside its quorum is known to be dead.
+// The leader numbers its rounds. A round echoes to each peon the latest stamp of that peon's clock that the leader had when it sent the
+// round, so the stamp is older than the round. A round is confirmed once a majority has acknowledged it. Confirmed round n allows
+//   - the leader to read until (its send time of n) + VALID,
+//   - a peon to read until (the stamp echoed in n) + VALID.
+// Both leases expire by (the send time of n) + VALID. A later leader's quorum shares a member with the majority that acknowledged n, and
+// that member acknowledged before it voted. Leases from an earlier term therefore expire within VALID of the last acknowledgement sent by a
+// member of the new quorum. The guard below is that time. Until it has passed, the new leader commits nothing, unless every monitor outside
+// its quorum is known to be dead.
 
 import { majorityOf } from './quorum.ts'
 import type { Grant, GrantAck, GuardReport } from './types.ts'
@@ -15,7 +16,7 @@ const CLOCK_RATE_MARGIN = 1.1
 const ROUNDS_KEPT_MAX = 16
 
 export const leaseValidMs = (leaseMs: number): number => leaseMs * 1.5
-/** Renewal twice per lease: with VALID of one and a half leases a round trip of up to half a lease leaves no gap. */
+/** Leases are renewed twice per lease period. VALID is 1.5 periods, so a round trip of up to half a period leaves no gap. */
 export const leaseRenewMs = (leaseMs: number): number => leaseMs / 2
 
 export class LeaderLease {
@@ -34,7 +35,7 @@ export class LeaderLease {
     this.#validMs = leaseValidMs(leaseMs)
   }
 
-  /** A stamp that came with a vote, before the first round. */
+  /** Records the stamp that came with a vote, before the first round. */
   hear(rank: number, stamp: number, now: number): void {
     this.#heard.set(rank, { stamp, at: now })
   }
@@ -50,7 +51,7 @@ export class LeaderLease {
     return { round: this.#round, echo: this.#heard.get(rank)?.stamp ?? 0, confirmed: this.#confirmed }
   }
 
-  /** True when this answer confirmed a round. */
+  /** Records an acknowledgement. Returns true if it confirmed a round. */
   acked(rank: number, ack: GrantAck, now: number): boolean {
     this.#heard.set(rank, { stamp: ack.stamp, at: now })
     const round = this.#rounds.get(ack.round)
@@ -76,7 +77,7 @@ export class LeaderLease {
     return this.#heard.get(rank)?.at ?? this.startedAt
   }
 
-  /** When no peon of this reign among `ranks` can hold a lease any more. */
+  /** Returns the time after which no peon of this term among `ranks` can still hold a lease. */
   outsidersUntil(ranks: readonly number[]): number {
     const spanMs = this.#validMs * CLOCK_RATE_MARGIN
     return Math.max(this.startedAt + spanMs, ...ranks.map((rank) => (this.#heard.get(rank)?.at ?? Number.NEGATIVE_INFINITY) + spanMs))
@@ -108,45 +109,48 @@ export class PeonLease {
   }
 }
 
-/** What one monitor can tell a new leader about leases that may be about. */
+/** One monitor's record of leases that may still be outstanding, which it reports to a new leader. */
 export class LeaseMemory {
   readonly #spanMs: number
-  #reign: number
+  #term: number
   #until: number
   #led: LeaderLease | undefined
 
-  /** A new process has forgotten what it answered before: it must assume that it has just answered, in the last epoch on its disk. */
+  /** A new process has no record of its earlier acknowledgements. It must assume that it has just sent one, in its last persisted epoch. */
   constructor(leaseMs: number, persistedEpoch: number, now: number) {
     this.#spanMs = leaseValidMs(leaseMs) * CLOCK_RATE_MARGIN
-    this.#reign = persistedEpoch + (persistedEpoch % 2)
+    this.#term = persistedEpoch + (persistedEpoch % 2)
     this.#until = persistedEpoch === 0 ? now : now + this.#spanMs
   }
 
-  /** No lease outlives a change of members. */
+  /** No lease survives a membership change. */
   clear(now: number): void {
-    this.#reign = 0
+    this.#term = 0
     this.#until = now
     this.#led = undefined
   }
 
-  answered(reign: number, now: number): void {
-    this.#reign = reign
+  answered(term: number, now: number): void {
+    this.#term = term
     this.#until = now + this.#spanMs
     this.#led = undefined
   }
 
-  leads(reign: number, lease: LeaderLease): void {
-    this.#reign = reign
+  leads(term: number, lease: LeaderLease): void {
+    this.#term = term
     this.#led = lease
   }
 
   report(outside: readonly number[], now: number): GuardReport {
     const until = this.#led ? this.#led.outsidersUntil(outside) : this.#until
-    return { reign: this.#reign, remainingMs: Math.max(0, until - now), exact: this.#led !== undefined }
+    return { reign: this.#term, remainingMs: Math.max(0, until - now), exact: this.#led !== undefined }
   }
 }
 
-/** The reports of a whole quorum, with the time each arrived. The leader of the latest reign knows best; otherwise the most cautious counts. */
+/**
+ * Computes the guard from a whole quorum's reports and their arrival times. The report of the latest term's leader is exact. Without it,
+ * the most conservative report applies.
+ */
 export function guardUntil(reports: readonly { readonly report: GuardReport; readonly at: number }[]): number {
   const latest = Math.max(...reports.map(({ report }) => report.reign))
   const exact = reports.find(({ report }) => report.exact && report.reign === latest)

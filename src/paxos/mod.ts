@@ -1,4 +1,4 @@
-// Elections and Paxos, pure: a synchronous state machine that a monitor's shell drives.
+// Elections and Paxos as a pure, synchronous state machine that the monitor drives.
 export * from './codec.ts'
 export { leaseRenewMs, leaseValidMs } from './lease.ts'
 export { PaxosNode } from './node.ts'

@@ -1,5 +1,5 @@
-// One monitor's protocol core: probing for the others, full copies for those too far behind, elections, Paxos. No I/O and no clock of its
-// own: `step(event, now)` returns what to do, `deadline` says when to call again with 'tick' at the latest.
+// One monitor's protocol core: probing, full store copies for monitors that are too far behind, elections and Paxos. It has no I/O and no
+// clock. `step(event, now)` returns the effects to apply, and `deadline` is the latest time for the next 'tick'.
 import { assert } from '../base/mod.ts'
 import { Elector } from './elector.ts'
 import { LeaseMemory } from './lease.ts'
@@ -28,7 +28,7 @@ type Deadline = PaxosDeadline | 'election' | 'probe' | 'sync'
 interface IncomingCopy {
   readonly provider: number
   readonly cookie: number
-  /** The provider knows all that this monitor has forgotten. */
+  /** True if the provider has everything that this monitor has lost. */
   readonly restores: boolean
   chunk: number
   bytes: number
@@ -37,7 +37,7 @@ interface IncomingCopy {
 }
 
 export class PaxosNode {
-  /** Shared with the elector and with Paxos, who see a change of members in it. */
+  /** Shared with the elector and Paxos, which see membership changes through it. */
   readonly #config: PaxosConfig & { rank: number; count: number }
   readonly #memory: LeaseMemory
   readonly #storage: PaxosStorage
@@ -47,7 +47,7 @@ export class PaxosNode {
   readonly #dead = new Set<number>()
   readonly #heard = new Set<number>()
   readonly #copies = new Map<number, StoreCopy>()
-  /** Set while this monitor has forgotten what it had promised, and may not take part. */
+  /** Set while this monitor has lost its promises and must not vote. */
   #recovery: RecoverySource | undefined
   #incoming: IncomingCopy | undefined
   #cookie = 0
@@ -56,7 +56,7 @@ export class PaxosNode {
   #role: Role = 'probing'
   #leader: number | undefined
   #quorum: readonly number[] = []
-  /** Why the last bootstrap happened, for the log. */
+  /** The reason for the last bootstrap, for the log. */
   lastReason = 'start'
 
   constructor(given: PaxosConfig, storage: PaxosStorage, state: PersistedState, now: number) {
@@ -151,19 +151,19 @@ export class PaxosNode {
   get acceptedPn(): number {
     return this.#paxos.acceptedPn
   }
-  /** Leader, recovered, nothing in flight. */
+  /** True on a leader that has completed recovery and has no proposal in flight. */
   get isWriteable(): boolean {
     return this.#paxos.isWriteable
   }
-  /** Leader and recovered. */
+  /** True on a leader that has completed recovery. */
   get isActive(): boolean {
     return this.#paxos.isActive
   }
-  /** Whether committed state may be shown to anybody now. */
+  /** Returns true if committed state may be served to clients now. */
   isReadable(now: number): boolean {
     return this.#paxos.isReadable(now)
   }
-  /** When to step with 'tick'. */
+  /** The time at which to step with 'tick'. */
   get deadline(): number | undefined {
     let earliest: number | undefined
     for (const at of this.#deadlines.values()) if (earliest === undefined || at < earliest) earliest = at
@@ -226,7 +226,7 @@ export class PaxosNode {
       this.#deadlines.delete(name)
       if (name === 'election') this.#elector.onDeadline()
       else if (name === 'probe') this.#probe()
-      else if (name === 'sync') this.#bootstrap('the full copy did not arrive')
+      else if (name === 'sync') this.#bootstrap('the store copy timed out')
       else this.#paxos.onDeadline(name)
     }
   }
@@ -249,7 +249,7 @@ export class PaxosNode {
     return this.#role !== 'synchronizing' && !this.#recovery && this.config.rank !== NO_RANK
   }
 
-  // ---- a change of members
+  // ---- membership changes
 
   #onMembers({ rank, count, dead, forgot }: Extract<PaxosEvent, { type: 'members' }>): void {
     this.#config.rank = rank
@@ -260,7 +260,7 @@ export class PaxosNode {
     this.#copies.clear()
     this.#memory.clear(this.#now)
     this.#elector.renumber()
-    this.#bootstrap('the monitors have changed')
+    this.#bootstrap('the monitor membership changed')
   }
 
   #onStranger({ from, message: m, isAhead }: Extract<PaxosEvent, { type: 'stranger' }>): void {
@@ -326,7 +326,7 @@ export class PaxosNode {
     this.#heard.delete(rank)
     this.#copies.delete(rank)
     if (this.#role === 'synchronizing' && this.#incoming?.provider === rank) {
-      this.#bootstrap('the provider of the full copy is gone')
+      this.#bootstrap('lost the monitor that was providing the store copy')
       return
     }
     if (this.#role === 'leader' && this.#quorum.includes(rank)) {
@@ -345,8 +345,8 @@ export class PaxosNode {
   // ---- full copy
 
   #startSync(provider: number, restores = false): void {
-    const behind = provider < this.config.count ? `too far behind rank ${provider}` : 'another monitor knows of later members'
-    this.lastReason = restores ? `rank ${provider} knows what this monitor has forgotten` : behind
+    const behind = provider < this.config.count ? `too far behind rank ${provider}` : 'another monitor has a newer monmap'
+    this.lastReason = restores ? `recovering lost state from rank ${provider}` : behind
     this.#enter('synchronizing')
     this.#incoming = { provider, cookie: ++this.#cookie, restores, chunk: 0, bytes: 0, entries: [], values: [] }
     this.#requestChunk()
@@ -389,7 +389,7 @@ export class PaxosNode {
     for (const entry of m.entries) incoming.bytes += entry.value.length + entry.key.length
     for (const value of m.values) incoming.bytes += value.length
     if (incoming.bytes > SYNC_BYTES_MAX) {
-      this.#bootstrap('the full copy is larger than this monitor takes')
+      this.#bootstrap('the store copy exceeds the size limit')
       return
     }
     incoming.entries.push(...m.entries)
@@ -399,18 +399,18 @@ export class PaxosNode {
       this.#requestChunk()
       return
     }
-    const others = incoming.restores ? this.#recovery : undefined
-    if ((others || m.have.last > this.#paxos.last) && m.valuesFrom + incoming.values.length - 1 === m.have.last) {
-      if (others) {
-        this.#elector.skipTo(others.nextEpoch)
+    const recovery = incoming.restores ? this.#recovery : undefined
+    if ((recovery || m.have.last > this.#paxos.last) && m.valuesFrom + incoming.values.length - 1 === m.have.last) {
+      if (recovery) {
+        this.#elector.skipTo(recovery.nextEpoch)
         this.#recovery = undefined
       }
       const replace = { entries: incoming.entries, valuesFrom: m.valuesFrom, values: incoming.values }
-      const write: PersistWrite = { electionEpoch: this.epoch, replace, ...(others && { forgot: false }) }
+      const write: PersistWrite = { electionEpoch: this.epoch, replace, ...(recovery && { forgot: false }) }
       this.#effects.push({ kind: 'persist', write, sync: true, whenDurable: [], token: undefined })
       this.#paxos.replaced({ first: m.valuesFrom, last: m.have.last })
     }
-    this.#bootstrap('the full copy is complete')
+    this.#bootstrap('the store copy is complete')
   }
 
   // ---- messages
@@ -430,7 +430,7 @@ export class PaxosNode {
         this.#onSyncChunk(from, m)
         return
       case 'sync-gone':
-        if (this.#incoming?.cookie === m.cookie) this.#bootstrap('the provider dropped the full copy')
+        if (this.#incoming?.cookie === m.cookie) this.#bootstrap('the provider cancelled the store copy')
         return
       case 'propose':
       case 'ack':

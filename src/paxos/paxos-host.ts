@@ -1,4 +1,4 @@
-// PaxosHost: all that Paxos asks of the node that runs it.
+// PaxosHost: the interface that Paxos needs from the node that runs it.
 import type { PaxosMessage, PersistWrite, Send } from './types.ts'
 
 export type PaxosDeadline = 'collect' | 'accept' | 'renew' | 'guard' | 'lease'
@@ -11,7 +11,10 @@ export interface PaxosHost {
   persist(write: PersistWrite, sync: boolean, whenDurable: readonly Send[], token?: number): void
   setDeadline(name: PaxosDeadline, at: number | undefined): void
   isDead(rank: number): boolean
-  /** There may have been a reign without this monitor, in which one that it holds for dead was back and got a lease. Their ports must refuse anew. */
+  /**
+   * Clears the set of dead peers. This monitor may have missed a term in which one of them returned and got a lease, so their ports must
+   * refuse a connection again.
+   */
   forgetDead(): void
   onWriteable(): void
   onReadable(): void

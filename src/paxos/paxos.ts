@@ -1,8 +1,8 @@
-// Paxos as Ceph's monitors use it: one value after the other, led by the elected leader.
-//   leader: collect -> (last from all) -> [begin an uncommitted value anew] -> active; begin -> (accept from all) -> commit
-// A value is accepted durably (one fsync) by every member of the quorum before it is committed; the commit itself is written without an
-// fsync of its own, for whoever loses it in a crash finds the value again as accepted, by collect.
-// The lease rounds of lease.ts ride on these messages; an accepted value suspends a peon's lease until it is committed.
+// Paxos as Ceph's monitors use it: a sequence of values, proposed one at a time by the elected leader.
+//   leader: collect -> (last from all) -> [re-propose an uncommitted value] -> active; begin -> (accept from all) -> commit
+// Every quorum member accepts a value durably (one fsync) before it is committed. The commit has no fsync of its own: after a crash that
+// loses it, collect finds the accepted value again.
+// The lease rounds of lease.ts are piggybacked on these messages. Accepting a value suspends a peon's lease until the value is committed.
 import { assert, equalBytes } from '../base/mod.ts'
 import { guardUntil, LeaderLease, type LeaseMemory, leaseRenewMs, PeonLease } from './lease.ts'
 import type { PaxosDeadline, PaxosHost } from './paxos-host.ts'
@@ -33,7 +33,7 @@ interface LeaderState {
     | undefined
   proposing: { version: number; value: Uint8Array; accepted: Set<number>; token: number; waitsForGuard: boolean } | undefined
   guardUntil: number
-  /** Until a value that an earlier reign may have committed is committed for certain, what is committed here may be too old to show. */
+  /** True until any value that an earlier term may have committed is committed here. Until then, local state may be too stale to serve. */
   recovering: boolean
 }
 
@@ -50,10 +50,10 @@ export class Paxos {
   #leading: LeaderState | undefined
   #following: { leader: number; lease: PeonLease; updating: boolean; ackedRound: number; guard: GuardReport } | undefined
   #token = 0
-  /** The token of the write after which `pending` is chosen by this monitor alone. */
+  /** The token of the write that, once durable, makes `pending` chosen by this monitor alone. */
   #alone: number | undefined
   #wasReadable = false
-  /** The values that were committed last. The storage has them only after the effects of that step are carried out. */
+  /** The most recently committed values. The storage has them only after that step's effects have been applied. */
   #newest: { readonly from: number; readonly values: readonly Uint8Array[] } = { from: 0, values: [] }
 
   constructor(config: PaxosConfig, storage: PaxosStorage, host: PaxosHost, memory: LeaseMemory, state: PersistedState) {
@@ -85,7 +85,7 @@ export class Paxos {
     return this.#following !== undefined && !this.#following.updating && this.#following.lease.isValid(now)
   }
 
-  /** No longer leader or peon. */
+  /** Called when this monitor is no longer a leader or peon. */
   reset(): void {
     this.#leading = undefined
     this.#following = undefined
@@ -131,15 +131,15 @@ export class Paxos {
   }
 
   #collect(atLeastPn: number, guards: { report: GuardReport; at: number }[]): void {
-    const reign = this.#leading as LeaderState
+    const leading = this.#leading as LeaderState
     const pn = this.#takePn(atLeastPn)
-    reign.collecting = { pn, heard: new Set([this.#config.rank]), peers: new Map(), best: this.#ownPending(), guards }
-    reign.lease.beginRound(this.#host.now)
+    leading.collecting = { pn, heard: new Set([this.#config.rank]), peers: new Map(), best: this.#ownPending(), guards }
+    leading.lease.beginRound(this.#host.now)
     const whenDurable = this.#peers().map(
       (to): Send => ({
         kind: 'send',
         to,
-        message: { op: 'collect', epoch: this.#host.epoch, pn, have: this.have, ...reign.lease.grantFor(to) },
+        message: { op: 'collect', epoch: this.#host.epoch, pn, have: this.have, ...leading.lease.grantFor(to) },
       }),
     )
     this.#host.setDeadline('collect', this.#host.now + this.#config.leaseMs)
@@ -148,11 +148,11 @@ export class Paxos {
   }
 
   handleLast(from: number, m: Of<'last'>): void {
-    const reign = this.#leading
-    const collecting = reign?.collecting
-    if (!reign || !collecting || !this.#host.quorum.includes(from)) return
+    const leading = this.#leading
+    const collecting = leading?.collecting
+    if (!leading || !collecting || !this.#host.quorum.includes(from)) return
     if (m.have.first > this.last + 1) {
-      this.#host.bootstrap('a peon has values that this monitor has missed for too long')
+      this.#host.bootstrap('this monitor is too far behind a peon')
       return
     }
     if (m.pn > collecting.pn) {
@@ -160,9 +160,9 @@ export class Paxos {
       return
     }
     if (m.pn < collecting.pn || collecting.heard.has(from)) return
-    reign.lease.acked(from, m, this.#host.now)
+    leading.lease.acked(from, m, this.#host.now)
     this.#learn(m.valuesFrom, m.values)
-    // A long way behind: what it shared was the first part.
+    // The leader is far behind, and the peon has shared only the first batch.
     if (m.have.last > this.last) {
       this.#collect(collecting.pn, collecting.guards)
       return
@@ -175,33 +175,33 @@ export class Paxos {
   }
 
   #recoveredIfAllHeard(): void {
-    const reign = this.#leading as LeaderState
-    const collecting = reign.collecting
+    const leading = this.#leading as LeaderState
+    const collecting = leading.collecting
     if (!collecting || collecting.heard.size < this.#host.quorum.length) return
     this.#host.setDeadline('collect', undefined)
     for (const [rank, have] of collecting.peers) this.#shareWith(rank, have.last)
     const [own, ...others] = collecting.guards.map(({ report }) => report.reign)
     if (others.some((last) => last > (own as number))) this.#host.forgetDead()
-    reign.guardUntil = guardUntil(collecting.guards)
-    // A value of an earlier version than the next has been committed meanwhile.
+    leading.guardUntil = guardUntil(collecting.guards)
+    // An accepted value for a version before the next one has been committed in the meantime.
     const unfinished = collecting.best?.version === this.last + 1 ? collecting.best : undefined
-    reign.collecting = undefined
+    leading.collecting = undefined
     if (unfinished) this.propose(unfinished.value)
     else this.#active()
   }
 
   #active(): void {
-    const reign = this.#leading as LeaderState
-    reign.recovering = false
+    const leading = this.#leading as LeaderState
+    leading.recovering = false
     this.#renew()
     this.#noteReadable()
     this.#host.onWriteable()
   }
 
-  /** A round that carries nothing but the lease. */
+  /** Starts a round that only renews the lease. */
   #renew(): void {
-    const reign = this.#leading as LeaderState
-    reign.lease.beginRound(this.#host.now)
+    const leading = this.#leading as LeaderState
+    leading.lease.beginRound(this.#host.now)
     this.#sendLease()
     this.#host.setDeadline('renew', this.#host.now + leaseRenewMs(this.#config.leaseMs))
   }
@@ -217,7 +217,7 @@ export class Paxos {
     let next = last + 1
     while (next <= this.last) {
       const values = this.#valuesFrom(next)
-      if (values.length === 0) return // Trimmed. The next lease tells the peon that it needs a full copy.
+      if (values.length === 0) return // Trimmed. The next lease shows the peon that it needs a full copy.
       this.#host.send(rank, { op: 'share', epoch: this.#host.epoch, valuesFrom: next, values })
       next += values.length
     }
@@ -236,25 +236,25 @@ export class Paxos {
   }
 
   propose(value: Uint8Array): void {
-    const reign = this.#leading
-    assert(reign && !reign.collecting && !reign.proposing, 'values are proposed by an active leader, one at a time')
+    const leading = this.#leading
+    assert(leading && !leading.collecting && !leading.proposing, 'values are proposed by an active leader, one at a time')
     const version = this.last + 1
     const token = ++this.#token
-    reign.proposing = { version, value, accepted: new Set(), token, waitsForGuard: false }
+    leading.proposing = { version, value, accepted: new Set(), token, waitsForGuard: false }
     this.pending = { pn: this.acceptedPn, version, value }
-    reign.lease.beginRound(this.#host.now)
+    leading.lease.beginRound(this.#host.now)
     this.#host.setDeadline('renew', undefined)
     this.#host.setDeadline('accept', this.#host.now + this.#config.leaseMs)
-    // The peers' fsync runs beside our own: a proposal promises nothing, only acceptance does.
+    // The peers' fsyncs run concurrently with the leader's. That is safe because only acceptance is a promise, not the proposal.
     for (const to of this.#peers()) {
-      this.#host.send(to, { op: 'begin', epoch: this.#host.epoch, pn: this.acceptedPn, version, value, ...reign.lease.grantFor(to) })
+      this.#host.send(to, { op: 'begin', epoch: this.#host.epoch, pn: this.acceptedPn, version, value, ...leading.lease.grantFor(to) })
     }
     this.#host.persist({ pending: this.pending }, true, [], token)
   }
 
   /**
-   * Of two monitors each is in every majority. So nothing can have been chosen that this one has not accepted, and what it accepts under a
-   * new number every later leader will find and propose: the value is chosen once it is on this disk.
+   * With two monitors, each is in every majority. No value can have been chosen unless this monitor accepted it, and every later leader
+   * will find and propose the value that it accepts under a new number. The value is therefore chosen once it is on this monitor's disk.
    */
   decideAlone(value: Uint8Array): void {
     const accepted = this.#ownPending()
@@ -275,31 +275,31 @@ export class Paxos {
   }
 
   handleAccept(from: number, m: Of<'accept'>): void {
-    const reign = this.#leading
-    if (!reign || !this.#host.quorum.includes(from)) return
-    if (reign.lease.acked(from, m, this.#host.now)) this.#noteReadable()
-    const proposing = reign.proposing
+    const leading = this.#leading
+    if (!leading || !this.#host.quorum.includes(from)) return
+    if (leading.lease.acked(from, m, this.#host.now)) this.#noteReadable()
+    const proposing = leading.proposing
     if (!proposing || m.pn !== this.acceptedPn || m.version !== proposing.version) return
     proposing.accepted.add(from)
     this.#commitIfAccepted()
   }
 
-  /** All of the quorum, not a majority: who has accepted has suspended its lease, so nobody in the quorum serves the state before. */
+  /** Waits for the whole quorum, not just a majority. Accepting suspends a peon's lease, so no quorum member serves the previous state. */
   #commitIfAccepted(): void {
-    const reign = this.#leading as LeaderState
-    const proposing = reign.proposing
+    const leading = this.#leading as LeaderState
+    const proposing = leading.proposing
     if (!proposing || proposing.accepted.size < this.#host.quorum.length) return
-    if (this.#host.now < reign.guardUntil && this.#outside().length > 0) {
+    if (this.#host.now < leading.guardUntil && this.#outside().length > 0) {
       proposing.waitsForGuard = true
       this.#host.setDeadline('accept', undefined)
-      this.#host.setDeadline('guard', reign.guardUntil)
-      // Leases must not run out meanwhile.
+      this.#host.setDeadline('guard', leading.guardUntil)
+      // Keep renewing leases while waiting.
       this.#host.setDeadline('renew', this.#host.now + leaseRenewMs(this.#config.leaseMs))
       return
     }
     assert(proposing.version === this.last + 1, 'versions are committed without a gap')
-    reign.proposing = undefined
-    reign.recovering = false
+    leading.proposing = undefined
+    leading.recovering = false
     this.#host.setDeadline('accept', undefined)
     this.#host.setDeadline('guard', undefined)
     this.#store(proposing.version, [proposing.value])
@@ -309,7 +309,7 @@ export class Paxos {
         epoch: this.#host.epoch,
         pn: this.acceptedPn,
         version: proposing.version,
-        ...reign.lease.grantFor(to),
+        ...leading.lease.grantFor(to),
       })
     }
     this.#host.setDeadline('renew', this.#host.now + leaseRenewMs(this.#config.leaseMs))
@@ -318,11 +318,11 @@ export class Paxos {
   }
 
   handleLeaseAck(from: number, m: Of<'lease-ack'>): void {
-    const reign = this.#leading
-    if (!reign || !this.#host.quorum.includes(from)) return
-    if (!reign.lease.acked(from, m, this.#host.now)) return
+    const leading = this.#leading
+    if (!leading || !this.#host.quorum.includes(from)) return
+    if (!leading.lease.acked(from, m, this.#host.now)) return
     this.#noteReadable()
-    if (!reign.collecting && !reign.proposing) this.#sendLease() // the confirmation, which is what the peons wait for
+    if (!leading.collecting && !leading.proposing) this.#sendLease() // send the confirmation that the peons are waiting for
   }
 
   onDead(): void {
@@ -335,7 +335,7 @@ export class Paxos {
     this.reset()
     this.#alone = undefined
     const guard = this.#memory.report(this.#outside(), this.#host.now)
-    // Reigns have even epochs. It may lead the next, and would then be told of none that it has missed.
+    // Terms have even epochs. If this monitor has missed one, it must act now: were it to lead next, no report would reveal the gap.
     if (this.#host.epoch > guard.reign + 2) this.#host.forgetDead()
     this.#following = { leader, lease: new PeonLease(this.#config.leaseMs), updating: true, ackedRound: 0, guard }
     this.#expectLeader()
@@ -358,7 +358,7 @@ export class Paxos {
     const following = this.#following
     if (!following || !this.#isLeader(from)) return
     if (m.have.first > this.last + 1) {
-      this.#host.bootstrap('this monitor has missed more values than the leader still has')
+      this.#host.bootstrap('this monitor is too far behind the leader')
       return
     }
     this.#expectLeader()
@@ -422,13 +422,13 @@ export class Paxos {
   handleLease(from: number, m: Of<'lease'>): void {
     const following = this.#following
     if (!following || !this.#isLeader(from)) return
-    // The leader sends its values before the lease that names them, so the missing values will never come.
+    // The leader sends its values before the lease that refers to them, so the missing values will never arrive.
     if (m.version > this.last) {
-      this.#host.bootstrap('the leader no longer has the values that this monitor lacks')
+      this.#host.bootstrap('the leader has trimmed values that this monitor needs')
       return
     }
     this.#expectLeader()
-    // What this leader has had accepted here is in flight until its commit comes.
+    // A value accepted from this leader is in flight until its commit arrives.
     following.updating = m.version !== this.last || this.#ownPending()?.pn === this.acceptedPn
     following.lease.granted(m)
     if (m.round > following.ackedRound) {
@@ -446,7 +446,7 @@ export class Paxos {
     this.#wasReadable = readable
   }
 
-  /** Committed values of another monitor; what is known already is skipped. */
+  /** Stores committed values from another monitor, skipping those already committed here. */
   #learn(from: number, values: readonly Uint8Array[]): void {
     if (from > this.last + 1) return
     const fresh = values.slice(this.last + 1 - from)
@@ -463,7 +463,7 @@ export class Paxos {
     this.first = first
   }
 
-  /** A full copy of another monitor's store took the place of ours. What this monitor has promised stands. */
+  /** Called after a full copy has replaced this monitor's store. This monitor's promises remain in force. */
   replaced(have: Versions): void {
     this.first = have.first
     this.last = have.last
@@ -475,13 +475,13 @@ export class Paxos {
         this.#host.bootstrap('a peon did not answer collect')
         return
       case 'accept':
-        this.#host.bootstrap('a peon did not accept in time')
+        this.#host.bootstrap('timed out waiting for a peon to accept')
         return
       case 'guard':
         this.#commitIfAccepted()
         return
       case 'lease':
-        this.#host.bootstrap('nothing heard from the leader for a lease')
+        this.#host.bootstrap('no message from the leader within a lease period')
         return
       case 'renew': {
         const { lease } = this.#leading as LeaderState

@@ -1,5 +1,5 @@
-// Majorities: any two sets of monitors of that size share one.
-/** The smallest number of monitors any two sets of which share one. */
+// Majority arithmetic for quorums.
+/** Returns the smallest size at which any two sets of monitors share a member. */
 export const majorityOf = (count: number): number => Math.floor(count / 2) + 1
 
 export const isMajority = (members: Iterable<number>, count: number): boolean => {

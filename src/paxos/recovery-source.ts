@@ -1,10 +1,11 @@
-// Finds a leader from whom a monitor may learn anew what it had promised and forgotten.
+// The search for a leader from which a monitor that has lost its promises can safely recover.
 //
-// Every member of a quorum must say that it is in it now, and its leader that it is active. A value that was ever committed, also with the vote that is
-// forgotten, had been accepted by a majority; that and this quorum have a member in common, and an active leader has heard of it from that member.
+// Every member of a quorum without this monitor must confirm that it is in that quorum now, and its leader must confirm that it is active.
+// Every committed value was accepted by a majority, even if the lost vote was part of it. That majority shares a member with this quorum,
+// and an active leader has learned the value from that member.
 import type { PaxosMessage } from './types.ts'
 
-/** Far more elections than take place between one reply and the next. Even, as the epochs between elections are. */
+/** Far more epochs than can pass between two replies. The number is even, like the epochs between elections. */
 const EPOCHS_SKIPPED = 1000
 
 type Reply = Extract<PaxosMessage, { op: 'probe-reply' }>
@@ -17,12 +18,12 @@ export class RecoverySource {
     this.#self = self
   }
 
-  /** An epoch behind all in which this monitor may have voted and forgotten it, so that it cannot vote twice in one. */
+  /** An epoch later than any in which this monitor may have cast a lost vote, so that it cannot vote twice in one epoch. */
   get nextEpoch(): number {
     return Math.max(0, ...[...this.#replies.values()].map(({ epoch }) => epoch)) + EPOCHS_SKIPPED
   }
 
-  /** @returns the rank of the leader, once it is certain. */
+  /** Records a probe reply. @returns the leader's rank once its whole quorum has confirmed it. */
   heard(from: number, reply: Reply): number | undefined {
     this.#replies.set(from, reply)
     for (const [leader, { active, epoch, quorum }] of this.#replies) {

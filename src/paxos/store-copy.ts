@@ -1,4 +1,4 @@
-// A full copy of a monitor's store, and the pieces in which it travels.
+// A full copy of a monitor's store, and its division into chunks for transfer.
 import { type PaxosStorage, SHARE_BYTES_MAX, type StoreEntry, type Versions } from './types.ts'
 
 export interface StoreCopy {
@@ -20,7 +20,7 @@ export function makeCopy(storage: PaxosStorage, have: Versions, cookie: number):
   return { cookie, entries: storage.snapshot(), valuesFrom: have.last - values.length + 1, values, have }
 }
 
-/** The n-th piece of a copy: entries first, then values; pieces hold about SHARE_BYTES_MAX. */
+/** Returns the n-th chunk of a copy. Entries come first, then values. A chunk holds about SHARE_BYTES_MAX. */
 export function chunkOf(copy: StoreCopy, n: number): { entries: StoreEntry[]; values: Uint8Array[]; end: boolean } {
   let chunk = 0
   let bytes = 0

@@ -1,12 +1,12 @@
-// The types of the Paxos room: events that a monitor's protocol core is given, effects that it wants done, and messages between monitors. After Ceph's
-// Elector, Paxos and Monitor (probe, sync) in their classic form. Monitors are known by rank, 0 to count-1; times are monotonic milliseconds of the
-// machine the core runs on.
+// The types of the Paxos module: the core's input events, its effects, and the messages between monitors. They are modelled on the classic
+// form of Ceph's Elector, Paxos and Monitor (probe, sync). Monitors are identified by rank, from 0 to count-1. Times are milliseconds on
+// the local monotonic clock.
 //
-// Who the monitors are is itself committed, and a value is chosen by those who are members once all values before it are. So:
-// - Whoever drives the core steps it with 'members' as soon as a write has changed them, before any other event and before any read.
-// - Only monitors that go by the same members elect and accept together. Any other is a stranger: it is told how far this monitor is, and
-//   gives or takes a full copy. Values are therefore never shared across a change.
-// - No lease outlives a change: all of the quorum have suspended theirs to accept it, and earlier reigns' have been waited for.
+// Membership is itself committed. A value is chosen by the members that result from committing all earlier values. Therefore:
+// - The driver must step the core with 'members' as soon as a write changes the membership, before any other event or read.
+// - Only monitors with the same membership elect and accept together. Any other monitor is a "stranger": it only learns this monitor's
+//   committed range, and provides or fetches a full copy. Values are never shared across a membership change.
+// - No lease survives a change. The whole quorum suspended its leases to accept it, and the leases of earlier terms have expired.
 
 /** One store entry in a full copy of the store. */
 export interface StoreEntry {
@@ -21,7 +21,7 @@ export interface PendingValue {
   readonly value: Uint8Array
 }
 
-/** What survives a crash. */
+/** The state that survives a crash. */
 export interface PersistedState {
   readonly electionEpoch: number
   /** No proposal with a lower number than this will be accepted. */
@@ -32,7 +32,7 @@ export interface PersistedState {
   readonly lastCommitted: number
   /** The last value accepted; it may or may not have been committed. */
   readonly pending: PendingValue | undefined
-  /** What this monitor had promised is lost: it takes no part until it has a copy of what the others agree on without it. */
+  /** True if this monitor has lost its promises. It must not vote until it has copied the store from a quorum that excludes it. */
   readonly forgot: boolean
 }
 export const INITIAL_STATE: PersistedState = {
@@ -45,14 +45,14 @@ export const INITIAL_STATE: PersistedState = {
   forgot: false,
 }
 
-/** Committed values, as the core reads them back to share them. What effects told to write is there at once. */
+/** Read access to committed values, for sharing them with peers. A 'persist' effect must be visible here immediately. */
 export interface PaxosStorage {
   value(version: number): Uint8Array | undefined
-  /** All the state that committed values have built, as of now. */
+  /** Returns the current state produced by all committed values. */
   snapshot(): readonly StoreEntry[]
 }
 
-/** The rank of a monitor that is no member: not yet, or no longer. It probes, gives and takes copies, and never votes. */
+/** The rank of a monitor that is not yet or no longer a member. It probes, and provides and fetches copies, but never votes. */
 export const NO_RANK = -1
 
 export interface Membership {
@@ -65,7 +65,7 @@ export interface PaxosConfig extends Membership {
   readonly maxVersions: number
 }
 
-/** What a lease rides on: a numbered round, the peon's own last stamp given back to it, and the last round a majority has confirmed (see lease.ts). */
+/** A lease grant: a round number, the peon's last stamp echoed back, and the last round that a majority has confirmed (see lease.ts). */
 export interface Grant {
   readonly round: number
   readonly echo: number
@@ -75,7 +75,7 @@ export interface GrantAck {
   readonly round: number
   readonly stamp: number
 }
-/** How long monitors outside the new quorum might still serve reads under a lease of an earlier reign. */
+/** The time for which monitors outside the new quorum might still serve reads under a lease from an earlier term (`reign` is its epoch). */
 export interface GuardReport {
   readonly reign: number
   readonly remainingMs: number
@@ -93,7 +93,7 @@ export type PaxosMessage =
       readonly epoch: number
       readonly quorum: readonly number[]
       readonly have: Versions
-      /** Leads, and knows all that was ever committed. */
+      /** True if the sender is the leader and has every committed value. */
       readonly active: boolean
     }
   | { readonly op: 'propose'; readonly epoch: number; readonly have: Versions }
@@ -133,21 +133,30 @@ export type PaxosMessage =
 export type PaxosEvent =
   | { readonly type: 'start' }
   | { readonly type: 'message'; readonly from: number; readonly message: PaxosMessage }
-  /** `from` is no rank, and serves to answer. `isAhead`: the sender goes by later members than this monitor. */
+  /**
+   * `from` is not a rank, and is used only to address replies. `isAhead` is true if the sender has a later membership than this monitor.
+   */
   | { readonly type: 'stranger'; readonly from: number; readonly message: PaxosMessage; readonly isAhead: boolean }
-  /** Ranks mean others from now on. `dead`: as in 'lost'. `forgot`: this monitor takes a seat in which another may have voted. */
+  /**
+   * Ranks have been reassigned. `dead` is as in 'lost'. `forgot` is true if this monitor adopts a seat under which another may have voted.
+   */
   | ({ readonly type: 'members'; readonly dead: readonly number[]; readonly forgot: boolean } & Membership)
-  /** The first of two monitors, out of quorum for longer than any lease lasts: the next value, without the other, who may never do so. */
+  /**
+   * Commits the next value without the second of two monitors, which may never join. Only for the first monitor, after it has been out of
+   * quorum for longer than any lease.
+   */
   | { readonly type: 'decide-alone'; readonly value: Uint8Array }
   /** The deadline has passed. */
   | { readonly type: 'tick' }
   /** A 'persist' effect with this token is durable. */
   | { readonly type: 'persisted'; readonly token: number }
-  /** Leader, writeable: the next value. */
+  /** Proposes the next value. Only on a writeable leader. */
   | { readonly type: 'propose'; readonly value: Uint8Array }
-  /** A peer can be reached (again). */
+  /** A peer has connected or reconnected. */
   | { readonly type: 'connected'; readonly rank: number }
-  /** The session with a peer ended and what was unacknowledged is lost. `dead`: its port refuses, so the process is not there. */
+  /**
+   * A peer's session ended, and its unacknowledged messages are lost. `dead` is true if its port refuses connections, so it is not running.
+   */
   | { readonly type: 'lost'; readonly rank: number; readonly dead: boolean }
 
 export interface PersistWrite {
@@ -155,13 +164,13 @@ export interface PersistWrite {
   readonly acceptedPn?: number
   readonly lastPn?: number
   readonly pending?: PendingValue
-  /** Committed now: each value is stored under its version and applied, in order. */
+  /** Newly committed values. Each is stored under its version and applied, in order. */
   readonly commits?: readonly { readonly version: number; readonly value: Uint8Array }[]
   /** Values below this version are dropped. */
   readonly firstCommitted?: number
-  /** The whole of the state and all values are replaced. */
+  /** Replaces the entire state and all values. */
   readonly replace?: { readonly entries: readonly StoreEntry[]; readonly valuesFrom: number; readonly values: readonly Uint8Array[] }
-  /** This monitor has all again that it may have promised. */
+  /** Records that this monitor has recovered everything that it may have promised. */
   readonly forgot?: false
 }
 
@@ -171,9 +180,9 @@ export interface Send {
   readonly message: PaxosMessage
 }
 /**
- * Effects are carried out in order; writes reach the disk in order too. Whoever carries out a 'persist' makes it visible to PaxosStorage at
- * once, sends `whenDurable` only when it is durable (sync), and then reports `token`, if there is one. `sync: false` needs no fsync of its own.
- * What still waits to be sent when 'members' comes is dropped: its ranks mean others.
+ * Effects are applied in order, and writes reach the disk in order. For a 'persist' effect, the driver makes the write visible to
+ * PaxosStorage immediately, sends `whenDurable` only once the write is durable, and then reports `token` if there is one. `sync: false`
+ * needs no fsync of its own. Messages still waiting at a 'members' event are dropped, because their ranks have been reassigned.
  */
 export type Effect =
   | Send
@@ -186,14 +195,14 @@ export type Effect =
     }
   /** Role or quorum has changed. */
   | { readonly kind: 'role' }
-  /** Leader: recovered and ready for proposals; or, after a commit, ready for the next one. */
+  /** The leader is ready for a proposal, after recovery or after a commit. */
   | { readonly kind: 'writeable' }
-  /** A lease has begun or been renewed after a time without: reads may be answered. */
+  /** This monitor holds a valid lease again, so it can serve reads. */
   | { readonly kind: 'readable' }
 
 export type Role = 'probing' | 'synchronizing' | 'electing' | 'leader' | 'peon'
 
-/** Bounds on one message. */
+/** Size limits for one batch of shared values, one value, and one full copy. */
 export const SHARE_BYTES_MAX = 8 << 20
 export const VALUE_BYTES_MAX = 64 << 20
 export const SYNC_BYTES_MAX = 1 << 30

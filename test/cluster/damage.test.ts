@@ -78,7 +78,7 @@ test.each<[string, RegExp, () => Promise<() => Promise<unknown>>]>([
     await cluster.start('mds.a')
     await until('a damaged rank', async () => /fs cephfs mds\.0 is damaged/.test(await command({ prefix: 'health', detail: 'detail' })))
     const log = JSON.parse(await command({ prefix: 'log last', num: 100 })) as { message: string }[]
-    expect(log.findLast(({ message }) => message.includes('reports damage'))?.message).toMatch(named)
+    expect(log.findLast(({ message }) => message.includes('reports that rank 0 is damaged'))?.message).toMatch(named)
     await until('a standby', async () => JSON.stringify((await cluster.status()).fsmap).includes('"up:standby":1'))
     // Whose journal is whole has noted in its header that it took over, and nothing else.
     const isJournal = named.source.startsWith('200')

@@ -46,19 +46,19 @@ afterAll(async () => {
 })
 
 test.each([
-  ['join', /by --token TOKEN, or by --mon HOST:PORT and --keyring FILE/],
+  ['join', /requires --token TOKEN, or --mon HOST:PORT with --keyring FILE/],
   ['join --token abc', /does not begin with 'sepiola1-'/],
-  ['join --token sepiola1-abcdefgh', /mistyped or cut short/],
-  ['join --token a --keyring b', /not several/],
-  ['join --mon a:b:c --keyring b', /not a monitor address/],
-  ['join --mon a --keyring b --osds 0', /one daemon at least/],
-  ['join --mon a --keyring b --machine a.b', /no name for a machine/],
-  ['join --host 0.0.0.0', /cannot call 0\.0\.0\.0/],
-  ['up --host ::', /cannot call ::/],
-  ['up --host 10.0.0.1:6789', /without port/],
-  ['up --host 10.0.0.300', /is no host/],
-  ['up --tls --no-tls', /not both/],
-  ['up --s3-host a:b', /cannot be at 'a:b'/],
+  ['join --token sepiola1-abcdefgh', /mistyped or truncated/],
+  ['join --token a --keyring b', /only one of --token, --token-file and --keyring/],
+  ['join --mon a:b:c --keyring b', /invalid monitor address/],
+  ['join --mon a --keyring b --osds 0', /at least one daemon/],
+  ['join --mon a --keyring b --machine a.b', /invalid machine name/],
+  ['join --host 0.0.0.0', /cannot use 0\.0\.0\.0 as the host/],
+  ['up --host ::', /cannot use :: as the host/],
+  ['up --host 10.0.0.1:6789', /without a port/],
+  ['up --host 10.0.0.300', /invalid host/],
+  ['up --tls --no-tls', /--tls cannot be used with --no-tls/],
+  ['up --s3-host a:b', /invalid S3 host 'a:b'/],
   ['up --dashboard-password short', /8 characters/],
   ['dashboard --dashboard-origin ftp://a', /https:\/\/NAME/],
 ])('`%s` is wrong usage', async (line, sentence) => {
@@ -80,18 +80,18 @@ test('a join that is refused says why, and leaves nothing here or at the monitor
   }
   expect(await refusal(`--token ${revoked}`)).toMatch(/has been revoked/)
   expect(await refusal(`--token ${expired}`)).toMatch(/expired at/)
-  expect(await refusal(`--token ${forOsds} --mons 1`)).toMatch(/not made for monitors/)
-  expect(await refusal(`--token ${token} --machine one`)).toMatch(/has a machine .* named one/)
-  expect(await refusal(`--token ${token} --no-tls`)).toMatch(/speaks TLS, and so must this machine/)
+  expect(await refusal(`--token ${forOsds} --mons 1`)).toMatch(/does not allow monitors/)
+  expect(await refusal(`--token ${token} --machine one`)).toMatch(/a machine .* named one already exists/)
+  expect(await refusal(`--token ${token} --no-tls`)).toMatch(/uses TLS, and this machine must have the same setting/)
   expect(await refusal(`--token ${token} --rgw 1 --s3-port ${port}`)).toMatch(/is in use/)
-  expect(await refusal(`--token ${token} --mon ${other.monHosts[0]}`)).toMatch(/certificate of another authority/)
+  expect(await refusal(`--token ${token} --mon ${other.monHosts[0]}`)).toMatch(/certificate from a different CA/)
   expect(await refusal(`--mon ${first.monHosts[0]} --keyring ${other.dir}/keyring --tls-ca ${first.dir}/tls/ca.pem`)).toMatch(
-    /do not take the key/,
+    /rejected the key/,
   )
   expect(await refusal(`--mon ${first.monHosts[0]} --keyring ${at('none')}`)).toMatch(/cannot read keyring/)
   await new Promise((resolve) => taken.close(resolve))
-  expect(await refusal(`--token ${token} --mon 127.0.0.1:${port}`)).toMatch(/nothing listens there/)
-  expect((await typed(`join --dir ${first.dir} --token ${token}`)).said).toMatch(/holds a cluster of its own/)
+  expect(await refusal(`--token ${token} --mon 127.0.0.1:${port}`)).toMatch(/connection refused/)
+  expect((await typed(`join --dir ${first.dir} --token ${token}`)).said).toMatch(/holds its own cluster/)
   expect(await machines()).toEqual(ALONE)
 })
 
@@ -127,7 +127,7 @@ test('one that joins in the foreground stops at Ctrl-C, starts again without its
   const denied = await sepiola(['rados', '-p', 'data', 'stat', 'object0', ...dir])
   expect([denied.code, denied.stderr]).toEqual([1, expect.stringMatching(/joined with a token/)])
 
-  expect((await typed(`leave ${dir.join(' ')}`)).said).toMatch(/pool 'data' needs 2 OSDs, and without two there are 1/)
+  expect((await typed(`leave ${dir.join(' ')}`)).said).toMatch(/pool 'data' needs 2 OSDs, but only 1 would remain/)
   await first.addOsd()
   await sepiolaOk(['leave', ...dir])
   expect([readdirSync(at('second')), await machines(), await ask('osd ls')]).toEqual([[], ['one: mon.a,osd.0,osd.3'], [0, 3]])
@@ -143,7 +143,7 @@ test.skipIf(!isLong)("with a user's certificates a machine brings its own, at ea
   const flagsOf = ({ cert, key }: TlsFiles): string => `--tls-cert ${cert} --tls-key ${key}`
   await using cluster = await Cluster.start({ machine: 'one', tls: filesOf('one', issue(authority, ['127.0.0.1'])), osds: 1, rgw: 0 })
   const line = `join --dir ${at('own')} --mon ${cluster.monHosts[0]} --keyring ${cluster.dir}/keyring --machine two --osds 1 --port-base 0 --detach`
-  expect((await typed(line)).said).toMatch(/bring one with --tls-cert/)
+  expect((await typed(line)).said).toMatch(/pass a certificate .* with --tls-cert/)
   expect((await typed(`${line} ${flagsOf(filesOf('foreign', makeCertificates('theirs', ['127.0.0.1'])))}`)).said).toMatch(/not signed by/)
   const own = flagsOf(filesOf('own', issue(authority, ['127.0.0.1'])))
   for (const _start of [1, 2]) {
@@ -153,7 +153,7 @@ test.skipIf(!isLong)("with a user's certificates a machine brings its own, at ea
   }
   await using admin = await cluster.connect()
   expect((await admin.monCommand({ prefix: 'machine rm', name: 'two', yes_i_really_mean_it: true })).rc).toBe(0)
-  expect((await typed(`up --dir ${at('own')} --detach`)).said).toMatch(/it has been removed/)
+  expect((await typed(`up --dir ${at('own')} --detach`)).said).toMatch(/has been removed from the cluster/)
 })
 
 test.runIf(isLong)('join, add-osd and leave refuse foreign files by name, and keep a linked disk and other files', async () => {

@@ -60,9 +60,9 @@ describe.skipIf(whyNot)('three machines', () => {
       client.sepiola('join', '--dir', at('d'), '--mon', '10.77.0.99', '--keyring', at('keyring')),
       client.sepiola('up', '--dir', at('e'), '--host', a.address),
     ])
-    expect(bare.stderr).toMatch(/TLS is spoken there.*--tls-ca/)
+    expect(bare.stderr).toMatch(/the server requires TLS.*--tls-ca/)
     expect([nowhere.code, nowhere.stderr]).toEqual([1, expect.stringMatching(/no monitor can be reached \(10\.77\.0\.99:6789: /)])
-    expect([foreign.code, foreign.stderr]).toEqual([1, expect.stringMatching(/no address of this machine \(it has 10\.77\.0\.4\)/)])
+    expect([foreign.code, foreign.stderr]).toEqual([1, expect.stringMatching(/not a local address \(this machine has 10\.77\.0\.4\)/)])
     expect([at('d'), at('e')].filter(existsSync)).toEqual([])
   })
 
@@ -100,6 +100,6 @@ describe.skipIf(whyNot)('three machines', () => {
     expect([code, stderr]).toEqual([0, 'removed machine box-3\n'])
     expect((await clients('check 2')).lost).toEqual([])
     await c.powerOn()
-    expect((await c.sepiola('up', '--dir', at('c'), '--detach')).stderr).toMatch(/no longer knows the machine box-3/)
+    expect((await c.sepiola('up', '--dir', at('c'), '--detach')).stderr).toMatch(/the machine box-3 has been removed/)
   })
 })

@@ -1,4 +1,4 @@
-// Serves Ceph's clients once they are let in: each kind of message goes to the file that translates it.
+// The message router for authenticated Ceph clients. Passes each message type to the module that translates it.
 
 import { fromUtf8 } from '../../base/mod.ts'
 import { decode, encode, str } from '../../ceph/encoding/mod.ts'
@@ -49,7 +49,7 @@ export class CephClients {
   readonly #services: Services
   readonly #commands: CephCommands
   readonly #maps: RecentMaps
-  /** Clients that were told that this monitor is their manager, by global id. */
+  /** The clients whose MgrMap names this monitor as the manager, by global id. */
   readonly #managed = new Map<number, Link>()
 
   constructor(host: CephClientsHost) {
@@ -61,12 +61,15 @@ export class CephClients {
 
   serve(session: CephSession): CephSessionHandler {
     const link = new Link(session, this.#host)
-    const feeds = new CephSubscriptions(link, this.#services, this.#maps)
+    const subscriptions = new CephSubscriptions(link, this.#services, this.#maps)
     this.#host.sessions.opened(link)
-    return { onMessage: (message) => this.#onMessage(link, feeds, message), onEnd: () => link.close() }
+    return { onMessage: (message) => this.#onMessage(link, subscriptions, message), onEnd: () => link.close() }
   }
 
-  /** A ticket outlives the key for which it was given, so it counts only beside a session that has proved a key, and ends with that key. */
+  /**
+   * A ticket outlives the key that obtained it. A manager session therefore requires a monitor session that authenticated with a key, and
+   * closes when that key is revoked.
+   */
   serveAsManager(session: CephSession): CephSessionHandler {
     const proved = this.#managed.get(session.peer.globalId)
     const link = new Link(session, this.#host, proved?.peerSecret)
@@ -76,11 +79,11 @@ export class CephClients {
     return { onMessage: (message) => manager.onMessage(message), onEnd: () => link.close() }
   }
 
-  /** Other messages are passed over, as Ceph does. */
-  #onMessage(link: Link, feeds: CephSubscriptions, message: CephMessage): void {
+  /** Other message types are ignored, as in Ceph. */
+  #onMessage(link: Link, subscriptions: CephSubscriptions, message: CephMessage): void {
     const { type, tid, front } = message
-    if (type === MON_GET_MAP.type) feeds.sendMonMap()
-    else if (type === MON_SUBSCRIBE.type) this.#subscribe(link, feeds, message)
+    if (type === MON_GET_MAP.type) subscriptions.sendMonMap()
+    else if (type === MON_SUBSCRIBE.type) this.#subscribe(link, subscriptions, message)
     else if (type === MON_GET_VERSION.type) this.#getVersion(link, message)
     else if (type === MON_COMMAND.type) this.#command(link, message)
     else if (type === COMMAND.type) this.#tell(link, message)
@@ -91,9 +94,9 @@ export class CephClients {
     else if (type === PING.type) this.#ping(link)
   }
 
-  #subscribe(link: Link, feeds: CephSubscriptions, { front }: CephMessage): void {
+  #subscribe(link: Link, subscriptions: CephSubscriptions, { front }: CephMessage): void {
     const wanted = decode(MON_SUBSCRIBE.front, front)
-    feeds.subscribe(wanted)
+    subscriptions.subscribe(wanted)
     if (wanted.topics.some(([topic]) => topic === 'mgrmap')) this.#manage(link)
   }
   #manage(link: Link): void {
@@ -142,13 +145,13 @@ export class CephClients {
       ),
     )
   }
-  /** These answers have no place for an error: who may not read statistics gets none. */
+  /** These replies have no error field, so a client without permission to read statistics gets an empty reply. */
   #statsReply<T>(link: Link, count: () => T): { fsid: string } & Partial<T> {
     const figures: Partial<T> = link.mayRead('pg') ? count() : {}
     return { fsid: this.#services.monmap.map.fsid, ...figures }
   }
 
-  /** Health needs a quorum, and the answer does not wait for one. */
+  /** Health requires a quorum. A ping does not wait for one, and omits health instead. */
   #ping(link: Link): void {
     const json = (reply: Reply | undefined): unknown => (reply?.rc === 0 ? JSON.parse(fromUtf8(reply.out)) : undefined)
     const pong = (health?: Reply): void =>

@@ -1,14 +1,14 @@
-// Lines of the cluster log in Ceph's form, both ways. Ceph numbers the levels in the order of `logLevels`.
+// Conversion of cluster log entries to and from Ceph's format. Ceph numbers the levels in the order of `logLevels`.
 import { pb } from '../../../proto/mod.ts'
 import { parseEntity } from '../../base/mod.ts'
 import { EntityKind, type Input, msOf, timeOf, type Value } from '../../ceph/encoding/mod.ts'
 import type { LOG } from '../../ceph/mod.ts'
 import { logLevels } from '../core/cluster/log.ts'
 
-/** -1 for a name that is no level's. */
+/** Returns -1 for an unknown level. */
 export const levelNumber = (name: string): number => (logLevels as readonly string[]).indexOf(name)
 
-/** `mons`: their names, by rank. */
+/** `mons` lists the monitors' names by rank. */
 export function logForClient(log: pb.ClusterLog, leastLevel: number, mons: readonly string[]): Input<typeof LOG.front> {
   const entries = log.entries.map((entry) => {
     const { who, stampMs, seq, level, channel, text } = new pb.LogEntry(entry)

@@ -1,5 +1,5 @@
-// One of Ceph's clients as the monitor sees it: a session like those of Sepiola's own. Its requests take the same path, with capabilities,
-// waiting for a quorum and forwarding to the leader, and it is closed for the same reasons.
+// The adapter that presents a Ceph client to the monitor as a native session. Its requests take the same path (capability checks, waiting
+// for a quorum, forwarding to the leader), and it is closed for the same reasons.
 import { type MessageName, pb } from '../../../proto/mod.ts'
 import { type Chunks, EMPTY_BYTES, type EntityName, joinChunks, type Logger } from '../../base/mod.ts'
 import { type Codec, encode } from '../../ceph/encoding/mod.ts'
@@ -10,7 +10,7 @@ import { decodeMessage, encodeMessage } from '../requests/nested-messages.ts'
 import type { ClientSession } from '../sessions/client-session.ts'
 import type { ClientSessions } from '../sessions/client-sessions.ts'
 
-/** With so many unanswered, the client is not read. */
+/** The monitor stops reading from a client that has this many unanswered requests. */
 const PENDING_REQUESTS_MAX = 256
 
 export interface LinkHost {
@@ -20,9 +20,9 @@ export interface LinkHost {
 export interface LinkCommand {
   readonly args: object
   readonly data?: Uint8Array
-  /** Among the client's requests; the same when it asks again. */
+  /** Identifies the request among this client's requests. A resent request has the same id. */
   readonly id?: string
-  /** For this monitor itself, in a quorum or not. */
+  /** True for a `tell` command, which this monitor answers even without a quorum. */
   readonly tell?: boolean
 }
 
@@ -33,7 +33,7 @@ export class Link implements ClientSession {
   readonly peerSecret: Uint8Array | undefined
   readonly grantedCaps: ClientSession['grantedCaps']
   readonly globalId: number
-  /** Takes what the monitor sends unasked. */
+  /** Receives messages that are not replies, such as subscription updates. */
   onUpdate: (type: MessageName, body: object) => void = () => {}
   onEnd: () => void = () => {}
   readonly #wire: CephSession
@@ -41,7 +41,7 @@ export class Link implements ClientSession {
   readonly #pendingRequests = new Map<number, (body: object, data: Chunks) => void>()
   #tid = 0
 
-  /** `secret`: the session ends when this key does. */
+  /** The session is closed when the key `secret` is revoked. */
   constructor(wire: CephSession, host: LinkHost, secret = wire.peer.secret) {
     this.#wire = wire
     this.#host = host
@@ -53,7 +53,7 @@ export class Link implements ClientSession {
     this.globalId = wire.peer.globalId
   }
 
-  // ---- for the monitor
+  // ---- called by the monitor
 
   get closed(): boolean {
     return this.#wire.closed
@@ -66,13 +66,16 @@ export class Link implements ClientSession {
     this.#host.sessions.ended(this)
     this.onEnd()
   }
-  /** What cannot be translated ends this session alone. */
+  /** A translation error closes only this session. */
   send(type: MessageName, body: object, data: Chunks = []): void {
     try {
       if (type === 'MonCommandReply' || type === 'MonGetVersionReply') this.#onReply(body as { tid: number }, data)
       else this.onUpdate(type, body)
     } catch (error) {
-      this.#host.log.error({ client: this.peer, type, error: String(error) }, "a message cannot be put into Ceph's form")
+      this.#host.log.error(
+        { client: this.peer, type, error: String(error) },
+        "cannot convert a message to Ceph's format; closing the session",
+      )
       this.close()
     }
   }
@@ -82,7 +85,7 @@ export class Link implements ClientSession {
     then?.(body, data)
   }
 
-  // ---- for those who translate
+  // ---- called by the translators
 
   mayRead(service: string): boolean {
     return !this.closed && this.#host.sessions.mayRead(this, service)
@@ -107,7 +110,7 @@ export class Link implements ClientSession {
     })
     this.toMonitor('MonCommand', { tid, cmd, tell, cephRequest: `${this.globalId}/${id}` }, data)
   }
-  /** `then` runs while this monitor may answer reads: its services are up to date. A refusal has versions of 0. */
+  /** `then` runs while this monitor is readable, so its services are up to date. If access is denied, the versions are 0. */
   versions(what: string, then: (reply: pb.MonGetVersionReply) => void): void {
     this.toMonitor('MonGetVersion', { tid: this.#expect((body) => then(new pb.MonGetVersionReply(body))), what })
   }

@@ -1,4 +1,4 @@
-// The monitor's door for Ceph's own clients: they prove the keys of its entities, and get its tickets.
+// The monitor's listener for the Ceph protocol. Authenticates Ceph clients with the cluster's keys and issues tickets to them.
 
 import { assert } from '../../base/mod.ts'
 import { EntityKind } from '../../ceph/encoding/mod.ts'
@@ -37,7 +37,7 @@ export function createCephListener(
     lookupKey: (name) => monitor.lookupKey(name),
     isCurrent: () => monitor.isReadable && sealing() !== undefined,
     ticketLifeMs: () => options.get('auth_service_ticket_ttl_ms'),
-    // OSDs do not know this secret, so none can make such a ticket.
+    // OSDs do not have this secret, so they cannot forge a manager ticket.
     sealForManagers: (contents) => sealTicket({ id: 0, secret: monSecret }, contents, env.random),
     sealForOsds(contents) {
       const secret = sealing()
@@ -45,7 +45,7 @@ export function createCephListener(
       return sealTicket(secret, contents, env.random)
     },
   })
-  // A monitor's rank falls when one before it is removed; one that has none serves nobody.
+  // The rank drops when an earlier monitor is removed. A monitor without a rank serves no clients.
   const rank = (): number => Math.max(0, monitor.rank)
   const self = (kind: CephListenerOptions['self']['kind'], nonce: number): CephListenerOptions['self'] => ({
     kind,
@@ -57,7 +57,7 @@ export function createCephListener(
   const clients = new CephClients({ log, rank, clock: env.clock, services, sessions, isReadable: () => monitor.isReadable })
   const openForManager = (blob: Uint8Array) => {
     const ticket = openTicket(() => monSecret, blob, 0)
-    // Its age does not matter: see `serveAsManager`.
+    // The ticket's age does not matter: see `serveAsManager`.
     return ticket && { ...ticket, isGood: () => true }
   }
   const manager: CephListenerOptions['also'] = {

@@ -1,5 +1,5 @@
-// Stands in for Ceph's manager, for which librados would wait for ever. Each monitor names itself as the manager of its own clients. It runs
-// their commands as any others, and enters the services that they register into the ServiceMap.
+// A stand-in for Ceph's manager, without which librados would wait indefinitely. Each monitor advertises itself as the manager to its own
+// clients. It runs their manager commands as monitor commands, and adds the services that they register to the ServiceMap.
 import type { pb } from '../../../proto/mod.ts'
 import { decode } from '../../ceph/encoding/mod.ts'
 import { type CephMessage, COMMAND, COMMAND_REPLY, MGR_CLOSE, MGR_CONFIGURE, MGR_OPEN, MGR_REPORT } from '../../ceph/mod.ts'
@@ -8,10 +8,10 @@ import { instanceString } from '../../maps/mod.ts'
 import type { CephCommands } from './commands/run.ts'
 import type { Link } from './link.ts'
 
-/** In the manager's address, which is else the monitor's: by it the port knows whom a client has dialled. */
+/** The manager's address is the monitor's address with this nonce. The listener uses the nonce to determine which one a client dialled. */
 export const MANAGER_NONCE = 1
 const REPORT_SECONDS = 5
-/** Above that of every counter: nobody here reads them. */
+/** A priority threshold above that of every counter, because the monitor does not use client counters. */
 const NO_COUNTERS = 11
 
 export class ManagerSession {
@@ -56,7 +56,7 @@ export class ManagerSession {
   }
 
   #report(changes: pb.ServiceBeacon.$Properties): void {
-    // A refusal would end the session, and the client would come again each second.
+    // A denied beacon would close the session, and the client would reconnect every second.
     if (this.#beacon && this.#link.mayRead('mgr')) this.#link.toMonitor('ServiceBeacon', Object.assign(this.#beacon, changes))
   }
 }

@@ -1,4 +1,4 @@
-// Pool operations, by which librados makes and removes pools and snapshots. Each becomes the command that does the same.
+// Pool operations, which librados uses to create and delete pools and snapshots. Each is translated to the equivalent command.
 import { fromUtf8, negativeErrno } from '../../base/mod.ts'
 import { encode, u64, type Value } from '../../ceph/encoding/mod.ts'
 import { DEFAULT_RULE, type POOL_OP, POOL_OP_REPLY, PoolOp } from '../../ceph/mod.ts'
@@ -8,7 +8,7 @@ import type { Link } from './link.ts'
 
 type Request = Value<typeof POOL_OP.front>
 
-/** A command's arguments, or the result where there is nothing to run. */
+/** Returns the command's arguments, or a result code if no command needs to run. */
 function commandOf({ op, pool: id, name, snap, rule }: Request, map: OSDMap | undefined): object | number {
   if (op === PoolOp.create) {
     const ruleName = map?.crush.ruleNames.get(rule)
@@ -18,7 +18,7 @@ function commandOf({ op, pool: id, name, snap, rule }: Request, map: OSDMap | un
   }
   const pool = map?.pools.get(id)?.name
   if (pool === undefined) return op === PoolOp.delete ? 0 : negativeErrno('ENOENT')
-  // By the time the leader runs it, the name may be another pool's.
+  // By the time the leader runs the command, the name may belong to another pool.
   const target = { pool, pool_id: id }
   switch (op) {
     case PoolOp.delete:

@@ -1,8 +1,8 @@
-// The latest OSDMaps, kept whole, so that each is put into Ceph's form once for all clients.
+// A cache of the latest full OSDMaps, so that each is converted to Ceph's format only once for all clients.
 import type { OSDMap } from '../../maps/mod.ts'
 import type { OsdMapService } from '../core/osdmap/service.ts'
 
-/** A client that lacks more epochs leaps to the newest, as over trimmed ones: whole maps are large. */
+/** A client that is further behind skips to the newest epoch, as if the others were trimmed, because full maps are large. */
 export const EPOCHS_BEHIND_MAX = 16
 
 export class RecentMaps {
@@ -13,7 +13,7 @@ export class RecentMaps {
     this.#osdmap = osdmap
   }
 
-  /** Those from `first` to the newest, or the newest alone. */
+  /** Returns the maps from `first` to the newest, or only the newest map if `first` is too old. */
   since(first: number): OSDMap[] {
     const { newest, oldest } = this.#osdmap.versions()
     const floor = Math.max(oldest, newest - EPOCHS_BEHIND_MAX + 1)

@@ -1,11 +1,11 @@
-// The figures of `ceph df` as librados asks for them: `rados df`, rados_cluster_stat, rados_ioctx_pool_stat.
+// The `ceph df` statistics in the form that librados requests for `rados df`, rados_cluster_stat and rados_ioctx_pool_stat.
 import type { Input } from '../../ceph/encoding/mod.ts'
 import type { GET_POOL_STATS_REPLY, STATFS_REPLY } from '../../ceph/mod.ts'
 import { dfRows, type StatusSources } from '../core/commands/status.ts'
 
 const kib = (bytes: number): number => Math.ceil(bytes / 1024)
 
-/** Of one pool, without its copies; else of all disks. */
+/** Returns the logical usage of one pool (not counting replicas), or the raw usage of all disks. */
 export function statfs(sources: StatusSources, poolId: number | undefined): Input<typeof STATFS_REPLY.front> {
   const { total, pools } = dfRows(sources)
   const row = pools.find(({ pool }) => pool.id === poolId)
@@ -15,7 +15,7 @@ export function statfs(sources: StatusSources, poolId: number | undefined): Inpu
   return { kib: kib(total.totalBytes), kibUsed: kib(total.usedBytes), kibAvailable: kib(total.availBytes), objects }
 }
 
-/** Pools that there are not are left out. */
+/** Unknown pools are omitted. */
 export function poolStats(sources: StatusSources, names: readonly string[]): Input<typeof GET_POOL_STATS_REPLY.front> {
   const wanted = new Set(names)
   const rows = dfRows(sources).pools.filter(({ pool }) => wanted.has(pool.name))

@@ -1,4 +1,5 @@
-// The subscriptions of one of Ceph's clients. The monitor's own subscriptions decide who gets what and when; here it is put into Ceph's form.
+// The subscriptions of one Ceph client. The monitor's subscription table decides what to send and when. This class converts the updates to
+// Ceph's format.
 import { type MessageName, pb } from '../../../proto/mod.ts'
 import type { Value } from '../../ceph/encoding/mod.ts'
 import { CONFIG, cephMonMap, LOG, LOG_ACK, MON_MAP, type MON_SUBSCRIBE, OSD_MAP, osdMapMessage, SUBSCRIBE_ONCE } from '../../ceph/mod.ts'
@@ -15,7 +16,7 @@ export class CephSubscriptions {
   readonly #services: Services
   readonly #maps: RecentMaps
   #minLevel = 0
-  /** The newest OSDMap that was sent since the client last asked. */
+  /** The newest OSDMap epoch sent since the client last subscribed. */
   #sentEpoch = 0
 
   constructor(link: Link, services: Services, maps: RecentMaps) {
@@ -25,7 +26,7 @@ export class CephSubscriptions {
     link.onUpdate = (type, body) => this.#onUpdate(type, body)
   }
 
-  /** Other topics are passed over in silence, as Ceph does. */
+  /** Unknown topics are silently ignored, as in Ceph. */
   subscribe({ topics }: Value<typeof MON_SUBSCRIBE.front>): void {
     const wanted = new Map<string, pb.Subscription.$Properties>()
     for (const [topic, { start, flags }] of topics) {
@@ -37,7 +38,7 @@ export class CephSubscriptions {
       wanted.set(what, { what, start, onetime: (flags & SUBSCRIBE_ONCE) !== 0 })
     }
     this.#link.toMonitor('MonSubscribe', { what: [...wanted.values()] })
-    // A client does not start without its configuration, of which a cluster has no version until something is set.
+    // A client does not start until it receives its configuration, but the configuration has no version until an option is set.
     if (wanted.has('config') && this.#services.config.version === 0) this.#link.whenReadable(() => this.#sendConfig())
   }
 
@@ -57,7 +58,7 @@ export class CephSubscriptions {
   #sendConfig(): void {
     this.#link.toClient(CONFIG, 0, Object.entries(this.#services.config.cephValuesFor(this.#link.peer)))
   }
-  /** The first map is named as the oldest there is, so that a client that lacks earlier ones does not ask for them. */
+  /** Declares the first map to be the oldest available, so that a client that lacks earlier maps does not request them. */
   #sendOsdMaps({ full, incremental, newest }: pb.OsdMaps): void {
     const maps = this.#maps.since(Math.max((full[0] ?? incremental[0])?.epoch ?? newest, this.#sentEpoch + 1))
     if (!maps[0]) return

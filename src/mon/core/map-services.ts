@@ -1,4 +1,4 @@
-// The services of the OSDMap and of what follows from it, bound to one another and to their commands.
+// Wiring for the OSDMap service, the services that depend on it, and their commands.
 
 import { MonMetaService } from './cluster/mon-metadata.ts'
 import { ServiceMapService } from './cluster/servicemap.ts'

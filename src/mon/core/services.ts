@@ -1,4 +1,4 @@
-// The registry of services, in the order in which they are refreshed, ticked and asked for pending changes.
+// The service registry. Services are refreshed, ticked and polled for pending changes in this order.
 
 import { type AuthService, createAuthService, type Entity, type KeyringCodec } from './auth/service.ts'
 import { CommandResultService } from './cluster/command-results.ts'
@@ -56,7 +56,7 @@ export function createServices(seeds: ServiceSeeds): Services {
     certify,
     commands,
   })
-  // The log comes last: what the others say while they change goes with the change.
+  // The log service comes last, so that entries that other services write are committed with their changes.
   maps.monmeta.commands = [...maps.monmeta.commands, reportCommand(() => all), fsAuthorizeCommand(auth, maps.fsmap)]
   const all: MonService[] = [
     monmap,

@@ -1,4 +1,4 @@
-// A small client of the monitors' gRPC API, also an example of how calls are signed.
+// A small client for the monitors' gRPC API. It also serves as an example of how to sign calls.
 import type { pb } from '../../../proto/mod.ts'
 import { pb as codecs } from '../../../proto/mod.ts'
 import type { EntityName } from '../../base/mod.ts'
@@ -11,16 +11,16 @@ export interface MonApiClientOptions {
   readonly to: Endpoint
   readonly name: EntityName
   readonly secret: Uint8Array
-  /** The authority that signed the monitors' certificate, PEM; undefined: plain TCP. */
+  /** The PEM certificate of the CA that signed the monitors' certificate. Omit it to use plain TCP. */
   readonly tls?: { readonly ca: string | Uint8Array } | undefined
-  /** For calls that wait for an answer; default 30 s. */
+  /** The deadline for unary calls. Defaults to 30 seconds. */
   readonly timeoutMs?: number
 }
 export interface MonApiClient {
   /** Rejects with a grpc-js ServiceError: UNAUTHENTICATED for a wrong key, DEADLINE_EXCEEDED while there is no quorum. */
   command(args: object, data?: Uint8Array): Promise<pb.CommandReply>
   status(): Promise<pb.StatusReply>
-  /** Until the signal aborts or the monitor goes away. */
+  /** Streams map updates until the signal aborts or the monitor disconnects. */
   subscribeMaps(what: readonly { what: string; start: number; onetime?: boolean }[], signal?: AbortSignal): AsyncIterable<pb.MapUpdate>
   close(): void
 }

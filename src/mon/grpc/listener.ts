@@ -1,5 +1,5 @@
-// The port of a monitor's gRPC API. The gRPC library is loaded with the first client: most monitors never see one, and it would take each as much time
-// and memory at its start as the messenger does.
+// The TCP listener for a monitor's gRPC API. The gRPC library is loaded when the first client connects. Most monitors never have a gRPC
+// client, and the library costs as much startup time and memory as the messenger.
 
 import { createServer, type Socket } from 'node:net'
 import { SepiolaError } from '../../base/mod.ts'
@@ -12,7 +12,7 @@ export interface GrpcServer {
   close(): Promise<void>
 }
 
-/** @throws SepiolaError EBUSY when the port is taken. */
+/** @throws SepiolaError EBUSY if the port is in use. */
 export async function createGrpcServer(options: GrpcServerOptions & { readonly at: Endpoint }): Promise<GrpcServer> {
   const { at, env, log } = options
   const waiting = new Set<Socket>()
@@ -21,13 +21,13 @@ export async function createGrpcServer(options: GrpcServerOptions & { readonly a
     if (!admitClient(socket, log)) return
     if (env.isBackground) socket.unref()
     waiting.add(socket)
-    socket.on('error', () => {}) // the API hears of its end
+    socket.on('error', () => {}) // the gRPC server handles the close
     try {
       api ??= import('./server.ts').then(({ serveMonApi }) => serveMonApi(options))
       const { accept } = await api
       if (!socket.destroyed) accept(socket)
     } catch (error) {
-      log.error({ err: String(error) }, 'gRPC cannot be served')
+      log.error({ err: String(error) }, 'cannot start the gRPC server')
       socket.destroy()
     } finally {
       waiting.delete(socket)

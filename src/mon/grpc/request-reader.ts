@@ -1,16 +1,17 @@
-// Receives the requests of gRPC calls within one memory budget. A signature covers the request, so the whole request arrives before its sender is known.
-// grpc-js limits only the single message: it buffers and decompresses any number of them at once.
+// The gRPC request reader, which enforces one memory budget across all calls. The signature covers the request, so the whole request must
+// be received before its sender is authenticated. grpc-js limits only the size of one message, and buffers and decompresses any number of
+// them.
 import type { ServerHttp2Stream } from 'node:http2'
 import { unzipSync } from 'node:zlib'
 import type { ServerInterceptingCall, ServerInterceptingCallInterface, ServerInterceptor } from '@grpc/grpc-js'
 import { MESSAGE_BYTES_MAX } from './service.ts'
 
-/** A flag for compression, and the length of the message. */
+/** A compression flag and the message length. */
 const PREFIX_BYTES = 5
 const FRAMED_BYTES_MAX = PREFIX_BYTES + MESSAGE_BYTES_MAX
-/** For all incomplete requests together. The oldest is refused first, so stalled clients cannot keep others out. */
+/** The budget for all incomplete requests. The oldest is rejected first, so stalled clients cannot lock others out. */
 const PENDING_BYTES_MAX = 160 << 20
-/** About what an open call takes beside its request, with the largest headers. */
+/** The approximate overhead of an open call with the largest headers. */
 const CALL_BYTES = 64 << 10
 const DECOMPRESSED_BYTES_MAX = 1 << 20
 
@@ -33,7 +34,7 @@ export class RequestReader {
 
   #receive(call: ServerInterceptingCallInterface, stream: ServerHttp2Stream, deliver: (framed: Buffer) => void): void {
     // Data is copied, because a slice of one byte would keep a whole read buffer alive.
-    // `transfer` frees the old memory at once, where the collector would let hundreds of megabytes pile up.
+    // `transfer` frees the old memory immediately. The garbage collector would let hundreds of megabytes accumulate.
     let buffer = new ArrayBuffer(0)
     let length = 0
     const release = (): void => {
@@ -51,7 +52,7 @@ export class RequestReader {
       this.#pendingBytes += bytes
       for (const oldest of this.#pending.values()) {
         if (this.#pendingBytes <= PENDING_BYTES_MAX) break
-        oldest.refuse(RESOURCE_EXHAUSTED, 'the monitor is receiving too many requests at once; try again')
+        oldest.refuse(RESOURCE_EXHAUSTED, 'the monitor is receiving too many concurrent requests; try again')
       }
     }
     this.#pending.set(call, entry)
@@ -61,7 +62,7 @@ export class RequestReader {
     stream.on('data', (data: Buffer) => {
       if (!this.#pending.has(call)) return
       const needed = length + data.length
-      if (needed > FRAMED_BYTES_MAX) return refuse(RESOURCE_EXHAUSTED, `a request has at most ${MESSAGE_BYTES_MAX} bytes`)
+      if (needed > FRAMED_BYTES_MAX) return refuse(RESOURCE_EXHAUSTED, `the request exceeds the limit of ${MESSAGE_BYTES_MAX} bytes`)
       if (needed > buffer.byteLength) {
         const capacity = Math.min(FRAMED_BYTES_MAX, Math.max(needed, 2 * buffer.byteLength))
         charge(capacity - buffer.byteLength)

@@ -1,5 +1,5 @@
-// A monitor's gRPC API: another binding of the handlers that messenger sessions use. Every call is signed (signature.ts); what the
-// entity may do is decided by its capabilities, as for a session.
+// A monitor's gRPC server, which calls the same handlers as messenger sessions. Every call is signed (signature.ts), and is authorised by
+// the entity's capabilities.
 
 import type { Duplex } from 'node:stream'
 import type { ServerUnaryCall, ServerWritableStream, ServiceError, sendUnaryData } from '@grpc/grpc-js'
@@ -18,9 +18,9 @@ export interface MonApiHandlers {
   lookupKey(
     name: EntityName,
   ): { readonly secret: Uint8Array; readonly pendingSecret?: Uint8Array | undefined; readonly caps: Caps } | undefined
-  /** An entity has shown its pending key. */
+  /** Called when an entity authenticates with its pending key. */
   keyUsed?(name: EntityName): void
-  /** Checks the caps itself. Waits while there is no quorum. */
+  /** Checks the capabilities and runs the command. Waits while there is no quorum. */
   handleCommand(
     who: EntityName,
     caps: Caps,
@@ -28,7 +28,7 @@ export interface MonApiHandlers {
     data: Uint8Array,
     host?: string,
   ): Promise<{ rc: number; outs: string; out: Uint8Array }>
-  /** Sends what there is from `start` on, and what comes. Of the session `peer`, `send`, `pendingBytes` and `closed` are used. */
+  /** Sends all versions from `start`, including future ones. Uses only the session's `peer`, `send`, `pendingBytes` and `closed`. */
   subscribe(session: Session, topic: string, start: number, onetime: boolean): void
   unsubscribe(session: Session): void
 }
@@ -36,9 +36,9 @@ export interface GrpcServerOptions {
   readonly env: Pick<Env, 'clock' | 'isBackground'>
   readonly handlers: MonApiHandlers
   readonly log: Logger
-  /** PEM; undefined: plain TCP. */
+  /** The certificate and key in PEM. Omit them to use plain TCP. */
   readonly tls?: { readonly cert: string | Uint8Array; readonly key: string | Uint8Array } | undefined
-  /** A client that has been silent for so long is asked whether it is there; default KEEPALIVE_MS. */
+  /** The idle time after which a client is pinged. Defaults to KEEPALIVE_MS. */
   readonly keepaliveMs?: number
 }
 export interface MonApiServer {
@@ -52,7 +52,7 @@ const STREAMS_PER_CONNECTION_MAX = 256
 
 export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiServer> {
   const grpc = await import('@grpc/grpc-js')
-  grpc.setLogVerbosity(grpc.logVerbosity.NONE) // it writes to stderr; what matters is thrown or answered
+  grpc.setLogVerbosity(grpc.logVerbosity.NONE) // it would write to stderr; relevant errors are thrown or returned
   const { env, handlers, log } = options
   const checker = new SignatureChecker((name) => {
     const { secret, pendingSecret } = handlers.lookupKey(name) ?? {}
@@ -62,7 +62,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
 
   // grpc-js throws for a status text with an unpaired surrogate.
   const refuse = (code: number, message: string): Partial<ServiceError> => ({ code, details: message.toWellFormed(), message })
-  /** @throws a refusal. */
+  /** @throws a gRPC status if authentication fails. */
   const identify = (
     path: string,
     call: { metadata: import('@grpc/grpc-js').Metadata; request: RawRequest<unknown>; getPeer(): string },
@@ -97,7 +97,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
       throw refuse(grpc.status.INVALID_ARGUMENT, (error as Error).message)
     }
     const reply = await handlers.handleCommand(who, caps, args, data, host)
-    // Other programs' protobuf refuses a string that is not UTF-8.
+    // Other protobuf implementations reject a string that is not valid UTF-8.
     return { ...reply, outs: reply.outs.toWellFormed() }
   }
   const failure = (error: unknown): Partial<ServiceError> => {
@@ -123,7 +123,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     'grpc.max_receive_message_length': MESSAGE_BYTES_MAX,
     'grpc.max_send_message_length': MESSAGE_BYTES_MAX,
     'grpc.max_concurrent_streams': STREAMS_PER_CONNECTION_MAX,
-    // Without it, a subscriber whose machine is gone keeps its place until TCP gives up on the next change of a map.
+    // Without keepalives, a subscriber whose machine has failed keeps its slot until TCP times out after the next map change.
     ...keepalive(options.keepaliveMs),
   })
   server.addService(monApi, {
@@ -140,18 +140,20 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
         const { who, caps, host, key } = identify(monApi.subscribeMaps.path, call)
         const what = call.request.decode().what.map((w) => ({ topic: w.what ?? '', start: w.start ?? 0, onetime: w.onetime ?? false }))
         const unknown = what.find((w) => !TOPICS.has(w.topic))
-        if (what.length === 0 || unknown) throw refuse(grpc.status.INVALID_ARGUMENT, `topics are ${[...TOPICS].join(', ')}`)
+        if (what.length === 0 || unknown)
+          throw refuse(grpc.status.INVALID_ARGUMENT, `invalid or missing topic: expected one or more of ${[...TOPICS].join(', ')}`)
         const refusal = (): Partial<ServiceError> | undefined => {
           const known = handlers.lookupKey(who)
           if (!isFormOf(known?.secret, key) && !isFormOf(known?.pendingSecret, key))
             return refuse(grpc.status.UNAUTHENTICATED, `the key of ${who} has been removed or replaced`)
           const monCaps = parseMonCaps(known?.caps['mon'])
           if (monCaps && what.every(({ topic }) => mayRead(monCaps, { host }, topicService(topic)))) return undefined
-          return refuse(grpc.status.PERMISSION_DENIED, `${who} may not read the maps`)
+          return refuse(grpc.status.PERMISSION_DENIED, `${who} does not have permission to read the requested maps`)
         }
         const refused = refusal()
         if (refused) throw refused
-        if (subscribers.size >= SUBSCRIBERS_MAX) throw refuse(grpc.status.RESOURCE_EXHAUSTED, `more than ${SUBSCRIBERS_MAX} subscribers`)
+        if (subscribers.size >= SUBSCRIBERS_MAX)
+          throw refuse(grpc.status.RESOURCE_EXHAUSTED, `the monitor has reached the limit of ${SUBSCRIBERS_MAX} subscribers`)
         const subscriber = new Subscriber(who, caps, call, refusal, (gone) => {
           subscribers.delete(gone)
           handlers.unsubscribe(gone)
@@ -181,10 +183,10 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
   }
 }
 
-/** Of "HOST:PORT" or "[HOST]:PORT". */
+/** Returns the host of "HOST:PORT" or "[HOST]:PORT". */
 const hostOf = (peer: string): string => peer.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
 
-/** A stream of maps in the place of a session. It takes nothing more while the client does not keep up. */
+/** Presents a gRPC stream of maps as a session. It applies back-pressure while the client is behind. */
 class Subscriber implements Session {
   readonly peer: EntityName
   readonly peerNonce = 0
@@ -194,7 +196,7 @@ class Subscriber implements Session {
   context: unknown = undefined
   closed = false
   readonly #call: ServerWritableStream<RawRequest<pb.SubscribeRequest>, object>
-  /** Asked before each update, because keys and capabilities change while a stream is open. */
+  /** Checked before each update, because keys and capabilities can change while a stream is open. */
   readonly #refusal: () => Partial<ServiceError> | undefined
   readonly #onClose: (self: Subscriber) => void
   #blocked = false

@@ -1,4 +1,5 @@
-// The definition of service MonApi (proto/api.proto) for grpc-js, from the generated codecs. A request keeps the bytes it came as, for its signature.
+// The grpc-js definition of the MonApi service (proto/api.proto), built from the generated codecs. A request keeps its wire bytes for the
+// signature check.
 import { decodeBounded, pb } from '../../../proto/mod.ts'
 
 interface Codec<T> {
@@ -6,7 +7,7 @@ interface Codec<T> {
   decode(bytes: Uint8Array): T
 }
 export interface RawRequest<T> {
-  /** Called only after the signature is checked. @throws for bytes that are no such message, or that have too many items. */
+  /** Called only after the signature has been checked. @throws if the message is malformed or has too many items. */
   decode(): T
   readonly bytes: Uint8Array
 }
@@ -43,7 +44,7 @@ export const monApi = {
 export const MESSAGE_BYTES_MAX = 64 << 20
 
 const KEEPALIVE_MS = 20_000
-/** Either side asks the other, after so long a silence, whether it is there; who does not answer within half of it is gone. */
+/** Each side sends a ping after `afterMs` of silence, and disconnects if it gets no response within half of that time. */
 export const keepalive = (afterMs = KEEPALIVE_MS): Record<string, number> => ({
   'grpc.keepalive_time_ms': afterMs,
   'grpc.keepalive_timeout_ms': afterMs / 2,

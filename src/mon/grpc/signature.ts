@@ -1,5 +1,5 @@
-// Signatures of gRPC calls, which prove who makes them: metadata with an HMAC under the entity's key over the method, the time, a nonce and the body.
-// Pure. A call counts once: its nonce is remembered for as long as its time stamp would be accepted.
+// gRPC call signatures. A call's metadata carries an HMAC, under the entity's key, of the method, the time, a nonce and the body. Pure.
+// To prevent replays, a nonce is remembered for as long as its timestamp would be accepted.
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto'
 import { type EntityName, parseEntity } from '../../base/mod.ts'
 
@@ -10,7 +10,7 @@ export const HEADERS = {
   signature: 'sepiola-signature',
 } as const
 
-/** Clocks may differ by this much, either way. */
+/** The maximum clock skew in either direction. */
 export const WINDOW_MS = 60_000
 const NONCES_MAX = 100_000
 
@@ -45,15 +45,15 @@ export function sign(
 
 export class SignatureChecker {
   readonly #keysOf: (name: EntityName) => readonly Uint8Array[]
-  /** Nonces by when they may be forgotten, oldest first. */
+  /** Maps each nonce to its expiry time, oldest first. */
   readonly #seen = new Map<string, number>()
 
-  /** @param keysOf the key, and the one that is to take its place. */
+  /** @param keysOf Returns an entity's key and its pending key. */
   constructor(keysOf: (name: EntityName) => readonly Uint8Array[]) {
     this.#keysOf = keysOf
   }
 
-  /** The entity that made the call and the key that it has, or a sentence saying why it is not believed. */
+  /** Returns the authenticated entity and its key, or the reason for rejecting the call. */
   check(
     method: string,
     call: Partial<SignatureHeaders>,
@@ -63,24 +63,29 @@ export class SignatureChecker {
     const { entity = '', timestamp = '', nonce = '', signature = '' } = call
     const name = parseEntity(entity)?.name
     if (!name || !/^\d{1,15}$/.test(timestamp) || !/^[0-9a-f]{32}$/.test(nonce) || !/^[0-9a-f]{64}$/.test(signature)) {
-      return { refused: `a call needs ${Object.values(HEADERS).join(', ')}` }
+      return { refused: `missing or invalid signature metadata: a call requires ${Object.values(HEADERS).join(', ')}` }
     }
     const skew = Number(timestamp) - nowMs
-    if (Math.abs(skew) > WINDOW_MS) return { refused: `the time stamp is ${Math.round(Math.abs(skew) / 1000)} s off` }
+    if (Math.abs(skew) > WINDOW_MS)
+      return {
+        refused: `the timestamp differs from the monitor's clock by ${Math.round(Math.abs(skew) / 1000)} s; check the client's clock`,
+      }
     const key = this.#keysOf(name).find((each) => {
       const expected = signatureOf(each, method, { entity, timestamp, nonce }, body)
       return timingSafeEqual(Buffer.from(expected, 'hex'), Buffer.from(signature, 'hex'))
     })
-    // An unknown name takes as long as a known one.
+    // Make an unknown name take as long as a known one.
     if (!key) signatureOf(new Uint8Array(32), method, { entity, timestamp, nonce }, body)
     if (!key) return { refused: `${name}: unknown name or wrong key` }
-    return this.#remember(`${name} ${nonce}`, nowMs) ? { name, key } : { refused: 'this call was made before' }
+    return this.#remember(`${name} ${nonce}`, nowMs)
+      ? { name, key }
+      : { refused: 'this call is a replay, or the replay cache is full; sign the call again with a new nonce' }
   }
 
   #remember(id: string, nowMs: number): boolean {
     for (const [old, until] of this.#seen) {
       if (until > nowMs && this.#seen.size < NONCES_MAX) break
-      if (until > nowMs) return false // full of calls that might be replayed: better refuse than forget one
+      if (until > nowMs) return false // the table is full, and evicting a live nonce would allow a replay
       this.#seen.delete(old)
     }
     if (this.#seen.has(id)) return false

@@ -1,5 +1,5 @@
-// The monitor's part in the quorum: since when it is in one or out of it, and whether it leads. Services hear when a reign begins and ends. Monitors
-// that were away are told what only memory holds.
+// The monitor's quorum and leadership state. Notifies the services when this monitor's term as leader begins and ends, and sends in-memory
+// state to monitors that rejoin the quorum.
 import type { Logger } from '../../base/mod.ts'
 import type { Clock } from '../../env/mod.ts'
 import type { PaxosNode } from '../../paxos/mod.ts'
@@ -16,16 +16,16 @@ export interface LeadershipHost {
   context(): MonContext
   /** Names of the monitors in quorum. */
   quorum(): readonly string[]
-  /** Whether nothing of the service has ever been committed. */
+  /** Returns true if the service has never committed anything. */
   isNew(service: string): boolean
   sendMemory(rank: number, service: string, state: Uint8Array): void
-  /** Requests that wait for a leader have lost theirs. */
+  /** Called when the leader changes, to requeue forwarded requests. */
   requestsLostLeader(): void
 }
 
 export class Leadership {
   readonly #host: LeadershipHost
-  /** The election epoch in which this monitor has begun to lead, if it leads. */
+  /** The election epoch in which this monitor became the leader, or undefined if it is not leading. */
   #epoch: number | undefined
   #quorumSinceMs = 0
   #outSince: number | undefined
@@ -35,19 +35,19 @@ export class Leadership {
     this.#host = host
   }
 
-  /** The services have been told that this monitor leads, and not yet that it no longer does. */
+  /** True between the services' `onElected` and `onDeposed` calls. */
   get isLeading(): boolean {
     return this.#epoch !== undefined
   }
-  /** Of the election that is over, not of one before it. */
+  /** True if the term belongs to the latest election epoch. */
   get isCurrent(): boolean {
     return this.#epoch !== undefined && this.#epoch === this.#host.node.epoch
   }
-  /** Wall clock when this quorum formed; 0 when there is none. */
+  /** The wall-clock time at which this quorum formed, or 0 if there is no quorum. */
   get quorumSinceMs(): number {
     return this.#quorumSinceMs
   }
-  /** Out of quorum since then, on the monotonic clock; undefined: in one. */
+  /** The monotonic time at which this monitor left the quorum, or undefined while it is in quorum. */
   get outSince(): number | undefined {
     return this.#outSince
   }
@@ -56,12 +56,12 @@ export class Leadership {
     this.#outSince = this.#host.clock.monotonic()
   }
 
-  /** It may come back without its memory before the rest has formed a quorum. */
+  /** A lost peer may restart without its in-memory state before the others form a new quorum, so it must be sent that state again. */
   lost(peer: number): void {
     this.#lastQuorum = this.#lastQuorum.filter((rank) => rank !== peer)
   }
 
-  /** Ranks mean others now. */
+  /** Called when ranks have been reassigned. */
   renumber(): void {
     this.#lastQuorum = []
   }

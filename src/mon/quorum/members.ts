@@ -1,11 +1,13 @@
-// This monitor among the others: who they are by its committed monmap, the links to them, and its own way in and out.
+// This monitor's view of the membership: the members in its committed monmap, the links to them, and its own joining and removal.
 //
-//   new -> takes a copy of the store -> asks the leader for a seat -> takes a copy that has the seat -> votes
-//   removed -> serves nobody, but gives copies: the others may not know yet -> is told by one in quorum -> ends
+//   new -> copies the store -> requests a seat from the leader -> copies a store that has the seat -> votes
+//   removed -> serves no clients but provides copies, as the others may not know yet -> is notified by a quorum member -> exits
 //
-// - Only a sender with the same `membersEpoch` and a seat in the map has a rank. Any other is a stranger, answered on the session that it used.
-// - A seat is drawn when a store is made, so nobody has voted in it before. Who takes another seat (`mon add`) counts as having forgotten.
-// - A single monitor whose second one never reaches the quorum takes it out of the map again.
+// - Only a sender with the same `membersEpoch` and a seat in the map has a rank. Any other sender is a "stranger", and is answered on the
+//   session that it used.
+// - A seat is generated with its store, so no votes have been cast under it. A monitor that adopts a seat from `mon add` is treated as
+//   having lost its promises.
+// - A single monitor removes a newly added second monitor that never joins the quorum.
 import type { pb } from '../../../proto/mod.ts'
 import { entity, type Logger, type Options, SepiolaError } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
@@ -21,9 +23,9 @@ import { decodeTransaction, encodeTransaction, lostPromisesEntry, removedEntry, 
 import type { Leadership } from './leadership.ts'
 import { type Member, monitorsOf, PeerLinks } from './peers.ts'
 
-/** Above every rank. */
+/** Strangers are numbered from this value, which is above every rank. */
 const FIRST_STRANGER = 1000
-/** For so many leases a single monitor waits for the second one that it has added. */
+/** The number of lease periods that a single monitor waits for a newly added second monitor. */
 const SECOND_MONITOR_LEASES = 10
 
 export interface MembersHost extends OpenedStore {
@@ -36,9 +38,9 @@ export interface MembersHost extends OpenedStore {
   leadership(): Leadership
   step(event: PaxosEvent): void
   dispatch(request: Request): void
-  /** Another one has been committed. */
+  /** Called after a new monmap has been committed. */
   onMonMap(): void
-  /** This monitor has no place in the cluster. */
+  /** Stops this monitor, because it cannot be a member of the cluster. */
   end(error: SepiolaError): void
 }
 
@@ -49,14 +51,17 @@ export class Members {
   readonly #host: MembersHost
   readonly #monmap: MonMapService
   #self: Seat
-  /** The map that the Paxos core goes by. */
+  /** The map that the Paxos core currently uses. */
   #map: MonMapRecord
   #all: readonly Member[]
   readonly #strangers = new Map<number, Session>()
   #nextStranger = FIRST_STRANGER
   #lastRefusal = ''
 
-  /** Of a monmap service that has read the store. @throws SepiolaError ENOENT when this monitor has been removed, EINVAL when nothing says where this monitor listens. */
+  /**
+   * The monmap service must have loaded the store.
+   * @throws SepiolaError ENOENT if this monitor has been removed, EINVAL if it has no known address.
+   */
   constructor(host: MembersHost) {
     const { env, log, name, seat, place } = host
     this.#host = host
@@ -68,7 +73,7 @@ export class Members {
     const addr = place ?? this.#all[this.rank]
     if (!addr) throw this.#monmap.isRemoved(this.#self) ? this.#removal() : new SepiolaError('EINVAL', `mon.${name} is not in the monmap`)
     this.addr = { host: addr.host, port: addr.port }
-    // An entry that `mon add` has made knows nothing of gRPC.
+    // An entry created by `mon add` has no gRPC address.
     const grpc = entryOf(this.#map, this.#self)?.grpcAddr ?? (seat !== '' && place ? { host: place.host, port: place.grpcPort } : undefined)
     this.grpcAddr = grpc?.host && (grpc.port || seat === '') ? { host: grpc.host, port: grpc.port ?? 0 } : undefined
     this.links = new PeerLinks({
@@ -95,14 +100,14 @@ export class Members {
     return this.#all.find((member) => member.name === name && member.seat === seat)?.rank ?? NO_RANK
   }
   #setLinks(): void {
-    // A namesake is no peer: it may be at this monitor's own address.
+    // Do not link to another monitor with the same name, because it may have this monitor's own address.
     const others = this.#all.filter(({ name }) => name !== this.#self.name)
     this.links.set(others.map(({ rank, name, host, port }) => ({ rank, name: entity(`mon.${name}`), host, port })))
   }
 
   // ---- the map
 
-  /** After every commit or copy, before anything else is done. */
+  /** Must be called after every commit or store copy, before anything else runs. */
   follow(): void {
     const before = { map: this.#map, rank: this.rank }
     this.#map = this.#monmap.map
@@ -112,7 +117,8 @@ export class Members {
     if (this.#map.membersEpoch !== before.map.membersEpoch || this.rank !== before.rank) this.#renumber(false)
     this.#host.onMonMap()
     if (this.rank !== NO_RANK) return
-    if (this.#monmap.isRemoved(this.#self)) this.#host.log.warn({}, `${this.#removal().message}; it ends once the others have a quorum`)
+    if (this.#monmap.isRemoved(this.#self))
+      this.#host.log.warn({}, `${this.#removal().message}; it will exit once the other monitors have a quorum`)
     else this.#seekSeat()
   }
 
@@ -121,7 +127,7 @@ export class Members {
     this.#host.step({ type: 'members', rank: this.rank, count: this.#all.length, dead: this.links.dead, forgot })
   }
 
-  /** Each second. */
+  /** Called every second. */
   tick(): void {
     const own = entryOf(this.#monmap.committed, this.#self)
     if (!own) this.#seekSeat()
@@ -130,7 +136,7 @@ export class Members {
     this.#probeAbsentMonitors()
   }
 
-  /** One that has been away may know none of today's monitors. */
+  /** The leader contacts absent members, because a monitor that was down may not know any of the current monitors. */
   #probeAbsentMonitors(): void {
     const { role, quorum, epoch } = this.#host.node()
     if (role !== 'leader' || this.#map.membersEpoch === 0) return
@@ -144,7 +150,7 @@ export class Members {
     if (!namesake) this.#requestJoin()
     else if (addressText(namesake) !== addressText(this.addr)) {
       this.#host.end(
-        new SepiolaError('EEXIST', `mon.${name} cannot join: the cluster has a monitor of that name, at ${addressText(namesake)}`),
+        new SepiolaError('EEXIST', `mon.${name} cannot join: a monitor with that name already exists at ${addressText(namesake)}`),
       )
     } else {
       this.#self = { name, seat: namesake.seat }
@@ -153,7 +159,7 @@ export class Members {
     }
   }
 
-  /** Of all, for it does not know who leads. */
+  /** Sends the request to all monitors, because the leader is unknown. */
   #requestJoin(): void {
     const body = { seat: this.#self.seat, addr: this.addr, grpcAddr: this.grpcAddr }
     if (this.#host.leadership().isLeading) this.#toLeader(this.#self.name, body)
@@ -164,7 +170,7 @@ export class Members {
     if (request) this.#host.dispatch(request)
   }
 
-  /** A leader's first act is a commit, so the two have never had a quorum while the last value is the one that added the second. */
+  /** A new leader always commits first. So if the last committed value added the second monitor, the two have never had a quorum. */
   #rollBackSecondMonitor(): void {
     const { env, options, store, log } = this.#host
     const map = this.#monmap.committed
@@ -174,14 +180,14 @@ export class Members {
     const last = store.value(this.#host.node().lastCommitted)
     const isLast = last && decodeTransaction(last).some(({ prefix, key }) => prefix === 'monmap' && key === String(map.membersEpoch))
     if (!isLast || this.#monmap.countAt(map.membersEpoch - 1) !== 1) return
-    log.warn({}, `mon.${this.#all[1]?.name} was added and has not come to the quorum in ${patienceMs / 1000} s: it is removed again`)
-    // The same bytes at each attempt.
+    log.warn({}, `mon.${this.#all[1]?.name} did not join the quorum within ${patienceMs / 1000} s of being added; removing it`)
+    // Every attempt must propose identical bytes.
     const value = encodeTransaction(monMapWrites(withMembers(map, map.mons.slice(0, 1), map.modifiedMs)))
     this.#host.step({ type: 'decide-alone', value })
   }
 
   #removal(): SepiolaError {
-    return new SepiolaError('ENOENT', `mon.${this.#self.name} has been removed from the cluster, and its store is of no more use`)
+    return new SepiolaError('ENOENT', `mon.${this.#self.name} has been removed from the cluster; its store can no longer be used`)
   }
 
   // ---- sessions
@@ -205,7 +211,7 @@ export class Members {
     else this.#strangers.get(to)?.send('MonPaxos', body)
   }
 
-  /** @returns whether the message is one of those that strangers send too. @throws SepiolaError EINVAL. */
+  /** Handles the message types that strangers may also send. @returns false for any other type. @throws SepiolaError EINVAL. */
   handle(session: Session, message: Message): boolean {
     const name = session.peer.slice('mon.'.length)
     if (message.type === 'MonPaxos') this.#onPaxos(session, { name, seat: message.body.seat }, message.body)
@@ -217,7 +223,7 @@ export class Members {
 
   #onPaxos(session: Session, sender: Seat, body: pb.MonPaxos): void {
     const message = decodePaxos(body)
-    if (!message) throw new SepiolaError('EINVAL', 'a Paxos message that makes no sense')
+    if (!message) throw new SepiolaError('EINVAL', 'malformed Paxos message')
     const { membersEpoch } = this.#map
     const rank = body.membersEpoch === membersEpoch ? this.#rankOf(sender) : NO_RANK
     if (rank !== NO_RANK) this.#host.step({ type: 'message', from: rank, message })
@@ -236,7 +242,7 @@ export class Members {
 
   #onRefusal({ why, isRemoved }: pb.MonRefusal): void {
     if (isRemoved) void this.#host.store.seed([removedEntry]).then(() => this.#host.end(this.#removal()))
-    else if (why !== this.#lastRefusal) this.#host.log.warn({}, `mon.${this.#self.name} waits for its seat: ${why}`)
+    else if (why !== this.#lastRefusal) this.#host.log.warn({}, `mon.${this.#self.name} is waiting to be added to the monmap: ${why}`)
     this.#lastRefusal = why
   }
 }

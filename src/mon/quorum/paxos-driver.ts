@@ -1,14 +1,15 @@
-// Carries out the effects of the Paxos core: messages, writes, the one timer. Messages that promise something leave when it is on disk.
+// The driver for the Paxos core. Applies its effects: messages, writes and a single timer. A message that carries a promise is sent only
+// after the promise is durable.
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { type Effect, type PaxosConfig, type PaxosEvent, type PaxosMessage, PaxosNode } from '../../paxos/mod.ts'
 import type { MonStore } from '../store/store.ts'
 
 export interface Changes {
-  /** Role, leader or quorum. */
+  /** The role, leader or quorum has changed. */
   readonly role: boolean
   /** The store has newly committed state. */
   readonly commits: boolean
-  /** A lease has come, or a round has ended: what waited may go on. */
+  /** A lease has been granted or a round has finished, so waiting requests can be retried. */
   readonly canResume: boolean
 }
 
@@ -24,7 +25,7 @@ export class PaxosDriver {
   #timer: TimerHandle | undefined
   #timerAt: number | undefined
   #stopped = false
-  /** Counts changes of members. */
+  /** The number of membership changes so far. */
   #numbering = 0
 
   constructor(options: {
@@ -50,7 +51,7 @@ export class PaxosDriver {
       this.#applyEffects(this.node.step(event, this.#env.clock.monotonic()))
       this.#armTimer()
     } catch (error) {
-      // The core is one transition short: nothing it says from here on can be trusted.
+      // The core has missed a transition, so its state can no longer be trusted.
       this.#onFatal(error as Error)
     }
   }

@@ -1,5 +1,5 @@
-// Links to the other monitors: one outgoing lossless session each. What is sent goes over our own session, what is received may come over
-// theirs. Until a peer is first reached only the newest messages wait for it, and none for one that is dead.
+// Links to the other monitors, with one outgoing lossless session each. Messages are sent on the outgoing session, and may arrive on the
+// peer's. Until a peer is reached, only the newest messages are queued for it. Nothing is queued for a dead peer.
 import type { MessageName, pb } from '../../../proto/mod.ts'
 import { type Chunks, type EntityName, entity, type Logger, SepiolaError } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
@@ -16,16 +16,16 @@ interface Link {
   peer: Peer
   session: Session | undefined
   connected: boolean
-  /** The last attempt found nothing there: the next one is some time off. */
+  /** The last connection attempt was refused, and the next is delayed. */
   refused: boolean
-  /** When sessions last ended, the newest last. */
+  /** The times of recent session resets, newest last. */
   resets: number[]
   waiting: { type: MessageName; body: object; data: Chunks | undefined }[]
 }
 
 const WAITING_MAX = 64
 const REOPEN_AFTER_MS = 250
-/** With so many in a second, a namesake on this host and this monitor end each other's sessions. */
+/** This many resets per second mean that this monitor and another with the same name on this host are superseding each other's sessions. */
 const RESETS_MAX = 8
 
 export class PeerLinks {
@@ -52,7 +52,7 @@ export class PeerLinks {
     this.#onLost = options.onLost
   }
 
-  /** Links to monitors that stay where they are go on, under their new ranks. */
+  /** Replaces the set of peers. A link to a monitor whose address is unchanged is kept under its new rank. */
   set(peers: readonly Peer[]): void {
     const before = new Set(this.#links.values())
     this.#links.clear()
@@ -69,7 +69,7 @@ export class PeerLinks {
     for (const link of this.#links.values()) this.#open(link)
   }
 
-  /** Those whose ports refuse. */
+  /** The ranks of the peers whose ports refuse connections. */
   get dead(): number[] {
     return [...this.#links.values()].filter((link) => link.refused).map((link) => link.peer.rank)
   }
@@ -116,7 +116,7 @@ export class PeerLinks {
     }
     const rank = this.rankOf(session)
     const other = rank === undefined ? undefined : this.#links.get(rank)
-    // It is up after all: no reason to wait for our next attempt. (An attempt under way is let be, or two would abort each other for ever.)
+    // The peer is up, so reconnect now. An attempt in progress is left alone, or two monitors would abort each other's attempts forever.
     if (other?.refused) {
       other.refused = false
       this.#reopen(other, 0)
@@ -134,8 +134,8 @@ export class PeerLinks {
     if (wasConnected) this.#onLost(link.peer.rank, false)
     const now = this.#env.clock.monotonic()
     link.resets = [...link.resets.filter((at) => now - at < 1000), now]
-    const atOnce = (reason === 'peer-restarted' || reason === 'closed') && link.resets.length < RESETS_MAX
-    this.#reopen(link, atOnce ? 0 : REOPEN_AFTER_MS)
+    const isImmediate = (reason === 'peer-restarted' || reason === 'closed') && link.resets.length < RESETS_MAX
+    this.#reopen(link, isImmediate ? 0 : REOPEN_AFTER_MS)
   }
 
   onRefused(session: Session): void {
@@ -143,7 +143,7 @@ export class PeerLinks {
     if (!link) return
     link.connected = false
     link.refused = true
-    link.waiting = [] // a later life of that monitor must not be told of what is long past
+    link.waiting = [] // a later instance of that monitor must not receive stale messages
     this.#onLost(link.peer.rank, true)
   }
 
@@ -168,7 +168,7 @@ export class PeerLinks {
 
 export type Member = MonPeer & Endpoint & { readonly seat: string }
 
-/** The monitors of a monmap, by rank. @throws SepiolaError EINVAL when an entry makes no sense. */
+/** Returns the monitors of a monmap by rank. @throws SepiolaError EINVAL for an invalid entry. */
 export function monitorsOf(map: ReturnType<typeof pb.MonMap.decode>): Member[] {
   return [...map.mons]
     .sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0))

@@ -1,7 +1,7 @@
-// Requests: commands, reports and questions of clients and daemons. Each runs where it may (reads on any monitor that holds a lease, changes
-// on the leader between two Paxos rounds), waits where it may not yet, or goes on to the leader, and is answered once what it changed is
-// committed. A request that a change of leader catches half-way is dispatched again under the next one; a command whose
-// change was committed meanwhile returns its first result (core/cluster/command-results.ts).
+// The request dispatcher, for commands, reports and queries from clients and daemons. Reads run on any monitor that holds a lease. Writes
+// are forwarded to the leader, run between Paxos rounds, and are answered after their commit. A request that cannot run yet waits.
+// A request interrupted by a leader change is dispatched again under the next leader. If its change was committed in the meantime, a
+// command returns its first result (core/cluster/command-results.ts).
 
 import type { MessageName, pb } from '../../../proto/mod.ts'
 import {
@@ -26,20 +26,20 @@ import { decodeMessage, encodeMessage } from './nested-messages.ts'
 import type { Waiter } from './proposals.ts'
 import { tellCommands } from './tell-commands.ts'
 
-/** Whoever asked: a session of ours, a peon on behalf of one of its own, or the gRPC service. */
+/** The source of a request: a local session, a peon acting for one of its sessions, or the gRPC service. */
 export interface Requester {
   readonly name: EntityName
   readonly caps: Readonly<Record<string, string>>
   readonly nonce: number
-  /** The key that it has shown here. */
+  /** The key with which the requester authenticated to this monitor. */
   readonly secret: Uint8Array | undefined
-  /** Where it calls from; undefined: it is a monitor. */
+  /** The requester's host. Undefined for a monitor. */
   readonly host: string | undefined
-  /** A session of this monitor: it spreads messages meant for every monitor. */
+  /** True for a requester on this monitor, which then broadcasts the messages that every monitor handles. */
   readonly isLocal: boolean
   readonly closed: boolean
   send(type: MessageName, body: object, data?: Uint8Array): void
-  /** All has been said. */
+  /** Called after the last reply to a request. */
   done(): void
 }
 export interface Request {
@@ -51,17 +51,17 @@ export interface DispatchHost {
   readonly isInQuorum: boolean
   readonly isLeader: boolean
   readonly isReadable: boolean
-  /** Leader, no round under way, lease valid. */
+  /** True on the leader if its lease is valid and no round is in progress. */
   readonly isWriteable: boolean
   readonly answers: Pick<CommandResultService, 'once'>
   context(): MonContext
-  /** Something may be pending now: propose it soon. With `waiter`, tell when it is committed, or that this reign ended first. */
+  /** Schedules a proposal of any pending changes. `waiter` is notified when they are committed, or when the term ends first. */
   changed(waiter?: Waiter): void
   hasPending(): boolean
   sessions(): object[]
   toLeader(type: MessageName, body: object, data: Uint8Array): void
   toQuorum(type: MessageName, body: object, data: Uint8Array): void
-  /** To an entity's sessions here or on another monitor. */
+  /** Sends a message to an entity's sessions on this or another monitor. */
   route(to: EntityName, type: MessageName, body: object, data: Uint8Array): void
   tickets(requester: Requester, tid: number, services: readonly string[]): object | undefined
   versions(topic: string): { newest: number; oldest: number } | undefined
@@ -70,7 +70,7 @@ export interface DispatchHost {
 const WAITING_MAX = 10_000
 const FORWARDED_MAX = 10_000
 const REQUEST_CHARS_MAX = 64
-// The field that says for which daemon a report speaks; others speak about somebody else.
+// Reports whose `osd` field must match the sender. Other OSD reports are about a different OSD.
 const OSD_SELF_REPORTS: ReadonlySet<string> = new Set([
   'OsdBoot',
   'OsdBeacon',
@@ -86,7 +86,7 @@ export class Dispatch {
   readonly #host: DispatchHost
   readonly #log: Logger
   readonly #commands: ReadonlyMap<string, Command>
-  /** Those that are told to this monitor itself. */
+  /** The `tell` commands, which this monitor answers itself. */
   readonly #own: ReadonlyMap<string, Command>
   readonly #handlers = new Map<MessageName, { service: MonService; everywhere: boolean }>()
   #waiting: Request[] = []
@@ -108,7 +108,7 @@ export class Dispatch {
     return this.#waiting.length + this.#forwarded.size
   }
 
-  /** @throws SepiolaError for what no client may send: the session is closed. */
+  /** @throws SepiolaError for a message that the client is not allowed to send. Its session is then closed. */
   handle(request: Request): void {
     if (request.requester.closed) return
     const { message, requester } = request
@@ -131,14 +131,14 @@ export class Dispatch {
     }
   }
 
-  /** Leases, leaders or rounds have changed: what waited may go on. */
+  /** Retries the waiting requests after a change of lease, leader or round. */
   wake(): void {
     const waiting = this.#waiting
     this.#waiting = []
     for (const request of waiting) this.#guarded(request)
   }
 
-  /** A reign has ended: take back what its leader had; what others passed on to this monitor, they take back. */
+  /** Requeues the requests that were forwarded to the old leader. Drops requests from other monitors, which requeue them themselves. */
   termEnded(): void {
     this.#waiting = this.#waiting.filter(({ requester }) => requester.isLocal)
     this.#waiting.push(...this.#forwarded.values())
@@ -162,7 +162,7 @@ export class Dispatch {
     if (request.message.type === 'MonCommand') {
       this.#reply(request.requester, request.message.body.tid, {
         rc: negativeErrno('EBUSY'),
-        outs: 'too many requests are waiting',
+        outs: 'the monitor has too many waiting requests; try again later',
         out: '',
       })
     }
@@ -187,7 +187,7 @@ export class Dispatch {
 
   // ---- between monitors
 
-  /** A peon passes on what a session of its own has said. */
+  /** Handles a request that another monitor forwards from one of its sessions. */
   onForward(
     m: ReturnType<typeof pb.MonForward.decode>,
     data: Uint8Array,
@@ -230,7 +230,7 @@ export class Dispatch {
     const { requester, message } = request
     const handler = this.#handlers.get(message.type)
     if (!handler || !this.#mayReport(requester, message)) {
-      throw new SepiolaError('EACCES', `${requester.name} may not send ${message.type}`)
+      throw new SepiolaError('EACCES', `${requester.name} is not allowed to send ${message.type}`)
     }
     if (handler.everywhere) {
       if (!this.#host.isInQuorum) return void this.#wait(request)
@@ -249,7 +249,7 @@ export class Dispatch {
     if (message.type === 'ServiceBeacon') return mayRead(caps, requester, 'mgr')
     if (!mayReport(caps, who.type, requester)) return false
     if (message.type === 'MdsBeacon') return requester.name === `mds.${message.body.name}`
-    // Also what a monitor sees for itself.
+    // Monitors also report the failures that they detect.
     if (message.type === 'MdsFailure') return who.type === 'mds' || who.type === 'mon'
     if (message.type === 'MonJoin') return who.type === 'mon'
     if (!OSD_SELF_REPORTS.has(message.type)) return who.type === 'osd'
@@ -271,7 +271,7 @@ export class Dispatch {
     )
   }
 
-  /** Once all that is pending is committed, `last` is said; a request that its reign does not live to see committed is run again. */
+  /** Calls `last` once all pending changes are committed. If the term ends first, the request is run again. */
   #finish(request: Request, last: () => void): void {
     const end = (): void => {
       if (!request.requester.closed) last()
@@ -291,7 +291,7 @@ export class Dispatch {
     }
   }
 
-  // ---- questions
+  // ---- queries and commands
 
   #getVersion(request: Request, { tid, what }: { tid: number; what: string }): void {
     const { requester } = request
@@ -320,9 +320,9 @@ export class Dispatch {
       refuse('EINVAL', (error as Error).message)
       return
     }
-    // In JSON half of a surrogate pair is an escape.
+    // In JSON, an unpaired surrogate can be hidden in an escape sequence.
     if (!cmd.isWellFormed() || (cmd.includes('\\u') && !isText(args))) {
-      refuse('EINVAL', 'an argument is not well-formed Unicode: it would be kept as another one')
+      refuse('EINVAL', 'an argument is not well-formed Unicode: it contains an unpaired surrogate')
       return
     }
     const command = (tell ? this.#own : this.#commands).get(args.prefix)
@@ -333,7 +333,7 @@ export class Dispatch {
     const caps = parseMonCaps(requester.caps['mon'])
     const isOpen = (): boolean => command.isOpenTo?.(new OsdCaps(requester.caps['osd'] ?? ''), args, requester.host) === true
     if (!caps || !(mayRun(caps, command, { args, host: requester.host, who: requester.name }) || isOpen())) {
-      refuse('EACCES', `access denied: ${requester.name} may not run '${command.prefix}'`)
+      refuse('EACCES', `access denied: ${requester.name} does not have permission to run '${command.prefix}'`)
       return
     }
     const problem = checkArguments(command, args)
@@ -352,8 +352,8 @@ export class Dispatch {
     const context = this.#host.context()
     const may = (prefix: string): boolean => mayRun(caps, { prefix, permission: 'rw' }, { args, host: requester.host, who: requester.name })
     const run = (): CommandResult => {
-      const asked = { args, data: message.data, who: requester.name, speaksCeph: body.cephRequest !== '', may }
-      const result = runCommand(command, asked, context)
+      const commandRequest = { args, data: message.data, who: requester.name, speaksCeph: body.cephRequest !== '', may }
+      const result = runCommand(command, commandRequest, context)
       if (command.permission === 'rw' && result.rc === 0)
         context.clog('info', `from='${requester.name}' cmd=${auditedCommand(args)}: dispatch`, 'audit')
       this.#send(requester, result.send ?? [])
@@ -371,7 +371,7 @@ export class Dispatch {
   }
 }
 
-/** What stays the same when a command is sent again. Undefined if the client names no session. */
+/** Returns an id that stays the same when a command is resent, or undefined if the client sends no session id. */
 function commandId(who: EntityName, { session, cephRequest, tid, oldestTid }: pb.MonCommand, prefix: string): CommandId | undefined {
   if (cephRequest !== '') {
     // The global id, a slash, and the request's own id.

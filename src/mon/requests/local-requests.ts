@@ -1,4 +1,4 @@
-// Requests that come over no session: commands that this process is given, and what the monitor has seen for itself.
+// Requests without a session: commands issued in this process, and reports that the monitor itself generates.
 import { pb } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, entity } from '../../base/mod.ts'
 import type { Request, Requester } from './dispatch.ts'
@@ -16,7 +16,7 @@ export class LocalCommands {
   readonly #unanswered = new Set<number>()
   #lastTid = 0
 
-  /** @param session names this run of the monitor. */
+  /** @param session Identifies this process instance of the monitor. */
   constructor(session: string) {
     this.#session = session
   }
@@ -43,7 +43,7 @@ export class LocalCommands {
   }
 }
 
-/** What a monitor has seen for itself or asks for, as any report. undefined: a message that does not decode. */
+/** Builds a report or join request from a monitor, to be dispatched like any other. Returns undefined if the message does not decode. */
 export function reportRequest(
   mon: string,
   type: 'MdsFailure' | 'MonJoin',

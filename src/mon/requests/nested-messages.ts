@@ -1,4 +1,4 @@
-// Encodes messages that travel inside others, as forwarded and routed ones do: a type number and the encoded body.
+// Encoding of messages nested in other messages, such as forwarded and routed ones: a type number and the encoded body.
 import { type MessageName, messageById, messageTypes } from '../../../proto/mod.ts'
 import type { Message } from '../../msg/mod.ts'
 
@@ -7,7 +7,7 @@ export function encodeMessage(type: MessageName, body: object): { type: number; 
   return { type: id, body: codec.encode(body as never) }
 }
 
-/** undefined: a type this version does not know, or not its encoding. */
+/** Returns undefined for an unknown type or a malformed body. */
 export function decodeMessage(typeId: number, body: Uint8Array, data: Uint8Array): Message | undefined {
   const type = messageById.get(typeId)
   if (!type) return undefined

@@ -1,5 +1,5 @@
-// Proposals of the leader: all that the services have pending becomes one Paxos value, one round at a time. Requests wait here until their changes are
-// committed.
+// The leader's proposals. All pending service changes are batched into one Paxos value, one round at a time. Requests wait here until their
+// changes are committed.
 import type { Env } from '../../env/mod.ts'
 import type { PaxosNode } from '../../paxos/mod.ts'
 import type { MonContext, MonService } from '../core/common/service.ts'
@@ -9,7 +9,7 @@ const RARE_LATE_MS = 50
 
 export interface Waiter {
   committed(): void
-  /** The reign ended first. */
+  /** Called if the leader's term ends before the commit. */
   failed(): void
 }
 export interface ProposalsHost {
@@ -19,7 +19,7 @@ export interface ProposalsHost {
   isWriteable(): boolean
   context(): MonContext
   propose(value: Uint8Array): void
-  /** What goes wrong for one request leaves the others be. */
+  /** Runs a callback so that its failure does not affect other requests. */
   guarded(what: string, run: () => void): void
 }
 
@@ -37,7 +37,7 @@ export class Proposals {
     return this.#host.services.some((service) => service.hasPending())
   }
 
-  /** For what is pending now. */
+  /** Registers a waiter for the currently pending changes. */
   wait(waiter: Waiter): void {
     this.#nextWaiters.push(waiter)
   }
@@ -69,7 +69,7 @@ export class Proposals {
     this.#host.propose(encodeTransaction(writes))
   }
 
-  /** Once the round's value is committed, whoever waited for it is answered, from refreshed services. */
+  /** Notifies the round's waiters once its value is committed. The services must have been refreshed first. */
   settle(): void {
     const round = this.#round
     const { node } = this.#host
@@ -78,7 +78,7 @@ export class Proposals {
     for (const waiter of round.waiters) this.#host.guarded('answering', () => waiter.committed())
   }
 
-  /** The reign has ended. @returns who waited in vain. */
+  /** Called when the leader's term ends. @returns the waiters whose commit was not confirmed. */
   end(): Waiter[] {
     const failed = [...(this.#round?.waiters ?? []), ...this.#nextWaiters]
     this.#round = undefined

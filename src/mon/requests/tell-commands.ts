@@ -1,8 +1,8 @@
-// `ceph tell mon.X ...`: commands that one monitor answers for itself, about its own options and its view of the quorum, whether it is in one or not.
+// `ceph tell mon.X ...`: commands about one monitor's own options and its view of the quorum. They also work without a quorum.
 import { configCommands, injectArgs, SepiolaError } from '../../base/mod.ts'
 import type { Command, CommandRequest, CommandResult, MonService } from '../core/common/service.ts'
 
-/** Of the monitors' commands, those that need no quorum: each tells of the monitor that is asked. */
+/** The regular commands that are also available through `tell`, because they describe only the monitor that handles them. */
 const NO_QUORUM_COMMANDS: ReadonlySet<string> = new Set(['mon_status', 'quorum_status', 'version'])
 
 const json = (value: unknown): CommandResult => ({ rc: 0, outs: '', out: JSON.stringify(value) })
@@ -20,10 +20,10 @@ export function tellCommands(services: readonly MonService[], sessions: () => ob
         prefix,
         permission,
         args,
-        description: `${prefix}, of this monitor alone`,
+        description: `${prefix} on this monitor only`,
         run: (request, { options }) => {
           for (const name of args)
-            if (request.args[name] === undefined) throw new SepiolaError('EINVAL', `${prefix} takes ${args.join(' ')}`)
+            if (request.args[name] === undefined) throw new SepiolaError('EINVAL', `${prefix} requires these arguments: ${args.join(' ')}`)
           return json(run(options, request.args))
         },
       }),
@@ -33,7 +33,7 @@ export function tellCommands(services: readonly MonService[], sessions: () => ob
     prefix: 'injectargs',
     permission: 'rw',
     args: ['injected_args*'],
-    description: 'set options of this monitor alone: --OPTION VALUE ...',
+    description: 'set options on this monitor only: --OPTION VALUE ...',
     run: (request, { options }) => ({ ...json({}), outs: injectArgs(options, request.args['injected_args']) }),
   })
   own.push({
@@ -47,7 +47,7 @@ export function tellCommands(services: readonly MonService[], sessions: () => ob
     prefix: 'help',
     permission: 'r',
     args: [],
-    description: 'list the commands that a monitor answers by itself',
+    description: "list the commands available through 'tell mon.ID'",
     run: () => json([...own, help].map(({ prefix }) => prefix).sort()),
   }
   return [...own, help]

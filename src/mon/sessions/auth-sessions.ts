@@ -1,6 +1,7 @@
-// Ends sessions whose key no longer counts: an entity that is removed, or whose key is replaced, loses its sessions as soon as that is committed, and
-// one that shows its pending key has that from then on. Capabilities are looked up anew for each request. Such a session asks for nothing any more, but
-// hears what is on its way to it first: whoever replaces its own key is told the new one, and nobody else.
+// Key tracking for client sessions. When an entity is removed or its key is replaced, its sessions are closed as soon as that is committed.
+// When an entity authenticates with its pending key, that key is promoted. Capabilities are looked up for each request.
+// A closing session can send no further requests, but it still receives replies in flight. A client that rotates its own key therefore
+// receives the new key, and other holders of the old key do not.
 
 import type { EntityName } from '../../base/mod.ts'
 import type { TimerHandle, Timers } from '../../env/mod.ts'
@@ -8,7 +9,7 @@ import { type AuthServer, isFormOf } from '../../msg/mod.ts'
 import type { ClientSession } from './client-session.ts'
 
 type Lookup = AuthServer['lookupKey']
-/** By way of a peon an answer comes a little after the commit. */
+/** The delay before a session is closed. A reply that passes through a peon arrives shortly after the commit. */
 const CLOSE_DELAY_MS = 500
 
 export class AuthSessions {
@@ -37,11 +38,11 @@ export class AuthSessions {
     this.#ending.get(session)?.cancel()
     this.#ending.delete(session)
   }
-  /** Whether nothing that it says counts any more. */
+  /** Returns true if the session is about to be closed, so that its messages must be ignored. */
   isEnding(session: ClientSession): boolean {
     return this.#ending.has(session)
   }
-  /** Keys may have changed. */
+  /** Rechecks every session after keys may have changed. */
   refresh(): void {
     for (const session of [...this.#sessions]) {
       const shown = session.peerSecret as Uint8Array

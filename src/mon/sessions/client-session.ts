@@ -1,8 +1,8 @@
-// The session of a client or daemon, in whichever protocol, as far as a monitor needs it.
+// ClientSession: the protocol-independent view that a monitor has of a client's or daemon's session.
 import type { Session } from '../../msg/mod.ts'
 
 export interface ClientSession
   extends Pick<Session, 'peer' | 'peerNonce' | 'peerAddr' | 'peerSecret' | 'closed' | 'pendingBytes' | 'send' | 'close'> {
-  /** In place of its entity's, where authentication is turned off. */
+  /** Used instead of the entity's capabilities when authentication is disabled. */
   readonly grantedCaps?: Session['peerCaps'] | undefined
 }

@@ -1,4 +1,4 @@
-// The sessions of clients and daemons with this monitor, each as a Requester, which is what a request is answered to.
+// The monitor's table of client and daemon sessions. Wraps each session in a Requester, which receives the replies.
 import type { pb } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, SepiolaError } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
@@ -17,12 +17,12 @@ const CLIENT_SESSIONS_MAX = 10_000
 export interface ClientSessionsHost extends Pick<AuthServer, 'lookupKey'> {
   readonly timers: Timers
   readonly subscriptions: Subscriptions
-  /** An entity has shown its pending key. */
+  /** Called when an entity authenticates with its pending key. */
   keyUsed(name: EntityName): void
   dispatch(request: Request): void
-  /** undefined: it is the one that the cluster was made with. */
+  /** Returns the monmap, or undefined if it is still the cluster's initial map. */
   changedMonMap(): pb.MonMap.$Properties | undefined
-  /** undefined while this monitor may not answer reads. */
+  /** Returns undefined while this monitor cannot serve reads. */
   readable(): MonContext | undefined
 }
 
@@ -30,7 +30,7 @@ export class ClientSessions {
   readonly #host: ClientSessionsHost
   readonly #keys: AuthSessions
   readonly #requesters = new Map<ClientSession, Requester>()
-  /** Who has been given tickets stays, and is told of other monitors without having asked. */
+  /** Sessions that have received tickets are long-lived, so they are sent monmap changes without subscribing. */
   readonly #ticketHolders = new Set<ClientSession>()
 
   constructor(host: ClientSessionsHost) {
@@ -44,12 +44,12 @@ export class ClientSessions {
   isKeyValid(session: ClientSession): boolean {
     return !this.#keys.isEnding(session)
   }
-  /** Keys may have changed. */
+  /** Rechecks every session after keys may have changed. */
   checkKeys(): void {
     this.#keys.refresh()
   }
 
-  /** @throws SepiolaError for what no client may send. */
+  /** @throws SepiolaError for a message that the client is not allowed to send. */
   handle(session: ClientSession, message: Message): void {
     if (!this.isKeyValid(session)) return
     const requester = this.#requester(session)
@@ -66,7 +66,8 @@ export class ClientSessions {
 
   #onSubscribe(session: ClientSession, body: pb.MonSubscribe): void {
     for (const { what, start, onetime } of body.what.slice(0, 16)) {
-      // As Ceph's, in silence: who asks for versions is told. Where monitors are and what options say is for all who are let in.
+      // As in Ceph, a denied subscription is silently ignored (a version query reports the error). Any authenticated client may subscribe
+      // to the monmap and the configuration.
       if (what !== 'monmap' && what !== 'config' && !this.mayRead(session, topicService(what ?? ''))) continue
       this.#host.subscriptions.subscribe(session, what ?? '', start ?? 0, onetime ?? false)
     }
@@ -74,7 +75,7 @@ export class ClientSessions {
     if (context) this.#host.subscriptions.pushTo(session, context)
   }
 
-  /** @throws SepiolaError EBUSY. */
+  /** @throws SepiolaError EBUSY if there are too many sessions. */
   #requester(session: ClientSession): Requester {
     const known = this.#requesters.get(session)
     if (known) return known
@@ -109,7 +110,7 @@ export class ClientSessions {
     if (map) for (const session of sessions) session.send('MonMaps', { map })
   }
 
-  /** To the sessions that an entity has here. @returns whether it has any. */
+  /** Sends a message to an entity's sessions on this monitor. @returns true if the entity has any. */
   deliver(to: EntityName, typeId: number, body: Uint8Array, data: Uint8Array): boolean {
     const message = decodeMessage(typeId, body, data)
     let found = false
@@ -122,7 +123,7 @@ export class ClientSessions {
     return found
   }
 
-  /** As `tell mon.X sessions` shows them. One that has subscribed to nothing has come for a single command, such as this. */
+  /** Lists the sessions for `tell mon.X sessions`. A session without subscriptions was opened for a single command, such as this one. */
   list(): object[] {
     return [...this.#requesters].map(([session, { name, host = ANY_HOST, nonce }]) => ({
       entity_name: name,
@@ -141,7 +142,7 @@ export class ClientSessions {
     session.close()
     this.ended(session)
   }
-  /** So that they find another monitor. */
+  /** Closes all sessions, so that the clients connect to another monitor. */
   closeAll(): void {
     for (const session of [...this.#requesters.keys()]) this.#close(session)
   }

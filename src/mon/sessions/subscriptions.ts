@@ -1,6 +1,6 @@
-// Subscriptions to maps, configuration and log. A subscriber is sent everything from its start on, when a new version is committed and only while this
-// monitor may answer reads; a subscriber that does not keep up gets no more until it has. In a large cluster they are thousands: those who cannot go on
-// without news are sent it before the others.
+// Subscriptions to maps, configuration and the log. A subscriber receives every version from its start version, but only while this monitor
+// is readable. A slow subscriber receives nothing more until it catches up. A large cluster has thousands of subscribers, so those waiting
+// for an update are served first.
 
 import type { MonContext, MonService } from '../core/common/service.ts'
 import type { ClientSession } from './client-session.ts'
@@ -17,7 +17,7 @@ const MESSAGES_PER_PUSH_MAX = 64
 export class Subscriptions {
   readonly #services = new Map<string, MonService>()
   readonly #sessions = new Map<ClientSession, Map<string, Subscription>>()
-  /** Since they were sent anything, these have asked for news, or told of a failure. */
+  /** The sessions that have subscribed or reported a failure since their last update. */
   readonly #waiting = new Set<ClientSession>()
 
   constructor(services: readonly MonService[]) {
@@ -35,7 +35,7 @@ export class Subscriptions {
     if (topics.size < TOPICS_PER_SESSION_MAX || topics.has(topic)) topics.set(topic, { start, onetime })
     this.#waiting.add(session)
   }
-  /** It told of something that will be news. */
+  /** Gives a session priority, because it has reported something that will change a map. */
   markWaiting(session: ClientSession): void {
     if (this.#sessions.has(session)) this.#waiting.add(session)
   }

@@ -1,4 +1,5 @@
-// Issues tickets (after cephx): an entity shows one to OSDs and MDSs instead of its key. They are sealed under the service's rotating secret.
+// Ticket issuing, modelled on cephx. An entity presents a ticket to OSDs and MDSs instead of its key. Tickets are sealed under the
+// service's rotating secret.
 import { pb } from '../../../proto/mod.ts'
 import { type EntityName, globalIdOf, type Options, parseEntity } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -6,7 +7,7 @@ import { generateKey, sealFor, sealTicket } from '../../msg/mod.ts'
 import { mayReport, parseMonCaps } from '../core/auth/caps.ts'
 import { type AuthService, TICKET_SERVICES } from '../core/auth/service.ts'
 
-/** The reply to AuthGetTickets; undefined: there are no secrets yet. */
+/** Returns the reply to AuthGetTickets, or undefined if no service secrets exist yet. */
 export function issueTickets(
   env: Env,
   auth: AuthService,
@@ -19,7 +20,7 @@ export function issueTickets(
   if (!entity) return { tid: request.tid, rc: -13, tickets: [], globalId: 0 }
   const globalId = globalIdOf(who.name, who.nonce)
   const expiresMs = env.clock.now() + ttlMs
-  const key = who.secret ?? entity.key // the one that it has shown: the next one may not be in use yet
+  const key = who.secret ?? entity.key // the key it authenticated with, because it may not have its new key yet
   const tickets: object[] = []
   for (const service of TICKET_SERVICES) {
     if (!request.services.includes(service) || entity.caps[service] === undefined) continue
@@ -43,7 +44,8 @@ export function issueTickets(
   if ((TICKET_SERVICES as readonly string[]).includes(type) && caps && mayReport(caps, type, who)) {
     const own = auth.secrets(type)
     if (own.length === 0) return undefined
-    // By its place alone, whatever the clock here says: a daemon that hears of no new list goes by this one for no longer.
+    // A secret's validity depends only on its position in the list, not on this clock. A daemon that gets no new list stops using the
+    // secret after that time.
     const secrets = own.map((s, i) => {
       const validForMs = (i + 4 - own.length) * ttlMs
       return { service: s.service, secretId: s.id, secret: s.secret, expiresMs: s.expiresMs, validForMs }

@@ -1,19 +1,23 @@
-// Checks the store of a monitor that is not running, and lets a damaged one go on.
+// Offline checking and repair of a monitor's store.
 import { pb } from '../../../proto/mod.ts'
 import { checkOptions, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { MON_PREFIX, MonStore, storePath } from './store.ts'
 
+/** The result of `checkMonitorStore`. */
 export interface MonitorCheck {
   readonly problems: readonly string[]
   readonly repaired: boolean
 }
 
-/** Whether a folder is a monitor's. */
+/** Returns true if a directory contains a monitor store. */
 export const isMonitorFolder = async (env: Pick<Env, 'disk'>, dataDir: string): Promise<boolean> =>
   (await env.disk.stat(storePath(dataDir))) !== undefined
 
-/** @throws SepiolaError EIO when it lacks what only this monitor knows, EBUSY when the monitor runs. */
+/**
+ * Checks the store of a stopped monitor, and repairs it if `repair` is true.
+ * @throws SepiolaError EIO if the monitor's identity or keys are lost, EBUSY if the monitor is running.
+ */
 export async function checkMonitorStore(env: Pick<Env, 'kv'>, dataDir: string, given: { repair?: boolean } = {}): Promise<MonitorCheck> {
   checkOptions(given, { repair: 'boolean' })
   const { repair = false } = given
@@ -28,7 +32,7 @@ export async function checkMonitorStore(env: Pick<Env, 'kv'>, dataDir: string, g
     if (!monmap || !['identity', 'keyring', 'config'].every((key) => store.get(MON_PREFIX, key))) {
       throw new SepiolaError(
         'EIO',
-        `the monitor in ${dataDir} has lost its identity or keys, which a copy of this folder brings back; or, where the others have a quorum, 'sepiola cluster rebuild' makes it anew`,
+        `cannot repair the monitor in ${dataDir}: its identity or keys are lost; restore the directory from a backup, or run 'sepiola cluster rebuild' if the other monitors have a quorum`,
       )
     }
     await store.repair(pb.MonMap.decode(monmap).mons.length === 1)

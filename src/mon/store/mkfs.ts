@@ -1,4 +1,4 @@
-// Makes a monitor's data directory (mkfs), and opens it at every start.
+// Creation (mkfs) and opening of a monitor's data directory.
 import { pb } from '../../../proto/mod.ts'
 import { assert, checkOptions, fromUtf8, type Logger, type Options, SepiolaError, utf8 } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
@@ -14,6 +14,7 @@ import { MonVolume } from './volume.ts'
 
 const IDENTITY_VERSION = 1
 
+/** The monmap with which a monitor's store is created. */
 export interface MonMapSeed {
   readonly fsid: string
   readonly epoch?: number
@@ -21,31 +22,39 @@ export interface MonMapSeed {
   readonly modifiedMs?: number
   /** The last epoch that added or removed a monitor. */
   readonly membersEpoch?: number
-  /** Rank is the place in this list. */
+  /** The monitors in rank order. */
   readonly mons: readonly {
     readonly name: string
     readonly rank?: number
-    /** Tells it from others that have had its name. */
+    /** Distinguishes this monitor from others that have had the same name. */
     readonly seat?: string
     readonly addr: { readonly host: string; readonly port: number; readonly nonce?: number }
     readonly grpcAddr?: { readonly host: string; readonly port: number; readonly nonce?: number }
   }[]
 }
+/** The options of `mkfsMonitor`. */
 export interface MkfsMonitorOptions {
   readonly env: Env
   readonly dataDir: string
   readonly name: string
-  /** Without `name` in it, the monitor joins those that are: it takes a copy of their store and asks to be added. */
+  /**
+   * The initial monmap. If it does not contain `name`, the monitor joins the listed monitors: it copies their store and asks to be added.
+   */
   readonly monmap: MonMapSeed
-  /** `mon.` (the monitors' shared key) and the entities the cluster is born with, client.admin at least. */
+  /** Must contain `mon.` (the monitors' shared key) and the cluster's initial entities, at least client.admin. */
   readonly keyring: ReadonlyMap<string, KeyringEntry>
   /** Options for the `global` section of the central configuration. */
   readonly initialConfig?: Readonly<Record<string, string | number | boolean>>
-  /** It takes the place of a monitor that may have voted: it takes part only once it has taken a copy of what a quorum of the others knows. */
+  /**
+   * Set this if the monitor replaces a monitor that may have voted. It then votes only after copying the store from a quorum of the others.
+   */
   readonly hasForgotten?: boolean | undefined
 }
 
-/** Makes an empty monitor store. All monitors of a cluster get the same monmap and keyring. @throws SepiolaError EEXIST, EINVAL. */
+/**
+ * Creates an empty monitor store. All monitors of a cluster must get the same monmap and keyring.
+ * @throws SepiolaError EEXIST if the directory already has a store, EINVAL for an invalid monmap or keyring.
+ */
 export async function mkfsMonitor(options: MkfsMonitorOptions): Promise<void> {
   checkOptions(options, {
     env: 'object',
@@ -57,14 +66,15 @@ export async function mkfsMonitor(options: MkfsMonitorOptions): Promise<void> {
     hasForgotten: 'boolean',
   })
   const { env, dataDir, name, monmap, keyring, initialConfig = {}, hasForgotten } = options
-  if (monmap.mons.length === 0) throw new SepiolaError('EINVAL', 'the monmap has no monitor')
-  if (new Set(monmap.mons.map((m) => m.name)).size !== monmap.mons.length) throw new SepiolaError('EINVAL', 'two monitors have one name')
-  if (!keyring.has(MON_KEY)) throw new SepiolaError('EINVAL', "the keyring lacks [mon.], the monitors' key")
+  if (monmap.mons.length === 0) throw new SepiolaError('EINVAL', 'the monmap must contain at least one monitor')
+  if (new Set(monmap.mons.map((m) => m.name)).size !== monmap.mons.length)
+    throw new SepiolaError('EINVAL', 'two monitors in the monmap have the same name')
+  if (!keyring.has(MON_KEY)) throw new SepiolaError('EINVAL', "the keyring has no [mon.] section with the monitors' key")
   await env.disk.mkdir(dataDir)
   let failed: Error | undefined
   const store = await MonStore.open(env, storePath(dataDir), (error) => (failed = error))
   try {
-    if (store.get(MON_PREFIX, 'identity')) throw new SepiolaError('EEXIST', `${dataDir} already holds a monitor's store`)
+    if (store.get(MON_PREFIX, 'identity')) throw new SepiolaError('EEXIST', `${dataDir} already contains a monitor store`)
     const now = env.clock.now()
     const map = {
       fsid: monmap.fsid,
@@ -102,11 +112,11 @@ export interface OpenedStore {
   readonly services: Services
   readonly monSecret: Uint8Array
   readonly seat: string
-  /** Where this monitor has been told to listen. */
+  /** The address on which this monitor was asked to listen, if any. */
   readonly place: MonPlace | undefined
 }
 
-/** @throws SepiolaError ENOENT (no mkfs), EINVAL (another monitor's), EIO (damaged), EBUSY (in use). */
+/** @throws SepiolaError ENOENT (no store), EINVAL (the store of another monitor), EIO (damaged) or EBUSY (in use). */
 export async function openMonitorStore(
   options: {
     env: Env
@@ -120,10 +130,10 @@ export async function openMonitorStore(
   onFatal: (error: Error) => void,
 ): Promise<OpenedStore> {
   const { env, dataDir, name } = options
-  if (!(await env.disk.stat(dataDir))) throw new SepiolaError('ENOENT', `there is no monitor in ${dataDir}`)
+  if (!(await env.disk.stat(dataDir))) throw new SepiolaError('ENOENT', `the monitor data directory ${dataDir} does not exist`)
   const store = await openWithReserve(env.disk, dataDir, () => MonStore.open(env, storePath(dataDir), onFatal)).catch((error) => {
     if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
-    const way = `'sepiola objectstore fsck ${shellWord(dataDir)} --repair' lets it go on with what is left and what other monitors know`
+    const way = `run 'sepiola objectstore fsck ${shellWord(dataDir)} --repair' to recover it from its remaining data and the other monitors`
     throw new SepiolaError('EIO', `${error.message}; ${way}`, { cause: error, retriable: false })
   })
   store.surviveFullDisk(new MonVolume(env, dataDir, storePath(dataDir), options.log))

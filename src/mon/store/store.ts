@@ -1,10 +1,11 @@
-// The monitor's store: everything in an ordered key/value store on disk, mirrored in memory, so that reads are synchronous.
-// Writes are visible in memory at once and reach the disk in the order in which they were made; those of one turn, and those made while a
-// batch is under way, share a batch. A write to a full file system waits for space. Any other failed write is fatal: what memory holds is
-// then no longer what the disk holds.
+// The monitor's store: an ordered key/value store on disk, mirrored in memory so that reads are synchronous.
+// Writes are visible in memory immediately and reach the disk in order. Writes made in one turn of the event loop, or while a batch is in
+// flight, share a batch. A write to a full file system waits for space. Any other write failure is fatal, because memory no longer matches
+// the disk.
 //
-// Keys: prefix, a zero byte, key; all UTF-8. Prefixes of its own: `%mon` (identity, seat, monmap and keyring of mkfs), `%paxos` (what Paxos must
-// not forget), `%value` (committed values, key = version in 16 digits). All other prefixes belong to services and are built by values alone.
+// A key is a prefix, a zero byte and a name, all in UTF-8. The store's own prefixes are `%mon` (identity, seat, and the monmap and keyring
+// from mkfs), `%paxos` (durable Paxos state) and `%value` (committed values, keyed by a 16-digit version). All other prefixes belong to
+// services, and only committed values modify them.
 import { pb } from '../../../proto/mod.ts'
 import { assert, compareUtf8, fromUtf8, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env, Kv, KvOp, KvOpenOptions } from '../../env/mod.ts'
@@ -18,13 +19,13 @@ export const MON_PREFIX = '%mon'
 export const storePath = (dataDir: string): string => `${dataDir}/store.db`
 const PAXOS_PREFIX = '%paxos'
 const VALUE_PREFIX = '%value'
-/** The key of a monitor that has lost what it had promised (check.ts). */
+/** The key that marks a monitor that has lost its Paxos promises (check.ts). */
 const FORGOT = 'forgot'
-/** In a store, until a copy of what others know takes its place. */
+/** This entry stays in the store until the store is replaced by a copy from a quorum of the other monitors. */
 export const lostPromisesEntry = { prefix: PAXOS_PREFIX, key: FORGOT, value: utf8('1') }
-/** Which entry of the monmap is this monitor's. Those that the cluster was made with have none. */
+/** Identifies this monitor's entry in the monmap. The cluster's initial monitors have no seat. */
 export const seatEntry = (seat: string): StoreEntry => ({ prefix: MON_PREFIX, key: 'seat', value: utf8(seat) })
-/** A monitor that has been removed is no longer needed by those that are left. */
+/** Marks a removed monitor that the remaining monitors no longer need. */
 export const removedEntry: StoreEntry = { prefix: MON_PREFIX, key: 'dismissed', value: utf8('1') }
 const isOwn = (prefix: string): boolean => prefix.startsWith('%')
 
@@ -53,7 +54,7 @@ export class MonStore implements StoreReader, PaxosStorage {
     this.#onFatal = onFatal
   }
 
-  /** Opens or creates. @throws SepiolaError EIO when it is damaged, EBUSY when another process has it. */
+  /** Opens or creates a store. @throws SepiolaError EIO if it is damaged, EBUSY if another process has it open. */
   static async open(env: Env, path: string, onFatal: (error: Error) => void): Promise<MonStore> {
     const store = await MonStore.openDamaged(env, path, onFatal)
     const [problem] = store.problems()
@@ -74,7 +75,7 @@ export class MonStore implements StoreReader, PaxosStorage {
       for await (const [key, value] of store.#kv.iterate({})) {
         const text = fromUtf8(key)
         const zero = text.indexOf('\0')
-        if (zero <= 0) throw new SepiolaError('EIO', `the monitor store in ${path} holds a key that is not a monitor's`)
+        if (zero <= 0) throw new SepiolaError('EIO', `the monitor store in ${path} contains an invalid key`)
         store.#set(text.slice(0, zero), text.slice(zero + 1), value)
       }
     } catch (error) {
@@ -90,12 +91,12 @@ export class MonStore implements StoreReader, PaxosStorage {
     this.#volume = volume
   }
 
-  /** The free space of its file system, as last measured. */
+  /** The free space on the store's file system, as last measured. */
   get freeBytes(): number {
     return this.#volume?.freeBytes ?? Number.POSITIVE_INFINITY
   }
 
-  /** What keeps the monitor from using it. */
+  /** Returns the problems that prevent a monitor from using this store. */
   problems(): string[] {
     const { firstCommitted, lastCommitted } = this.paxosState()
     if (![firstCommitted, lastCommitted].every((n) => Number.isSafeInteger(n) && n >= 0)) return ['a version is not a number']
@@ -112,8 +113,8 @@ export class MonStore implements StoreReader, PaxosStorage {
   }
 
   /**
-   * Makes a store with problems one that a monitor can use. With others it forgets all that they know, too, and takes a copy of it before it
-   * takes part again; alone it goes on with what is there.
+   * Makes a damaged store usable. If there are other monitors, the replicated state is erased, and the monitor copies it from them before
+   * it votes again. A single monitor continues with the remaining data.
    */
   async repair(alone: boolean): Promise<void> {
     const ops: KvOp[] = []
@@ -121,7 +122,7 @@ export class MonStore implements StoreReader, PaxosStorage {
       for (const version of this.#missingVersions())
         ops.push({ type: 'put', key: storeKey(VALUE_PREFIX, versionKey(version)), value: encodeTransaction([]) })
     } else {
-      // Those of mkfs may all be gone.
+      // Keep the newest monmap, because the monitors listed at mkfs may all have been removed.
       ops.push({ type: 'put', key: storeKey(MON_PREFIX, 'monmap'), value: this.newestMonMap() as Uint8Array })
       for (const [prefix, values] of this.#data) {
         if (!isOwn(prefix) || prefix === VALUE_PREFIX)
@@ -137,7 +138,7 @@ export class MonStore implements StoreReader, PaxosStorage {
     return this.#data.get(prefix)?.get(key)
   }
 
-  /** The committed one; before there is one, that of mkfs. */
+  /** Returns the committed monmap, or the monmap from mkfs before the first commit. */
   newestMonMap(): Uint8Array | undefined {
     return this.get(...LATEST_MONMAP) ?? this.get(MON_PREFIX, 'monmap')
   }
@@ -194,7 +195,7 @@ export class MonStore implements StoreReader, PaxosStorage {
     return entries
   }
 
-  /** Carries out what Paxos wants written; resolves when it is durable if `sync`, else once the disk has taken it. */
+  /** Applies a Paxos write. Resolves when the write is durable if `sync` is true, and otherwise when the batch has been written. */
   persist(write: PersistWrite, sync: boolean): Promise<void> {
     const ops: KvOp[] = []
     const put = (prefix: string, key: string, value: Uint8Array): void => {
@@ -239,7 +240,7 @@ export class MonStore implements StoreReader, PaxosStorage {
     return this.#write(ops, sync)
   }
 
-  /** Writes that are this monitor's own affair, as those of mkfs. */
+  /** Durably writes local entries that are not replicated, such as those of mkfs. */
   seed(entries: readonly StoreEntry[]): Promise<void> {
     for (const { prefix, key, value } of entries) this.#set(prefix, key, value)
     return this.#write(
@@ -266,7 +267,7 @@ export class MonStore implements StoreReader, PaxosStorage {
       try {
         if (ops.length > 0) await this.#batch(ops, sync)
       } catch (error) {
-        // Nobody waiting is told: what they wait for has not happened and never will in this process.
+        // Waiters are never resolved, because their writes did not happen and never will in this process.
         this.#failed = true
         if (isOutOfSpace(error) && this.#volume?.isClosed) return
         this.#onFatal(new SepiolaError('EIO', `writing the monitor store failed: ${(error as Error).message}`, { cause: error }))
@@ -305,7 +306,7 @@ export function encodeTransaction(writes: readonly StoreWrite[]): Uint8Array {
 
 export function decodeTransaction(value: Uint8Array): StoreWrite[] {
   return pb.MonTransaction.decode(value).writes.map(({ prefix, key, value: bytes }) => {
-    assert(prefix && !isOwn(prefix), 'a Paxos value writes to services alone')
+    assert(prefix && !isOwn(prefix), 'a Paxos value writes only to service prefixes')
     return bytes ? { op: 'put', prefix, key: key ?? '', value: bytes } : { op: 'erase', prefix, key: key ?? '' }
   })
 }

@@ -1,4 +1,4 @@
-// The file system under a monitor's store. Keeps a reserve file on it, and opens LevelDB again after a write has found the file system full.
+// The volume that holds a monitor's store. Keeps a reserve file on it, and reopens LevelDB after a write fails on a full file system.
 import type { Logger } from '../../base/mod.ts'
 import type { Env, Kv, TimerHandle } from '../../env/mod.ts'
 import { isOutOfSpace, MON_RESERVE_BYTES, openWithReserve, releaseReserve, SpaceReserve } from '../../store/mod.ts'
@@ -24,7 +24,7 @@ export class MonVolume {
     this.#storePath = storePath
     this.#log = log
     this.#reserve = new SpaceReserve(env, directory)
-    // A failing disk shows in the store's next write.
+    // A disk failure is reported by the store's next write.
     const adjust = (): void =>
       void this.#reserve.adjust(MON_RESERVE_BYTES).then(
         ({ freeBytes }) => (this.#freeBytes = freeBytes),

@@ -5,11 +5,12 @@
 // `mon.` (the key that all monitors share) is a section name too, though not an entity of its own.
 import { type EntityName, parseEntity, SepiolaError } from '../../base/mod.ts'
 
+/** An entity's key and its capabilities by service. */
 export interface KeyringEntry {
   readonly key: Uint8Array
   readonly caps: Readonly<Record<string, string>>
 }
-/** The section of the monitors' shared key. */
+/** The keyring section that holds the monitors' shared key. */
 export const MON_KEY = 'mon.' as EntityName
 
 const MIN_KEY_BYTES = 16
@@ -18,16 +19,17 @@ const invalid = (line: number, what: string): SepiolaError => new SepiolaError('
 
 /** Decodes a key's base64 text. @throws SepiolaError EINVAL. */
 export function parseKey(text: string): Uint8Array {
-  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text) || text.length % 4 !== 0) throw new SepiolaError('EINVAL', 'a key is base64')
+  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text) || text.length % 4 !== 0) throw new SepiolaError('EINVAL', 'invalid key: expected base64')
   const key = Buffer.from(text, 'base64')
   if (key.length < MIN_KEY_BYTES || key.length > MAX_KEY_BYTES) {
-    throw new SepiolaError('EINVAL', `a key has ${MIN_KEY_BYTES} to ${MAX_KEY_BYTES} bytes, not ${key.length}`)
+    throw new SepiolaError('EINVAL', `invalid key: expected ${MIN_KEY_BYTES} to ${MAX_KEY_BYTES} bytes, but got ${key.length}`)
   }
   return Uint8Array.from(key)
 }
+/** Encodes a key as base64. */
 export const formatKey = (key: Uint8Array): string => Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('base64')
 
-/** @throws SepiolaError EINVAL naming the line. */
+/** Parses a keyring file. @throws SepiolaError EINVAL with the line number of the error. */
 export function parseKeyring(text: string): Map<EntityName, KeyringEntry> {
   const entries = new Map<EntityName, { key: Uint8Array | undefined; caps: Record<string, string>; line: number }>()
   let current: { key: Uint8Array | undefined; caps: Record<string, string>; line: number } | undefined
@@ -39,14 +41,14 @@ export function parseKeyring(text: string): Map<EntityName, KeyringEntry> {
     const section = /^\[([^\]]*)\]$/.exec(line)
     if (section) {
       const name = section[1] as EntityName
-      if (name !== MON_KEY && !parseEntity(name)) throw invalid(number, `not an entity name: ${JSON.stringify(name)}`)
+      if (name !== MON_KEY && !parseEntity(name)) throw invalid(number, `invalid entity name ${JSON.stringify(name)}`)
       if (entries.has(name)) throw invalid(number, `[${name}] appears twice`)
       current = { key: undefined, caps: {}, line: number }
       entries.set(name, current)
       continue
     }
     const setting = /^([a-z]+(?:\s+[a-z]+)?)\s*=(.*)$/.exec(line)
-    if (!setting || !current) throw invalid(number, current ? 'neither a section nor "name = value"' : 'a setting before any [entity]')
+    if (!setting || !current) throw invalid(number, current ? 'expected [entity] or "name = value"' : 'expected an [entity] section first')
     const name = (setting[1] as string).replace(/\s+/g, ' ')
     const value = unquote((setting[2] as string).trim())
     if (name === 'key') {
@@ -66,6 +68,7 @@ export function parseKeyring(text: string): Map<EntityName, KeyringEntry> {
   return keyring
 }
 
+/** Returns the text of a keyring file. */
 export function formatKeyring(keyring: ReadonlyMap<string, KeyringEntry>): string {
   let text = ''
   for (const [name, { key, caps }] of keyring) {
@@ -75,7 +78,7 @@ export function formatKeyring(keyring: ReadonlyMap<string, KeyringEntry>): strin
   return text
 }
 
-/** A line break would end the setting, and could begin another entity. */
+/** Line breaks are escaped, because one would end the setting and could inject another entity. */
 const lineBreaks = new Map([
   ['n', '\n'],
   ['r', '\r'],

@@ -1,27 +1,30 @@
-// Secrets, sealed boxes and tickets (after cephx, simplified; FORMATS.md "Authentication"). Pure: randomness is an argument.
-// A sealed box is AES-256-GCM under a key derived from a secret; a ticket is a box that only daemons of one service can open.
+// Secrets, sealed boxes and tickets: a simplified cephx (see "Authentication" in FORMATS.md). Pure: randomness is passed as an argument.
+// A sealed box is AES-256-GCM under a key derived from a secret. A ticket is a box that only the daemons of one service can open.
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
 import { type EntityName, parseEntity } from '../../base/mod.ts'
 
+/** The length of a generated secret. */
 export const SECRET_BYTES = 32
 const SEAL_VERSION = 1
 const IV_BYTES = 12
 const TAG_BYTES = 16
 const SEAL_OVERHEAD = 1 + IV_BYTES + TAG_BYTES
 
-/** The part of the Random port that is needed here. */
+/** A source of random bytes: the part of `Random` that this module needs. */
 export interface RandomBytes {
   bytes(length: number): Uint8Array
 }
 
-/** A new secret for an entity or a service. */
+/** Generates a secret for an entity or a service. */
 export const generateKey = (random: RandomBytes): Uint8Array => random.bytes(SECRET_BYTES)
 
 const sealingKey = (secret: Uint8Array): Buffer => createHmac('sha256', secret).update('sepiola seal').digest()
 const plain = (b: Uint8Array): Uint8Array => new Uint8Array(b.buffer, b.byteOffset, b.byteLength)
 
-/** Encrypts and authenticates; `context` must be given again to open it (not secret, not included). */
+/**
+ * Encrypts and authenticates bytes. `context` is not secret and is not included in the output, but must be passed again to `openSealed`.
+ */
 export function sealFor(secret: Uint8Array, bytes: Uint8Array, random: RandomBytes, context = ''): Uint8Array {
   const iv = random.bytes(IV_BYTES)
   const cipher = createCipheriv('aes-256-gcm', sealingKey(secret), iv)
@@ -29,7 +32,7 @@ export function sealFor(secret: Uint8Array, bytes: Uint8Array, random: RandomByt
   return plain(Buffer.concat([Uint8Array.of(SEAL_VERSION), iv, cipher.update(bytes), cipher.final(), cipher.getAuthTag()]))
 }
 
-/** undefined: sealed under another secret, for another context, or damaged. */
+/** Decrypts the output of `sealFor`. Returns undefined if the secret or context differs, or the data is corrupt. */
 export function openSealed(secret: Uint8Array, sealed: Uint8Array, context = ''): Uint8Array | undefined {
   if (sealed.length < SEAL_OVERHEAD || sealed[0] !== SEAL_VERSION) return undefined
   const iv = sealed.subarray(1, 1 + IV_BYTES)
@@ -44,14 +47,14 @@ export function openSealed(secret: Uint8Array, sealed: Uint8Array, context = '')
   }
 }
 
-/** What a ticket says of its holder. */
+/** The identity and capabilities of a ticket's holder. */
 export interface TicketContents {
   readonly name: EntityName
   readonly globalId: number
   readonly caps: Readonly<Record<string, string>>
   /** Shared between the holder and the service. */
   readonly sessionKey: Uint8Array
-  /** Wall clock, ms since 1970. */
+  /** The expiry time, in milliseconds since 1970. */
   readonly expiresMs: number
 }
 /** A rotating secret of one service ('osd', 'mds'). */
@@ -60,7 +63,10 @@ export interface ServiceKey {
   readonly secret: Uint8Array
 }
 
-/** Seals a ticket under a service's secret. The session key goes to the client apart, sealed under its own key: `sealFor(entitySecret, sessionKey, random)`. */
+/**
+ * Seals a ticket under a service secret. The client receives the session key separately, sealed under its own key with
+ * `sealFor(entitySecret, sessionKey, random)`.
+ */
 export function sealTicket(service: ServiceKey, contents: TicketContents, random: RandomBytes): Uint8Array {
   const { name, globalId, caps, sessionKey, expiresMs } = contents
   const text = pb.TicketContents.encode({ name, globalId, caps: { ...caps }, sessionKey, expiresMs })
@@ -68,7 +74,7 @@ export function sealTicket(service: ServiceKey, contents: TicketContents, random
   return pb.SealedTicket.encode({ version: 1, secretId: service.id, sealed })
 }
 
-/** undefined: not sealed under any of these secrets, damaged, or expired at `nowMs`. */
+/** Opens a ticket. Returns undefined if its secret is unknown, it is corrupt, or it has expired at `nowMs`. */
 export function openTicket(
   secretOf: (secretId: number) => Uint8Array | undefined,
   blob: Uint8Array,
@@ -88,7 +94,7 @@ export function openTicket(
   }
 }
 
-/** The id of the service secret a ticket needs; undefined when it is no ticket. */
+/** Returns the id of the service secret that opens a ticket, or undefined if the bytes are not a ticket. */
 export function ticketSecretId(blob: Uint8Array): number | undefined {
   try {
     return pb.SealedTicket.decode(blob).secretId

@@ -1,9 +1,10 @@
-// MonClientApi: MonClient as OSDs, librados and tools use it. The implementation is monclient.ts.
+// MonClientApi: the interface of MonClient that OSDs, librados and tools use. The implementation is in monclient.ts.
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import type { EntityName, Logger, Options } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
 import type { AuthClient, AuthServer, Message } from '../types.ts'
 
+/** The options of `MonClient`. */
 export interface MonClientOptions {
   env: Env
   monHosts: readonly Endpoint[]
@@ -11,25 +12,31 @@ export interface MonClientOptions {
   secret: Uint8Array
   options: Options
   log: Logger
-  /** The life of this process; default random. Give the daemon's own so that monitors see one. */
+  /** Identifies this process instance. Random by default. Pass the daemon's own nonce, so that the monitors see a single instance. */
   nonce?: number
-  /** Services to hold tickets for; default ['osd']. */
+  /** The services to hold tickets for. Defaults to ['osd']. */
   services?: readonly string[]
   onOsdMaps?: (maps: MessageBody<'OsdMaps'>) => void
   onMonMap?: (map: NonNullable<MessageBody<'MonMaps'>['map']>) => void
   onConfig?: (update: MessageBody<'ConfigUpdate'>) => void
-  /** Subscribe to 'fsmap' for it. */
+  /** Called with each FSMap. Requires a subscription to 'fsmap'. */
   onFsMap?: (map: NonNullable<MessageBody<'FsMaps'>['map']>) => void
-  /** What is sent is answered at once, all the time (beacons): silence is noticed within two seconds, not five. */
+  /**
+   * Set this if the client continuously sends messages that get prompt replies (beacons). A silent monitor is then detected within two
+   * seconds instead of five.
+   */
   isChatty?: boolean
-  /** Every other message of a monitor (PgStatsAck, ClusterLogAck, ...). */
+  /** Called with every other message from a monitor (PgStatsAck, ClusterLogAck, ...). */
   onMessage?: (message: Message) => void
-  /** The cluster has been put back to a state: its maps begin anew, with epochs that may have been seen before. */
+  /**
+   * Called when the cluster has been restored from a snapshot. Maps are then sent again, with epochs that the client may have seen before.
+   */
   onRestored?: () => void
-  /** A monitor has been found (again): everything kept has just been sent to it. */
+  /** Called after each connection to a monitor, once subscriptions, kept reports and pending requests have been resent. */
   onConnected?: (monitor: EntityName) => void
 }
 
+/** The result of a monitor command: `rc` is 0 or a negative errno, `outs` is the status message, and `out` is the output. */
 export interface CommandReply {
   readonly rc: number
   readonly outs: string
@@ -37,14 +44,14 @@ export interface CommandReply {
 }
 
 /**
- * A daemon's or client's link to the monitors: hunts for one in quorum, keeps to it while it answers, and carries on with another
- * when it does not. It is the AuthClient of the messenger that talks to OSDs, and an OSD's AuthServer.
+ * A daemon's or client's connection to the monitors. It finds a monitor in quorum, and fails over to another if that monitor stops
+ * responding. It is also the AuthClient of the messenger that connects to OSDs, and an OSD's AuthServer.
  */
 export interface MonClientApi extends AuthClient, AuthServer {
   readonly name: EntityName
-  /** Given by the monitors; 0 until connected. */
+  /** The id assigned by the monitors, or 0 before the first connection. */
   readonly globalId: number
-  /** Those of the newest monmap, and those that it was started with. */
+  /** The monitor addresses from the newest monmap, plus the initial addresses. */
   readonly monHosts: readonly Endpoint[]
   /** The monitor in use. */
   readonly monitor: EntityName | undefined
@@ -52,14 +59,26 @@ export interface MonClientApi extends AuthClient, AuthServer {
   onMonMap: ((map: NonNullable<MessageBody<'MonMaps'>['map']>) => void) | undefined
   onConfig: ((update: MessageBody<'ConfigUpdate'>) => void) | undefined
   onMessage: ((message: Message) => void) | undefined
-  /** Resolves once a monitor in quorum has authenticated us and issued tickets; hunts on for as long as it takes, or until the signal aborts. @throws SepiolaError EACCES when refused, ETIMEDOUT. */
+  /**
+   * Resolves once a monitor in quorum has authenticated this client and issued tickets. Retries until the signal aborts or `timeoutMs`
+   * elapses. There is no timeout by default.
+   * @throws SepiolaError EACCES if the key is rejected, ETIMEDOUT.
+   */
   start(options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<void>
-  /** From version `start` on (0: the newest alone). Renewed after each reconnect from where we are. Calling again moves it. */
+  /**
+   * Subscribes to a topic from version `start` (0 means only the newest). The subscription resumes after a reconnect. Calling this again
+   * changes the start version.
+   */
   subscribe(what: string, start: number, onetime?: boolean): void
   unsubscribe(what: string): void
-  /** For topics MonClient does not follow itself (all but osdmap, monmap, fsmap, config): the next version to ask for after a reconnect. */
+  /**
+   * Records a received version, so that the subscription resumes after it. MonClient does this itself for osdmap, monmap, fsmap and config.
+   */
   gotVersion(what: string, version: number): void
-  /** Sent again to another monitor after a loss, under the same tid. @throws SepiolaError ETIMEDOUT, ESHUTDOWN; or the signal's reason. */
+  /**
+   * Runs a monitor command. After a failover it is resent with the same tid. Rejects with the signal's reason if the signal aborts.
+   * @throws SepiolaError ETIMEDOUT, ESHUTDOWN.
+   */
   command(
     args: Readonly<Record<string, unknown>>,
     data?: Uint8Array,
@@ -67,12 +86,15 @@ export interface MonClientApi extends AuthClient, AuthServer {
   ): Promise<CommandReply>
   getVersion(what: string, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<{ version: number; oldest: number }>
   /**
-   * A report to the monitors. Without a monitor it waits (bounded). With `keep`, the newest report of that slot is sent
-   * again after each reconnect until `forget(slot)`.
+   * Sends a report to the monitors. While disconnected, reports wait in a bounded queue. With `keep`, the newest report in that slot is
+   * resent after each reconnect until `forget(slot)` is called.
    */
   send<N extends MessageName>(type: N, body: MessageBody<N> | object, options?: { keep?: string }): void
   forget(slot: string): void
-  /** Something has come up that needs a monitor now: the one in use is left if it says nothing for most of a second. */
+  /**
+   * Checks the current monitor immediately, and fails over if it does not respond within 700 ms. Call this when a monitor is needed
+   * urgently.
+   */
   doubt(): void
   useSecret(secret: Uint8Array): void
   stop(): Promise<void>

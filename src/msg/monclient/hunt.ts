@@ -1,4 +1,5 @@
-// Looks for a monitor that answers: a few at a time, the next one at once where nothing listens, over and over until one is found.
+// The search for a responsive monitor. Tries a few monitors concurrently, moves on immediately when a connection is refused, and repeats
+// until one responds.
 import type { Logger } from '../../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../../env/mod.ts'
 import type { Messenger, Session } from '../types.ts'
@@ -6,18 +7,18 @@ import type { Messenger, Session } from '../types.ts'
 const PARALLEL = 3
 const RETRY_FIRST_MS = 50
 const RETRY_MAX_MS = 1000
-/** A candidate that says nothing for this long gives its place to another monitor, when there is one. */
+/** A candidate that is silent for this long is replaced by another monitor, if one is available. */
 const SILENT_MS = 1500
 
-/** A monitor without a quorum may keep the question until it has one: it is not asked again before this. */
+/** The interval between probes of one monitor. A monitor without a quorum may hold a probe until it has a quorum. */
 const PROBE_AGAIN_MS = 2000
 
 interface Candidate {
   readonly host: string
-  /** When it was last heard of, or tried. */
+  /** The time of the last response, or of the connection attempt. */
   since: number
   connected: boolean
-  /** When it was last asked; undefined: it has answered that it cannot serve now. */
+  /** The time of the last probe. Undefined after the monitor has replied that it cannot serve yet. */
   probedAt: number | undefined
 }
 export const hostKey = (e: Endpoint): string => `${e.host}:${e.port}`
@@ -27,14 +28,14 @@ export class Hunt {
   readonly #messenger: Messenger
   readonly #log: Logger
   readonly #hosts: () => readonly Endpoint[]
-  /** Asks a candidate the question whose answer makes it the one. */
+  /** Sends the probe request. The first candidate to answer it successfully is chosen. */
   readonly #probe: (session: Session) => void
-  /** Every monitor has refused our key. */
+  /** Called when every monitor has rejected the key. */
   readonly #onAllRefused: (error: Error) => void
   readonly #candidates = new Map<Session, Candidate>()
   #turn: Endpoint[] = []
   #refused = new Map<string, Error>()
-  /** Why the last candidate was no good. */
+  /** The error from the last failed candidate. */
   lastError: Error | undefined
   #timer: TimerHandle | undefined
   #delayMs = RETRY_FIRST_MS
@@ -62,7 +63,7 @@ export class Hunt {
     return this.#candidates.has(session)
   }
 
-  /** @param last the monitor that has just been lost: tried after the others. */
+  /** @param last The monitor that was just lost. It is tried last. */
   start(last: string | undefined): void {
     if (this.running) return
     this.#delayMs = RETRY_FIRST_MS
@@ -71,7 +72,7 @@ export class Hunt {
     this.#fill()
     this.#arm()
   }
-  /** Ends with this one chosen; the other candidates are let go. */
+  /** Stops the search, and closes all candidates except `chosen`. */
   stop(chosen?: Session): void {
     this.#timer?.cancel()
     this.#timer = undefined
@@ -86,14 +87,14 @@ export class Hunt {
     candidate.probedAt = this.#env.clock.monotonic()
     this.#probe(session)
   }
-  /** It cannot serve now. */
+  /** Records that a candidate cannot serve yet. */
   notYet(session: Session): void {
     const candidate = this.#candidates.get(session)
     if (!candidate) return
     candidate.probedAt = undefined
     candidate.since = this.#env.clock.monotonic()
   }
-  /** It is lost, or will not serve us. */
+  /** Records that a candidate has disconnected or rejected this client. */
   failed(session: Session, error: Error | undefined, refusedKey: boolean): void {
     const candidate = this.#candidates.get(session)
     if (!candidate) return
@@ -132,7 +133,7 @@ export class Hunt {
       const others = this.#hosts().length > this.#candidates.size
       for (const [session, candidate] of [...this.#candidates]) {
         if (now - candidate.since > SILENT_MS && others) {
-          this.#log.debug({ monitor: candidate.host }, 'monitor is silent')
+          this.#log.debug({ monitor: candidate.host }, 'monitor is not responding')
           this.#candidates.delete(session)
           session.close()
         } else if (candidate.connected && (candidate.probedAt === undefined || now - candidate.probedAt > PROBE_AGAIN_MS)) {

@@ -1,12 +1,12 @@
-// Questions to the monitors. Each is put again, under the same tid, to whichever monitor is in use, until it has an answer or is given up.
+// Pending requests to the monitors. Each is resent with the same tid to the current monitor until it is answered or cancelled.
 import { EMPTY_BYTES, errno, errorCodeOf, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Message, Session } from '../types.ts'
 import type { CommandReply } from './api.ts'
 
-/** A question that a living monitor leaves open for this long is put to another. */
+/** A request that a responsive monitor leaves unanswered for this long is sent to another monitor. */
 const REQUEST_STALL_MS = 10_000
-/** A command that a monitor cannot take now is asked again. */
+/** The delay before resending a request that a monitor cannot handle yet. */
 const EAGAIN_RETRY_MS = 200
 
 interface MonRequest {
@@ -27,10 +27,10 @@ export class MonRequests {
   #lastTid = 0
   #closed = false
 
-  /** @param asker names this life of the client in its commands. */
-  constructor(env: Env, asker: string, session: () => Session | undefined, timeoutMs: () => number) {
+  /** @param clientId Identifies this process instance in its commands. */
+  constructor(env: Env, clientId: string, session: () => Session | undefined, timeoutMs: () => number) {
     this.#env = env
-    this.#clientId = asker
+    this.#clientId = clientId
     this.#session = session
     this.#timeoutMs = timeoutMs
   }
@@ -53,7 +53,7 @@ export class MonRequests {
     return this.#submit<CommandReply>(tid, 'MonCommand', body, data, options, (message, resolve) => {
       if (message.type !== 'MonCommandReply') return 'again'
       const { rc, outs } = message.body
-      // -EAGAIN without a word: the monitor has no quorum. With a sentence it is the command's own answer.
+      // -EAGAIN without a message means that the monitor has no quorum. With a message, it is the command's own result.
       if (rc === -errno.EAGAIN && outs === '') return 'again'
       resolve({ rc, outs, out: message.data })
       return 'done'
@@ -72,7 +72,7 @@ export class MonRequests {
         if (message.type !== 'MonGetVersionReply' || message.body.rc === -errno.EAGAIN) return 'again'
         const { rc, version, oldest } = message.body
         if (rc === 0) resolve({ version, oldest })
-        else reject(new SepiolaError(errorCodeOf(rc), `no version of ${what} to be had`))
+        else reject(new SepiolaError(errorCodeOf(rc), `cannot get the version of ${what} from the monitors`))
         return 'done'
       },
     )
@@ -98,8 +98,8 @@ export class MonRequests {
         reject(error)
       }
       const timeoutMs = options.timeoutMs ?? this.#timeoutMs()
-      const release = watchDeadline(this.#env, options.signal, timeoutMs, () => 'the monitors did not answer in time', fail)
-      const question: MonRequest = {
+      const release = watchDeadline(this.#env, options.signal, timeoutMs, () => 'timed out waiting for a reply from the monitors', fail)
+      const request: MonRequest = {
         type,
         body,
         data,
@@ -115,23 +115,23 @@ export class MonRequests {
             fail,
           ),
       }
-      this.#pending.set(tid, question)
-      this.#send(question)
+      this.#pending.set(tid, request)
+      this.#send(request)
     })
   }
 
-  #send(question: MonRequest): void {
+  #send(request: MonRequest): void {
     const session = this.#session()
     if (!session) return
-    question.sentAt = this.#env.clock.monotonic()
-    session.send(question.type, question.body, question.data.length > 0 ? [question.data] : [])
+    request.sentAt = this.#env.clock.monotonic()
+    session.send(request.type, request.body, request.data.length > 0 ? [request.data] : [])
   }
 
   answer(tid: number, message: Message): void {
-    const question = this.#pending.get(tid)
-    if (!question || question.answered(message) === 'done') return
+    const request = this.#pending.get(tid)
+    if (!request || request.answered(message) === 'done') return
     this.#env.timers.after(EAGAIN_RETRY_MS, () => {
-      if (this.#pending.get(tid) === question) this.#send(question)
+      if (this.#pending.get(tid) === request) this.#send(request)
     })
   }
 
@@ -139,12 +139,12 @@ export class MonRequests {
     const now = this.#env.clock.monotonic()
     return [...this.#pending.values()].some(({ sentAt }) => now - sentAt > REQUEST_STALL_MS)
   }
-  /** To a monitor that has just been found. */
+  /** Resends all pending requests after connecting to a monitor. */
   sendAll(): void {
-    for (const question of this.#pending.values()) this.#send(question)
+    for (const request of this.#pending.values()) this.#send(request)
   }
   failAll(error: Error): void {
-    for (const question of [...this.#pending.values()]) question.fail(error)
+    for (const request of [...this.#pending.values()]) request.fail(error)
   }
   close(): void {
     this.#closed = true
@@ -153,9 +153,9 @@ export class MonRequests {
   }
 }
 
-export const shutDown = (): SepiolaError => new SepiolaError('ESHUTDOWN', 'the link to the monitors is closed')
+export const shutDown = (): SepiolaError => new SepiolaError('ESHUTDOWN', 'the connection to the monitors has been closed')
 
-/** Gives up on the signal or after `timeoutMs` (0: never), whichever is first; the function returned stands both down. */
+/** Calls `giveUp` when the signal aborts or `timeoutMs` elapses (0 means no timeout). Returns a function that cancels both. */
 export function watchDeadline(
   env: Env,
   signal: AbortSignal | undefined,

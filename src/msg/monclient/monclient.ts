@@ -1,5 +1,5 @@
-// MonClient: the link of a daemon or client to the monitors. It hunts for one that is in quorum, stays with it while it answers, and when it
-// falls silent or is lost carries on with another: subscriptions from where they were, kept reports, unanswered commands under the same tid.
+// MonClient: a daemon's or client's connection to the monitors. It finds a monitor in quorum, and fails over when that monitor disconnects
+// or stops responding. After a failover it resumes its subscriptions, and resends kept reports and unanswered commands (with the same tid).
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import { checkOptions, EMPTY_BYTES, type EntityName, errno, type Logger, type Options, SepiolaError } from '../../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../../env/mod.ts'
@@ -10,16 +10,17 @@ import { Hunt, hostKey } from './hunt.ts'
 import { MonRequests, shutDown, watchDeadline } from './mon-requests.ts'
 import { TicketCache } from './ticket-cache.ts'
 
-/** Between two looks at whether the monitor still talks. */
+/** The interval between liveness checks of the monitor. */
 const CHECK_INTERVAL_MS = 1000
-/** Looks without a word before an idle monitor is asked, and with something asked before it is given up. */
+/** The number of silent checks before an idle monitor is pinged, and after the ping before the client fails over. */
 const SILENT_CHECKS_BEFORE_PING = 3
 const SILENT_CHECKS_AFTER_PING = 2
-/** A monitor that is doubted has so long to say anything. */
+/** The time that a monitor has to respond after `doubt()`. */
 const DOUBT_MS = 700
 const TICKET_FETCH_GAP_MS = 1000
 const QUEUE_MAX = 256
 
+/** A connection to the monitors with automatic failover. See `MonClientApi` for its methods. */
 export class MonClient implements MonClientApi {
   readonly name: EntityName
   onOsdMaps: MonClientOptions['onOsdMaps']
@@ -147,7 +148,7 @@ export class MonClient implements MonClientApi {
   async start(options: { signal?: AbortSignal; timeoutMs?: number } = {}): Promise<void> {
     if (this.#stopped) throw shutDown()
     if (this.#active) return
-    if (this.#hosts.length === 0) throw new SepiolaError('EINVAL', 'no monitor addresses are known')
+    if (this.#hosts.length === 0) throw new SepiolaError('EINVAL', 'no monitor addresses are configured')
     options.signal?.throwIfAborted()
     await new Promise<void>((resolve, reject) => {
       const waiter = { resolve, reject }
@@ -160,7 +161,7 @@ export class MonClient implements MonClientApi {
         this.#env,
         options.signal,
         options.timeoutMs ?? 0,
-        () => `no monitor answers${this.#hunt.lastError ? ` (${this.#hunt.lastError.message})` : ''}`,
+        () => `timed out connecting to the monitors${this.#hunt.lastError ? ` (${this.#hunt.lastError.message})` : ''}`,
         giveUp,
       )
       waiter.resolve = () => {
@@ -189,7 +190,7 @@ export class MonClient implements MonClientApi {
     await this.#messenger.close()
   }
 
-  // --- questions ---
+  // --- requests ---
 
   command(
     args: Readonly<Record<string, unknown>>,
@@ -248,11 +249,11 @@ export class MonClient implements MonClientApi {
     session.send('MonGetVersion', { tid: this.#requests.nextTid(), what: 'monmap' })
     this.#env.timers.after(DOUBT_MS, () => {
       this.#doubted = undefined
-      if (this.#active === session && this.#heardAt <= since && !this.#stopped) this.#abandon('is silent')
+      if (this.#active === session && this.#heardAt <= since && !this.#stopped) this.#abandon('is not responding')
     })
   }
 
-  // --- authentication of others, and to others ---
+  // --- authentication, as client and as server ---
 
   async credentialFor(peerType: 'mon' | 'osd' | 'mds'): Promise<Credential> {
     if (peerType === 'mon') return { kind: 'key', name: this.name, secret: this.#secret }
@@ -261,13 +262,13 @@ export class MonClient implements MonClientApi {
   credentialRefused(peerType: 'mon' | 'osd' | 'mds', credential: Credential): void {
     this.#tickets.refused(peerType, credential)
   }
-  /** From now on this is our key (Ceph's rotate-key): the monitors hear of it at once, sessions with others go on. */
+  /** Switches to a new key, like Ceph's rotate-key. The monitor session reauthenticates immediately, and other sessions continue. */
   useSecret(secret: Uint8Array): void {
     this.#secret = secret
     this.#tickets.useSecret(secret)
-    this.#abandon('knows us by our old key')
+    this.#abandon('authenticated this client with its old key')
   }
-  /** Only monitors know others' keys. */
+  /** Always returns undefined, because only monitors store the keys of other entities. */
   lookupKey(): undefined {
     return undefined
   }
@@ -342,7 +343,7 @@ export class MonClient implements MonClientApi {
     if (reply.rc === 0) this.#adopt(session, reply)
     else if (reply.rc === -errno.EACCES) {
       session.close()
-      this.#hunt.failed(session, new SepiolaError('EACCES', `${session.peer} has no key of ${this.name} any more`), true)
+      this.#hunt.failed(session, new SepiolaError('EACCES', `${session.peer} no longer has a key for ${this.name}`), true)
     } else this.#hunt.notYet(session)
   }
 
@@ -374,7 +375,7 @@ export class MonClient implements MonClientApi {
     this.onConnected?.(session.peer)
   }
 
-  /** A monitor that is paused, cut off or out of quorum says nothing: it is asked, then left. */
+  /** A monitor that is paused, partitioned or out of quorum is silent. The client pings it, and fails over if there is no reply. */
   #checkMonitor(): void {
     if (this.#heard) {
       this.#heard = false
@@ -382,7 +383,7 @@ export class MonClient implements MonClientApi {
       this.#pingTid = 0
     } else this.#silentChecks++
     if (this.#requests.hasStalledRequest()) {
-      this.#abandon('leaves a question open')
+      this.#abandon('has not answered a request')
       return
     }
     const isWaiting = this.#requests.size > 0 || this.#isChatty
@@ -391,13 +392,13 @@ export class MonClient implements MonClientApi {
       this.#pingTid = this.#requests.nextTid()
       this.#silentChecks = 0
       this.#active?.send('MonGetVersion', { tid: this.#pingTid, what: 'monmap' })
-    } else if (this.#silentChecks >= (isWaiting ? 1 : SILENT_CHECKS_AFTER_PING)) this.#abandon('is silent')
+    } else if (this.#silentChecks >= (isWaiting ? 1 : SILENT_CHECKS_AFTER_PING)) this.#abandon('is not responding')
   }
 
   #abandon(why: string): void {
     const session = this.#active
     if (!session) return
-    this.#log.info({ monitor: session.peer }, `leaving a monitor that ${why}`)
+    this.#log.info({ monitor: session.peer }, `disconnecting from a monitor that ${why}`)
     session.close()
     this.#seek()
   }

@@ -1,5 +1,5 @@
-// The tickets a daemon or client holds, and (for daemons) the service secrets under which others' tickets are opened.
-// Lifetimes count on the monotonic clock from when they came, so that a clock that is off does not expire them at once.
+// The cache of a client's or daemon's tickets and, for daemons, of the service secrets that open other entities' tickets.
+// Lifetimes are measured on the monotonic clock from the time of receipt, so a wrong wall clock does not expire them early.
 import { type MessageBody, pb } from '../../../proto/mod.ts'
 import { type EntityName, type Logger, parseEntity, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -12,7 +12,7 @@ interface CachedTicket {
   readonly until: number // monotonic
   refused: boolean
 }
-/** Clocks of the cluster's machines may differ by this much. */
+/** The tolerated clock skew between the cluster's machines. */
 const SKEW_MS = 300_000
 const LIFETIME_MIN_MS = 60_000
 const RENEW_MIN_MS = 500
@@ -23,7 +23,7 @@ export class TicketCache {
   readonly #name: EntityName
   #secret: Uint8Array
   readonly #log: Logger
-  /** Asks the monitors for new ones. */
+  /** Requests new tickets from the monitors. */
   readonly #fetch: () => void
   readonly #held = new Map<string, CachedTicket>()
   readonly #secrets = new Map<number, { readonly secret: Uint8Array; readonly until: number }>()
@@ -37,24 +37,24 @@ export class TicketCache {
     this.#fetch = fetch
   }
 
-  /** The entity's key has been replaced; what it has got under the last one stays good. */
+  /** Switches to the entity's new key. Tickets obtained with the old key remain valid. */
   useSecret(secret: Uint8Array): void {
     this.#secret = secret
   }
 
-  /** @returns after how long to ask again, ms. */
+  /** Stores the tickets and secrets in a reply. @returns the delay in milliseconds until they should be renewed. */
   take(reply: MessageBody<'AuthTickets'>): number {
     const monotonic = this.#env.clock.monotonic()
     let shortest = RENEW_MAX_MS * 2
     for (const t of reply.tickets) {
       const sessionKey = openSealed(this.#secret, t.sessionKeySealed ?? new Uint8Array(0))
       if (!sessionKey || !t.service || !t.blob) {
-        this.#log.warn({ service: t.service }, 'a ticket came that is not for this key')
+        this.#log.warn({ service: t.service }, 'ignoring a ticket that cannot be opened with this key')
         continue
       }
       const lifetime = t.validForMs || this.#untilMs(t.expiresMs)
       shortest = Math.min(shortest, lifetime)
-      // Copies: what came is a view into a receive buffer.
+      // Copied, because the originals are views into a receive buffer.
       const held: CachedTicket = { ticket: t.blob.slice(), sessionKey: sessionKey.slice(), until: monotonic + lifetime, refused: false }
       this.#held.set(t.service, held)
       for (const waiter of this.#waiting.get(t.service) ?? []) waiter.resolve(held)
@@ -64,7 +64,7 @@ export class TicketCache {
     return Math.min(RENEW_MAX_MS, Math.max(RENEW_MIN_MS, shortest / 2))
   }
 
-  /** For monitors that tell no length of time. */
+  /** A fallback for monitors that do not send a validity period. */
   #untilMs(expiresMs: number | null | undefined): number {
     return Math.max(LIFETIME_MIN_MS, (expiresMs ?? 0) - this.#env.clock.now())
   }
@@ -72,7 +72,7 @@ export class TicketCache {
     if (sealed.length === 0) return
     const text = openSealed(this.#secret, sealed)
     if (!text) {
-      this.#log.warn({}, 'service secrets came that are not for this key')
+      this.#log.warn({}, 'ignoring service secrets that cannot be opened with this key')
       return
     }
     const own = parseEntity(this.#name)?.type
@@ -112,7 +112,7 @@ export class TicketCache {
     const newest = Math.max(0, ...this.#secrets.keys())
     if (id !== undefined && id > newest) {
       this.#fetch()
-      throw new SepiolaError('EAGAIN', 'the service secret of this ticket has not come yet')
+      throw new SepiolaError('EAGAIN', 'the service secret for this ticket has not been received yet')
     }
     const { clock } = this.#env
     const nowMs = clock.now() - SKEW_MS
@@ -125,7 +125,7 @@ export class TicketCache {
 
   close(): void {
     for (const waiters of this.#waiting.values()) {
-      for (const w of waiters) w.reject(new SepiolaError('ESHUTDOWN', 'the link to the monitors is closed'))
+      for (const w of waiters) w.reject(new SepiolaError('ESHUTDOWN', 'the connection to the monitors has been closed'))
     }
     this.#waiting.clear()
   }

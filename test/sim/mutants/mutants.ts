@@ -394,7 +394,7 @@ export const mutants: readonly Mutant[] = [
   inHaste(
     'a new leader does not wait for earlier leases',
     'src/paxos/paxos.ts',
-    'if (this.#host.now < reign.guardUntil && this.#outside().length > 0) {',
+    'if (this.#host.now < leading.guardUntil && this.#outside().length > 0) {',
     'if (this.#host.now < 0) {',
   ),
   withTemps(

@@ -56,8 +56,8 @@ describe('auth', () => {
     [['mon', 'allow r pool=x'], "mon capability parse failed, stopped at 'pool=x' of 'allow r pool=x'"],
     [['mds', 'allow w'], "mds capability parse failed, stopped at 'w' of 'allow w'"],
     [['disk', 'allow *'], "unknown cap type 'disk'"],
-    [['mon'], 'capabilities come in pairs: a service and what is allowed there'],
-    [[], 'no capabilities were given: to take all away, remove the entity'],
+    [['mon'], "capabilities must be given in pairs of a service and a capability, for example: mon 'allow r'"],
+    [[], "no capabilities given; to revoke all access, remove the entity with 'auth rm'"],
   ])('refuses caps %j and leaves what there was', async (caps, outs) => {
     await run('auth add', { entity: 'client.kept', caps: ['mon', 'allow r'] })
     expect(await run('auth caps', { entity: 'client.kept', caps })).toMatchObject({ rc: -22, outs })

@@ -32,9 +32,9 @@ describe('certificates', () => {
   })
   it('that do not fit together are refused', () => {
     const [a, b] = [makeCertificates(FSID, ['h']), makeCertificates(FSID, ['h'])]
-    expect(() => checkCertificates({ ...a, key: b.key })).toThrow(/private key is not that of the certificate/)
-    expect(() => checkCertificates({ ...a, cert: 'nothing' })).toThrow(/certificate cannot be read/)
-    expect(() => checkCertificates({ ...a, key: 'nothing' })).toThrow(/private key cannot be read/)
+    expect(() => checkCertificates({ ...a, key: b.key })).toThrow(/private key does not match the certificate/)
+    expect(() => checkCertificates({ ...a, cert: 'nothing' })).toThrow(/cannot read the certificate/)
+    expect(() => checkCertificates({ ...a, key: 'nothing' })).toThrow(/cannot read the private key/)
   })
 })
 
@@ -72,9 +72,12 @@ describe('a cluster with TLS', () => {
     const wrong = makeCertificates(FSID, ['127.0.0.1'])
     await expect(Rados.connect({ ...admin(), tls: { ca: wrong.ca } })).rejects.toMatchObject({
       code: 'EACCES',
-      message: expect.stringMatching(/not trusted: it is not signed by the CA given/),
+      message: expect.stringMatching(/not trusted: it is not signed by the given CA/),
     })
-    await expect(Rados.connect(admin())).rejects.toMatchObject({ code: 'EACCES', message: expect.stringMatching(/TLS is spoken there/) })
+    await expect(Rados.connect(admin())).rejects.toMatchObject({
+      code: 'EACCES',
+      message: expect.stringMatching(/the server requires TLS/),
+    })
     await expect(Rados.connect({ ...admin(), tls: { ca: 'nonsense' } })).rejects.toThrow()
   })
   it('answers gRPC calls over TLS alone', async () => {

@@ -94,7 +94,7 @@ describe('damaged texts', () => {
     ['an unknown algorithm', `${head}host h {\n alg straw9\n}\n`, 7, "unknown bucket alg 'straw9'"],
     ['no algorithm', `${head}host h {\n}\n`, 6, "bucket 'h' has no alg"],
     ['a second device of one name', `${head}device 2 osd.0\n`, 6, 'defined twice'],
-    ['a bad weight', `${head}host h {\n alg straw2\n item osd.0 weight heavy\n}\n`, 8, "'heavy' is not a weight"],
+    ['a bad weight', `${head}host h {\n alg straw2\n item osd.0 weight heavy\n}\n`, 8, "invalid weight 'heavy'"],
     ['a negative weight', `${head}host h {\n alg straw2\n item osd.0 weight -1\n}\n`, 8, 'out of range'],
     ['unequal uniform weights', `${head}host h {\n alg uniform\n item osd.0 weight 1\n item osd.1 weight 2\n}\n`, 9, 'must match'],
     ['a position beyond the bucket', `${head}host h {\n alg tree\n item osd.0 weight 1 pos 3\n}\n`, 8, 'pos 3'],
@@ -107,7 +107,7 @@ describe('damaged texts', () => {
       'before rules',
     ],
     ['an unknown step', `${head}${host}rule a {\n id 0\n type replicated\n step leap\n}\n`, 15, "unknown step 'leap'"],
-    ['a rule without end', `${head}${host}rule a {\n id 0\n`, 13, 'ends where'],
+    ['a rule without end', `${head}${host}rule a {\n id 0\n`, 13, 'reached the end of the file'],
     [
       'a class that is not there',
       `${head}${host}rule a {\n id 0\n type replicated\n step take h class ssd\n step emit\n}\n`,

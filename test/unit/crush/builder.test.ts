@@ -96,7 +96,7 @@ describe('building a map', () => {
     expect([weightOf(map, 'r1'), weightOf(map, 'default')]).toEqual([3, 12])
     check(map)
     expect(() => moveBucket(map, 'r1', { host: 'h1' })).toThrow()
-    expect(() => moveBucket(map, 'default', { rack: 'r1' })).toThrow(/itself|cannot hold/)
+    expect(() => moveBucket(map, 'default', { rack: 'r1' })).toThrow(/itself|cannot contain/)
     check(map)
   })
   test('classes: rules take one, shadow ids stay, the class of an OSD is not replaced unasked', () => {

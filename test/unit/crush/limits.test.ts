@@ -36,5 +36,5 @@ test('an item counts once for each path to it', () => {
 test('the tries of a rule count as their product', () => {
   expect(check('step set_choose_tries 2000 step set_chooseleaf_tries 50')).not.toThrow()
   expect(check('step set_choose_tries 2000 step set_chooseleaf_tries 2000')).toThrow(/rule 'r' may need \d+ attempts/)
-  expect(check('', 'tunable choose_total_tries 65536')).toThrow(/lower its tries or the tunables/)
+  expect(check('', 'tunable choose_total_tries 65536')).toThrow(/lower the tries in the rule or in the tunables/)
 })

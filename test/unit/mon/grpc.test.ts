@@ -288,12 +288,20 @@ describe('signatures', () => {
     const call = (nonce: number, stamp = at): ReturnType<typeof sign> =>
       sign(secret, '/m', name, stamp, new Uint8Array(16).fill(nonce), body)
     expect(checker.check('/m', call(1), body, at)).toMatchObject({ name })
-    expect(checker.check('/m', call(1), body, at)).toEqual({ refused: 'this call was made before' })
-    expect(checker.check('/m', call(1), body, at + WINDOW_MS)).toEqual({ refused: 'this call was made before' })
-    expect(checker.check('/m', call(1), body, at + WINDOW_MS + 1)).toEqual({ refused: 'the time stamp is 60 s off' })
-    expect(checker.check('/m', call(2, at + WINDOW_MS + 1), body, at)).toMatchObject({ refused: expect.stringMatching(/off/) })
+    expect(checker.check('/m', call(1), body, at)).toEqual({
+      refused: 'this call is a replay, or the replay cache is full; sign the call again with a new nonce',
+    })
+    expect(checker.check('/m', call(1), body, at + WINDOW_MS)).toEqual({
+      refused: 'this call is a replay, or the replay cache is full; sign the call again with a new nonce',
+    })
+    expect(checker.check('/m', call(1), body, at + WINDOW_MS + 1)).toEqual({
+      refused: "the timestamp differs from the monitor's clock by 60 s; check the client's clock",
+    })
+    expect(checker.check('/m', call(2, at + WINDOW_MS + 1), body, at)).toMatchObject({
+      refused: expect.stringMatching(/timestamp differs/),
+    })
     expect(checker.check('/m', call(3), body, at + WINDOW_MS)).toMatchObject({ name })
     expect(checker.check('/other', call(4), body, at)).toEqual({ refused: 'client.admin: unknown name or wrong key' })
-    expect(checker.check('/m', { ...call(5), nonce: 'xx' }, body, at)).toMatchObject({ refused: expect.stringMatching(/a call needs/) })
+    expect(checker.check('/m', { ...call(5), nonce: 'xx' }, body, at)).toMatchObject({ refused: expect.stringMatching(/a call requires/) })
   })
 })

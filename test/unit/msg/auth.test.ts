@@ -50,13 +50,13 @@ describe('keyrings', () => {
     expect(parseKeyring(text).get(entity('osd.0'))?.key).toEqual(key)
   })
   it.each([
-    ['[client.admin]\n key = ***', /line 2: a key is base64/],
-    ['[client.admin]\n key = AAAA', /line 2: a key has 16 to 64 bytes/],
+    ['[client.admin]\n key = ***', /line 2: invalid key: expected base64/],
+    ['[client.admin]\n key = AAAA', /line 2: invalid key: expected 16 to 64 bytes/],
     ['[client.admin]\n caps mon = "x"', /line 1: \[client\.admin\] has no key/],
-    ['key = AAAA', /line 1: a setting before/],
-    ['[admin]', /line 1: not an entity name/],
+    ['key = AAAA', /line 1: expected an \[entity\] section first/],
+    ['[admin]', /line 1: invalid entity name/],
     ['[client.a]\n[client.a]', /line 2: \[client\.a\] appears twice/],
-    ['[client.a]\nnonsense', /line 2: neither/],
+    ['[client.a]\nnonsense', /line 2: expected \[entity\] or/],
     ['[client.a]\ncolour = red', /line 2: unknown setting/],
   ])('say what is wrong with %j', (text, message) => {
     expect(() => parseKeyring(text)).toThrow(message)

@@ -75,7 +75,7 @@ describe('frames', () => {
     for (const at of [body, body + 8, body + 9, body + 9 + 4095, body + 9 + 4096, body + 40_000, stream.length - 1]) {
       const damaged = stream.slice()
       damaged[at] = (damaged[at] as number) ^ 16
-      expect(() => parseAll(damaged, () => 30_000)).toThrow(/checksum of header and data/)
+      expect(() => parseAll(damaged, () => 30_000)).toThrow(/checksum mismatch in header or data/)
     }
   })
 
@@ -158,7 +158,7 @@ describe('frames', () => {
   it('over the limit are refused before memory is set aside for them', () => {
     const huge = outFrame(16, 1, new Uint8Array(0))
     const stream = join([BANNER, ...encodeFrames([{ seq: 1, message: { ...huge.message, dataBytes: 0xffff_ffff } }], 0)])
-    expect(() => parseAll(stream, () => 1000)).toThrow(/4294967295 bytes where 1048576 are allowed/)
+    expect(() => parseAll(stream, () => 1000)).toThrow(/4294967295 bytes exceeds the limit of 1048576/)
     const edge = (n: number): Uint8Array =>
       join([BANNER, ...encodeFrames([outFrame(16, 1, new Uint8Array(1), [new Uint8Array(n - 1)])], 0)])
     expect(parseAll(edge(MAX), () => 100_000)).toHaveLength(1)
@@ -168,10 +168,10 @@ describe('frames', () => {
   it('of another protocol or version are refused at once', () => {
     const parser = new FrameParser(MAX)
     parser.push(utf8('GET / HT'))
-    expect(() => parser.next()).toThrow(/not a sepiola messenger/)
+    expect(() => parser.next()).toThrow(/not using the Sepiola messenger protocol/)
     const early = new FrameParser(MAX)
     early.push(utf8('S'))
-    expect(() => early.next()).toThrow(/not a sepiola messenger/)
+    expect(() => early.next()).toThrow(/not using the Sepiola messenger protocol/)
     const newer = new FrameParser(MAX)
     newer.push(Uint8Array.from([...BANNER.subarray(0, 7), 9]))
     expect(() => newer.next()).toThrow(/version 9/)

@@ -175,8 +175,8 @@ describe('sessions', () => {
     expect(wrong.events).toEqual(['reset mon. auth'])
     expect(wrong.errors[0]?.message).toMatch(/client\.admin is not authenticated: unknown name or wrong key/)
     expect(nobody.errors[0]?.message).toMatch(/client\.nobody is not authenticated: unknown name or wrong key/)
-    expect(mistaken.errors[0]?.message).toMatch(/mon\.b was expected, but mon\.a answers/)
-    expect(keylessResets).toEqual(['auth: no key to connect with'])
+    expect(mistaken.errors[0]?.message).toMatch(/expected to reach mon\.b, but mon\.a is listening/)
+    expect(keylessResets).toEqual(['auth: cannot connect: no credentials are configured'])
     expect(server.events).toEqual([])
   })
 

@@ -1,9 +1,9 @@
-// Arguments as programs send them to Ceph, where the monitors' commands name them otherwise.
+// Argument rewriting for Ceph clients, for commands whose names or arguments differ between Ceph and Sepiola.
 import type { CommandArguments } from '../../../ceph/mod.ts'
 
 type Rewrite = (args: CommandArguments) => CommandArguments
 
-/** Words that begin a command, and those that stand for them here. */
+/** Maps alias prefixes to the prefixes that the monitors use. */
 export const ALIASES: Readonly<Record<string, string>> = {
   'osd blacklist': 'osd blocklist',
   'osd crush rule list': 'osd crush rule ls',
@@ -13,7 +13,7 @@ export const ALIASES: Readonly<Record<string, string>> = {
 const forced: Rewrite = (args) => (args['force'] === true ? { ...args, yes_i_really_mean_it: true } : args)
 const notFaking: Rewrite = (args) => ({ yes_i_really_really_mean_it: args['yes_i_really_really_mean_it_not_faking'], ...args })
 const pgsOfOsd: Rewrite = ({ osd, pool, states, ...rest }) => ({ id: osd, args: [pool ?? [], states ?? []].flat(), ...rest })
-/** librbd names the kind of an address before it. */
+/** librbd prefixes an address with its type. */
 const plainAddress: Rewrite = (args) =>
   typeof args['addr'] === 'string' ? { ...args, addr: args['addr'].replace(/^(v1|v2|any):/, '') } : args
 
@@ -30,11 +30,11 @@ const REWRITES = new Map<string, Rewrite>([
   ['osd purge', forced],
   ['osd pool rm', notFaking],
   ['osd pool delete', notFaking],
-  // In Ceph a filter alone names a bucket or an OSD.
+  // In Ceph, a filter without filter_by is the name of a bucket or an OSD.
   ['osd df', (args) => (args['filter'] === undefined ? args : { filter_by: 'name', ...args })],
   [
     'osd pool create',
-    // 0 and '' ask for the default.
+    // 0 and '' select the default.
     (args) => ({
       ...(args['pool_type'] === 'erasure' && { erasure_code_profile: 'default' }),
       ...without(args, (value) => value === 0 || value === ''),
@@ -51,7 +51,7 @@ const without = (args: CommandArguments, isLeftOut: (value: unknown, name: strin
 export function ownArguments(given: CommandArguments): CommandArguments {
   const [alias, meant] = Object.entries(ALIASES).find(([words]) => given.prefix.startsWith(words)) ?? ['', '']
   const prefix = meant + given.prefix.slice(alias.length)
-  // A flag that is false was not given.
+  // A false flag is treated as absent.
   const args = without({ ...given, prefix }, (value, name) => value === false && name !== 'val' && name !== 'value')
   return REWRITES.get(prefix)?.(args) ?? args
 }

@@ -1,4 +1,4 @@
-// Commands of Ceph's clients: described, put into the monitors' words, and answered as the `ceph` program expects.
+// Command handling for Ceph clients. Describes the commands, translates their arguments, and formats replies for the `ceph` program.
 import { EMPTY_BYTES, fromUtf8, joinChunks, negativeErrno, SepiolaError, utf8 } from '../../../base/mod.ts'
 import {
   type CommandArguments,
@@ -19,21 +19,23 @@ import type { Link, LinkCommand } from '../link.ts'
 import { ALIASES, ownArguments } from './arguments.ts'
 import { signatureOf } from './signatures.ts'
 
-/** Ceph's manager asks the daemons for these; here the `sepiola` program does. */
+/** In Ceph the manager queries the daemons for these commands. Here only the `sepiola` program implements them. */
 const CLI_ONLY_COMMANDS = [
   'config show',
   'config show-with-defaults',
   ...['force', 'cancel-force'].flatMap((verb) => [`pg ${verb}-recovery`, `pg ${verb}-backfill`]),
 ]
-/** The longest first. */
+/** Hints for unsupported commands, longest prefix first. */
 const ADVICE = [
   ...Object.entries(unsupportedCommandHints),
-  // By its first three words Kubernetes' driver knows that it has to do the work itself.
+  // The Kubernetes CSI driver matches "No handler found" and then does the work itself.
   [
     'rbd',
-    'No handler found: there is no manager daemon to keep tasks, schedules and rates of images: run rbd itself, or let cron do it',
+    'No handler found: this cluster has no manager daemon for RBD tasks, schedules and performance statistics; run the rbd command directly or from cron',
   ] as const,
-  ...CLI_ONLY_COMMANDS.map((words) => [words, `there is no manager daemon: 'sepiola ${words}' asks the daemons themselves`] as const),
+  ...CLI_ONLY_COMMANDS.map(
+    (words) => [words, `this cluster has no manager daemon; run 'sepiola ${words}' instead, which queries the daemons directly`] as const,
+  ),
 ].sort(([a], [b]) => b.length - a.length)
 
 const NEWLINE = utf8('\n')
@@ -46,8 +48,8 @@ export class CephCommands {
     this.#services = services
   }
 
-  run(link: Link, parts: readonly string[], question: Omit<LinkCommand, 'args'>, then: (reply: Reply) => void): void {
-    const { tell = false } = question
+  run(link: Link, parts: readonly string[], request: Omit<LinkCommand, 'args'>, then: (reply: Reply) => void): void {
+    const { tell = false } = request
     let args: CommandArguments
     try {
       args = tell ? parseCommand(parts) : this.#checked(ownArguments(parseCommand(parts)))
@@ -57,17 +59,17 @@ export class CephCommands {
       return
     }
     if (args.prefix === DESCRIBE) then({ rc: 0, outs: '', out: this.#describe(tell) })
-    else link.command({ ...question, args }, (reply) => then({ ...reply, out: outputOf(args, tell, reply.out) }))
+    else link.command({ ...request, args }, (reply) => then({ ...reply, out: outputOf(args, tell, reply.out) }))
   }
 
-  /** @throws SepiolaError EOPNOTSUPP for what only Ceph has. */
+  /** @throws SepiolaError EOPNOTSUPP for a command or argument that only Ceph supports. */
   #checked(args: CommandArguments): CommandArguments {
     const { prefix, format, epoch } = args
     const refusal = (why: string): SepiolaError => new SepiolaError('EOPNOTSUPP', `'${prefix}': ${why}`)
     const command = this.#services.commands.find((known) => known.prefix === prefix)
     const advice = command ? undefined : ADVICE.find(([words]) => `${prefix} `.startsWith(`${words} `))
     if (advice) throw refusal(advice[1])
-    if (format === 'xml' || format === 'xml-pretty') throw refusal('the formats are plain, json and json-pretty')
+    if (format === 'xml' || format === 'xml-pretty') throw refusal('XML output is not supported; use --format plain, json or json-pretty')
     if (epoch && command && !command.args.includes('epoch?')) throw refusal('it shows only the newest epoch')
     return args
   }
@@ -79,19 +81,19 @@ export class CephCommands {
   }
 }
 
-/** With aliases, and with what only Ceph has: `ceph` sends nothing that is not described. */
+/** Includes aliases and unsupported commands, because `ceph` only sends commands that are described. */
 function allSignatures(commands: readonly Signature[]): Signature[] {
   const own = commands.map(signatureOf)
   const aliases = Object.entries(ALIASES).flatMap(([alias, meant]) =>
     own.filter(({ prefix }) => `${prefix} `.startsWith(`${meant} `)).map((one) => ({ ...one, prefix: one.prefix.replace(meant, alias) })),
   )
-  // Without a word of its own behind it, `ceph` takes `mon rm disallowed_leader` for the removal of a monitor.
+  // Without a single required argument here, `ceph` would parse `mon rm disallowed_leader` as the removal of a monitor.
   const argsOf = (prefix: string): string[] => (prefix.endsWith(' disallowed_leader') ? ['name'] : ['args*'])
   const others = ADVICE.map(([prefix, description]): Signature => ({ prefix, description, permission: 'r', args: argsOf(prefix) }))
   return [...own, ...[...aliases, ...others].map((one) => ({ ...one, isHidden: true }))]
 }
 
-/** `ceph` prints it as it comes. */
+/** `ceph` prints the output unchanged, so it is formatted here. */
 function outputOf({ prefix, format }: CommandArguments, tell: boolean, out: Uint8Array): Uint8Array {
   if (out.length === 0) return out
   if (prefix === 'osd getmap') return cephOsdMap(OSDMap.decode(out))

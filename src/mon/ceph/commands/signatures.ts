@@ -1,8 +1,8 @@
-// Signatures for the `ceph` program, made from the monitors' table of commands. The table names arguments; here they get Ceph's types.
+// Command signatures for the `ceph` program. The monitors' command table only names the arguments, and this file adds Ceph's types.
 import type { Signature } from '../../../ceph/mod.ts'
 
 const typed = (type: string, ...names: string[]): [string, string][] => names.map((name) => [name, type])
-/** By the argument's name. The others are strings, which their commands check. */
+/** Types by argument name. All other arguments are strings, which the commands validate. */
 const TYPES = new Map([
   ...typed('Int', 'epoch', 'num', 'newmax', 'prior_version', 'pg_num', 'pgp_num', 'size', 'snapid', 'oload', 'max_osds'),
   ...typed('Float', 'weight', 'ratio', 'expire', 'max_change'),
@@ -20,7 +20,7 @@ const TYPES = new Map([
 
 const SURE = 'yes_i_really_mean_it?'
 const VERY_SURE = ['yes_i_really_really_mean_it?:Bool', 'yes_i_really_really_mean_it_not_faking?:Bool']
-/** `ceph` refuses a flag that is not described, and the table lists none that a command only looks for. */
+/** Flags that a command reads but does not list in the table. `ceph` rejects a flag that is not described. */
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
   'config set': ['force?'],
   'fs flag set': [SURE],
@@ -43,7 +43,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
     SURE,
   ],
 }
-/** Arguments of the table in whose place Ceph has others. */
+/** Arguments in the table that Ceph replaces with different arguments. */
 const REPLACED: Readonly<Record<string, readonly string[]>> = { 'sure?': [SURE], 'size?': ['expected_num_objects?:Int', 'size?'] }
 
 function withType(argument: string): string {
@@ -53,7 +53,7 @@ function withType(argument: string): string {
 
 export function signatureOf({ prefix, description, permission, args }: Signature): Signature {
   const all = [...args.flatMap((argument) => REPLACED[argument] ?? argument), ...(FLAGS[prefix] ?? [])]
-  // By its type `ceph` tells `mon add NAME ADDR` from `mon add disallowed_leader NAME`.
+  // `ceph` uses the type to distinguish `mon add NAME ADDR` from `mon add disallowed_leader NAME`.
   const typeOf = (argument: string): string => (prefix === 'mon add' && argument === 'addr' ? 'addr:IPAddr' : withType(argument))
   return { prefix, description, permission, args: all.map(typeOf) }
 }

@@ -1,10 +1,10 @@
-// Capabilities for the monitors (after Ceph's MonCap). Grants, separated by commas or semicolons, add up; nothing is taken away:
+// Monitor capabilities, modelled on Ceph's MonCap. Grants are separated by commas or semicolons and are additive:
 //   allow *|all|[r][w][x] [network CIDR]
 //   allow service NAME *|all|[r][w][x] [network CIDR]
 //   allow command NAME [with KEY=VALUE|KEY prefix VALUE|KEY regex VALUE ...] [network CIDR]
 //   [allow] profile NAME [network CIDR]
-// VALUE of regex matches the whole argument. A command belongs to the service that its first word names (`mon` where that names none). Keys
-// (`auth`) ask for x beside r or w. What is kept under `config-key` may be secret: only `allow *`, or a grant that names it, opens it.
+// A regex must match the whole argument. A command belongs to the service named by its first word, or otherwise to `mon`. `auth` commands
+// require x in addition to r or w. `config-key` may hold secrets, so it requires `allow *` or a grant that names it.
 import { RE2JS } from 're2js'
 import { type CapParse, type CapReader, capProblem, isInNetwork, type NetworkRange, parseGrants, parseNetwork } from '../../../base/mod.ts'
 
@@ -32,12 +32,12 @@ export interface CommandKind {
   readonly prefix: string
   readonly permission: 'r' | 'rw'
 }
-/** What a request says beside its command. */
+/** The attributes of a request, other than its command, that grants can depend on. */
 export interface AccessContext {
   readonly args?: Readonly<Record<string, unknown>>
-  /** Where it comes from; undefined: from a monitor. */
+  /** The client's host. Undefined for a request from a monitor. */
   readonly host?: string | undefined
-  /** Whose request it is: daemons have keys of their own in config-key. */
+  /** The client's entity name. Each daemon has a private prefix in config-key. */
   readonly who?: string
 }
 
@@ -56,12 +56,13 @@ const command = (prefix: string, rules: Readonly<Record<string, ArgumentRule>> =
 const service = (name: string, letters: Rights): MonGrant => ({ network: undefined, service: name, rights: letters })
 const equal = (value: string): ArgumentRule => ({ how: '=', value })
 
-// What daemons and clients run on their own behalf.
+// The grants that daemons and clients need for their own operation.
 const READ_ALL: MonGrant = { network: undefined, rights: R }
 const READ_MAPS = ['mon', 'osd', 'pg', 'mds'].map((name) => service(name, R))
-// In every pool. Clients get this right for single pools, from their OSD capabilities (commands/pool/snapshots.ts).
+// Applies to every pool. Clients get this right per pool through their OSD capabilities (commands/pool/snapshots.ts).
 const SNAPSHOTS = ['osd pool selfmanaged-snap create', 'osd pool selfmanaged-snap rm'].map((prefix) => command(prefix))
-// Who takes an exclusive lock away fences its holder: one life of one client, never a whole host; nobody but an administrator forgives.
+// A client that breaks an exclusive lock fences the holder. It may blocklist one client instance but never a whole host, and only an
+// administrator may remove the entry.
 const FENCE = command('osd blocklist add', { addr: { how: 'regex', value: '^[^/]+/0*[1-9][0-9]*$' } })
 const bootstrap = (entity: string, caps: Readonly<Record<string, string>>): MonGrant =>
   command('auth get-or-create', {
@@ -90,11 +91,11 @@ const profiles: Readonly<Record<string, readonly MonGrant[]>> = {
   'bootstrap-rbd': [READ_ALL, bootstrap('client.', { mon: 'profile rbd' })],
 }
 const DAEMON_PROFILES: ReadonlySet<string> = new Set(['osd', 'mds', 'mgr', 'mon'])
-/** What a daemon may do with its own part of config-key, and nobody else with a blanket grant. */
+/** The commands that a daemon may run on its private config-key prefix. A blanket grant does not give other entities this access. */
 const PRIVATE = ['get', 'put', 'set', 'exists', 'rm', 'del'].map((verb) => `config-key ${verb}`)
 const privateOf = (who: string): MonGrant[] =>
   PRIVATE.map((prefix) => command(prefix, { key: { how: 'prefix', value: `daemon-private/${who}/` } }))
-/** Keys that all S3 gateways seal objects' keys with. */
+/** Access to the keys with which all S3 gateways encrypt object keys. */
 const GATEWAY_KEYS = ['get', 'set'].map((verb) => command(`config-key ${verb}`, { key: { how: 'prefix', value: 'rgw/keys/' } }))
 const isGateway = (who: string | undefined): boolean => who?.startsWith('client.rgw.') === true
 const SERVICES: ReadonlySet<string> = new Set(['auth', 'config', 'config-key', 'log', 'mds', 'mgr', 'mon', 'osd', 'pg'])
@@ -135,7 +136,7 @@ function parseEnd(reader: CapReader): NetworkRange | undefined {
   if (!reader.key('network')) return undefined
   return parseNetwork(reader.value()) ?? reader.fail()
 }
-/** RE2 matches in linear time, and refuses what would not: back references and lookaheads. */
+/** RE2 matches in linear time, and rejects the features that would prevent that: backreferences and lookaheads. */
 function isRegex(text: string): boolean {
   try {
     return RE2JS.compile(text) !== undefined
@@ -146,45 +147,45 @@ function isRegex(text: string): boolean {
 
 const parse = (text: string): CapParse<MonGrant> => parseGrants(text, parseGrant)
 export const monCapsProblem = (text: string): string | undefined => capProblem('mon', text, parse(text))
-/** undefined: not a capability string. None, or an empty one, grants nothing. */
+/** Returns undefined for an invalid capability string. A missing or empty string grants nothing. */
 export function parseMonCaps(text: string | undefined): MonCaps | undefined {
   const parsed = parse(text ?? '')
   return 'grants' in parsed ? parsed : undefined
 }
 
 const serviceOf = (prefix: string): string => {
-  // They make keys.
+  // These commands create keys.
   if (prefix === 'fs authorize' || (prefix.startsWith('machine ') && prefix !== 'machine ls')) return 'auth'
   const first = prefix.split(' ', 1)[0] as string
   return serviceNames[first] ?? (SERVICES.has(first) ? first : 'mon')
 }
 const matchesNetwork = ({ network }: MonGrant, { host }: AccessContext): boolean => network === undefined || isInNetwork(host, network)
-/** The grants that hold for who asks, profiles spelled out. */
-const effectiveGrants = ({ grants }: MonCaps, asked: AccessContext): MonGrant[] =>
+/** Returns the grants that apply to the request, with profiles expanded. */
+const effectiveGrants = ({ grants }: MonCaps, access: AccessContext): MonGrant[] =>
   grants
-    .filter((grant) => matchesNetwork(grant, asked))
+    .filter((grant) => matchesNetwork(grant, access))
     .flatMap((grant) => {
-      if (grant.profile === undefined) return isGateway(asked.who) && grant.rights?.w ? [grant, ...GATEWAY_KEYS] : [grant]
-      const own = asked.who !== undefined && DAEMON_PROFILES.has(grant.profile) ? privateOf(asked.who) : []
+      if (grant.profile === undefined) return isGateway(access.who) && grant.rights?.w ? [grant, ...GATEWAY_KEYS] : [grant]
+      const own = access.who !== undefined && DAEMON_PROFILES.has(grant.profile) ? privateOf(access.who) : []
       return [...(profiles[grant.profile] ?? []), ...own]
     })
 
-/** Whose `r` lets one ask for a topic's versions and follow it. */
+/** Returns the service on which `r` is required to query a topic's versions or subscribe to it. */
 export const topicService = (topic: string): string => (topic === 'osdmap' ? 'osd' : topic === 'fsmap' ? 'mds' : 'mon')
 
-export const mayAll = (caps: MonCaps, asked: AccessContext = {}): boolean =>
-  effectiveGrants(caps, asked).some(({ rights: r, service: name }) => r?.all === true && name === undefined)
-export const mayRead = (caps: MonCaps, asked: AccessContext = {}, of = 'mon'): boolean =>
-  effectiveGrants(caps, asked).some((grant) => grant.rights?.r === true && (grant.service === undefined || grant.service === of))
+export const mayAll = (caps: MonCaps, access: AccessContext = {}): boolean =>
+  effectiveGrants(caps, access).some(({ rights: r, service: name }) => r?.all === true && name === undefined)
+export const mayRead = (caps: MonCaps, access: AccessContext = {}, of = 'mon'): boolean =>
+  effectiveGrants(caps, access).some((grant) => grant.rights?.r === true && (grant.service === undefined || grant.service === of))
 
-/** Whether it may report as a daemon of this type. */
-export const mayReport = (caps: MonCaps, type: string, asked: AccessContext = {}): boolean =>
-  mayAll(caps, asked) || caps.grants.some((grant) => grant.profile === type && DAEMON_PROFILES.has(type) && matchesNetwork(grant, asked))
+/** Returns true if the capabilities allow sending reports as a daemon of this type. */
+export const mayReport = (caps: MonCaps, type: string, access: AccessContext = {}): boolean =>
+  mayAll(caps, access) || caps.grants.some((grant) => grant.profile === type && DAEMON_PROFILES.has(type) && matchesNetwork(grant, access))
 
-export function mayRun(caps: MonCaps, { prefix, permission }: CommandKind, asked: AccessContext = {}): boolean {
+export function mayRun(caps: MonCaps, { prefix, permission }: CommandKind, access: AccessContext = {}): boolean {
   const name = serviceOf(prefix)
-  const open = effectiveGrants(caps, asked)
-  for (const [spelled, args] of spellings(prefix, asked.args ?? {})) {
+  const open = effectiveGrants(caps, access)
+  for (const [spelled, args] of spellings(prefix, access.args ?? {})) {
     if (open.some(({ command: own }) => own?.prefix === spelled && matchesRules(own.rules, args))) return true
   }
   const has = (letter: 'r' | 'w' | 'x'): boolean =>
@@ -195,7 +196,7 @@ export function mayRun(caps: MonCaps, { prefix, permission }: CommandKind, asked
 }
 
 type Arguments = NonNullable<AccessContext['args']>
-/** A command, and what grants that were written for Ceph call it. */
+/** Returns the command together with the names that grants written for Ceph use for it. */
 function spellings(prefix: string, args: Arguments): [prefix: string, args: Arguments][] {
   const all: [string, Arguments][] = [[prefix, args]]
   const op = /^osd blocklist (add|rm)$/.exec(prefix)?.[1]
@@ -204,7 +205,7 @@ function spellings(prefix: string, args: Arguments): [prefix: string, args: Argu
   return all
 }
 
-/** Capabilities among a command's arguments are looked at one by one: caps_mon, caps_osd, ... */
+/** The `caps` argument of a command is matched per service, as caps_mon, caps_osd and so on. */
 function matchesRules(rules: ReadonlyMap<string, ArgumentRule>, args: Readonly<Record<string, unknown>>): boolean {
   // Commands ignore arguments named caps_mon and the like, so such an argument must not satisfy a rule.
   const flat = Object.fromEntries(Object.entries(args).filter(([key]) => !key.startsWith('caps_')))
@@ -217,6 +218,6 @@ function matchesRules(rules: ReadonlyMap<string, ArgumentRule>, args: Readonly<R
     if (how === '=' ? text !== value : how === 'prefix' ? !text.startsWith(value) : !RE2JS.matches(value, text)) return false
     given.delete(key)
   }
-  // Who may make keys of one kind makes none of another.
+  // A grant that restricts the capabilities of new keys does not allow capabilities for other services.
   return given.size === 0 || ![...rules.keys()].some((key) => key.startsWith('caps_'))
 }

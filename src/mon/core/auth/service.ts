@@ -1,4 +1,4 @@
-// The auth service: entities with their keys and capabilities, and the services' rotating secrets, under which tickets are sealed.
+// The auth service. Stores entities with their keys and capabilities, and the rotating service secrets under which tickets are sealed.
 import { pb } from '../../../../proto/mod.ts'
 import {
   type EntityName,
@@ -17,7 +17,7 @@ import { monCapsProblem } from './caps.ts'
 
 export interface Entity {
   readonly key: Uint8Array
-  /** Takes the key's place as soon as the entity shows it. */
+  /** Replaces the key as soon as the entity authenticates with it. */
   readonly pendingKey?: Uint8Array | undefined
   readonly caps: Readonly<Record<string, string>>
 }
@@ -28,12 +28,12 @@ export interface ServiceSecretRecord {
   readonly createdMs: number
   readonly expiresMs: number
 }
-/** Keyring files and keys as text: src/msg has them. */
+/** The text formats of keyrings and keys, implemented in src/msg. */
 export interface KeyringCodec {
   parse(text: string): ReadonlyMap<string, Entity>
   format(keyring: ReadonlyMap<string, Entity>): string
   formatKey(key: Uint8Array): string
-  /** The form of a key that Ceph's own clients can read, and which counts as the key does. */
+  /** Returns the form of a key that Ceph clients can read. Both forms authenticate the entity. */
   cephKeyOf(key: Uint8Array): Uint8Array
 }
 
@@ -42,30 +42,27 @@ const SECRETS_KEPT = 3
 const KEY_BYTES = 32
 const CAP_CHARS_MAX = 4096
 const capServices = new Set(['mon', 'osd', 'mds', 'mgr'])
-/** Of a manager's there is nothing to read: Sepiola has none, and keeps what keyrings say of it. */
+/** Manager capabilities are stored but not validated, because Sepiola has no manager. */
 const capsProblems: Readonly<Record<string, (text: string) => string | undefined>> = {
   mon: monCapsProblem,
   osd: osdCapsProblem,
   mds: mdsCapsProblem,
 }
 
-/** Its presence in the store says that no MDS key means more than it says. */
+/** This store key marks that all MDS capabilities list their rights explicitly. */
 const RIGHTS_NAMED = 'mds_rights_named'
-/**
- * In a store without that mark `rw` stands for quotas, layouts and snapshots, too: whoever had that key could change them, and goes on doing so by a key that
- * names the rights.
- */
+/** In a store without that marker, `rw` also covers quotas, layouts and snapshots. Rewriting it as `rwps` preserves those rights. */
 const withAllRights = (mdsCaps: string): string => mdsCaps.replace(/((?:^|[,;])\s*allow\s+)rw(?=\s*(?:[,;]|$)|\s)/g, '$1rwps')
 
 const sorted = (caps: Readonly<Record<string, string>>): Record<string, string> =>
   Object.fromEntries(Object.entries(caps).sort(([a], [b]) => (a < b ? -1 : 1)))
 
 export interface AuthService extends MonService {
-  /** Committed; before anything is committed, the keyring of mkfs. `mon.` is not among them. */
+  /** Returns the committed entity. Before the first commit, entities come from the mkfs keyring. `mon.` is not an entity. */
   entity(name: string): Entity | undefined
-  /** As it will be once what is pending is committed. */
+  /** Returns the entity as it will be once pending changes are committed. */
   newest(name: string): Entity | undefined
-  /** Oldest first; tickets are sealed under the last but one, so that every daemon knows its secret by then. */
+  /** Returns the secrets, oldest first. Tickets are sealed under the second newest, so every daemon has a secret before it is used. */
   secrets(service: string): readonly ServiceSecretRecord[]
 }
 
@@ -79,10 +76,10 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
   let version = 0
   const pending = new Map<string, PendingChange>()
   let pendingSecrets: ServiceSecretRecord[] | undefined
-  /** Whether MDS keys are stored that name the rights to quotas, layouts and snapshots: see `withAllRights`. */
+  /** True once the stored MDS capabilities list the rights to quotas, layouts and snapshots explicitly. See `withAllRights`. */
   let namesRights = false
   let pendingRights = false
-  /** Monotonic. */
+  /** The earliest monotonic time of the next rotation. */
   let notBeforeMs = Number.NEGATIVE_INFINITY
 
   const current = (name: string): Entity | undefined => {
@@ -92,13 +89,14 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
   }
 
   const parseCaps = (words: readonly string[]): Record<string, string> => {
-    if (words.length % 2 !== 0) throw new SepiolaError('EINVAL', 'capabilities come in pairs: a service and what is allowed there')
+    if (words.length % 2 !== 0)
+      throw new SepiolaError('EINVAL', "capabilities must be given in pairs of a service and a capability, for example: mon 'allow r'")
     const caps: Record<string, string> = {}
     for (let i = 0; i < words.length; i += 2) {
       const service = words[i] as string
       const text = words[i + 1] as string
       if (!capServices.has(service)) throw new SepiolaError('EINVAL', `unknown cap type '${service}'`)
-      if (text.length > CAP_CHARS_MAX) throw new SepiolaError('EINVAL', `a capability has at most ${CAP_CHARS_MAX} characters`)
+      if (text.length > CAP_CHARS_MAX) throw new SepiolaError('EINVAL', `a capability can have at most ${CAP_CHARS_MAX} characters`)
       const problem = capsProblems[service]?.(text)
       if (problem) throw new SepiolaError('EINVAL', problem)
       caps[service] = text
@@ -116,17 +114,17 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
     return keys.length === Object.keys(b).length && keys.every((k) => a[k] === b[k])
   }
   const put = (name: string, entity: Entity): void => void pending.set(name, { kind: 'put', entity })
-  /** A client's new key serves programs of both kinds as it is. */
+  /** New client keys are generated in Ceph's form, so that both Ceph and Sepiola programs can use them unchanged. */
   const newKey = (name: string, { randomBytes }: MonContext): Uint8Array =>
     name.startsWith('client.') ? codec.cephKeyOf(randomBytes(KEY_BYTES)) : randomBytes(KEY_BYTES)
-  /** With keys that whoever asks can use. */
+  /** Returns the entity with its keys in the form that the requesting client can use. */
   const shownTo = ({ speaksCeph }: CommandRequest, entity: Entity): Entity =>
     speaksCeph
       ? { ...entity, key: codec.cephKeyOf(entity.key), pendingKey: entity.pendingKey && codec.cephKeyOf(entity.pendingKey) }
       : entity
   const allShownTo = (request: CommandRequest): [string, Entity][] =>
     [...entities].map(([name, entity]) => [name, shownTo(request, entity)])
-  /** A key that comes back in Ceph's form must not take the place of the one that it was derived from. */
+  /** An imported key in Ceph's form must not replace the key from which it was derived. */
   const importedKey = (name: string, key: Uint8Array): Uint8Array => {
     const known = current(name)?.key
     return known && equalBytes(codec.cephKeyOf(known), key) ? known : key
@@ -199,7 +197,8 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
     const known = current(name)
     if (!known) return failure('ENOENT', `couldn't find entry ${name}`)
     const caps = parseCaps(listArg(request, 'caps'))
-    if (Object.keys(caps).length === 0) return failure('EINVAL', 'no capabilities were given: to take all away, remove the entity')
+    if (Object.keys(caps).length === 0)
+      return failure('EINVAL', "no capabilities given; to revoke all access, remove the entity with 'auth rm'")
     put(name, { ...known, caps })
     return committed(`updated caps for ${name}`)
   }
@@ -243,9 +242,9 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
   }
   const importKeyring = (request: CommandRequest): CommandResult => {
     if (request.data.length === 0) return failure('EINVAL', 'auth import: no data supplied')
-    // All of it or nothing.
+    // Validate every entry first, so that the import is atomic.
     const read = [...codec.parse(textOf(request.data))].map(([name, entity]): [string, Entity] => {
-      if (!parseEntity(name)) throw new SepiolaError('EINVAL', `the keyring holds '${name}', which is not an entity to import`)
+      if (!parseEntity(name)) throw new SepiolaError('EINVAL', `cannot import '${name}' from the keyring: it is not a valid entity name`)
       return [name, { key: importedKey(name, entity.key), caps: parseCaps(Object.entries(entity.caps).flat()) }]
     })
     for (const [name, entity] of read) put(name, entity)
@@ -280,24 +279,30 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
     { prefix: 'auth get-key', description: "show an entity's key", args: ['entity'], permission: 'r', run: getKey },
     { prefix: 'auth print-key', description: "show an entity's key", args: ['entity'], permission: 'r', run: getKey },
     { prefix: 'auth print_key', description: "show an entity's key", args: ['entity'], permission: 'r', run: getKey },
-    { prefix: 'auth export', description: "write one entity's keyring, or all", args: ['entity?'], permission: 'r', run: exportKeyring },
+    {
+      prefix: 'auth export',
+      description: 'export the keyring of one entity, or of all entities',
+      args: ['entity?'],
+      permission: 'r',
+      run: exportKeyring,
+    },
     {
       prefix: 'auth get-or-create',
-      description: 'make an entity with these capabilities unless it is there',
+      description: 'create an entity with these capabilities if it does not exist, and show its keyring',
       args: ['entity', 'caps*'],
       permission: 'rw',
       run: getOrCreate('keyring'),
     },
     {
       prefix: 'auth get-or-create-key',
-      description: 'the same, and show its key alone',
+      description: 'create an entity with these capabilities if it does not exist, and show its key',
       args: ['entity', 'caps*'],
       permission: 'rw',
       run: getOrCreate('key'),
     },
     {
       prefix: 'auth add',
-      description: 'add an entity, with the key of a keyring file (-i) or a new one',
+      description: 'add an entity, with a new key or with the key from a keyring file (-i FILE)',
       args: ['entity', 'caps*'],
       permission: 'rw',
       run: add,
@@ -307,30 +312,36 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
     { prefix: 'auth del', description: 'remove an entity', args: ['entity'], permission: 'rw', run: remove },
     {
       prefix: 'auth rotate',
-      description: "replace an entity's key with a new one at once",
+      description: "replace an entity's key with a new key immediately",
       args: ['entity'],
       permission: 'rw',
       run: rotateKey,
     },
     {
       prefix: 'auth get-or-create-pending',
-      description: "make the key that takes the place of an entity's as soon as it is used",
+      description: "create a pending key, which replaces the entity's key when it is first used",
       args: ['entity'],
       permission: 'rw',
       run: createPending,
     },
-    { prefix: 'auth clear-pending', description: "forget an entity's pending key", args: ['entity'], permission: 'rw', run: clearPending },
+    { prefix: 'auth clear-pending', description: "discard an entity's pending key", args: ['entity'], permission: 'rw', run: clearPending },
     {
       prefix: 'auth commit-pending',
-      description: 'put a pending key in the place of the key',
+      description: "replace an entity's key with its pending key",
       args: ['entity'],
       permission: 'rw',
       run: commitPending,
     },
-    { prefix: 'auth import', description: 'add the entities of a keyring file (-i)', args: [], permission: 'rw', run: importKeyring },
+    {
+      prefix: 'auth import',
+      description: 'import the entities in a keyring file (-i FILE)',
+      args: [],
+      permission: 'rw',
+      run: importKeyring,
+    },
   ]
 
-  /** A secret seals tickets for one ticket's life, and opens them for as long again before and after. */
+  /** A secret seals tickets for one ticket lifetime, and also opens them for one lifetime before and after that period. */
   const rotate = ({ nowMs, randomBytes, options }: MonContext): ServiceSecretRecord[] | undefined => {
     const ttlMs = options.get('auth_service_ticket_ttl_ms')
     let next = secrets
@@ -340,7 +351,7 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
       const current = own.at(-2)
       if (current && nowMs < current.expiresMs && current.expiresMs <= nowMs + 2 * ttlMs) continue
       const fresh: ServiceSecretRecord[] = []
-      // From nothing, two at once: the one in use and the one that comes next.
+      // The first rotation creates two secrets: the current one and the next.
       for (let n = own.length; n < 2 || fresh.length === 0; n++) {
         const expiresMs = nowMs + ttlMs * (Math.min(n, 1) + 1)
         fresh.push({ service, id: id++, secret: randomBytes(KEY_BYTES), createdMs: nowMs, expiresMs })
@@ -351,7 +362,7 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
   }
   const rotateIfDue = (context: MonContext): void => {
     const { isLeader, monotonicMs, options } = context
-    // A clock that jumps does not use secrets up faster than their holders renew them.
+    // A clock jump must not rotate secrets faster than the daemons fetch them.
     if (!isLeader || pendingSecrets || version === 0 || monotonicMs < notBeforeMs) return
     pendingSecrets = rotate(context)
     if (pendingSecrets) notBeforeMs = monotonicMs + options.get('auth_service_ticket_ttl_ms') / 2

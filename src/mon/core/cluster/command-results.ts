@@ -1,9 +1,9 @@
-// The results of commands that change something. Each result is committed with its change, so a command that is sent again, to any
-// monitor and under any leader, returns its first result and does not run twice. Failures are kept too: a delayed copy of a command
-// must not succeed after the client has been told that the command failed.
+// The stored results of write commands. Each result is committed with its change, so a command that is resent, to any monitor and under any
+// leader, returns its first result and does not run twice. Failures are stored too: a delayed duplicate must not succeed after the client
+// has received an error.
 //
-// Sepiola's clients say which of their commands are still unanswered, and the results of earlier commands are dropped. Ceph's clients
-// do not, so each of them has a limit of its own. Beyond the overall limits, the oldest result is dropped.
+// Sepiola's clients report their oldest unanswered command, and the results of earlier commands are dropped. Ceph's clients do not, so each
+// has its own limit. When an overall limit is exceeded, the oldest result is dropped.
 //   answers/N  pb.StoredAnswer, N in 16 digits          answers/last  the newest N
 import { pb } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES, errno, fromUtf8, utf8 } from '../../../base/mod.ts'
@@ -16,12 +16,12 @@ const LAST = 'last'
 const keyOf = (number: number): string => String(number).padStart(16, '0')
 
 export interface CommandId {
-  /** Names the command among those of all clients. */
+  /** Identifies the command across all clients. */
   readonly request: string
-  /** Names one run of the client's program. */
+  /** Identifies one process instance of the client. */
   readonly client: string
   readonly tid: number
-  /** The client waits for no command with a lower tid. 0: the client does not say. */
+  /** The lowest tid that the client is still waiting for, or 0 if the client does not report it. */
   readonly oldestTid: number
 }
 
@@ -42,7 +42,7 @@ export class CommandResultService implements MonService {
   readonly #kept = new Map<string, StoredResult>()
   readonly #clients = new Map<string, Client>()
   #bytes = 0
-  /** Numbers of records that are dropped but still stored. The next proposal with an answer erases them. */
+  /** The numbers of records that are dropped but still stored. The next proposal that stores a result erases them. */
   #dropped: number[] = []
   readonly #pending = new Map<string, CommandId & { readonly result: CommandResult }>()
   #last = 0

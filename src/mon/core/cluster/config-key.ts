@@ -1,5 +1,5 @@
-// `ceph config-key`: keys and values that programs and administrators keep with the monitors (Ceph's "Key/value store" of ceph(8)). What they
-// mean is their owners' business; options are in config.ts.
+// `ceph config-key`: a general-purpose key/value store in the monitors, for programs and administrators. The monitors do not interpret the
+// values. Configuration options are in config.ts.
 import { fromUtf8, utf8 } from '../../../base/mod.ts'
 import { answer, committed, failure, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonService, StoreReader, StoreWrite } from '../common/service.ts'
@@ -13,7 +13,7 @@ const PREFIX = 'config-key'
 export function createConfigKeyService(): MonService {
   const values = new Map<string, Uint8Array>()
   let version = 0
-  /** undefined: removed. */
+  /** An undefined value marks a removal. */
   let pending = new Map<string, Uint8Array | undefined>()
 
   const nameOf = (request: CommandRequest): string => textArg(request, 'key') ?? ''
@@ -23,9 +23,10 @@ export function createConfigKeyService(): MonService {
     const key = nameOf(request)
     const text = textArg(request, 'val')
     const value = text === undefined ? request.data : utf8(text)
-    if (key === '' || key.length > KEY_CHARACTERS_MAX) return failure('EINVAL', `a key has 1 to ${KEY_CHARACTERS_MAX} characters`)
+    if (key === '' || key.length > KEY_CHARACTERS_MAX) return failure('EINVAL', `a key must have 1 to ${KEY_CHARACTERS_MAX} characters`)
     if (value.length > VALUE_BYTES_MAX) return failure('EFBIG', `error: entry size limited to ${VALUE_BYTES_MAX} bytes`)
-    if (current(key) === undefined && values.size + pending.size >= KEYS_MAX) return failure('ENOSPC', `there are ${KEYS_MAX} keys already`)
+    if (current(key) === undefined && values.size + pending.size >= KEYS_MAX)
+      return failure('ENOSPC', `cannot add a key: the limit of ${KEYS_MAX} keys has been reached; remove keys with 'config-key rm'`)
     pending.set(key, new Uint8Array(value))
     return committed(`set ${key}`)
   }
@@ -44,7 +45,7 @@ export function createConfigKeyService(): MonService {
     values.has(nameOf(request))
       ? { rc: 0, outs: `key '${nameOf(request)}' exists`, out: '' }
       : failure('ENOENT', `key '${nameOf(request)}' doesn't exist`)
-  // In JSON whatever the format, as Ceph has it.
+  // The output is JSON regardless of the requested format, as in Ceph.
   const asJson = (request: CommandRequest, value: unknown): CommandResult =>
     answer(request, value, () => JSON.stringify(value, undefined, 4))
   const list = (request: CommandRequest): CommandResult => asJson(request, [...values.keys()].sort())
@@ -64,7 +65,7 @@ export function createConfigKeyService(): MonService {
   return {
     name: PREFIX,
     commands: [
-      command('set', ['key', 'val?'], 'rw', 'set <key> to value <val>, or to what is given as input', set),
+      command('set', ['key', 'val?'], 'rw', 'set <key> to <val>, or to the contents of a file (-i FILE)', set),
       command('put', ['key', 'val?'], 'rw', 'put <key>, value <val>', set),
       command('get', ['key'], 'r', 'get <key>', get),
       command('rm', ['key'], 'rw', 'rm <key>', remove),
@@ -97,7 +98,7 @@ export function createConfigKeyService(): MonService {
   }
 }
 
-/** Values that are no text are told by their length, as Ceph does. */
+/** A binary value is shown by its length, as in Ceph. */
 function printed(value: Uint8Array): string {
   const text = Buffer.from(value).toString('latin1')
   return [...value].every((byte) => byte >= 32 && byte < 127) ? text : `<<< binary blob of length ${value.length} >>>`

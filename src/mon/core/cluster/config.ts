@@ -1,5 +1,5 @@
-// The central configuration: options per section (global, a type such as osd, or one entity), checked against the options table, pushed to
-// daemons. The most specific section wins.
+// The central configuration service. Stores options by section (global, a daemon type such as osd, or one entity), validates them against
+// the option table, and pushes them to daemons. The most specific section takes precedence.
 import {
   fromUtf8,
   OptionError,
@@ -22,7 +22,7 @@ const types = ['mon', 'osd', 'mds', 'client']
 interface Change {
   readonly section: string
   readonly name: string
-  /** undefined: removed */
+  /** Undefined for a removal. */
   readonly value: string | undefined
   readonly previous: string | undefined
 }
@@ -33,19 +33,19 @@ interface LogRecord {
 }
 
 export interface ConfigService extends MonService {
-  /** What counts for an entity: global, then ever more specific sections. */
+  /** Returns the options that apply to an entity. More specific sections override global. */
   valuesFor(who: string): Record<string, string>
-  /** The same of the options that only Ceph's clients know. */
+  /** Like `valuesFor`, but returns the options that only Ceph clients use. */
   cephValuesFor(who: string): Record<string, string>
   readonly version: number
 }
 
-/** Options of Ceph's librados and librbd. They are kept as they are given: the clients check them. */
+/** Matches options of Ceph's librados and librbd. They are stored unvalidated, because the clients validate them. */
 const isCephClientOption = (name: string): boolean =>
   /^(?:(?:rbd|objecter|mon_client|debug)_\w{1,100}|rados_(?:osd|mon)_op_timeout|client_(?:mount|notify)_timeout)$/.test(name) &&
   !Object.hasOwn(optionSpecs, name)
 
-/** Sections that count for an entity, the most specific last: 'client.rgw.a' has global, client, client.rgw, client.rgw.a. */
+/** Returns an entity's sections, most specific last. For 'client.rgw.a' they are global, client, client.rgw and client.rgw.a. */
 function sectionsOf(who: string): string[] {
   const parts = who.split('.')
   return ['global', ...parts.map((_, i) => parts.slice(0, i + 1).join('.'))]
@@ -83,10 +83,10 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
     const name = (textArg(request, 'name') ?? '').replaceAll(/[- ]/g, '_')
     const value = textArg(request, 'value')
     if (!isSection(who)) return failure('EINVAL', `unrecognized config target '${who}'`)
-    if (value === undefined) return failure('EINVAL', 'config set takes a target, an option and a value')
-    if (value.length > VALUE_BYTES_MAX) return failure('EINVAL', `a value has at most ${VALUE_BYTES_MAX} characters`)
+    if (value === undefined) return failure('EINVAL', 'config set requires a target, an option name and a value')
+    if (value.length > VALUE_BYTES_MAX) return failure('EINVAL', `a value can have at most ${VALUE_BYTES_MAX} characters`)
     try {
-      // From Sepiola's own programs, the others of these names are likelier slips, which deserve their hint.
+      // From Sepiola's own programs, such a name (other than rbd_*) is probably a typo, so it gets the usual error and suggestion.
       const isForCeph = isCephClientOption(name) && /^(global|client)/.test(who) && (request.speaksCeph || name.startsWith('rbd_'))
       if (!isForCeph) parseOption(name, value)
     } catch (error) {
@@ -105,11 +105,11 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
     if (previous !== undefined) pending.push({ section: who, name, value: undefined, previous })
     return committed('')
   }
-  /** The changes since a version, taken back. */
+  /** Reverts the changes made since a version. */
   const reset = (request: CommandRequest): CommandResult => {
     const num = countArg(request, 'num') ?? Number.NaN
     const since = history.filter((record) => record.version > num)
-    // The log is kept for a while only: what it no longer has cannot be taken back.
+    // The log is trimmed, and changes that are no longer in it cannot be reverted.
     if (Number.isNaN(num) || num > version || since.length !== version - num)
       return failure('EINVAL', "must specify a valid historical version to revert to; see 'config log' for a list of available versions")
     const before = new Map<string, Change>()
@@ -121,9 +121,9 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
     }
     return committed('')
   }
-  /** What this version knows of a file's options is set; the rest is given back. */
+  /** Sets the options from a file that this version supports, and returns the others as output. */
   const assimilate = (request: CommandRequest): CommandResult => {
-    if (request.data.length === 0) return failure('EINVAL', 'config assimilate-conf takes a file: -i FILE')
+    if (request.data.length === 0) return failure('EINVAL', 'config assimilate-conf requires an input file: -i FILE')
     const left: string[] = []
     for (const [section, options] of parseConf(textOf(request.data))) {
       const unknown = [...options].filter(([name, value]) => {
@@ -152,7 +152,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
     name,
     value,
     level: 'advanced',
-    can_update_at_runtime: optionSpecs[name as OptionName]?.takesEffect === 'at once',
+    can_update_at_runtime: optionSpecs[name as OptionName]?.takesEffect === 'immediately',
     mask: '',
   })
   const asTable = (rows: ReturnType<typeof row>[]): string =>
@@ -180,7 +180,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
   }
   const log = (request: CommandRequest): CommandResult => {
     const num = countArg(request, 'num') ?? 10
-    if (Number.isNaN(num)) return failure('EINVAL', 'num is a number')
+    if (Number.isNaN(num)) return failure('EINVAL', 'num must be a non-negative integer')
     const shown = history.slice(Math.max(0, history.length - num)).reverse()
     return answer(
       request,
@@ -223,7 +223,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
         default: spec.default,
         min: spec.min,
         max: spec.max,
-        can_update_at_runtime: spec.takesEffect === 'at once',
+        can_update_at_runtime: spec.takesEffect === 'immediately',
       },
       `${name} - ${spec.description}\n  (${spec.type}${bounds}, default ${String(spec.default)}, takes effect ${spec.takesEffect})`,
     )
@@ -234,38 +234,44 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
   const commands: Command[] = [
     {
       prefix: 'config set',
-      description: 'set an option for global, a type or one entity',
+      description: 'set an option globally, for a daemon type, or for one entity',
       args: ['who', 'name', 'value'],
       permission: 'rw',
       run: set,
     },
-    { prefix: 'config rm', description: 'clear an option', args: ['who', 'name'], permission: 'rw', run: remove },
+    {
+      prefix: 'config rm',
+      description: 'remove an option from the central configuration',
+      args: ['who', 'name'],
+      permission: 'rw',
+      run: remove,
+    },
     {
       prefix: 'config get',
-      description: "show an entity's configuration, or one option of it",
+      description: "show an entity's configuration, or one of its options",
       args: ['who', 'key?'],
       permission: 'r',
       run: get,
     },
-    { prefix: 'config dump', description: 'show all that is set', args: [], permission: 'r', run: dump },
-    { prefix: 'config log', description: 'show the last changes', args: ['num?'], permission: 'r', run: log },
+    { prefix: 'config dump', description: 'show all options in the central configuration', args: [], permission: 'r', run: dump },
+    { prefix: 'config log', description: 'show recent configuration changes', args: ['num?'], permission: 'r', run: log },
     { prefix: 'config help', description: 'describe an option', args: ['key'], permission: 'r', run: help },
-    { prefix: 'config reset', description: 'take back all changes since version <num>', args: ['num'], permission: 'rw', run: reset },
+    { prefix: 'config reset', description: 'revert the configuration to version <num>', args: ['num'], permission: 'rw', run: reset },
     {
       prefix: 'config assimilate-conf',
-      description: 'set the options of a ceph.conf (-i FILE), and show those that are not known',
+      description: 'import the options in a ceph.conf (-i FILE), and print the unsupported ones',
       args: [],
       permission: 'rw',
       run: assimilate,
     },
     {
       prefix: 'config generate-minimal-conf',
-      description: 'show a file that tells --conf where the monitors are',
+      description: 'print a minimal ceph.conf with the monitor addresses, for use with --conf',
       args: [],
       permission: 'r',
       run: minimalConf,
     },
-    { prefix: 'config ls', description: 'list the options there are', args: [], permission: 'r', run: ls },
+    { prefix: 'config ls', description: 'list all available options', args: [], permission: 'r', run: ls },
   ]
 
   return {
@@ -289,7 +295,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
       history = store.keys('config-log').map((at) => JSON.parse(fromUtf8(store.get('config-log', at) as Uint8Array)) as LogRecord)
     },
     createInitial() {
-      // An option this version does not know must not keep a cluster from starting.
+      // An unknown option must not prevent the cluster from starting.
       for (const [name, value] of Object.entries(initial)) {
         if (Object.hasOwn(optionSpecs, name)) pending.push({ section: 'global', name, value: String(value), previous: undefined })
       }

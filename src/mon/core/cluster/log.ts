@@ -1,4 +1,4 @@
-// The cluster log (`ceph -w`, `ceph log last`): lines of monitors and daemons, in one order for all, the last ones kept in the store.
+// The cluster log (`ceph -w`, `ceph log last`). Puts entries from monitors and daemons in one global order, and stores the latest ones.
 import { pb } from '../../../../proto/mod.ts'
 import { fromUtf8, stamp, utf8 } from '../../../base/mod.ts'
 import { answer, committed, countArg, failure, listArg, textArg } from '../common/command-output.ts'
@@ -29,14 +29,14 @@ const VERSIONS_KEPT_MAX = 500
 const TEXT_CHARS_MAX = 4096
 const PENDING_MAX = 1000
 const PUBLISH_VERSIONS_MAX = 100
-/** The mildest first. */
+/** In order of increasing severity. */
 export const logLevels: readonly LogLevel[] = ['debug', 'info', 'sec', 'warn', 'error']
 const short: Readonly<Record<LogLevel, string>> = { debug: '[DBG]', info: '[INF]', sec: '[SEC]', warn: '[WRN]', error: '[ERR]' }
 
 export interface LogService extends MonService {
-  /** A line of this monitor. Leader: into the next value; others: kept until `takeOutgoing`. */
+  /** Adds an entry from this monitor. The leader includes it in the next proposal. A peon keeps it until `takeOutgoing`. */
   add(name: string, level: LogLevel, text: string, channel: string, nowMs: number): void
-  /** Lines of a peon, for the leader. */
+  /** Removes and returns a peon's entries, to be sent to the leader. */
   takeOutgoing(): readonly LogLine[]
 }
 
@@ -48,7 +48,7 @@ export function createLogService(): LogService {
   let pending: LogLine[] = []
   let own = 0
   let reader: StoreReader | undefined
-  /** The newest sequence number of each daemon that has been logged: a daemon sends again what was not acknowledged. */
+  /** The highest sequence number logged for each daemon. Daemons resend unacknowledged entries. */
   const lastSeq = new Map<string, number>()
 
   const linesOf = (version: number): LogLine[] => {
@@ -72,8 +72,8 @@ export function createLogService(): LogService {
     const level = textArg(request, 'level') ?? 'debug'
     const channel = textArg(request, 'channel') ?? '*'
     const least = logLevels.indexOf(level as LogLevel)
-    if (Number.isNaN(num)) return failure('EINVAL', 'num is a number')
-    if (least < 0) return failure('EINVAL', `level is one of ${logLevels.join(', ')}`)
+    if (Number.isNaN(num)) return failure('EINVAL', 'num must be a non-negative integer')
+    if (least < 0) return failure('EINVAL', `invalid level '${level}': expected one of ${logLevels.join(', ')}`)
     const lines: LogLine[] = []
     for (let v = newest; v >= oldest && v > 0 && lines.length < num; v--) {
       for (const line of linesOf(v).reverse()) {
@@ -96,7 +96,7 @@ export function createLogService(): LogService {
   }
   const log = (request: CommandRequest, context: MonContext): CommandResult => {
     const text = listArg(request, 'logtext').join(' ')
-    if (text === '') return failure('EINVAL', 'log takes a text')
+    if (text === '') return failure('EINVAL', 'log requires a message')
     push({ name: request.who, stampMs: context.nowMs, seq: ++own, level: 'info', channel: 'cluster', text })
     return committed('')
   }
@@ -153,7 +153,7 @@ export function createLogService(): LogService {
       let top = lastSeq.get(message.from) ?? 0
       for (const entry of message.body.entries.slice(0, 256)) {
         const seq = entry.seq ?? 0
-        // A monitor speaks for itself; sequence numbers of a daemon start again at 1 in a new life.
+        // Skip duplicates. A daemon's sequence numbers restart at 1 when it restarts.
         if (seq <= top && seq !== 1) continue
         top = seq
         push({
@@ -170,7 +170,7 @@ export function createLogService(): LogService {
     },
     versions: () => ({ newest, oldest }),
     publish(_topic, start) {
-      // From now on: an empty message tells the watcher where it stands.
+      // A new watcher gets only future entries. The empty message gives it the current position.
       if (start === 0) return { type: 'ClusterLog', body: { entries: [], lastSeq: newest }, next: newest + 1 }
       if (start > newest) return undefined
       const from = Math.max(start, oldest)

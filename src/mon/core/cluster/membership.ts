@@ -1,5 +1,6 @@
-// Changes of who the monitors are: `mon add`, `mon remove`, and a new monitor's own request. One monitor at a time, and none after which
-// those that are in quorum now would be too few. The exception is a cluster's second monitor, which has to ask for itself (src/mon/quorum/members.ts).
+// Monitor membership changes: `mon add`, `mon remove`, and a new monitor's join request. Only one monitor changes at a time, and the
+// current quorum must still be a majority afterwards. The exception is a cluster's second monitor, which must send its own request
+// (src/mon/quorum/members.ts).
 import type { pb } from '../../../../proto/mod.ts'
 import { hostPort, parseMonHosts, SepiolaError } from '../../../base/mod.ts'
 import { majorityOf } from '../../../paxos/mod.ts'
@@ -7,15 +8,15 @@ import { committed, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, DaemonReply, MonContext } from '../common/service.ts'
 import { entryOf, type MonMapRecord, type Seat } from './mon-addresses.ts'
 
-/** Ranks are the last two digits of proposal numbers, and every monitor talks to every other. */
+/** The rank must fit in the last two digits of a proposal number, and every monitor connects to every other. */
 const MONITORS_MAX = 25
 const NAME = /^[A-Za-z0-9_-]{1,64}$/
 const SEAT = /^[0-9a-f]{16}$/
 
 export interface MonMapChanges {
-  /** The committed one. */
+  /** The committed map. */
   readonly map: MonMapRecord
-  /** The next map is pending. */
+  /** True while the next map is pending. */
   readonly isChanging: boolean
   isRemoved(seat: Seat): boolean
   hasHad(name: string): boolean
@@ -29,7 +30,7 @@ export const newSeat = (randomBytes: (length: number) => Uint8Array): string =>
 
 export const addressText = (addr: Address): string => (addr?.host ? hostPort({ host: addr.host, port: addr.port ?? 0 }) : '')
 
-/** The next epoch, with other members. A new one has the last rank; those behind one that goes move up. */
+/** Returns the next epoch with different members. A new monitor gets the last rank. After a removal, higher ranks shift down. */
 export function withMembers(map: MonMapRecord, mons: readonly Entry[], modifiedMs: number): MonMapRecord {
   const epoch = map.epoch + 1
   return { ...map, epoch, membersEpoch: epoch, modifiedMs, mons: mons.map((mon, rank) => ({ ...mon, rank })) }
@@ -43,12 +44,12 @@ const outOfQuorumText = ({ mons, quorum }: MonContext): string =>
 /** @throws SepiolaError EBUSY, ENOSPC. */
 function assertMayAdd(context: MonContext, asksItself: boolean): void {
   const { mons, quorum } = context
-  if (mons.length >= MONITORS_MAX) throw new SepiolaError('ENOSPC', `a cluster has at most ${MONITORS_MAX} monitors`)
+  if (mons.length >= MONITORS_MAX) throw new SepiolaError('ENOSPC', `a cluster can have at most ${MONITORS_MAX} monitors`)
   const needed = majorityOf(mons.length + 1)
   if (quorum.length >= needed || (mons.length === 1 && asksItself)) return
   throw busy(
     mons.length === 1
-      ? "the only monitor would have no quorum until the second one runs: 'sepiola cluster add-mon' or 'sepiola join --mons 1' starts one that adds itself"
+      ? "cannot add a second monitor this way: there would be no quorum until it starts; use 'sepiola cluster add-mon' or 'sepiola join --mons 1' instead"
       : `${mons.length + 1} monitors need ${needed} for a quorum, and only ${quorum.join(',')} are in it: start or remove ${outOfQuorumText(context)} first`,
   )
 }
@@ -56,7 +57,7 @@ function assertMayAdd(context: MonContext, asksItself: boolean): void {
 /** @throws SepiolaError EINVAL, EBUSY. */
 function assertMayRemove(name: string, context: MonContext): void {
   const { mons, quorum } = context
-  if (mons.length === 1) throw invalid(`mon.${name} is the last monitor: a cluster cannot be without one`)
+  if (mons.length === 1) throw invalid(`cannot remove mon.${name}: it is the last monitor`)
   const left = quorum.filter((one) => one !== name)
   const needed = majorityOf(mons.length - 1)
   if (left.length >= needed) return
@@ -74,12 +75,12 @@ function propose(changes: MonMapChanges, next: MonMapRecord): void {
 /** @throws SepiolaError EEXIST. */
 function assertAddressIsFree({ mons }: MonMapRecord, { name, addr }: Entry): void {
   const other = mons.find((mon) => mon.name !== name && addressText(mon.addr) === addressText(addr))
-  if (other) throw new SepiolaError('EEXIST', `${addressText(addr)} is the address of mon.${other.name}`)
+  if (other) throw new SepiolaError('EEXIST', `the address ${addressText(addr)} is already used by mon.${other.name}`)
 }
 
 function add(changes: MonMapChanges, entry: Entry, context: MonContext, asksItself: boolean): void {
   const { map } = changes
-  if (!NAME.test(entry.name ?? '')) throw invalid("a monitor's name has 1 to 64 letters, digits, '-' and '_'")
+  if (!NAME.test(entry.name ?? '')) throw invalid(`invalid monitor name '${entry.name}': use 1 to 64 letters, digits, '-' and '_'`)
   const namesake = map.mons.find(({ name }) => name === entry.name)
   if (namesake) throw new SepiolaError('EEXIST', `mon.${entry.name} already exists, at ${addressText(namesake.addr)}`)
   assertAddressIsFree(map, entry)
@@ -88,16 +89,16 @@ function add(changes: MonMapChanges, entry: Entry, context: MonContext, asksItse
   context.clog('info', `adding mon.${entry.name} at ${addressText(entry.addr)}`)
 }
 
-/** HOST:PORT, also as Ceph writes it: `v2:HOST:PORT/0`, `[v2:HOST:PORT,v1:HOST:PORT]`. @throws SepiolaError EINVAL. */
+/** Parses HOST:PORT, or Ceph's forms `v2:HOST:PORT/0` and `[v2:HOST:PORT,v1:HOST:PORT]`. @throws SepiolaError EINVAL. */
 function addressOf(given: string): pb.Addr.$Properties {
   const bare = (/^\[v2:([^,]*)(?:,v1:.*)?\]$/.exec(given)?.[1] ?? given.replace(/^v2:/, '')).replace(/\/\d+$/, '')
   try {
     const [addr] = parseMonHosts([bare])
     if (addr && /^[\w.:-]{1,253}$/.test(addr.host)) return { ...addr, nonce: 0 }
   } catch {
-    // Said below.
+    // Reported below.
   }
-  throw invalid(`'${given}' is no address at which a monitor can be reached: expected HOST:PORT`)
+  throw invalid(`invalid monitor address '${given}': expected HOST:PORT`)
 }
 
 function text(request: CommandRequest, arg: string): string {
@@ -107,7 +108,7 @@ function text(request: CommandRequest, arg: string): string {
 }
 const nameIn = (request: CommandRequest, arg: string): string => text(request, arg).replace(/^mon\./, '')
 
-/** A change ends the reign, so its command often runs twice: both times it says the same. */
+/** A membership change ends the leader's term, so its command often runs twice. Both runs return the same result. */
 export function membershipCommands(changes: MonMapChanges): Command[] {
   const isThere = (name: string): boolean => changes.map.mons.some((mon) => mon.name === name)
   const addByHand = (request: CommandRequest, context: MonContext): CommandResult => {
@@ -140,8 +141,14 @@ export function membershipCommands(changes: MonMapChanges): Command[] {
   }
   return [
     { prefix: 'mon add', description: 'add a monitor to the monmap', args: ['name', 'addr'], permission: 'rw', run: addByHand },
-    { prefix: 'mon rm', description: 'remove a monitor: it ends, and does not start again', args: ['name'], permission: 'rw', run: remove },
-    { prefix: 'mon remove', description: "the same as 'mon rm'", args: ['name'], permission: 'rw', run: remove },
+    {
+      prefix: 'mon rm',
+      description: 'remove a monitor permanently; the daemon exits and cannot be restarted',
+      args: ['name'],
+      permission: 'rw',
+      run: remove,
+    },
+    { prefix: 'mon remove', description: "alias of 'mon rm'", args: ['name'], permission: 'rw', run: remove },
     {
       prefix: 'mon ok-to-rm',
       description: 'check whether removing a monitor would break the quorum',
@@ -159,16 +166,16 @@ export function membershipCommands(changes: MonMapChanges): Command[] {
   ]
 }
 
-/** A monitor asks for its seat, over and over until its own map has it there. */
+/** Handles a monitor's request for a seat. The monitor repeats the request until its own monmap has the seat at the right address. */
 export function handleJoin(changes: MonMapChanges, name: string, { seat, addr, grpcAddr }: pb.MonJoin, context: MonContext): DaemonReply[] {
   const { map } = changes
-  // A request that was long on its way must not undo a removal.
+  // A delayed request must not undo a removal.
   if (changes.isRemoved({ name, seat })) return []
   try {
     const at = { addr: addressOf(addressText(addr)), grpcAddr: grpcAddr && addressOf(addressText(grpcAddr)) }
     const known = entryOf(map, { name, seat })
     if (!known) {
-      if (!SEAT.test(seat)) throw invalid(`mon.${name} was not made to join this cluster`)
+      if (!SEAT.test(seat)) throw invalid(`mon.${name} cannot join: its store was not created for joining this cluster`)
       add(changes, { name, seat, ...at }, context, true)
     } else if (!isAt(known, at)) {
       assertAddressIsFree(map, { name, ...at })

@@ -1,13 +1,14 @@
-// Places of monitors: where a machine's monitors are started now, whatever the maps say that were made before they moved.
+// Monitor address overrides. A "place" is the address at which a local monitor is started now. It overrides the address in older monmaps.
 import type { pb } from '../../../../proto/mod.ts'
 
 export type MonMapRecord = ReturnType<typeof pb.MonMap.decode>
 
-/** One monitor among all that have had its name. Those that the cluster was made with have the seat ''. */
+/** Distinguishes a monitor from others that have had the same name. The cluster's initial monitors have the seat ''. */
 export interface Seat {
   readonly name: string
   readonly seat: string
 }
+/** The address on which a monitor listens. */
 export interface MonPlace {
   readonly name: string
   readonly host: string
@@ -20,8 +21,8 @@ export const entryOf = ({ mons }: MonMapRecord, { name, seat }: Seat): pb.MonInf
   mons.find((mon) => mon.name === name && (mon.seat ?? '') === seat)
 
 /**
- * A place may be that of a monitor which has been removed, and whose name another has now or will have. So another's place counts only for the
- * seat that it has at this monitor's start, and only if that is on this monitor's host.
+ * Returns the places that apply. A place may belong to a removed monitor whose name has been or will be reused. Another monitor's place
+ * therefore applies only to the seat that it has when this monitor starts, and only if that seat is on this monitor's host.
  */
 export function applicablePlaces(map: MonMapRecord, places: readonly MonPlace[], self: Seat): SeatedPlace[] {
   const home = entryOf(map, self)?.addr?.host ?? places.find(({ name }) => name === self.name)?.host
@@ -32,7 +33,7 @@ export function applicablePlaces(map: MonMapRecord, places: readonly MonPlace[],
   })
 }
 
-/** The map with the monitors at their places; itself when they are there already. */
+/** Returns the map with the places applied, or the same object if no address changes. */
 export function withPlaces(map: MonMapRecord, places: readonly SeatedPlace[]): MonMapRecord {
   const mons = map.mons.map((mon) => {
     const place = places.find((one) => entryOf(map, one) === mon)

@@ -1,11 +1,11 @@
-// Metadata of the monitors: the host and version of each (`ceph mon metadata`). Each knows its own; a monitor that joins the quorum tells the others and
-// is told by them. Kept in memory: what comes of a monitor is from its last life in quorum.
+// Monitor metadata: the host and version of each monitor (`ceph mon metadata`). Monitors exchange it when one joins the quorum. It is kept
+// in memory, and describes the last process instance of each monitor that was in quorum.
 import { fromUtf8, utf8, versionMetadata } from '../../../base/mod.ts'
 import type { Command, MonContext, MonService } from '../common/service.ts'
 
 export type Metadata = Readonly<Record<string, string>>
 interface MetadataEntry {
-  /** Wall clock when that life of it began: a later one counts. */
+  /** The wall-clock start time of that process instance. A later instance takes precedence. */
   readonly sinceMs: number
   readonly metadata: Metadata
 }
@@ -41,7 +41,7 @@ export class MonMetaService implements MonService {
     }
   }
 
-  /** undefined: it has not been in quorum with any monitor that is there now. */
+  /** Returns undefined if that monitor has not been in quorum with any monitor that is running now. */
   metadata(name: string): Metadata | undefined {
     return this.#known.get(name)?.metadata
   }

@@ -7,15 +7,15 @@ import { handleJoin, type MonMapChanges, membershipCommands } from './membership
 import { entryOf, type MonMapRecord, type Seat, type SeatedPlace, withPlaces } from './mon-addresses.ts'
 
 export interface MonMapService extends MonService {
-  /** The committed map; before there is one, that of mkfs. */
+  /** The committed map with current addresses applied. Before the first commit, the map from mkfs. */
   readonly map: MonMapRecord
-  /** The same, with every monitor where it was committed to be. */
+  /** The map exactly as committed, without address overrides. */
   readonly committed: MonMapRecord
-  /** Whether a committed map has had this seat, and the newest has it no more. */
+  /** Returns true if this seat was in an earlier committed map but is not in the newest. */
   isRemoved(seat: Seat): boolean
-  /** How many monitors an epoch had. */
+  /** Returns the number of monitors at an epoch. */
   countAt(epoch: number): number | undefined
-  /** As `refresh`, before the monitor knows who it is. */
+  /** Like `refresh`, for use during startup before a MonContext exists. */
   load(store: StoreReader): void
 }
 
@@ -27,7 +27,7 @@ export function monMapWrites(map: MonMapRecord): StoreWrite[] {
   return [String(map.epoch), latest].map((key) => ({ op: 'put', prefix, key, value }))
 }
 
-/** @param places where the monitors have moved to since the map was made: the first leader makes that the map. */
+/** @param places The monitors' current addresses, if they have moved. The first leader commits them to the map. */
 export function createMonMapService(seed: MonMapRecord, places: readonly SeatedPlace[] = []): MonMapService {
   let map = withPlaces(seed, places)
   let stored = seed
@@ -146,7 +146,13 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
       run: () => ({ rc: 0, outs: `got monmap epoch ${map.epoch}`, out: pb.MonMap.encode(map) }),
     },
     { prefix: 'quorum_status', description: 'report the status of the monitor quorum', args: [], permission: 'r', run: quorumStatus },
-    { prefix: 'mon_status', description: 'report the status of the monitor that answers', args: [], permission: 'r', run: monStatus },
+    {
+      prefix: 'mon_status',
+      description: 'report the status of the monitor that handles the request',
+      args: [],
+      permission: 'r',
+      run: monStatus,
+    },
     {
       prefix: 'fsid',
       description: "show the cluster's id",
@@ -163,7 +169,7 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
     },
     {
       prefix: 'time-sync-status',
-      description: 'show time sync status: leases do not depend on clocks, so there is no skew to report',
+      description: 'show time sync status (always empty, because leases do not depend on synchronised clocks)',
       args: [],
       permission: 'r',
       run: (request, context) => {

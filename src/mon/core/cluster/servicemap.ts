@@ -1,5 +1,5 @@
-// The ServiceMap: programs that serve others on top of the cluster, such as gateways and whatever registers itself through librados. Every monitor in
-// quorum hears each beacon and keeps it in memory; a silent one is forgotten.
+// The ServiceMap: the services that run on top of the cluster, such as gateways and programs that register through librados. Every monitor
+// in quorum receives each beacon and keeps it in memory. A service that stops sending beacons is removed.
 import type { pb } from '../../../../proto/mod.ts'
 import { isDrawnGlobalId, stamp } from '../../../base/mod.ts'
 import { answer } from '../common/command-output.ts'
@@ -92,11 +92,14 @@ export class ServiceMapService implements MonService {
     this.#changed(context)
   }
 
-  /** By service, what each of its daemons says of itself. */
+  /** Returns the metadata that each daemon reports, by service. */
   metadata(): [service: string, daemons: Readonly<Record<string, string>>[]][] {
     return [...this.#services].map(([service, daemons]) => [service, [...daemons.values()].map(({ beacon }) => beacon.metadata)])
   }
-  /** By "SERVICE.DAEMON". Any client may send a beacon: what is not JSON, or is nested too deeply to be written again, is left out. */
+  /**
+   * Keyed by "SERVICE.DAEMON". Any client can send a beacon, so counters that are invalid JSON or too deeply nested to serialise are
+   * omitted.
+   */
   #counters(): object {
     const all = [...this.#services.values()].flatMap((daemons) => [...daemons.values()])
     const rows = all.flatMap(({ beacon: { service, daemon, counters } }) => {
@@ -114,7 +117,7 @@ export class ServiceMapService implements MonService {
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([service, daemons]) => {
         const rows = [...daemons.values()].map(({ beacon, epoch }) => [
-          // Ceph's clients look for the name that they gave.
+          // Ceph clients look for the name that they registered.
           isDrawnGlobalId(beacon.gid) ? beacon.daemon : String(beacon.gid),
           {
             start_epoch: epoch,
@@ -129,7 +132,7 @@ export class ServiceMapService implements MonService {
       })
     return { epoch: this.#epoch, modified: stamp(this.#modifiedMs), services: Object.fromEntries(services) }
   }
-  /** As `ceph status` has them. */
+  /** Returns the summary lines for `ceph status`. */
   lines(): ServiceLine[] {
     return [...this.#services]
       .sort(([a], [b]) => (a < b ? -1 : 1))

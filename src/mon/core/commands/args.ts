@@ -1,4 +1,4 @@
-// Arguments of osd and pg commands: ids, weights, ratios, names; each reader throws the sentence that the user sees.
+// Argument parsers for monitor commands: ids, weights, ratios and names. Each throws an error whose message is shown to the user.
 import { type PgId, parsePgId, SepiolaError } from '../../../base/mod.ts'
 import type { OSDMap, Pool } from '../../../maps/mod.ts'
 import { listArg, textArg } from '../common/command-output.ts'
@@ -20,7 +20,7 @@ export function poolNamed(osdmap: OsdMapService, name: string): Pool {
   if (!pool) throw missing(`unrecognized pool '${name}'`)
   return pool
 }
-/** As it will be once all that is pending is committed. @throws SepiolaError ENOENT. */
+/** Returns a pool as it will be once pending changes are committed. @throws SepiolaError ENOENT. */
 export function pendingPoolNamed(osdmap: OsdMapService, name: string): NonNullable<ReturnType<PendingMap['poolByName']>> {
   mapOf(osdmap)
   const pool = osdmap.pending.poolByName(name)
@@ -28,7 +28,7 @@ export function pendingPoolNamed(osdmap: OsdMapService, name: string): NonNullab
   return pool
 }
 
-/** A request that knew its pool by number names that too. @throws SepiolaError ENOENT where the pool has been renamed meanwhile. */
+/** Checks the optional pool_id of a request against its pool name. @throws SepiolaError ENOENT if the pool has been renamed since. */
 export function checkPoolId(request: CommandRequest, { pending }: OsdMapService): void {
   const [id, name] = [optionalIntegerArg(request, 'pool_id'), text(request, 'pool')]
   if (id === undefined || pending.poolByName(name)?.name === pending.pools.find((pool) => pool.id === id)?.name) return
@@ -45,7 +45,7 @@ export function isSet(request: CommandRequest, name: string): boolean {
   const value = request.args[name]
   return value === true || value === 'true' || value === `--${name.replaceAll('_', '-')}`
 }
-/** A safety catch: as an argument by name, or among a list's words. */
+/** Returns true if a --yes-i-really-* confirmation was given, as a named flag or as the positional `sure` argument. */
 export const isConfirmed = (request: CommandRequest): boolean =>
   isSet(request, 'yes_i_really_mean_it') ||
   isSet(request, 'yes_i_really_really_mean_it') ||
@@ -74,7 +74,7 @@ export function floatArg(request: CommandRequest, name: string, { min, max }: { 
   return n
 }
 
-/** An item of the CRUSH map by its name; `what` the command calls it. @throws SepiolaError ENOENT. */
+/** Looks up a CRUSH item by name. `what` is the noun for the error message. @throws SepiolaError ENOENT. */
 export function crushItemOf(crush: OSDMap['crush'], word: string, what: string): number {
   const id = crush.itemId(word)
   if (id === undefined) throw missing(`${what} '${word}' does not exist`)
@@ -85,7 +85,7 @@ export function osdIdOf(word: string): number {
   if (!found) throw invalid(`invalid osd id '${word}'`)
   return Number(found[1])
 }
-/** OSDs by "osd.1", "1"; "all", "any" and "*" for every one. @throws SepiolaError EINVAL when there is none. */
+/** Parses OSD ids given as "osd.1" or "1". "all", "any" and "*" select every OSD. @throws SepiolaError EINVAL if none is given. */
 export function osdIds(request: CommandRequest, name: string, map: OSDMap): number[] {
   const words = listArg(request, name).filter((word) => !word.startsWith('--'))
   if (words.length === 0) throw invalid(`missing required parameter ${name}`)
@@ -100,12 +100,12 @@ export function pgArg(request: CommandRequest, map: OSDMap, name = 'pgid'): PgId
   if (!pool || pg.seed >= pool.pgNum) throw missing(`pgid '${word}' does not exist`)
   return pg
 }
-/** Words type=name. */
+/** Parses a CRUSH location given as type=name words. */
 export function locationArg(request: CommandRequest, name: string): Record<string, string> {
   const location: Record<string, string> = {}
   for (const word of listArg(request, name)) {
     const found = /^([A-Za-z0-9_.-]+)=([A-Za-z0-9_.-]+)$/.exec(word)
-    if (!found) throw invalid(`not a CRUSH location (type=name): '${word}'`)
+    if (!found) throw invalid(`invalid CRUSH location '${word}': expected TYPE=NAME`)
     location[found[1] as string] = found[2] as string
   }
   if (Object.keys(location).length === 0) throw invalid(`missing required parameter ${name} (type=name ...)`)

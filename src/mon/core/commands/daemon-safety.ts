@@ -1,4 +1,5 @@
-// `ceph mon ok-to-stop`, `ceph mds ok-to-stop`: whether the others go on without these daemons. For OSDs: osd/safety.ts.
+// `ceph mon ok-to-stop` and `ceph mds ok-to-stop`: check that the cluster stays available without these daemons. For OSDs, see
+// osd/safety.ts.
 import { SepiolaError } from '../../../base/mod.ts'
 import { answer, listArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
@@ -34,7 +35,7 @@ function mdss({ map }: FsMapService, request: CommandRequest): CommandResult {
   const spare = daemons.filter(({ name, state }) => !stopping.includes(name) && state === 'up:standby')
   if (serving.length > spare.length) {
     const names = serving.map(({ name }) => `mds.${name}`).join(', ')
-    throw new SepiolaError('EBUSY', `insufficient standby MDS daemons to stop ${names}: ${spare.length} would take over`)
+    throw new SepiolaError('EBUSY', `insufficient standby MDS daemons to stop ${names}: ${spare.length} available`)
   }
   return answer(request, { ok_to_stop: true }, '', `should be safe to stop ${stopping.map((name) => `mds.${name}`).join(', ')}`)
 }

@@ -1,9 +1,9 @@
-// `ceph report`: everything the monitors know, as one JSON document to keep or to send to someone.
+// `ceph report`: the monitors' full view of the cluster as one JSON document, for archiving or bug reports.
 import { crc32c, SepiolaError, stamp, utf8, version } from '../../../base/mod.ts'
 import { answer } from '../common/command-output.ts'
 import type { Command, CommandRequest, MonContext, MonService } from '../common/service.ts'
 
-/** Section -> the command whose JSON it is. */
+/** Maps each section to the command that produces its JSON. */
 const SECTIONS: Readonly<Record<string, string>> = {
   health: 'health',
   monmap: 'mon dump',
@@ -19,7 +19,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
   pgmap: 'pg dump',
 }
 
-/** @param services all that there are: each section is made by its own command. */
+/** @param services Returns all services, whose commands produce the sections. */
 export function reportCommand(services: () => readonly MonService[]): Command {
   const section = (prefix: string, request: CommandRequest, context: MonContext): unknown => {
     const command = services()
@@ -29,7 +29,7 @@ export function reportCommand(services: () => readonly MonService[]): Command {
       const { out } = command?.run({ ...request, args: { prefix, format: 'json' } }, context) ?? { out: 'null' }
       return JSON.parse(String(out))
     } catch (error) {
-      // A report is for a cluster in trouble too: what can be told is.
+      // A report must also work on an unhealthy cluster, so a failed section does not fail the report.
       if (error instanceof SepiolaError) return { error: error.message }
       throw error
     }

@@ -1,4 +1,4 @@
-// `ceph status` and `ceph df`: the cluster on one page.
+// `ceph status` and `ceph df`: cluster summaries.
 
 import type { OSDMap, Pool } from '../../../maps/mod.ts'
 import type { ServiceMapService } from '../cluster/servicemap.ts'
@@ -40,7 +40,7 @@ export function spaceOf(map: OSDMap | undefined, pgmap: PgMapService, which: (os
   return space
 }
 
-/** State -> how many PGs, the most frequent first. */
+/** Returns the number of PGs in each state, most frequent first. */
 export function countStates(views: readonly PgView[]): [state: string, count: number][] {
   const counts = new Map<string, number>()
   for (const { state } of views) counts.set(state, (counts.get(state) ?? 0) + 1)
@@ -99,7 +99,7 @@ export function ioJson(io: Io): object {
   }
 }
 
-/** "12 KiB/s rd, 13 MiB/s wr, 1 op/s rd, 2 op/s wr"; empty when nothing goes on. */
+/** Returns "12 KiB/s rd, 13 MiB/s wr, 1 op/s rd, 2 op/s wr", or '' if there is no I/O. */
 export function clientIoText(io: Io): string {
   if (io.reads + io.writes === 0) return ''
   const parts = [
@@ -229,7 +229,7 @@ function statusText({ osdmap, pgmap, fsmap, health, servicemap }: StatusSources,
 
 // ---- df
 
-/** What a pool could still take: the tightest of its OSDs decides, for the copies it keeps. */
+/** Returns the bytes that can still be written to a pool, allowing for its redundancy. The OSD that would fill first sets the limit. */
 export function maxAvail(map: OSDMap, pgmap: PgMapService, poolId: number): number {
   const pool = map.pools.get(poolId)
   const rule = pool && map.crush.rules[pool.crushRule]
@@ -281,12 +281,13 @@ function totals(views: readonly PgView[]): { reads: number; readBytes: number; w
   return sum
 }
 
-/** What a byte of a pool's data takes on all its OSDs. */
+/** The raw bytes used per byte of data in a pool. */
 const rawPerByte = (pool: Pool): number => pool.size / (pool.dataChunks ?? 1)
 
 function df(sources: StatusSources, request: CommandRequest): CommandResult {
   const wanted = textArg(request, 'detail')
-  if (wanted !== undefined && wanted !== 'detail' && wanted !== 'true') return failure('EINVAL', `df takes 'detail', not '${wanted}'`)
+  if (wanted !== undefined && wanted !== 'detail' && wanted !== 'true')
+    return failure('EINVAL', `invalid argument '${wanted}' for df: expected 'detail'`)
   const detail = wanted !== undefined
   const { total, classes, pools, osds } = dfRows(sources)
   const raw = (space: Space): object => ({

@@ -22,7 +22,7 @@ type Kind = 'mon' | 'osd' | 'mds'
 const kinds: readonly Kind[] = ['mon', 'osd', 'mds']
 const VERSION = 'ceph_version'
 
-/** Value -> how many daemons have it; those that say nothing of the property count as `unknown`, as in Ceph. */
+/** Counts daemons by the value of a property. Daemons that do not report it are counted as `unknown`, as in Ceph. */
 function count(daemons: readonly Daemon[], property: string): Record<string, number> {
   const counts: Record<string, number> = {}
   for (const { metadata } of daemons) {
@@ -36,7 +36,7 @@ const pretty = (request: CommandRequest, json: unknown): CommandResult => answer
 export function versionCommands({ monmeta, osdmap, fsmap, servicemap }: Sources): Command[] {
   const daemons: Readonly<Record<Kind, (context: MonContext) => Daemon[]>> = {
     mon: ({ mons }) => mons.map(({ name }) => ({ id: name, metadata: monmeta.metadata(name) ?? {} })),
-    // An OSD that was created and has never run is no daemon yet.
+    // Omit OSDs that have been created but have never run.
     osd: () => (osdmap.map?.osds ?? []).flatMap(({ id }) => (osdmap.metadata(id) ? [{ id, metadata: osdmap.metadata(id) ?? {} }] : [])),
     mds: () => (fsmap.map?.daemons ?? []).map(({ name }) => ({ id: name, metadata: fsmap.metadata(name) ?? {} })),
   }
@@ -57,7 +57,8 @@ export function versionCommands({ monmeta, osdmap, fsmap, servicemap }: Sources)
 
   const nodes = (request: CommandRequest, context: MonContext): CommandResult => {
     const type = textArg(request, 'type') ?? 'all'
-    if (type !== 'all' && type !== 'mgr' && !kinds.some((kind) => kind === type)) throw missing(`there are no daemons of type '${type}'`)
+    if (type !== 'all' && type !== 'mgr' && !kinds.some((kind) => kind === type))
+      throw missing(`invalid daemon type '${type}': expected all, mon, osd, mds or mgr`)
     const byHost = (kind: Kind): Record<string, (string | number)[]> => {
       const hosts: Record<string, (string | number)[]> = {}
       for (const { id, metadata } of daemons[kind](context)) (hosts[metadata['hostname'] ?? 'unknown'] ??= []).push(id)
@@ -72,7 +73,7 @@ export function versionCommands({ monmeta, osdmap, fsmap, servicemap }: Sources)
     const id = textArg(request, 'id')
     if (id === undefined) return pretty(request, context.mons.map(show))
     const mon = context.mons.find(({ name }) => name === id.replace(/^mon\./, ''))
-    if (!mon) throw missing(`no mon.${id}`)
+    if (!mon) throw missing(`monitor '${id}' does not exist`)
     return pretty(request, show(mon))
   }
 

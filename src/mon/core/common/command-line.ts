@@ -1,4 +1,4 @@
-// Parses the words of a command line into a command's JSON arguments, and checks arguments that came over the wire.
+// The command-line parser. Converts words to a command's JSON arguments, and validates arguments received from clients.
 import type { Command } from './service.ts'
 
 export type CommandShape = Pick<Command, 'prefix' | 'args'>
@@ -17,7 +17,7 @@ export function findCommand<C extends CommandShape>(words: readonly string[], co
 }
 
 const SUGGESTIONS_MAX = 10
-/** Those of the same first word, the likest first. */
+/** Returns the commands with the same first word, most similar first. */
 function closestCommands(words: readonly string[], commands: readonly CommandShape[]): readonly CommandShape[] {
   const line = words.join(' ')
   const shared = ({ prefix }: CommandShape): number => {
@@ -36,15 +36,16 @@ const usage = (command: CommandShape): string =>
   ].join(' ')
 
 /**
- * Positional words in the order of `args`, or by name (`--size 3`, `--size=3`); a flag that is no argument's name is set to true
- * (`--yes-i-really-mean-it`); all after `--` is positional.
+ * Parses a command line into a command's arguments, or returns an error message. Arguments are given in the order of `args`, or by name
+ * (`--size 3`, `--size=3`). A flag that does not name an argument is set to true (`--yes-i-really-mean-it`). Everything after `--` is
+ * positional.
  */
 export function parseCommandLine(words: readonly string[], commands: readonly CommandShape[]): ParseResult {
   const command = findCommand(words, commands)
   if (!command) {
     const near = closestCommands(words, commands).map((c) => `  ${usage(c)}`)
     const what = `no valid command found for '${words.join(' ')}'`
-    return { error: near.length > 0 ? `${what}; the closest there are:\n${near.join('\n')}` : what }
+    return { error: near.length > 0 ? `${what}; the closest matches are:\n${near.join('\n')}` : what }
   }
   const args: Record<string, unknown> & { prefix: string } = { prefix: command.prefix }
   const names = new Map(command.args.map((a) => [bare(a), a]))
@@ -77,7 +78,7 @@ export function parseCommandLine(words: readonly string[], commands: readonly Co
   return problem ? { error: problem } : { args }
 }
 
-/** A sentence when a required argument is missing or an argument has no scalar or list form. */
+/** Returns an error message if a required argument is missing or an argument has the wrong shape. */
 export function checkArguments(command: CommandShape, args: Readonly<Record<string, unknown>>): string | undefined {
   for (const argument of command.args) {
     const value = args[bare(argument)]
@@ -86,7 +87,7 @@ export function checkArguments(command: CommandShape, args: Readonly<Record<stri
       if (!isList && !argument.endsWith('?')) return `missing required parameter ${argument}; usage: ${usage(command)}`
     } else if (Array.isArray(value)) {
       if (!isList || !value.every((v) => typeof v === 'string' || typeof v === 'number')) return `${bare(argument)} does not take a list`
-    } else if (typeof value === 'object') return `${bare(argument)} does not take an object`
+    } else if (typeof value === 'object') return `${bare(argument)} cannot be an object`
   }
   return undefined
 }

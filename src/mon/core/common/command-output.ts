@@ -1,8 +1,11 @@
-// Makes answers of commands: plain text as ceph prints it, or JSON with its field names.
+// Helpers for command results and arguments. Output is plain text in Ceph's format, or JSON with Ceph's field names.
 import { type ErrorCode, negativeErrno } from '../../../base/mod.ts'
 import type { CommandRequest, CommandResult } from './service.ts'
 
-/** Commands whose answers are somebody's bytes, which a pipe or a file gets as they are: `osd getcrushmap > map`, `auth get-key client.x | base64`. */
+/**
+ * The commands whose output must be written byte for byte, without a trailing newline: `osd getcrushmap > map`, `auth get-key client.x |
+ * base64`.
+ */
 export const verbatimCommands: ReadonlySet<string> = new Set([
   'osd getcrushmap',
   'osd getmap',
@@ -22,7 +25,7 @@ export function answer(request: CommandRequest, json: unknown, plain: string | (
 }
 
 export const failure = (code: ErrorCode, outs: string): CommandResult => ({ rc: negativeErrno(code), outs, out: '' })
-/** Done once what is pending is committed. */
+/** Returns a successful result that is sent once the pending changes are committed. */
 export const committed = (outs: string, out: string | Uint8Array = ''): CommandResult => ({ rc: 0, outs, out, afterCommit: true })
 
 /** A string argument; undefined when it is not given. */
@@ -36,7 +39,7 @@ export function listArg(request: CommandRequest, name: string): string[] {
   if (value === undefined || value === null) return []
   return Array.isArray(value) ? value.map(String) : [String(value)]
 }
-/** A non-negative whole number; undefined when not given, NaN when it is not one. */
+/** Returns a non-negative integer argument: undefined if it is missing, NaN if it is invalid. */
 export function countArg(request: CommandRequest, name: string): number | undefined {
   const text = textArg(request, name)
   if (text === undefined) return undefined
@@ -44,7 +47,7 @@ export function countArg(request: CommandRequest, name: string): number | undefi
 }
 
 const SECONDS_OF: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 }
-/** Of 90, 10m or 2h; undefined for what is no such time. */
+/** Parses a duration such as 90 (seconds), 10m or 2h. Returns undefined if the text is invalid. */
 export function durationMs(text: string): number | undefined {
   const found = /^(\d{1,6})([smhdw]?)$/.exec(text)
   return found ? Number(found[1]) * (SECONDS_OF[found[2] || 's'] as number) * 1000 : undefined

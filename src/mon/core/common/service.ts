@@ -1,12 +1,12 @@
-// The shape of a Paxos service (after Ceph's PaxosService): committed state read from the monitor store, and on the leader a
-// pending change that becomes the next Paxos value. Services are synchronous and touch nothing outside their arguments.
+// The interface of a monitor service, modelled on Ceph's PaxosService. A service reads its committed state from the monitor store. On the
+// leader it also holds a pending change, which becomes part of the next Paxos value. Services are synchronous and perform no I/O.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
 import type { EntityName, Logger, Options, OsdCaps } from '../../../base/mod.ts'
 
 /** The monitor store as every service sees it: committed key/value pairs by prefix, all in memory. */
 export interface StoreReader {
   get(prefix: string, key: string): Uint8Array | undefined
-  /** Keys of a prefix in order. */
+  /** Returns the keys under a prefix, sorted. */
   keys(prefix: string): string[]
 }
 export type StoreWrite =
@@ -20,14 +20,14 @@ export interface MonPeer {
   readonly addr: string
 }
 
-/** What a service may know of the world, passed into every call. */
+/** The monitor's state and facilities, passed into every call of a service. */
 export interface MonContext {
   readonly nowMs: number // wall clock, for stamps in maps and logs
-  /** By a test: time has passed in which nothing could be done. */
+  /** True if a test has advanced the clock, so that time passed in which no work could be done. */
   readonly isClockMoved?: boolean | undefined
   readonly monotonicMs: number // for intervals
   readonly name: string // this monitor, "a"
-  /** What is known of its host, by Ceph's names. */
+  /** Metadata about this monitor's host, with Ceph's key names. */
   readonly machine: Readonly<Record<string, string>>
   readonly fsid: string
   readonly isLeader: boolean
@@ -39,7 +39,7 @@ export interface MonContext {
   readonly lowDisks?: ReadonlyMap<string, number>
   readonly monmapEpoch: number
   readonly electionEpoch: number
-  /** Wall clock when this quorum formed; 0 when there is none. */
+  /** The wall-clock time at which this quorum formed, or 0 if there is no quorum. */
   readonly quorumSinceMs: number
   readonly options: Options
   readonly log: Logger
@@ -48,54 +48,62 @@ export interface MonContext {
   clog(level: 'debug' | 'info' | 'warn' | 'error', text: string, channel?: 'cluster' | 'audit'): void
 }
 
-/** A report of a daemon or client, checked against its name and caps, as it reached this monitor (directly or forwarded by a peon). */
+/**
+ * A report from a daemon or client, received directly or through a peon. It has been checked against the sender's name and capabilities.
+ */
 export type DaemonMessage = {
   [N in MessageName]: { readonly type: N; readonly body: MessageBody<N>; readonly data: Uint8Array; readonly from: EntityName }
 }[MessageName]
 
-/** Something to send: to the sender of what was handled, or to the entity named, on whichever monitor has its session (none: dropped). */
+/**
+ * A message to send. It goes to the sender of the handled message or, if `to` is set, to that entity through the monitor that has its
+ * session. It is dropped if the entity has no session.
+ */
 export interface DaemonReply {
   readonly to?: EntityName
   readonly type: MessageName
   readonly body: object
   readonly data?: Uint8Array
-  /** Send only once what is pending now has been committed. */
+  /** Send only after the currently pending changes are committed. */
   readonly afterCommit?: boolean
 }
 
 export interface MonService {
-  /** Its prefix in the store; also its name: monmap, osdmap, auth, config, log, health. */
+  /** The service's name and its prefix in the store, such as monmap, osdmap or auth. */
   readonly name: string
-  /** The commands it answers. */
+  /** The commands that the service implements. */
   readonly commands?: readonly Command[]
-  /** The daemon messages it handles, on the leader. */
+  /** The daemon messages that the service handles on the leader. */
   readonly messages?: readonly MessageName[]
-  /** Of `messages`, those that every monitor in quorum handles, for state in memory that must outlive a leader (PG stats). Only the replies of the monitor that has the sender's session are sent. */
+  /**
+   * The subset of `messages` that every monitor in quorum handles, for in-memory state that must survive a leader change (PG stats). Only
+   * the monitor that has the sender's session sends replies.
+   */
   readonly everywhere?: readonly MessageName[]
-  /** The subscriptions it feeds. */
+  /** The subscription topics that the service publishes. */
   readonly topics?: readonly string[]
 
-  /** Committed state has changed (or the monitor has started): read it again. */
+  /** Reloads the committed state. Called at startup and after each commit. */
   refresh(store: StoreReader, context: MonContext): void
-  /** First boot of a cluster: put the initial state into pending. Leader only, while the store is empty of this prefix. */
+  /** Adds the initial state of a new cluster to the pending change. Called on the leader while the store has no keys under this prefix. */
   createInitial?(context: MonContext): void
-  /** A new reign begins (leader) or ends: drop what was pending and what was only in memory for the reign. */
+  /** Called when this monitor's term as leader begins (`onElected`) or ends (`onDeposed`). Discards pending changes and per-term state. */
   onElected?(context: MonContext): void
   onDeposed?(context: MonContext): void
-  /** Leader only: anything for the next Paxos value? */
+  /** Leader only. Returns true if the service has a change for the next Paxos value. */
   hasPending(): boolean
-  /** Leader only: the pending change as store writes; pending is empty afterwards. `refresh` follows once it is committed. */
+  /** Leader only. Returns the pending change as store writes and clears it. `refresh` is called once the change is committed. */
   takePending(context: MonContext): StoreWrite[]
-  /** Each second, on every monitor in quorum. */
+  /** Called every second on every monitor in quorum. */
   tick?(context: MonContext): void
-  /** A message of `messages` came. The body's fields are a peer's word: check before trusting. A throw is logged and drops the message. */
+  /** Handles one of `messages`. The body comes from a peer and must be validated. An exception is logged, and the message is dropped. */
   handle?(message: DaemonMessage, context: MonContext): readonly DaemonReply[]
 
-  /** The newest and oldest version of a topic; version 0: none yet. */
+  /** Returns the newest and oldest versions of a topic. Version 0 means that none exists yet. */
   versions?(topic: string): { newest: number; oldest: number }
   /**
-   * What a subscriber that wants everything from version `start` on (0: the newest state alone) gets next; undefined: nothing so new yet.
-   * One message of bounded size; `next` is what to ask for afterwards.
+   * Returns the next message for a subscriber that wants all versions from `start` (0 means only the newest), or undefined if it is up to
+   * date. The message has a bounded size. `next` is the `start` for the following call.
    */
   publish?(
     topic: string,
@@ -104,7 +112,7 @@ export interface MonService {
     context: MonContext,
   ): { type: MessageName; body: object; next: number } | undefined
 
-  /** State in memory (as of `everywhere` messages) for a monitor that has just joined the quorum; `importMemory` merges it, newer reports win. */
+  /** Exports in-memory state for a monitor that has just joined the quorum. `importMemory` merges it, and newer reports take precedence. */
   exportMemory?(context: MonContext): Uint8Array | undefined
   importMemory?(bytes: Uint8Array, context: MonContext): void
 }
@@ -114,18 +122,18 @@ export interface CommandRequest {
   readonly args: Readonly<Record<string, unknown>> & { readonly prefix: string; readonly format?: 'plain' | 'json' | 'json-pretty' }
   readonly data: Uint8Array
   readonly who: string
-  /** It comes from one of Ceph's own clients. */
+  /** True if the request comes from a Ceph client. */
   readonly speaksCeph?: boolean
   /** Whether the caller's capabilities allow another command, with the same arguments. Absent for the monitor's own calls. */
   readonly may?: (prefix: string) => boolean
 }
 export interface CommandResult {
   readonly rc: number // 0 or negative errno
-  readonly outs: string // a sentence for a person (stderr)
-  readonly out: string | Uint8Array // the answer (stdout)
-  /** Answer only once what is pending now has been committed. */
+  readonly outs: string // the status message (stderr)
+  readonly out: string | Uint8Array // the output (stdout)
+  /** Reply only after the currently pending changes are committed. */
   readonly afterCommit?: boolean
-  /** Messages for daemons that follow from the command, sent without waiting for a commit; `to` is required. */
+  /** Messages that the command sends to daemons, without waiting for a commit. `to` is required. */
   readonly send?: readonly DaemonReply[]
 }
 export interface Command {
@@ -134,10 +142,13 @@ export interface Command {
   /** Argument names in order, for help and validation: 'pool', 'pg_num?', 'rest*'. */
   readonly args: readonly string[]
   readonly permission: 'r' | 'rw'
-  /** Leader only for 'rw'; 'r' runs on any monitor with a valid lease, except where it needs the leader's memory (`leader: true`). */
+  /**
+   * Set to run an 'r' command on the leader, whose memory it needs. Otherwise 'r' commands run on any monitor with a valid lease. 'rw'
+   * commands always run on the leader.
+   */
   readonly leader?: boolean
-  /** Whom OSDs let do something may have leave for this too, whatever their capabilities for monitors say. */
+  /** Returns true if the caller's OSD capabilities permit this command, regardless of its monitor capabilities. */
   isOpenTo?(caps: OsdCaps, args: Readonly<Record<string, unknown>>, host: string | undefined): boolean
-  /** A throw of SepiolaError is answered with its code and message. */
+  /** A thrown SepiolaError is returned to the client with its code and message. */
   run(request: CommandRequest, context: MonContext): CommandResult
 }

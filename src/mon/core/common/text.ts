@@ -1,4 +1,4 @@
-// Numbers, durations and tables as ceph prints them.
+// Formatting of numbers, durations and tables, matching Ceph's output.
 
 const BYTE_UNITS = [' B', ' KiB', ' MiB', ' GiB', ' TiB', ' PiB', ' EiB']
 const COUNT_UNITS = ['', 'k', 'M', 'G', 'T', 'P', 'E']
@@ -24,7 +24,7 @@ export const bytesText = (value: number): string => scaled(value, 1024, BYTE_UNI
 /** "1.23k" */
 export const countText = (value: number): string => scaled(value, 1000, COUNT_UNITS)
 
-/** "5m", "3d": two figures at most, as Ceph's timespan_str. */
+/** Formats an age such as "5m" or "3d", like Ceph's timespan_str. */
 export function ageText(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000))
   const minutes = Math.floor(seconds / 60)
@@ -42,10 +42,10 @@ export function ageText(ms: number): string {
 export interface Column {
   readonly head: string
   readonly align?: 'left' | 'right'
-  /** Default: left, whatever the cells do. */
+  /** Defaults to 'left', regardless of `align`. */
   readonly headAlign?: 'left' | 'right'
 }
-/** Ceph's TextTable: heads to the left, every cell padded, two spaces between columns. */
+/** Formats like Ceph's TextTable: left-aligned headings, padded cells, and two spaces between columns. */
 export function textTable(columns: readonly Column[], rows: readonly (readonly string[])[]): string {
   const widths = columns.map(({ head }, i) => Math.max(head.length, ...rows.map((row) => (row[i] ?? '').length)))
   const line = (cells: readonly string[], isHead: boolean): string =>
@@ -66,6 +66,6 @@ export function textTable(columns: readonly Column[], rows: readonly (readonly s
 }
 
 export const percent = (part: number, whole: number): string => `${whole > 0 ? ((100 * part) / whole).toFixed(3) : '0.000'}%`
-/** 16.16 as Ceph prints weights: five places, and a plain 0. */
+/** Formats a 16.16 weight as Ceph does: five decimal places, or a plain 0. */
 export const weightText = (fixed: number): string => (fixed === 0 ? '0' : (fixed / 0x10000).toFixed(5))
 export const setText = (ids: readonly number[]): string => `[${ids.map((id) => (id === 0x7fffffff ? 'NONE' : id)).join(',')}]`

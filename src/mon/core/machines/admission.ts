@@ -1,8 +1,8 @@
-// `machine announce`, `join` and `update`: machines say what they run, and are given names, ids and keys for it.
+// `machine announce`, `join` and `update`. A machine declares its daemons and receives names, ids and keys for them.
 //
-// - All is checked before anything is changed, and an application that is made again changes nothing more.
-// - A machine is given no key but those of its own daemons. The monitors' key goes to one that brings a monitor, and by `join` alone.
-// - One that is admitted and never says that it has kept what it was given (`update`) is forgotten again.
+// - A request is fully validated before anything changes, and repeating it has no further effect.
+// - A machine receives only the keys of its own daemons. The monitors' key is sent only by `join`, to a machine that runs a monitor.
+// - A machine that is admitted but never confirms that it has saved the reply (`update`) is removed again.
 import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, SepiolaError, utf8 } from '../../../base/mod.ts'
 import type { Entity } from '../auth/service.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
@@ -35,16 +35,16 @@ const isHost = (value: unknown): boolean => isText(value) && /^[\w.:-]{1,253}$/.
 const isCount = (value: unknown): boolean => Number.isInteger(value) && (value as number) >= 0 && (value as number) <= SERVERS_MAX
 const isListOf = (is: (one: unknown) => boolean, value: unknown): boolean => Array.isArray(value) && value.every(is)
 
-/** The JSON that comes with a command. @throws SepiolaError EINVAL naming the first field that is wrong. */
+/** Parses the JSON input of a command. @throws SepiolaError EINVAL naming the first invalid field. */
 function dataOf<T>({ args, data }: CommandRequest, checks: { readonly [Field in keyof T]?: (value: unknown) => boolean }): T {
   let value: Record<string, unknown>
   try {
     value = { ...JSON.parse(fromUtf8(data.subarray(0, REQUEST_BYTES_MAX))) }
   } catch {
-    throw invalid(`'${args.prefix}' is what 'sepiola up' and 'sepiola join' send: run one of these`)
+    throw invalid(`'${args.prefix}' is an internal command; run 'sepiola up' or 'sepiola join' instead`)
   }
   for (const [field, is] of Object.entries<((value: unknown) => boolean) | undefined>(checks)) {
-    if (!is?.(value[field])) throw invalid(`'${args.prefix}' was given no valid '${field}'`)
+    if (!is?.(value[field])) throw invalid(`'${args.prefix}': field '${field}' is missing or invalid`)
   }
   return value as T
 }
@@ -75,90 +75,98 @@ export function announce({ records }: MachineDependencies, request: CommandReque
   })
   const others = records.machines.filter(({ uuid }) => uuid !== fsid)
   if (records.get('spread') && others.length === records.machines.length)
-    throw new SepiolaError('ENOENT', `the machine ${name} has been removed from the cluster: to join again, use a new directory`)
-  if (others.some((other) => other.name === name)) throw new SepiolaError('EEXIST', `another machine of the cluster is named ${name}`)
+    throw new SepiolaError('ENOENT', `machine ${name} has been removed from the cluster; to join again, use a new data directory`)
+  if (others.some((other) => other.name === name))
+    throw new SepiolaError('EEXIST', `another machine in the cluster is already named ${name}`)
   for (const before of records.machines) if (before.uuid === fsid && before.name !== name) records.set(`machine/${before.name}`, undefined)
   records.set(`machine/${name}`, { uuid: fsid, name, host, mons, osds, mdss, rgws, kinds: DAEMON_KINDS })
   records.set('charter', { charter, authorityKey })
   return { rc: 0, outs: '', out: '', afterCommit: records.hasPending }
 }
 
-/** Machines that call themselves the same are hosts of their own all the same. */
+/** Returns an unused name, so that machines with the same host name still become separate CRUSH hosts. */
 function freeName({ records, osdmap, auth }: MachineDependencies, { name, insists }: JoinRequest): string {
   const { crush } = osdmap.pending
   const isFree = (one: string): boolean => {
     const bucket = crush.itemId(one)
-    // An empty host may have been put into its rack for the machine.
+    // An administrator may have created an empty host bucket in the right rack for this machine.
     const isWaiting = bucket === undefined || (crush.typeName(crush.itemType(bucket)) === 'host' && crush.devicesUnder(bucket).length === 0)
     return isWaiting && !records.get(`machine/${one}`) && !auth.newest(machineEntity(one))
   }
   if (isFree(name)) return name
   if (insists)
-    throw new SepiolaError('EEXIST', `the cluster has a machine or a CRUSH bucket named ${name}: choose another name with --machine`)
+    throw new SepiolaError('EEXIST', `a machine or CRUSH bucket named ${name} already exists; choose another name with --machine`)
   for (let n = 2; ; n++) if (isFree(`${name.slice(0, 42)}-${n}`)) return `${name.slice(0, 42)}-${n}`
 }
 
 export function join(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
   const { records, auth } = parts
   const kinds = kindsOf(parts, request.who, context)
-  const application = joinRequestOf(request)
+  const joinRequest = joinRequestOf(request)
   mapOf(parts.osdmap)
-  const { uuid, host } = application
+  const { uuid, host } = joinRequest
   const known = records.machines.find((machine) => machine.uuid === uuid)
   const key = known && auth.newest(machineEntity(known.name))?.key
-  if (known && !(key && equalBytes(key, Buffer.from(application.key, 'base64'))))
-    throw new SepiolaError('EACCES', `the machine ${known.name} has another key`)
-  if (!known && records.machines.length >= MACHINES_MAX) throw new SepiolaError('ENOSPC', `the cluster has ${MACHINES_MAX} machines`)
-  const before = known ?? { uuid, name: freeName(parts, application), host, mons: [], osds: [], mdss: [], rgws: [], kinds: [] }
-  if (application.mons > 0 && !kinds.includes('mon')) throw kindNotAllowed('mon')
+  if (known && !(key && equalBytes(key, Buffer.from(joinRequest.key, 'base64'))))
+    throw new SepiolaError('EACCES', `machine ${known.name} has already joined with a different key`)
+  if (!known && records.machines.length >= MACHINES_MAX)
+    throw new SepiolaError('ENOSPC', `cannot join: the cluster has reached the limit of ${MACHINES_MAX} machines`)
+  const before = known ?? { uuid, name: freeName(parts, joinRequest), host, mons: [], osds: [], mdss: [], rgws: [], kinds: [] }
+  if (joinRequest.mons > 0 && !kinds.includes('mon')) throw kindNotAllowed('mon')
   const reservedUntilMs = known && !known.reservedUntilMs ? undefined : context.nowMs + RESERVED_MS
   const all = DAEMON_KINDS.filter((kind) => kinds.includes(kind) || known?.kinds.includes(kind))
-  return admit(parts, { ...before, kinds: all, reservedUntilMs }, application, context, true)
+  return admit(parts, { ...before, kinds: all, reservedUntilMs }, joinRequest, context, true)
 }
 
 export function update(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
   const name = text(request, 'name')
-  const application = joinRequestOf(request)
+  const joinRequest = joinRequestOf(request)
   const known = parts.records.get(`machine/${name}`)
-  if (known?.uuid !== application.uuid || known.uuid === context.fsid) throw missing(`no machine has joined as ${name}`)
-  if (known.reservedUntilMs) context.clog('info', `machine ${name} has joined at ${application.host}`)
-  const result = admit(parts, { ...known, reservedUntilMs: undefined }, { ...application, mons: 0 }, context, false)
+  if (known?.uuid !== joinRequest.uuid || known.uuid === context.fsid) throw missing(`no machine has joined as ${name}`)
+  if (known.reservedUntilMs) context.clog('info', `machine ${name} has joined at ${joinRequest.host}`)
+  const result = admit(parts, { ...known, reservedUntilMs: undefined }, { ...joinRequest, mons: 0 }, context, false)
   spreadReplicas(parts, context)
   return result
 }
 
 const kindNotAllowed = (kind: DaemonKind): SepiolaError =>
-  new SepiolaError('EACCES', `the token was not made for ${PLURALS[kind]}: 'sepiola machine token create' makes one that is`)
+  new SepiolaError('EACCES', `the join token does not allow ${PLURALS[kind]}; create a token that does with 'sepiola machine token create'`)
 
-/** @param before the machine with the daemons that it has had. */
-function admit(parts: MachineDependencies, before: MachineRecord, asked: JoinRequest, context: MonContext, isJoin: boolean): CommandResult {
+/** @param before The machine's record before this request. */
+function admit(
+  parts: MachineDependencies,
+  before: MachineRecord,
+  requested: JoinRequest,
+  context: MonContext,
+  isJoin: boolean,
+): CommandResult {
   const { records, auth, codec, osdmap } = parts
   const { name } = before
   const kept = records.get('charter')
-  if (!kept) throw new SepiolaError('EAGAIN', 'the first machine of the cluster is still starting: try again in a moment')
-  const wanted = { osd: asked.osds.length, mds: asked.mds, rgw: asked.rgw }
+  if (!kept) throw new SepiolaError('EAGAIN', "the cluster's first machine is still starting; try again in a moment")
+  const wanted = { osd: requested.osds.length, mds: requested.mds, rgw: requested.rgw }
   for (const kind of ['osd', 'mds', 'rgw'] as const) if (wanted[kind] > 0 && !before.kinds.includes(kind)) throw kindNotAllowed(kind)
-  const newOsds = asked.osds.filter((uuid) => !before.osds.some((osd) => osd.uuid === uuid))
+  const newOsds = requested.osds.filter((uuid) => !before.osds.some((osd) => osd.uuid === uuid))
   if (osdmap.pending.osds.some(({ uuid }) => newOsds.includes(uuid)))
-    throw new SepiolaError('EEXIST', 'an OSD of another machine has that uuid')
+    throw new SepiolaError('EEXIST', 'an OSD on another machine already has the same UUID')
   const { charter, authorityKey } = kept
   const { tls } = charter
-  if (asked.publicKey !== undefined && !(tls && authorityKey && parts.certify)) {
-    const why = "the monitors have no authority's key to sign this machine's certificate with"
-    throw invalid(`${why}: bring one with --tls-cert and --tls-key, signed by the cluster's CA`)
+  if (requested.publicKey !== undefined && !(tls && authorityKey && parts.certify)) {
+    const why = "the monitors cannot sign this machine's certificate because they do not have the CA's private key"
+    throw invalid(`${why}; pass a certificate signed by the cluster's CA with --tls-cert and --tls-key`)
   }
   const certificate =
-    tls && authorityKey && asked.publicKey !== undefined
-      ? parts.certify?.({ ca: tls.ca, key: authorityKey }, asked.publicKey, [asked.host, ...tls.names])
+    tls && authorityKey && requested.publicKey !== undefined
+      ? parts.certify?.({ ca: tls.ca, key: authorityKey }, requested.publicKey, [requested.host, ...tls.names])
       : undefined
 
   const ids = (count: number): string[] => Array.from({ length: count }, (_, i) => `${name}-${String.fromCharCode(97 + i)}`)
   const made = newOsds.map((uuid) => ({ id: Number(run(parts, context, { prefix: 'osd new', uuid })), uuid }))
-  // Those that have been purged stay on record for as long as the machine names them: they are not made anew.
+  // Purged OSDs stay in the record while the machine still lists them, so that they are not re-created.
   const isThere = ({ id, uuid }: MachineRecord['osds'][number]): boolean => osdmap.pending.osd(id)?.uuid === uuid
-  const osds = [...before.osds.filter((osd) => isThere(osd) || asked.osds.includes(osd.uuid)), ...made]
-  const mons = ids(Math.max(asked.mons, before.mons.length))
-  const machine: MachineRecord = { ...before, host: asked.host, mons, osds, mdss: ids(asked.mds), rgws: ids(asked.rgw) }
+  const osds = [...before.osds.filter((osd) => isThere(osd) || requested.osds.includes(osd.uuid)), ...made]
+  const mons = ids(Math.max(requested.mons, before.mons.length))
+  const machine: MachineRecord = { ...before, host: requested.host, mons, osds, mdss: ids(requested.mds), rgws: ids(requested.rgw) }
   const keyring = new Map<string, Entity>()
   const give = (entity: string, kind: DaemonKind, isNew = false): void => {
     if (isNew) run(parts, context, { prefix: 'auth rm', entity })
@@ -169,9 +177,9 @@ function admit(parts: MachineDependencies, before: MachineRecord, asked: JoinReq
   for (const id of machine.mdss) give(`mds.${id}`, 'mds', !before.mdss.includes(id))
   for (const id of machine.rgws) give(`client.rgw.${id}`, 'rgw', !before.rgws.includes(id))
   for (const entity of serverEntities(before)) if (!keyring.has(entity)) run(parts, context, { prefix: 'auth rm', entity })
-  if (isJoin && asked.mons > 0 && parts.monitorsKey) keyring.set('mon.', parts.monitorsKey)
-  if (!auth.newest(machineEntity(name))) addMachineKey(parts, name, asked.key, context)
-  if (!isJoin && asked.mds > 0) makeFirstFileSystem(parts, context)
+  if (isJoin && requested.mons > 0 && parts.monitorsKey) keyring.set('mon.', parts.monitorsKey)
+  if (!auth.newest(machineEntity(name))) addMachineKey(parts, name, requested.key, context)
+  if (!isJoin && requested.mds > 0) makeFirstFileSystem(parts, context)
   records.set(`machine/${name}`, machine)
   if (!isJoin && !records.get('spread')) records.set('spread', { size: charter.size })
   const admission: JoinReply = {
@@ -183,7 +191,7 @@ function admit(parts: MachineDependencies, before: MachineRecord, asked: JoinReq
     rgws: machine.rgws,
     keyring: codec.format(keyring),
     monHosts: monHostsOf(parts),
-    charter: asked.rgw > 0 ? charter : { ...charter, s3: undefined },
+    charter: requested.rgw > 0 ? charter : { ...charter, s3: undefined },
     certificate,
   }
   return committed('', JSON.stringify(admission))
@@ -194,7 +202,10 @@ export const serverEntities = ({ mdss, rgws }: MachineRecord): string[] => [
   ...rgws.map((id) => `client.rgw.${id}`),
 ]
 
-/** It may look at the cluster, and change or end its own part in it. OSDs and metadata servers let it in, to tell it that it may do nothing. */
+/**
+ * The machine's key can read the cluster state, and update, drain or remove its own machine. Its empty OSD and MDS capabilities let it
+ * connect to those daemons and get a permission error.
+ */
 function addMachineKey(parts: MachineDependencies, name: string, key: string, context: MonContext): void {
   const own = ['update', 'drain', 'rm'].map((verb) => `allow command "machine ${verb}" with name="${name}"`)
   const entity = machineEntity(name)
@@ -202,7 +213,7 @@ function addMachineKey(parts: MachineDependencies, name: string, key: string, co
   run(parts, context, { prefix: 'auth add', entity }, utf8(parts.codec.format(new Map([[entity, entry]]))))
 }
 
-/** Where there has ever been a file system, none is made. */
+/** Creates a file system only if the cluster has never had one. */
 function makeFirstFileSystem(parts: MachineDependencies, context: MonContext): void {
   const { next_fscid } = JSON.parse(run(parts, context, { prefix: 'fs dump', format: 'json' })) as { next_fscid: number }
   if (next_fscid === 1) run(parts, context, { prefix: 'fs volume create', name: 'cephfs' })

@@ -1,4 +1,4 @@
-// The parts of a monitor that the machine service works with. What it changes in several of them is committed as one value, or not at all.
+// The services that the machine service depends on. Its changes to several services are committed atomically, in one Paxos value.
 import { EMPTY_BYTES, errorCodeOf, fromUtf8, hostPort, SepiolaError } from '../../../base/mod.ts'
 import type { AuthService, Entity, KeyringCodec } from '../auth/service.ts'
 import type { MonMapService } from '../cluster/monmap.ts'

@@ -1,4 +1,4 @@
-// `machine ls`: the machines of a cluster, their daemons, and what would stop or be lost without each.
+// `machine ls`: lists the cluster's machines, their daemons, and the impact of losing each machine.
 import { mapOf } from '../commands/args.ts'
 import { answer, table } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
@@ -6,7 +6,7 @@ import type { MachineDependencies } from './dependencies.ts'
 import type { MachineRecord } from './records.ts'
 import type { MachineRow } from './types.ts'
 
-/** Those that the map has. An OSD that the first machine has made since it started is known by its host. */
+/** Returns the machine's OSDs in the map. OSDs that the first machine created since it started are found through its CRUSH host. */
 export function osdsOf({ osdmap: { pending }, records }: MachineDependencies, { name, osds }: MachineRecord): number[] {
   const isOf = (listed: MachineRecord['osds'], id: number): boolean =>
     listed.some((osd) => osd.id === id && osd.uuid === pending.osd(id)?.uuid)
@@ -16,7 +16,7 @@ export function osdsOf({ osdmap: { pending }, records }: MachineDependencies, { 
   return [...osds.map(({ id }) => id).filter((id) => isOf(osds, id)), ...unlisted].sort((a, b) => a - b)
 }
 
-/** Those that the map has. One that the first machine has made since it started is on no record. */
+/** Returns the machine's monitors in the map. A monitor that the first machine created since it started is not in any record. */
 export function monitorsOf({ monmap, records }: MachineDependencies, { uuid, mons }: MachineRecord): string[] {
   const joined = records.machines.flatMap((machine) => (machine.uuid === monmap.map.fsid ? [] : machine.mons))
   const names = monmap.map.mons.map(({ name }) => name ?? '')
@@ -57,6 +57,6 @@ export function listMachines(parts: MachineDependencies, request: CommandRequest
 }
 
 function withoutText({ without_it: { quorum, pgs_stopped, pgs_lost } }: MachineRow): string {
-  const stopped = quorum ? (pgs_stopped > 0 ? [`${pgs_stopped} PGs stop`] : []) : ['no quorum']
-  return [...stopped, ...(pgs_lost > 0 ? [`${pgs_lost} PGs lose their data`] : [])].join(', ') || 'all goes on'
+  const stopped = quorum ? (pgs_stopped > 0 ? [`${pgs_stopped} PGs unavailable`] : []) : ['no quorum']
+  return [...stopped, ...(pgs_lost > 0 ? [`${pgs_lost} PGs lose data`] : [])].join(', ') || 'no outage'
 }

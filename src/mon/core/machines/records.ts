@@ -5,13 +5,13 @@ import type { StoreReader, StoreWrite } from '../common/service.ts'
 import type { DaemonKind, Daemons, SharedSettings } from './types.ts'
 
 export interface MachineRecord extends Daemons {
-  /** Of the first machine, that of the cluster. */
+  /** For the first machine, the cluster's fsid. */
   readonly uuid: string
   readonly name: string
   readonly host: string
-  /** What it may have. */
+  /** The daemon types that the machine may run. */
   readonly kinds: readonly DaemonKind[]
-  /** It has been admitted, and not said yet that it has kept what it was given: then it is forgotten. */
+  /** Set until the machine confirms that it has saved its admission. If it has not confirmed by this time, it is removed. */
   readonly reservedUntilMs?: number | undefined
 }
 export interface TokenRecord {
@@ -23,12 +23,12 @@ interface CharterRecord {
   readonly charter: SharedSettings
   readonly authorityKey?: string | undefined
 }
-/** There from the second machine on. */
+/** Exists once a second machine has joined. */
 interface SpreadRecord {
-  /** The default size of pools as it was born, or as hosts have made it. */
+  /** The default pool size: the initial value, or the value to which it grew as hosts were added. */
   readonly size: number
 }
-/** The last machines that have gone. Removing a monitor ends the reign, and the next leader runs the command again. */
+/** Recently removed machines. Removing a monitor ends the leader's term, and the next leader runs the command again. */
 interface RemovedRecord {
   readonly names: readonly string[]
 }
@@ -41,10 +41,10 @@ const FORMAT = 1
 export class Records {
   #committed = new Map<string, object>()
   #version = 0
-  /** undefined: removed. */
+  /** An undefined value marks a removal. */
   readonly #pending = new Map<string, object | undefined>()
 
-  /** As it will be once what is pending is committed. */
+  /** Returns the value as it will be once pending changes are committed. */
   get<K extends keyof Values>(key: K): Values[K] | undefined {
     return (this.#pending.has(key) ? this.#pending.get(key) : this.#committed.get(key)) as Values[K] | undefined
   }

@@ -1,4 +1,4 @@
-// `machine drain` and `machine rm`: data leaves a machine, and the machine leaves the cluster with its OSDs, monitors and keys.
+// `machine drain` and `machine rm`. They move data off a machine, and remove it from the cluster with its OSDs, monitors and keys.
 import { machineEntity, SepiolaError } from '../../../base/mod.ts'
 import { removeItem } from '../../../maps/mod.ts'
 import { isConfirmed, mapOf, missing, text } from '../commands/args.ts'
@@ -12,14 +12,18 @@ import { spreadReplicas } from './replica-placement.ts'
 
 const REMOVED_KEPT = 16
 
-/** @throws SepiolaError ENOENT, EBUSY (the cluster would be none without it). */
+/** @throws SepiolaError ENOENT, or EBUSY if the machine runs all of the monitors. */
 function removableMachine(parts: MachineDependencies, request: CommandRequest): MachineRecord {
   const name = text(request, 'name')
   mapOf(parts.osdmap)
   const machine = parts.records.get(`machine/${name}`)
-  if (!machine) throw missing(`there is no machine ${name}: the cluster has ${parts.records.machines.map((one) => one.name).join(', ')}`)
+  if (!machine)
+    throw missing(`machine ${name} does not exist; the cluster's machines are ${parts.records.machines.map((one) => one.name).join(', ')}`)
   if (monitorsOf(parts, machine).length === parts.monmap.map.mons.length)
-    throw new SepiolaError('EBUSY', `${name} has all monitors of the cluster: 'sepiola join --mons 1' adds one on another machine`)
+    throw new SepiolaError(
+      'EBUSY',
+      `${name} runs all of the cluster's monitors; first add a monitor on another machine with 'sepiola join --mons 1'`,
+    )
   return machine
 }
 
@@ -31,12 +35,15 @@ export function drain(parts: MachineDependencies, request: CommandRequest, conte
   const left = pending.osds.filter(({ id, weight }) => weight > 0 && isPlaced(id) && !own.includes(id)).length
   const pool = own.length > 0 ? pending.pools.find(({ size }) => size > left) : undefined
   if (pool) {
-    const way = `add OSDs on other machines first, or lower its size`
-    throw new SepiolaError('EBUSY', `pool '${pool.name}' needs ${pool.size} OSDs, and without ${machine.name} there are ${left}: ${way}`)
+    const way = `add OSDs on other machines first, or reduce the pool's size`
+    throw new SepiolaError(
+      'EBUSY',
+      `cannot drain ${machine.name}: pool '${pool.name}' needs ${pool.size} OSDs, but only ${left} would remain; ${way}`,
+    )
   }
   for (const id of own) run(parts, context, { prefix: 'osd crush reweight', name: `osd.${id}`, weight: '0' })
   spreadReplicas(parts, context)
-  return committed(`data leaves ${machine.name}; 'machine rm ${machine.name}' refuses until it has`)
+  return committed(`draining ${machine.name}; run 'machine rm ${machine.name}' once its data has moved`)
 }
 
 export function remove(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
@@ -48,20 +55,25 @@ export function remove(parts: MachineDependencies, request: CommandRequest, cont
   const { pending } = parts.osdmap
   const osds = osdsOf(parts, machine)
   const running = osds.find((id) => pending.osd(id)?.up)
-  if (running !== undefined) throw new SepiolaError('EBUSY', `osd.${running} of ${name} is up: run 'sepiola leave' there, or stop it first`)
+  if (running !== undefined)
+    throw new SepiolaError(
+      'EBUSY',
+      `cannot remove ${name}: osd.${running} is still up; run 'sepiola leave' on that machine, or stop the machine first`,
+    )
   const used = osds.filter((id) => pending.osd(id)?.upFrom !== 0)
   if (used.length > 0 && !isConfirmed(request)) {
     try {
       run(parts, context, { prefix: 'osd safe-to-destroy', ids: used })
     } catch (cause) {
-      const way = `'machine drain ${name}' moves it; --yes-i-really-mean-it gives up what no other machine has`
-      throw new SepiolaError('EBUSY', `${name} may hold data that is still needed: ${way}`, { cause })
+      const way = `move the data with 'machine drain ${name}', or pass --yes-i-really-mean-it to discard data that has no other replica`
+      throw new SepiolaError('EBUSY', `${name} may store data that is still needed; ${way}`, { cause })
     }
   }
-  // The quorum changes by one monitor at a time.
+  // Only one monitor can be removed at a time.
   const [monitor, ...more] = monitorsOf(parts, machine)
   if (monitor !== undefined) run(parts, context, { prefix: 'mon remove', name: monitor })
-  if (more.length > 0) return committed(`removed mon.${monitor}; ${name} has ${more.length} more: run this again`, 'again')
+  if (more.length > 0)
+    return committed(`removed mon.${monitor}; ${name} has ${more.length} more monitor(s), so run this command again`, 'again')
   forgetMachine(parts, machine, context)
   records.set('removed', { names: [...removed, name].slice(-REMOVED_KEPT) })
   spreadReplicas(parts, context)
@@ -81,7 +93,7 @@ function forgetMachine(parts: MachineDependencies, machine: MachineRecord, conte
   context.clog('info', `machine ${machine.name} is no longer part of the cluster`)
 }
 
-/** Those whose join did not end. One that has been heard of in any other way stays. */
+/** Removes machines whose join never completed. A machine is kept if it has a monitor in the map or one of its OSDs has booted. */
 export function forgetUnconfirmed(parts: MachineDependencies, context: MonContext): void {
   for (const machine of parts.records.machines) {
     if (machine.reservedUntilMs === undefined || machine.reservedUntilMs > context.nowMs) continue

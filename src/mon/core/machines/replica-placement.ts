@@ -1,32 +1,35 @@
-// Spreads copies over hosts as these come and go, in a cluster that was born keeping them apart by OSD alone.
+// Automatic replica placement. As hosts join and leave a cluster whose failure domain was initially the OSD, its rules are updated:
 //
-//   one host                   every copy on an OSD of its own
-//   fewer hosts than copies    as few copies on one host as the OSDs allow, and never all: 2 + 1
-//   as many hosts as copies    every copy on a host of its own
+//   one host                         each replica on a different OSD
+//   fewer hosts than replicas        as few replicas per host as the OSDs allow, and never all on one host (2 + 1)
+//   at least one host per replica    each replica on a different host
 //
-// A rule does that for one size. The first rule follows the default size; a pool of that rule whose size needs other steps gets a rule named after
-// them. Rules of other names, and the first one once somebody has given it other steps, are left alone.
+// A rule does this for one pool size. The first rule is for the default size. A pool on that rule whose size needs different steps gets a
+// rule named after its size. Other rules are never changed, and neither is the first rule once an administrator has edited it.
 import { addSimpleRule, type CrushMap, PoolType, type Rule, RuleOp, removeRule } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import { type MachineDependencies, run } from './dependencies.ts'
 
 type Steps = Rule['steps']
 interface Host {
-  /** Those with a weight. */
+  /** The number of OSDs with a non-zero weight. */
   readonly osds: number
   readonly weight: number
 }
 
 const FIRST_RULE = 0
 const FOR_SIZE = 'replicated_rule_size_'
-/** Pools of a cluster that was born with fewer OSDs grow to this. */
+/** The size to which pools grow in a cluster that was created with fewer OSDs. */
 const USUAL_SIZE = 3
 const USUAL_TRIES = 50
 const TRIES_MAX = 3200
 
 const step = (op: number, arg1 = 0, arg2 = 0): Steps[number] => ({ op, arg1, arg2 })
 
-/** CRUSH draws hosts by their weights until it has enough: the lightest that is needed must be missed in less than one PG of a million. */
+/**
+ * CRUSH draws hosts by weight until it has enough. Allows enough tries that fewer than one PG in a million misses the lightest required
+ * host.
+ */
 function triesFor(hosts: readonly Host[], needed: number): Steps {
   const weights = hosts.map(({ weight }) => weight).sort((a, b) => b - a)
   const sum = (some: readonly number[]): number => some.reduce((total, weight) => total + weight, 0)
@@ -49,7 +52,7 @@ function stepsFor(size: number, hosts: readonly Host[], root: number, hostType: 
   return rule(step(RuleOp.chooseFirstn))
 }
 
-/** Whether `stepsFor` could have made them. */
+/** Returns true if `stepsFor` could have generated these steps. */
 function isOwn(steps: Steps, root: number, hostType: number): boolean {
   const text = steps.flatMap(({ op, arg1, arg2 }) => (op === RuleOp.setChooseTries ? [] : `${op} ${arg1} ${arg2}`)).join()
   const { take, chooseFirstn: choose, chooseleafFirstn: leaf, emit } = RuleOp
@@ -58,7 +61,7 @@ function isOwn(steps: Steps, root: number, hostType: number): boolean {
   return choices.some((choice) => text === `${take} ${root} 0,${choice},${emit} 0 0`)
 }
 
-/** undefined: an OSD stands in no host. */
+/** Returns undefined if an OSD is not inside a host bucket. */
 function hostsUnder(crush: CrushMap, root: number, hostType: number): Host[] | undefined {
   const hosts: Host[] = []
   const todo = [root]
@@ -71,7 +74,7 @@ function hostsUnder(crush: CrushMap, root: number, hostType: number): Host[] | u
   return hosts
 }
 
-/** On the leader; changes what is pending where it is not as it should be. */
+/** Leader only. Updates rules and pool sizes in the pending map to match the current hosts. */
 export function spreadReplicas(parts: MachineDependencies, context: MonContext): void {
   const { records, osdmap } = parts
   const [spread, charter] = [records.get('spread'), records.get('charter')?.charter]
@@ -92,7 +95,7 @@ export function spreadReplicas(parts: MachineDependencies, context: MonContext):
       if (size === defaultSize) run(parts, context, { prefix: 'osd pool set', pool: name, var: 'size', val: grown })
     run(parts, context, { prefix: 'config set', who: 'global', name: 'osd_pool_default_size', value: String(grown) })
     records.set('spread', { size: grown })
-    context.clog('info', `pools have ${grown} copies now that ${hosts.length} hosts have OSDs`)
+    context.clog('info', `increased the default pool size to ${grown} because ${hosts.length} hosts now have OSDs`)
     defaultSize = grown
   }
 
@@ -104,14 +107,14 @@ export function spreadReplicas(parts: MachineDependencies, context: MonContext):
     })
     context.clog(
       'info',
-      `rule ${pending.crush.ruleNames.get(rule)} now spreads copies over ${hosts.length} host${hosts.length === 1 ? '' : 's'}`,
+      `rule ${pending.crush.ruleNames.get(rule)} now spreads replicas across ${hosts.length} host${hosts.length === 1 ? '' : 's'}`,
     )
   }
   const usual = stepsFor(defaultSize, hosts, root, hostType)
   give(FIRST_RULE, usual)
   for (const { id, size, crushRule } of pools()) {
     const steps = stepsFor(size, hosts, root, hostType)
-    // More tries than it needs change nothing for it.
+    // A smaller pool can use the first rule, because extra tries do not change its placement.
     const fitsFirst = size === 1 || same(steps, usual) || (size < defaultSize && defaultSize <= hosts.length)
     const name = `${FOR_SIZE}${size}`
     if (!fitsFirst && pending.crush.ruleId(name) === undefined)

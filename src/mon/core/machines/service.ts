@@ -1,4 +1,4 @@
-// The machine service: which machines run the cluster's daemons, the tokens that let more of them in, and copies kept apart by host.
+// The machine service. Tracks the machines that run the cluster's daemons, manages join tokens, and spreads replicas across hosts.
 import type { Command, CommandRequest, CommandResult, MonContext, MonService } from '../common/service.ts'
 import { announce, join, update } from './admission.ts'
 import type { MachineDependencies } from './dependencies.ts'
@@ -9,7 +9,7 @@ import { spreadReplicas } from './replica-placement.ts'
 import { createToken, expireTokens, listTokens, revokeToken } from './tokens.ts'
 
 export interface MachineService extends MonService {
-  /** How many machines there are beside the first. */
+  /** The number of machines, not counting the first. */
   readonly joined: number
 }
 
@@ -29,21 +29,21 @@ export function createMachineService(others: Omit<MachineDependencies, 'records'
       return records.machines.filter(({ uuid }) => uuid !== parts.monmap.map.fsid).length
     },
     commands: [
-      command('ls', 'r', [], 'list the machines, their daemons, and what would stop without each', listMachines),
-      command('drain', 'rw', ['name'], 'move all data away from a machine', drain),
-      command('rm', 'rw', ['name', 'sure?'], 'remove a machine that is gone for good, with its OSDs, monitors and keys', remove),
+      command('ls', 'r', [], 'list the machines, their daemons, and the impact of losing each machine', listMachines),
+      command('drain', 'rw', ['name'], 'move all data off a machine', drain),
+      command('rm', 'rw', ['name', 'sure?'], 'permanently remove a machine with its OSDs, monitors and keys', remove),
       command(
         'token create',
         'rw',
         ['ttl?', 'kinds?'],
-        "make a token for 'sepiola join', good for 24h unless TTL says otherwise",
+        "create a token for 'sepiola join' that is valid for <ttl> (default 24h)",
         createToken,
       ),
-      command('token ls', 'r', [], 'list the tokens that are good', listTokens),
-      command('token rm', 'rw', ['id'], 'revoke a token', revokeToken),
-      command('announce', 'rw', [], "sent by 'sepiola up': what all machines have in common", announce),
-      command('join', 'rw', [], "sent by 'sepiola join': admit a machine", join),
-      command('update', 'rw', ['name'], 'sent by a machine that has joined, at each start: the daemons that it has', update),
+      command('token ls', 'r', [], 'list the valid join tokens', listTokens),
+      command('token rm', 'rw', ['id'], 'revoke a join token', revokeToken),
+      command('announce', 'rw', [], "internal, used by 'sepiola up': publish the settings that all machines share", announce),
+      command('join', 'rw', [], "internal, used by 'sepiola join': admit a machine", join),
+      command('update', 'rw', ['name'], 'internal, used by a joined machine at startup: update its list of daemons', update),
     ],
     refresh: (store) => records.refresh(store),
     onDeposed: () => records.dropPending(),

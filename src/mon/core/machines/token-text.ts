@@ -1,21 +1,24 @@
-// A join token as text: `sepiola1-` and, in base64url, what proto/FORMATS.md lists. It ends with a checksum, so that a mistyped one is told from a refused one.
+// The text form of a join token: `sepiola1-` followed by the fields listed in proto/FORMATS.md, in base64url. A trailing checksum
+// distinguishes a mistyped token from a rejected one.
 import { hash } from 'node:crypto'
 import { SepiolaError } from '../../../base/mod.ts'
 
+/** The contents of a join token. */
 export interface Token {
-  /** In hex, as are `cluster` and `pin`. */
+  /** The token's id. `id`, `cluster` and `pin` are in hex. */
   readonly id: string
   readonly key: Uint8Array
   readonly expiresMs: number
-  /** The beginning of its fsid. */
+  /** A prefix of the cluster's fsid. */
   readonly cluster: string
-  /** The SHA-256 of the authority's certificate; undefined: the cluster speaks plain TCP. */
+  /** The SHA-256 of the CA certificate, or undefined if the cluster does not use TLS. */
   readonly pin: string | undefined
   readonly monHosts: readonly string[]
 }
 
 const TOKEN_PREFIX = 'sepiola1-'
 const SUM_BYTES = 4
+/** Returns the entity as which the holder of a join token authenticates. */
 export const tokenEntity = (id: string): string => `client.join.${id}`
 
 const sumOf = (bytes: Uint8Array): Buffer => hash('sha256', bytes, 'buffer').subarray(0, SUM_BYTES)
@@ -28,16 +31,19 @@ export function formatToken({ id, key, expiresMs, cluster, pin = '', monHosts }:
   return TOKEN_PREFIX + Buffer.concat([body, sumOf(body)]).toString('base64url')
 }
 
-/** Line breaks and spaces, which a terminal or a mail has put in, do not count. @throws SepiolaError EINVAL. */
+/**
+ * Parses a join token. Whitespace is ignored, because a terminal or an email may have inserted it.
+ * @throws SepiolaError EINVAL if the token is malformed.
+ */
 export function parseToken(given: string): Token {
   const text = given.replace(/\s/g, '')
   if (!text.startsWith(TOKEN_PREFIX)) {
-    const why = /^sepiola\d+-/.test(text) ? 'is of a newer version of Sepiola' : `does not begin with '${TOKEN_PREFIX}'`
-    throw new SepiolaError('EINVAL', `the token ${why}: 'sepiola machine token create' on a machine of the cluster makes one`)
+    const why = /^sepiola\d+-/.test(text) ? 'was created by a newer version of Sepiola' : `does not begin with '${TOKEN_PREFIX}'`
+    throw new SepiolaError('EINVAL', `the token ${why}; to create a token, run 'sepiola machine token create' on a machine in the cluster`)
   }
   const bytes = Buffer.from(text.slice(TOKEN_PREFIX.length), 'base64url')
   const body = bytes.subarray(0, -SUM_BYTES)
-  const mistyped = new SepiolaError('EINVAL', 'the token is mistyped or cut short: copy it again, whole')
+  const mistyped = new SepiolaError('EINVAL', 'the token is mistyped or truncated; copy the whole token again')
   if (TOKEN_PREFIX + bytes.toString('base64url') !== text || !sumOf(body).equals(bytes.subarray(-SUM_BYTES))) throw mistyped
   let at = 0
   const field = (): Buffer => {

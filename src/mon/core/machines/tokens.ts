@@ -1,4 +1,4 @@
-// `machine token ...`: keys that may run `machine join` and nothing else, until they expire or are revoked.
+// `machine token ...`: join tokens. A token is a key that can only run `machine join`, until it expires or is revoked.
 import { SepiolaError, stamp, utf8 } from '../../../base/mod.ts'
 import { invalid, missing, text } from '../commands/args.ts'
 import { answer, committed, durationMs, table, textArg } from '../common/command-output.ts'
@@ -15,7 +15,7 @@ const CAPS = { mon: 'allow command "machine join"' }
 function kindsArg(request: CommandRequest): readonly DaemonKind[] {
   const words = textArg(request, 'kinds')?.split(',') ?? DAEMON_KINDS
   const wrong = words.find((word) => !DAEMON_KINDS.some((kind) => kind === word))
-  if (wrong !== undefined) throw invalid(`'${wrong}' is no kind of daemon: name some of ${DAEMON_KINDS.join(',')}`)
+  if (wrong !== undefined) throw invalid(`invalid daemon type '${wrong}': expected one or more of ${DAEMON_KINDS.join(',')}`)
   return DAEMON_KINDS.filter((kind) => words.includes(kind))
 }
 
@@ -23,10 +23,11 @@ export function createToken(parts: MachineDependencies, request: CommandRequest,
   const { records, codec } = parts
   const ttl = textArg(request, 'ttl') ?? '24h'
   const lifeMs = durationMs(ttl)
-  if (!lifeMs || lifeMs > LIFETIME_MS_MAX) throw invalid(`a token lives for a time such as 10m or 2h, 366d at most, not '${ttl}'`)
+  if (!lifeMs || lifeMs > LIFETIME_MS_MAX)
+    throw invalid(`invalid token lifetime '${ttl}': expected a duration such as 10m or 2h, up to 366d`)
   const kinds = kindsArg(request)
   if (records.tokens.length >= TOKENS_MAX)
-    throw new SepiolaError('ENOSPC', `there are ${TOKENS_MAX} tokens: 'machine token rm' revokes one`)
+    throw new SepiolaError('ENOSPC', `the limit of ${TOKENS_MAX} tokens has been reached; revoke one with 'machine token rm'`)
   const id = Buffer.from(context.randomBytes(4)).toString('hex')
   const key = context.randomBytes(KEY_BYTES)
   const expiresMs = Math.ceil((context.nowMs + lifeMs) / 1000) * 1000
@@ -36,7 +37,7 @@ export function createToken(parts: MachineDependencies, request: CommandRequest,
   const pin = records.get('charter')?.charter.tls?.pin
   const token = formatToken({ id, key, expiresMs, cluster: context.fsid.slice(0, 8), pin, monHosts: monHostsOf(parts) })
   const { out } = answer(request, { id, token, expires: stamp(expiresMs), kinds }, token)
-  return committed(`token ${id} is good until ${stamp(expiresMs)}: sepiola join --token TOKEN`, out)
+  return committed(`token ${id} is valid until ${stamp(expiresMs)}; on the new machine, run: sepiola join --token TOKEN`, out)
 }
 
 export function listTokens({ records }: MachineDependencies, request: CommandRequest): CommandResult {
@@ -57,16 +58,16 @@ function forgetToken(parts: MachineDependencies, id: string, context: MonContext
 export function revokeToken(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
   const word = text(request, 'id')
   const id = word.startsWith('sepiola') ? parseToken(word).id : word
-  if (!parts.records.get(`token/${id}`)) throw missing(`there is no token ${id}: 'machine token ls' lists those that are good`)
+  if (!parts.records.get(`token/${id}`)) throw missing(`token ${id} does not exist; list the valid tokens with 'machine token ls'`)
   forgetToken(parts, id, context)
-  return committed(`revoked token ${id}; machines that have joined with it stay`)
+  return committed(`revoked token ${id}; machines that have already joined with it are not affected`)
 }
 
 export function expireTokens(parts: MachineDependencies, context: MonContext): void {
   for (const { id, expiresMs } of parts.records.tokens) if (expiresMs <= context.nowMs) forgetToken(parts, id, context)
 }
 
-/** The daemons that whoever asks may bring. @throws SepiolaError EACCES for a token that is no longer good. */
+/** Returns the daemon types that the caller may add. @throws SepiolaError EACCES if its token has expired or been revoked. */
 export function kindsOf({ records }: MachineDependencies, who: string, { nowMs }: MonContext): readonly DaemonKind[] {
   if (!who.startsWith(tokenEntity(''))) return DAEMON_KINDS
   const token = records.get(`token/${who.slice(tokenEntity('').length)}`)

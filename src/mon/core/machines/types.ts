@@ -1,33 +1,33 @@
-// The contract between the monitors and the machines that run a cluster's daemons: what a machine asks for, and what it is given. All of it is JSON.
+// The JSON requests and replies between the monitors and the machines that run a cluster's daemons.
 
 export const DAEMON_KINDS = ['mon', 'osd', 'mds', 'rgw'] as const
 export type DaemonKind = (typeof DAEMON_KINDS)[number]
 
-/** A host of the CRUSH map, and the beginning of its daemons' names. */
+/** A machine's name is also its CRUSH host and the prefix of its daemons' ids. */
 export const isMachineName = (name: string): boolean => /^[A-Za-z0-9][A-Za-z0-9_-]{0,47}$/.test(name)
 
-/** What all machines of a cluster have in common. The first one says it at each start. */
+/** The settings that all machines of a cluster share. The first machine announces them at each start. */
 export interface SharedSettings {
   readonly store: 'block' | 'memory'
   readonly size: number
-  /** Nobody has asked for so few copies: there are more as hosts come. */
+  /** True if the size was not set explicitly, so that it grows as hosts are added. */
   readonly sizeGrows?: boolean | undefined
   readonly options: Readonly<Record<string, string | number | boolean>>
-  /** What gateways start with, keys among it: for machines that have one. */
+  /** The gateway settings, including keys. Sent only to machines that run a gateway. */
   readonly s3?: object | undefined
-  /** Absent: it speaks plain TCP. */
+  /** Absent if the cluster does not use TLS. */
   readonly tls?: SharedTlsSettings | undefined
 }
 export interface SharedTlsSettings {
   /** PEM. */
   readonly ca: string
-  /** The SHA-256 of the certificate in `ca` that the monitors' certificates lead to, in hex. */
+  /** The SHA-256, in hex, of the certificate in `ca` that the monitors' certificates chain to. */
   readonly pin: string
-  /** Names that every machine's certificate has beside its own. */
+  /** Names that every machine's certificate includes in addition to its own. */
   readonly names: readonly string[]
 }
 
-/** Daemons of a machine by their ids. */
+/** The ids of a machine's daemons. */
 export interface Daemons {
   readonly mons: readonly string[]
   readonly osds: readonly { readonly id: number; readonly uuid: string }[]
@@ -35,36 +35,36 @@ export interface Daemons {
   readonly rgws: readonly string[]
 }
 
-/** `machine announce`: the machine that the cluster was made on. */
+/** The input of `machine announce`, sent by the machine on which the cluster was created. */
 export interface Announcement extends Daemons {
   readonly name: string
   readonly host: string
   readonly charter: SharedSettings
-  /** PEM; absent: the monitors cannot sign. */
+  /** The CA's private key in PEM. Without it the monitors cannot sign certificates. */
   readonly authorityKey?: string | undefined
 }
 
-/** `machine join` and `machine update`: all that the machine is to have. Asked for again, it is the same. */
+/** The input of `machine join` and `machine update`: the machine's complete set of daemons. The request is idempotent. */
 export interface JoinRequest {
-  /** Chosen by the machine, as its key is (base64): both are on its disk before the monitors hear of them. */
+  /** The machine generates its uuid and its base64 key, and saves both to disk before it sends them to the monitors. */
   readonly uuid: string
   readonly key: string
   readonly name: string
-  /** A name that is taken is refused; otherwise it gets a number. */
+  /** If true, a name that is in use is rejected. Otherwise a number is appended to it. */
   readonly insists?: boolean | undefined
   readonly host: string
   readonly mons: number
-  /** By their uuids. */
+  /** The OSDs' UUIDs. */
   readonly osds: readonly string[]
   readonly mds: number
   readonly rgw: number
-  /** To be certified, PEM. */
+  /** The PEM public key for which the monitors should issue a certificate. */
   readonly publicKey?: string | undefined
 }
 export interface JoinReply extends Daemons {
   readonly fsid: string
   readonly name: string
-  /** With the keys of its daemons; that of the monitors only where `machine join` asks for one. */
+  /** The keys of the machine's daemons. Includes the monitors' key only if `machine join` requests a monitor. */
   readonly keyring: string
   readonly monHosts: readonly string[]
   readonly charter: SharedSettings
@@ -72,7 +72,7 @@ export interface JoinReply extends Daemons {
   readonly certificate?: string | undefined
 }
 
-/** Signs with the cluster's authority; all is PEM. @throws SepiolaError EINVAL for a key that is none. */
+/** Issues a certificate signed by the cluster's CA. Keys and certificates are PEM. @throws SepiolaError EINVAL for an invalid key. */
 export type Certify = (authority: { readonly ca: string; readonly key: string }, publicKey: string, hosts: readonly string[]) => string
 
 /** A row of `machine ls`. */
@@ -80,8 +80,8 @@ export interface MachineRow {
   readonly name: string
   readonly address: string
   readonly daemons: readonly string[]
-  /** Of its monitors and OSDs, those that are out of the quorum or down. */
+  /** The machine's monitors that are out of quorum and its OSDs that are down. */
   readonly down: readonly string[]
-  /** With the others as they are now. */
+  /** The impact of losing this machine, given the current state of the others. */
   readonly without_it: { readonly quorum: boolean; readonly pgs_stopped: number; readonly pgs_lost: number }
 }

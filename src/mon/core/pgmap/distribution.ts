@@ -1,4 +1,4 @@
-// The spread of PGs over the OSDs that are up and in, and its change by another map: `ceph osd utilization` and the forecast of
+// The distribution of PGs across the OSDs that are up and in, and how another map would change it. Used by `ceph osd utilization` and
 // `reweight-by-utilization`.
 import type { OSDMap } from '../../../maps/mod.ts'
 
@@ -19,7 +19,7 @@ function distributionOf(map: OSDMap, pools: readonly number[]): Distribution {
   return { pgs, avg, deviation }
 }
 
-/** Copies that the new map puts on an OSD that has none of the PG now, and copies in all. */
+/** Counts the PG replicas that the new map moves to a different OSD, and the total number of replicas. */
 function moves(map: OSDMap, next: OSDMap, pools: readonly number[]): { moved: number; total: number } {
   let [moved, total] = [0, 0]
   for (const pool of pools) {
@@ -32,10 +32,10 @@ function moves(map: OSDMap, next: OSDMap, pools: readonly number[]): { moved: nu
   return { moved, total }
 }
 
-/** As the C++ streams of ceph print a number. */
+/** Formats a number like a C++ stream, as Ceph does. */
 const short = (n: number): string => String(Number(n.toPrecision(6)))
 
-/** @param next what to compare with. @param pools all when left out. */
+/** @param next A map to compare with. @param pools Defaults to all pools. */
 export function pgDistribution(
   map: OSDMap,
   next?: OSDMap,

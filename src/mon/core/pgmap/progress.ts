@@ -1,9 +1,9 @@
-// Progress of data that has to move (`ceph progress`): an event for every OSD that was marked in or out, with what is left of the PGs that it moved; and
-// one for the cluster when it recovers for another reason. In the memory of every monitor, from the PGs' reports.
+// Progress events for data movement (`ceph progress`). Each OSD that is marked in or out gets an event that tracks the PGs it moved.
+// Recovery for any other reason gets one global event. Every monitor computes the events in memory from the PG reports.
 import { type OSDMap, pgKey } from '../../../maps/mod.ts'
 import { ageText } from '../common/text.ts'
 
-/** What progress asks of a PG. */
+/** The PG fields that progress tracking needs. */
 export interface ProgressView {
   readonly pg: { readonly pool: number; readonly seed: number }
   readonly states: ReadonlySet<string>
@@ -17,7 +17,7 @@ export interface ProgressEvent {
   /** 0..1. */
   readonly progress: number
   readonly elapsedMs: number
-  /** By the pace so far; undefined: nothing has moved yet. */
+  /** Estimated from the rate so far. Undefined if nothing has moved yet. */
   readonly remainingMs: number | undefined
 }
 
@@ -25,10 +25,10 @@ interface TrackedEvent {
   readonly id: string
   readonly message: string
   readonly epoch: number
-  /** Keys of the PGs that move; undefined: all. */
+  /** The keys of the moving PGs, or undefined for all PGs. */
   readonly pgs: ReadonlySet<number> | undefined
   startedMs: number | undefined
-  /** Copies to bring, as many as there ever were. */
+  /** The peak number of object replicas to move. */
   total: number
   left: number
 }
@@ -39,7 +39,9 @@ const GLOBAL = 'global-recovery'
 
 export class Progress {
   #events: TrackedEvent[] = []
-  /** Maps in which OSDs came in or went out. Which PGs that moves is worked out when somebody looks: right now clients wait for the map. */
+  /**
+   * Map changes that marked OSDs in or out. The affected PGs are computed lazily, because clients are waiting for the map at commit time.
+   */
   #changes: { readonly before: OSDMap; readonly map: OSDMap }[] = []
   #nowMs = 0
 
@@ -51,11 +53,11 @@ export class Progress {
   #follow(): void {
     for (const { before, map } of this.#changes.splice(0)) this.#begin(before, map)
   }
-  /** OSDs that came in or went out, and the PGs that this moves. */
+  /** Starts an event for each OSD that was marked in or out. */
   #begin(before: OSDMap, map: OSDMap): void {
     let pgs: Set<number> | undefined
     for (const id of osdsMarkedInOrOut(before, map)) {
-      // In and out again, or the other way round: what moves now is the new event's.
+      // If the OSD is marked back in or out, the new event replaces the old one.
       this.#events = this.#events.filter((event) => !event.id.endsWith(`osd.${id}`))
       pgs ??= movedPgs(before, map)
       if (pgs.size === 0) continue
@@ -80,14 +82,14 @@ export class Progress {
     for (const event of this.#events) event.startedMs ??= nowMs
     this.#events = this.#events.filter((event) => this.#measure(event, views, working.length > 0))
   }
-  /** False: it is over. */
+  /** Updates an event. Returns false if it is complete. */
   #measure(event: TrackedEvent, views: readonly ProgressView[], working: boolean): boolean {
     let left = 0
     let open = false
     for (const { pg, states, report } of views) {
       if (event.pgs && !event.pgs.has(pgKey(pg.pool, pg.seed))) continue
       if (!report || report.reportedEpoch < event.epoch) {
-        // It has not told yet what it lacks: a copy, as far as one can know.
+        // The PG has not reported for this epoch yet. Assume that one replica of each object must move.
         open = true
         left += report?.objects ?? 0
         continue
@@ -127,14 +129,14 @@ function movedPgs(before: OSDMap, map: OSDMap): Set<number> {
 }
 
 const BAR_CHARS = 28
-/** Ceph's two lines: what, for how long; a bar, and how long yet. */
+/** Returns Ceph's two lines: the message with the elapsed time, and a progress bar with the remaining time. */
 export function progressLines({ message, progress, elapsedMs, remainingMs }: ProgressEvent): [string, string] {
   const done = Math.max(0, Math.min(BAR_CHARS, Math.floor(progress * BAR_CHARS)))
   const bar = `[${'='.repeat(done)}${'.'.repeat(BAR_CHARS - done)}]`
   const rest = remainingMs === undefined ? '' : ` (remaining: ${ageText(remainingMs)})`
   return [`${message} (${ageText(elapsedMs)})`, `  ${bar}${rest}`]
 }
-/** As Ceph's status has it, by event id. */
+/** Returns the events by id, as in Ceph's status output. */
 export const progressJson = (events: readonly ProgressEvent[]): object =>
   Object.fromEntries(
     events.map((event) => [event.id, { message: progressLines(event).join('\n    '), progress: event.progress, add_to_ceph_s: true }]),

@@ -1,5 +1,6 @@
-// The PGMap: PGs and disks as OSDs report them, in the memory of every monitor: the latest report of each PG, sums, rates and the states that follow
-// when a report is older than the map. Nothing here is stored; a monitor that joins gets it from the others (exportMemory).
+// The PGMap: the PG and disk statistics that OSDs report. Every monitor keeps the latest report of each PG in memory, and derives sums,
+// rates and the states of PGs whose reports are older than the map. Nothing is stored. A joining monitor gets the data through
+// exportMemory.
 import { pb } from '../../../../proto/mod.ts'
 import { type Intervals, isIntervals, type PgId, pgIdString } from '../../../base/mod.ts'
 import { type OSDMap, pgKey, pgOfKey, type UpActing } from '../../../maps/mod.ts'
@@ -8,7 +9,10 @@ import { Progress } from './progress.ts'
 
 export type PgReport = ReturnType<typeof pb.PgStat.decode>
 export type OsdReport = ReturnType<typeof pb.OsdStat.decode>
-/** An OSD's latency by Ceph's names. What is queued can be read at once: as with BlueStore, a transaction is applied when it is committed. */
+/**
+ * Returns an OSD's latency with Ceph's field names. Queued writes are readable immediately, so apply latency equals commit latency, as in
+ * BlueStore.
+ */
 export function perfJson({ commitLatencyUs: us }: OsdReport) {
   const [ms, ns] = [Math.round(us / 1000), us * 1000]
   return { commit_latency_ms: ms, apply_latency_ms: ms, commit_latency_ns: ns, apply_latency_ns: ns }
@@ -16,11 +20,11 @@ export function perfJson({ commitLatencyUs: us }: OsdReport) {
 
 const PGS_PER_REPORT_MAX = 65_536
 const STATES_MAX = 16
-/** Reports of pools that this monitor's map does not have yet may run ahead of it by so many pools. */
+/** Reports are accepted for pool ids up to this far beyond the highest id in this monitor's map. */
 const POOLS_AHEAD_MAX = 1000
 const RATE_SAMPLES_MAX = 11
 
-/** Counters that only grow. */
+/** Monotonic counters. */
 const counters = ['reads', 'readBytes', 'writes', 'writeBytes', 'recovered', 'recoveredBytes', 'recoveredKeys'] as const
 export type Io = Record<(typeof counters)[number], number>
 const noIo = (): Io => ({ reads: 0, readBytes: 0, writes: 0, writeBytes: 0, recovered: 0, recoveredBytes: 0, recoveredKeys: 0 })
@@ -28,11 +32,11 @@ const noIo = (): Io => ({ reads: 0, readBytes: 0, writes: 0, writeBytes: 0, reco
 export interface PgView {
   readonly pg: PgId
   readonly id: string
-  /** Ceph's words, in Ceph's order, joined by +. */
+  /** The states in Ceph's order, joined by +. */
   readonly state: string
   readonly states: ReadonlySet<string>
   readonly placed: UpActing
-  /** undefined: nothing is known of it. */
+  /** Undefined if the PG has not been reported. */
   readonly report: PgReport | undefined
   readonly sinceMs: number
 }
@@ -99,13 +103,13 @@ export class PgMapService implements MonService {
   readonly #pgs = new Map<number, PgReport>()
   readonly #osds = new Map<number, OsdReport>()
   #map: OSDMap | undefined
-  /** Grows with every report. */
+  /** Increases with every report. */
   #version = 0
   readonly #io = new Map<number, Io>() // by pool
   #samples: { atMs: number; io: Map<number, Io> }[] = []
   #views: { map: OSDMap; version: number; views: readonly PgView[] } | undefined
 
-  /** How far data that moves has come. */
+  /** The progress of data movement. */
   readonly progress = new Progress()
 
   get version(): number {
@@ -119,7 +123,7 @@ export class PgMapService implements MonService {
   takePending(): [] {
     return []
   }
-  /** A newer OSDMap: what it no longer has is forgotten. */
+  /** Switches to a newer OSDMap, and drops the reports of PGs and OSDs that it no longer has. */
   follow(map: OSDMap): void {
     const before = this.#map
     this.progress.mapChanged(before, map)
@@ -164,7 +168,7 @@ export class PgMapService implements MonService {
   }
 
   exportMemory(): Uint8Array {
-    // In a PgStats of its own: several OSDs' disks ride as reports without PGs.
+    // A PgStats holds only one OSD's disk statistics, so each OSD gets its own message without PGs.
     const parts = [
       pb.PgStats.encode({ pgs: [...this.#pgs.values()] }),
       ...[...this.#osds.values()].map((osdStat) => pb.PgStats.encode({ osd: osdStat.osd, osdStat })),
@@ -190,15 +194,15 @@ export class PgMapService implements MonService {
     if (this.#samples.length > RATE_SAMPLES_MAX) this.#samples.shift()
   }
 
-  // ---- what is known
+  // ---- queries
 
   report(pg: PgId): PgReport | undefined {
     return this.#pgs.get(pgKey(pg.pool, pg.seed))
   }
-  /** Of its pool's removed snapshots, what a PG has said it has trimmed: [first, count, ...]. */
+  /** Returns the removed snapshots that a PG has reported as trimmed: [first, count, ...]. */
   purgedSnaps(pg: PgId): Intervals {
     const report = this.report(pg)
-    // From before pg_num changed it is of other PGs than there are now.
+    // A report from before the last pg_num change describes a different set of objects.
     return report && report.reportedEpoch >= (this.#map?.pools.get(pg.pool)?.pgNumEpoch ?? 0) ? report.purgedSnaps : []
   }
   osdStat(id: number): OsdReport | undefined {
@@ -225,7 +229,7 @@ export class PgMapService implements MonService {
     return total
   }
 
-  /** Per second, over the last samples; of one pool or all. */
+  /** Returns the I/O rates per second over the recent samples, for one pool or all pools. */
   rates(pool?: number): Io {
     const [first, last] = [this.#samples[0], this.#samples.at(-1)]
     const rates = noIo()
@@ -262,7 +266,7 @@ export class PgMapService implements MonService {
     return { pg, id: pgIdString(pg), state: stateText(states), states, placed, report, sinceMs: report?.lastChangeMs ?? 0 }
   }
 
-  /** No PG needs an epoch before this one to find its past; 0 while something is not known. */
+  /** Returns the oldest epoch that any PG needs for its past intervals, or 0 if that is unknown for some PG. */
   minLastEpochClean(map: OSDMap | undefined): number {
     if (!map) return 0
     let floor = map.epoch as number
@@ -282,7 +286,10 @@ const isNewer = (a: PgReport, b: PgReport): boolean =>
 
 const equal = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((id, i) => id === b[i])
 
-/** What a report means by now: without its primary it is stale; in another interval than it was made in, the PG is to peer anew. */
+/**
+ * Derives a PG's current states from its last report. The PG is stale if it has no primary, and peering if the report is from an earlier
+ * interval.
+ */
 function statesNow(map: OSDMap, report: PgReport, placed: UpActing): Set<string> {
   const states = new Set(report.state.length > 0 ? report.state : ['unknown'])
   if (placed.acting.length === 0 || placed.actingPrimary < 0) return states.add('stale')

@@ -1,15 +1,15 @@
-// Counts disks once that several OSDs share: each may take what is free there, all of them together only once.
+// Capacity accounting for OSDs that share a file system. Each OSD reports the shared free space, but totals must count it only once.
 import type { OSDMap } from '../../../maps/mod.ts'
 import type { OsdReport, PgMapService } from './service.ts'
 
 interface FileSystem {
   readonly free: number
-  /** Of what its OSDs have left, the sum that needs its free space. */
+  /** The part of its OSDs' available space that depends on the file system's free space. */
   readonly claimed: number
   readonly osds: ReadonlySet<number>
 }
 
-/** Of OSDs that say where they are; the others share nothing that could be known. */
+/** Groups OSDs by the file system that they report. An OSD that reports none is treated as not sharing. */
 function fileSystems(stats: readonly OsdReport[]): FileSystem[] {
   const found = new Map<string, { free: number; claimed: number; osds: Set<number> }>()
   for (const { osd, fileSystem, fileSystemFreeBytes, fileSystemClaimBytes } of stats) {
@@ -23,13 +23,13 @@ function fileSystems(stats: readonly OsdReport[]): FileSystem[] {
   return [...found.values()]
 }
 
-/** By how much the sum of what these OSDs have, and of what they have left, is too high. */
+/** Returns the amount by which the sums of these OSDs' total and available bytes are too high. */
 export const doubleCountedBytes = (stats: readonly OsdReport[]): number =>
   fileSystems(stats).reduce((sum, { claimed, free }) => sum + Math.max(0, claimed - free), 0)
 
 /**
- * What may be written to OSDs that get these shares of it, until the first of them, or a file system that several are on, is full.
- * Infinity: nothing is known of any.
+ * Returns the bytes that can be written, split across OSDs by `shares`, until an OSD or a shared file system is full. Returns Infinity if
+ * none of the OSDs has reported.
  */
 export function writableBytes(map: OSDMap, pgmap: PgMapService, shares: ReadonlyMap<number, number>): number {
   const stats = [...shares].flatMap(([osd, share]) => (share > 0 ? (pgmap.osdStat(osd) ?? []) : []))

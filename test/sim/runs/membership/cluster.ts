@@ -9,7 +9,7 @@ import type { KeyringEntry } from '../../../../src/msg/mod.ts'
 export type MonMapSeen = Monitor['daemon']['services']['monmap']['map']
 
 const PORT = 6789
-const LEGAL_ENDS = /has been removed from the cluster|the cluster has a monitor of that name/
+const LEGAL_ENDS = /has been removed from the cluster|a monitor with that name already exists/
 
 export class ChangingCluster extends SimCluster {
   /** By process. */

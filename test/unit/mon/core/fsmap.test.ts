@@ -110,7 +110,9 @@ describe('an MDS', () => {
     const mdss = cluster('a')
     mdss.advance(10_000)
     expect(mdss.driver.run('mds stat').text).toBe('cephfs:1 {0=a=up:active(laggy or crashed)}')
-    expect(mdss.driver.run('health detail').text).toContain('mds.a is laggy: it is silent, and there is no standby to replace it')
+    expect(mdss.driver.run('health detail').text).toContain(
+      'mds.a is laggy: it has stopped sending beacons, and no standby is available to replace it',
+    )
     expect(mdss.driver.json<{ checks: object }>('health').checks).toEqual({ FS_DEGRADED: expect.anything() })
     mdss.beacon('a', 'up:active')
     expect(mdss.driver.run('mds stat').text).toBe('cephfs:1 {0=a=up:active}')

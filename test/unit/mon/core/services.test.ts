@@ -139,7 +139,7 @@ describe('command lines', () => {
     expect(findCommand(['osd', 'pool'], commands)?.prefix).toBe('osd')
     const many = Array.from({ length: 40 }, (_, i) => ({ prefix: `osd c${i}`, args: [] }))
     const { error } = parseCommandLine(['osd', 'pull'], [...many, { prefix: 'osd pool', args: ['pool'] }]) as { error: string }
-    expect(error.split('\n').slice(0, 2)).toEqual(["no valid command found for 'osd pull'; the closest there are:", '  osd pool <pool>'])
+    expect(error.split('\n').slice(0, 2)).toEqual(["no valid command found for 'osd pull'; the closest matches are:", '  osd pool <pool>'])
     expect(error.split('\n')).toHaveLength(11)
   })
 })

@@ -1,4 +1,4 @@
-// The committed CRUSH map, which commands read, and the pending OSDMap, whose copy of it they edit.
+// The base class of the CRUSH commands. Reads use the committed CRUSH map, and edits go to the copy in the pending OSDMap.
 import type { CrushMap } from '../../../../maps/mod.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { PendingMap } from '../../osdmap/pending.ts'
@@ -20,7 +20,7 @@ export abstract class CrushCommands {
   }
 }
 
-/** Makes commands of methods. */
+/** Returns a function that turns a method into a Command. */
 export const commandsOf =
   <T extends CrushCommands>(crush: T) =>
   (

@@ -1,4 +1,4 @@
-// `ceph osd crush class ...`: device classes of OSDs (hdd, ssd, nvme), by which rules choose among them.
+// `ceph osd crush class ...`: device classes (hdd, ssd, nvme), which rules use to select OSDs.
 import { type CrushMap, removeDeviceClass, setDeviceClass } from '../../../../maps/mod.ts'
 import { answer, committed } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'

@@ -135,7 +135,7 @@ class HierarchyCommands extends CrushCommands {
   }
 }
 
-/** As Ceph prints a location: {host=a,root=default} */
+/** Formats a location as Ceph does: {host=a,root=default} */
 const braced = (location: Record<string, string>): string =>
   `{${Object.entries(location)
     .sort((a, b) => (a[0] < b[0] ? -1 : 1))

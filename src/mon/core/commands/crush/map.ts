@@ -41,8 +41,8 @@ class MapCommands extends CrushCommands {
   }
   setMap(request: CommandRequest): CommandResult {
     const { data } = request
-    if (data.length === 0) throw invalid('a CRUSH map is needed as input (-i FILE)')
-    if (data.length > CRUSH_BYTES_MAX) throw invalid('the CRUSH map is too large')
+    if (data.length === 0) throw invalid('setcrushmap requires an input file: -i FILE')
+    if (data.length > CRUSH_BYTES_MAX) throw invalid(`the CRUSH map is too large: the limit is ${CRUSH_BYTES_MAX} bytes`)
     const map = mapOf(this.osdmap)
     const prior = textArg(request, 'prior_version')
     if (prior !== undefined && Number(prior) !== map.crushVersion) {
@@ -51,10 +51,11 @@ class MapCommands extends CrushCommands {
     }
     const crush = looksLikeCrushMap(data) ? decodeCrushMap(data) : compileCrushMap(textOf(data))
     for (const pool of this.pending.pools) {
-      if (!crush.rules[pool.crushRule]) throw invalid(`pool '${pool.name}' uses crush rule ${pool.crushRule}, which the map does not have`)
+      if (!crush.rules[pool.crushRule])
+        throw invalid(`pool '${pool.name}' uses crush rule ${pool.crushRule}, which is missing from the new map`)
     }
     checkCrushLimits(crush)
-    // What cannot be encoded must not become a map.
+    // Reject a map that does not survive encoding and decoding.
     decodeCrushMap(encodeCrushMap(crush))
     this.pending.setCrush(crush)
     return committed(String(map.crushVersion + 1))

@@ -1,4 +1,4 @@
-// `ceph osd crush rule ...`: the steps by which CRUSH finds places for a pool's PGs.
+// `ceph osd crush rule ...`: the rules with which CRUSH places a pool's PGs.
 import { SepiolaError } from '../../../../base/mod.ts'
 import { addSimpleRule, type CrushMap, type Rule, RuleOp, removeRule, renameRule } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
@@ -86,7 +86,7 @@ class RuleCommands extends CrushCommands {
     const name = text(request, 'name')
     if (this.pending.crush.ruleId(name) !== undefined) return committed(`rule ${name} already exists`)
     const mode = textArg(request, 'mode') ?? 'firstn'
-    if (mode !== 'firstn' && mode !== 'indep') throw invalid(`mode is firstn or indep, not '${mode}'`)
+    if (mode !== 'firstn' && mode !== 'indep') throw invalid(`invalid mode '${mode}': expected firstn or indep`)
     const rule = {
       name,
       root: text(request, 'root'),

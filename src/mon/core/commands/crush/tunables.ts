@@ -1,4 +1,5 @@
-// `ceph osd crush tunables` and its like: how CRUSH goes on after a bad draw, set one by one or by a profile named after a release of Ceph.
+// `ceph osd crush tunables` and related commands. Tunables control how CRUSH retries after a failed draw. They are set individually or by a
+// profile named after a Ceph release.
 import { type CrushMap, legacyTunables, optimalTunables, type Tunables, tunableNames } from '../../../../maps/mod.ts'
 import { answer, committed } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
@@ -48,7 +49,7 @@ class TunableCommands extends CrushCommands {
   }
   #tunable(name: string): keyof Tunables {
     const found = tunableNames.find(([, known]) => known === name)
-    if (!found) throw invalid(`'${name}' is not one of ${tunableNames.map(([, known]) => known).join(', ')}`)
+    if (!found) throw invalid(`unknown tunable '${name}': expected one of ${tunableNames.map(([, known]) => known).join(', ')}`)
     return found[0]
   }
   getTunable(request: CommandRequest): CommandResult {
@@ -60,7 +61,7 @@ class TunableCommands extends CrushCommands {
     const name = text(request, 'tunable')
     const key = this.#tunable(name)
     const value = floatArg(request, 'value', { min: 0, max: 1 << 16 })
-    if (!Number.isInteger(value)) throw invalid(`${name} is a whole number`)
+    if (!Number.isInteger(value)) throw invalid(`${name} must be an integer`)
     this.pending.editCrush((crush) => {
       crush.tunables = { ...crush.tunables, [key]: value }
     })
@@ -69,7 +70,7 @@ class TunableCommands extends CrushCommands {
   tunables(request: CommandRequest): CommandResult {
     const name = text(request, 'profile')
     const profile = Object.hasOwn(PROFILES, name) ? PROFILES[name] : undefined
-    if (!profile) throw invalid(`'${name}' is not one of ${Object.keys(PROFILES).join(', ')}`)
+    if (!profile) throw invalid(`unknown tunables profile '${name}': expected one of ${Object.keys(PROFILES).join(', ')}`)
     this.pending.editCrush((crush) => {
       crush.tunables = { ...profile }
     })

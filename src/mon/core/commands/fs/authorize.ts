@@ -1,4 +1,5 @@
-// `ceph fs authorize FS ENTITY PATH RIGHTS [root_squash] ...`: a key for parts of a file system, with the capabilities that Ceph writes for it.
+// `ceph fs authorize FS ENTITY PATH RIGHTS [root_squash] ...`: creates a key for parts of a file system, with the same capabilities as
+// Ceph.
 
 import type { AuthService } from '../../auth/service.ts'
 import { listArg, textArg } from '../../common/command-output.ts'
@@ -18,20 +19,21 @@ function partsOf(words: readonly string[]): PathGrant[] {
   const parts: PathGrant[] = []
   for (let i = 0; i < words.length; ) {
     const [path = '', rights = ''] = [words[i], words[i + 1]]
-    if (!path.startsWith('/')) throw invalid(`a path begins with /: '${path}'`)
-    if (/["',;\s]/.test(path)) throw invalid(`a path with spaces, quotes or commas cannot be given here, but with 'auth caps': '${path}'`)
-    if (!/^(\*|r|rwp?s?)$/.test(rights)) throw invalid(`behind ${path} comes r, rw, rwp, rws, rwps or *, not '${rights}'`)
+    if (!path.startsWith('/')) throw invalid(`invalid path '${path}': it must begin with /`)
+    if (/["',;\s]/.test(path))
+      throw invalid(`invalid path '${path}': it contains spaces, quotes, commas or semicolons; use 'auth caps' to grant access to it`)
+    if (!/^(\*|r|rwp?s?)$/.test(rights)) throw invalid(`invalid permissions '${rights}' for ${path}: expected r, rw, rwp, rws, rwps or *`)
     const isSquashed = words[i + 2] === 'root_squash'
     parts.push({ path, rights, isSquashed })
     i += isSquashed ? 3 : 2
   }
-  if (parts.length === 0) throw invalid('paths are needed, each with what is allowed there: / rw')
+  if (parts.length === 0) throw invalid('at least one path and its permissions are required, for example: / rw')
   return parts
 }
 
 const where = (fs: string, path: string): string => `${fs === '*' ? '' : ` fsname=${fs}`}${path === '/' ? '' : ` path=${path}`}`
 
-/** What is there, with these: a grant for the same place gets the new rights, and nothing is taken away beside it. */
+/** Merges new grants into the existing ones. A grant for the same path gets the new permissions, and all other grants are kept. */
 function merge(grants: readonly string[], fs: string, parts: readonly PathGrant[]): string[] {
   const merged = [...grants]
   for (const { path, rights, isSquashed } of parts) {
@@ -44,7 +46,7 @@ function merge(grants: readonly string[], fs: string, parts: readonly PathGrant[
   }
   return merged
 }
-/** Lists of groups have commas, too. */
+/** Splits only before a keyword, because gid lists also contain commas. */
 const split = (caps = ''): string[] => (caps === '' ? [] : caps.split(/[,;]\s*(?=allow\b|profile\b)/).map((grant) => grant.trim()))
 
 export function fsAuthorizeCommand(auth: AuthService, fsmap: FsMapService): Command {

@@ -1,4 +1,4 @@
-// `ceph fs ...`: file systems made, shown, changed and removed.
+// `ceph fs ...`: commands that create, show, modify and remove file systems.
 import { SepiolaError } from '../../../../base/mod.ts'
 import { type FSMap, type MdsMap, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, failure, textArg } from '../../common/command-output.ts'
@@ -15,7 +15,7 @@ import { maxAvail } from '../status.ts'
 
 const FILESYSTEMS_MAX = 64
 const DATA_POOLS_MAX = 16
-/** Metadata is small and hot: few PGs; file data spreads as other pools do. */
+/** Metadata is small and heavily used, so it gets few PGs. File data is spread like that of other pools. */
 const META_PG_NUM = 8
 const DATA_PG_NUM = 16
 
@@ -42,8 +42,8 @@ export function fsCommands(fsmap: FsMapService, osdmap: OsdMapService, pgmap: Pg
   })
   return [
     change('fs new', 'make new filesystem using named pools <metadata> and <data>', ['fs_name', 'metadata', 'data', 'force?'], fs.create),
-    change('fs volume create', 'create a file system with pools of its own', ['name', 'placement?'], fs.createVolume),
-    change('fs volume rm', 'remove a file system with its pools', ['vol_name', 'sure?'], fs.removeVolume),
+    change('fs volume create', 'create a file system and its pools', ['name', 'placement?'], fs.createVolume),
+    change('fs volume rm', 'remove a file system and its pools', ['vol_name', 'sure?'], fs.removeVolume),
     read('fs volume ls', 'list volumes', [], fs.listVolumes),
     read('fs ls', 'list filesystems', [], fs.list),
     read('fs get', 'get info about one filesystem', ['fs_name'], fs.get),
@@ -87,7 +87,7 @@ class FsCommands {
     return this.#osdmap.map?.pools.get(id)?.name ?? String(id)
   }
 
-  // ---- making
+  // ---- create and remove
 
   create(request: CommandRequest, context: MonContext): CommandResult {
     fsMapOf(this.#fsmap)
@@ -112,7 +112,8 @@ class FsCommands {
   }
   #make(name: string, metadata: PoolFields, data: PoolFields, context: MonContext): void {
     const { pending } = this.#fsmap
-    if (pending.filesystems.length >= FILESYSTEMS_MAX) throw new SepiolaError('ERANGE', `there are ${FILESYSTEMS_MAX} filesystems already`)
+    if (pending.filesystems.length >= FILESYSTEMS_MAX)
+      throw new SepiolaError('ERANGE', `cannot create a file system: the limit of ${FILESYSTEMS_MAX} has been reached`)
     this.#osdmap.pending.editPool(metadata.id, { application: withMetadata(metadata.application, 'cephfs', 'metadata', name) })
     this.#osdmap.pending.editPool(data.id, { application: withMetadata(data.application, 'cephfs', 'data', name) })
     pending.createFs({ name, metadataPool: metadata.id, dataPools: [data.id] }, context.nowMs)
@@ -121,7 +122,7 @@ class FsCommands {
   #checkPool(pool: PoolFields, force: boolean): void {
     const user = this.#fsmap.userOf(pool.id)
     if (user) throw invalid(`pool '${pool.name}' (id '${pool.id}') is already in use by filesystem '${user.name}'`)
-    if (pool.type !== PoolType.replicated) throw invalid(`pool '${pool.name}' is not replicated`)
+    if (pool.type !== PoolType.replicated) throw invalid(`cannot use pool '${pool.name}' for a file system: it is not replicated`)
     const others = Object.keys(pool.application).filter((app) => app !== 'cephfs')
     if (others.length > 0 && !force) {
       throw invalid(`pool '${pool.name}' has a non-CephFS application enabled (${others.join(', ')}); pass --force to use it anyway`)
@@ -171,7 +172,7 @@ class FsCommands {
     return answer(request, names, JSON.stringify(names, undefined, 4))
   }
 
-  // ---- showing
+  // ---- show
 
   list(request: CommandRequest): CommandResult {
     const rows = fsMapOf(this.#fsmap).filesystems.map((fs) => ({
@@ -252,7 +253,7 @@ class FsCommands {
     )
   }
 
-  // ---- changing
+  // ---- modify
 
   set(request: CommandRequest, context: MonContext): CommandResult {
     const fs = this.#pendingFs(text(request, 'fs_name'))
@@ -260,21 +261,22 @@ class FsCommands {
     const value = text(request, 'val')
     this.#fsmap.pending.editFs(fs.fscid, settingOf(fs, variable, value))
     this.#fsmap.fillRanks(context)
-    // Clients go by the times that they were told when they came.
-    const later = variable.startsWith('session_') ? '; counts from when a metadata server next takes over' : ''
+    // Clients keep the timeouts that they received when they connected.
+    const later = variable.startsWith('session_') ? '; takes effect after the next MDS restart or failover' : ''
     return committed(`${fs.name} ${variable} = ${value}${later}`)
   }
   setFlag(request: CommandRequest): CommandResult {
     const flag = text(request, 'flag_name')
-    if (flag !== 'enable_multiple') throw invalid(`unknown flag '${flag}': there is enable_multiple`)
-    if (!parseBooleanArg(text(request, 'val'))) throw new SepiolaError('EOPNOTSUPP', 'several file systems are always allowed')
+    if (flag !== 'enable_multiple') throw invalid(`unknown flag '${flag}': the only flag is enable_multiple`)
+    if (!parseBooleanArg(text(request, 'val')))
+      throw new SepiolaError('EOPNOTSUPP', 'enable_multiple cannot be disabled: multiple file systems are always allowed')
     return committed('')
   }
 
   #bringDown(fs: MdsMap, context: MonContext): void {
     this.#fsmap.pending.editFs(fs.fscid, { isJoinable: false })
     for (const mds of this.#fsmap.pending.daemons.filter(({ fscid }) => fscid === fs.fscid)) {
-      context.clog('info', `daemon mds.${mds.name} is failed with its filesystem ${fs.name}`)
+      context.clog('info', `daemon mds.${mds.name} marked failed because filesystem ${fs.name} is being taken down`)
       this.#fsmap.removeDaemon(mds, context)
     }
   }
@@ -305,7 +307,7 @@ class FsCommands {
     const pool = this.#pool(text(request, 'pool'))
     if (fs.dataPools.includes(pool.id)) return committed(`data pool ${pool.id} is already on fs ${fs.name}`)
     this.#checkPool(pool, false)
-    if (fs.dataPools.length >= DATA_POOLS_MAX) throw invalid(`a filesystem has at most ${DATA_POOLS_MAX} data pools`)
+    if (fs.dataPools.length >= DATA_POOLS_MAX) throw invalid(`a filesystem can have at most ${DATA_POOLS_MAX} data pools`)
     this.#osdmap.pending.editPool(pool.id, { application: withMetadata(pool.application, 'cephfs', 'data', fs.name) })
     this.#fsmap.pending.editFs(fs.fscid, { dataPools: [...fs.dataPools, pool.id] })
     return committed(`added data pool ${pool.id} to fsmap`)
@@ -333,7 +335,7 @@ function settingOf(fs: MdsMap, variable: string, value: string): Partial<MdsMap>
   switch (variable) {
     case 'max_mds': {
       const n = parseIntegerArg('max_mds', value, { min: 1, max: 256 })
-      if (n > 1) throw new SepiolaError('EOPNOTSUPP', 'several active MDSs of one filesystem are not supported: max_mds is 1')
+      if (n > 1) throw new SepiolaError('EOPNOTSUPP', 'max_mds must be 1: multiple active MDS daemons per file system are not supported')
       return { maxMds: n }
     }
     case 'max_file_size':

@@ -1,4 +1,4 @@
-// `ceph mds ...`: the MDS daemons shown, failed and repaired.
+// `ceph mds ...`: commands that show, fail and repair MDS daemons.
 import type { FSMap, MdsInfo, MdsMap } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
@@ -23,7 +23,7 @@ export function mdsCommands(fsmap: FsMapService): Command[] {
     },
     {
       prefix: 'mds dump',
-      description: 'dump the MDS map (as fs dump)',
+      description: "alias of 'fs dump'",
       args: [],
       permission: 'r',
       run: (request) => {
@@ -57,7 +57,7 @@ export function mdsCommands(fsmap: FsMapService): Command[] {
 
 type RankLookup = Pick<FSMap, 'filesystems'> & { holder(fscid: number, rank: number): MdsInfo | undefined }
 
-/** "0", "cephfs:0", "1:0" (by id). */
+/** Parses a role: "0", "cephfs:0", or "1:0" with a file system id. */
 function roleOf(map: RankLookup, word: string): { fs: MdsMap; rank: number } | undefined {
   const found = /^(?:([^:]+):)?(\d{1,3})$/.exec(word)
   if (!found) return undefined
@@ -92,7 +92,7 @@ function fail(fsmap: FsMapService, request: CommandRequest, context: MonContext)
   const mds = daemonOf(fsmap.pending, who)
   if (!mds) {
     const role = roleOf(fsmap.pending, who)
-    // Said again after a change of leader, or of a rank that has failed by itself.
+    // The command was repeated after a leader change, or the rank had already failed.
     if (role?.fs.failed.includes(role.rank)) return committed(`failed mds rank ${role.rank}`)
     throw missing(`MDS '${who}' does not exist, or is not up`)
   }

@@ -1,4 +1,4 @@
-// `ceph osd blocklist ...`: clients, whole hosts and networks that OSDs no longer serve.
+// `ceph osd blocklist ...`: fences clients, hosts and networks, so that OSDs no longer serve them.
 import { isAddress, parseNetwork, SepiolaError, stamp } from '../../../../base/mod.ts'
 import { instanceString, isFenceable, parseInstance, rangeString } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
@@ -12,13 +12,14 @@ const ENTRIES_MAX = 10_000
 function instanceArg(request: CommandRequest): string {
   const addr = text(request, 'addr')
   const instance = parseInstance(addr)
-  if (!instance || !isAddress(instance.host)) throw invalid(`unable to parse address '${addr}': it is HOST:0/NONCE, or an IP address`)
-  if (!isFenceable(instance)) throw invalid(`'${addr}' names no client: give its nonce, or a host`)
+  if (!instance || !isAddress(instance.host)) throw invalid(`unable to parse address '${addr}': expected HOST:0/NONCE or an IP address`)
+  if (!isFenceable(instance))
+    throw invalid(`'${addr}' does not identify a client: give HOST:0/NONCE, or the IP address of a host without a port`)
   return instanceString(instance)
 }
 function rangeArg(request: CommandRequest): string {
   const addr = text(request, 'addr')
-  if (!parseNetwork(addr)) throw invalid(`unable to parse range '${addr}': it is ADDRESS/BITS`)
+  if (!parseNetwork(addr)) throw invalid(`unable to parse range '${addr}': expected ADDRESS/BITS`)
   return rangeString(addr)
 }
 
@@ -30,8 +31,9 @@ export function blocklistCommands(osdmap: OsdMapService): Command[] {
   }
   const add = (addr: string, request: CommandRequest, context: MonContext): CommandResult => {
     const seconds = textArg(request, 'expire') === undefined ? EXPIRE_SECONDS : floatArg(request, 'expire', { min: 0, max: 1e9 })
-    if (mapOf(osdmap).blocklist.size >= ENTRIES_MAX) throw new SepiolaError('ENOSPC', 'the blocklist is full')
-    // Shortening an entry lifts it, which a key that may only fence others must not do.
+    if (mapOf(osdmap).blocklist.size >= ENTRIES_MAX)
+      throw new SepiolaError('ENOSPC', `the blocklist is full (${ENTRIES_MAX} entries); remove entries with 'osd blocklist rm'`)
+    // Shortening an entry is equivalent to removing it, so it is not allowed for a key that may only add entries.
     const earliestMs = request.may?.('osd blocklist rm') === false ? (osdmap.pending.blocklistedUntil(addr) ?? 0) : 0
     const untilMs = Math.max(earliestMs, context.nowMs + Math.round(seconds * 1000))
     osdmap.pending.setBlocklist(addr, untilMs)

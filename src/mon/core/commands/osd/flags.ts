@@ -1,4 +1,4 @@
-// Flags by which an administrator holds a cluster still: of the whole map (`osd set`), and of single OSDs (`osd set-group`, `osd add-noup` ...).
+// OSD flags: cluster-wide (`osd set`) and per OSD (`osd set-group`, `osd add-noup` ...).
 
 import { SepiolaError } from '../../../../base/mod.ts'
 import { MapFlag, type MapFlagName, OsdState } from '../../../../maps/mod.ts'
@@ -8,7 +8,7 @@ import type { OsdFlag, PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { invalid, isConfirmed, mapOf, missing, osdIds, text } from '../args.ts'
 
-/** Flags that an administrator sets by name; pause is two of them. */
+/** The flags that an administrator can set by name. `pause` sets two bits. */
 const SETTABLE: Readonly<Record<string, readonly MapFlagName[]>> = {
   full: ['full'],
   pause: ['pauserd', 'pausewr'],
@@ -26,7 +26,7 @@ const SETTABLE: Readonly<Record<string, readonly MapFlagName[]>> = {
   notieragent: ['notieragent'],
   nosnaptrim: ['nosnaptrim'],
 }
-/** Those that single OSDs can have. */
+/** The flags that can be set on individual OSDs. */
 const PER_OSD_FLAGS: readonly OsdFlag[] = ['noup', 'nodown', 'noin', 'noout']
 
 export function osdFlagCommands(osdmap: OsdMapService): Command[] {
@@ -72,7 +72,7 @@ export function osdFlagCommands(osdmap: OsdMapService): Command[] {
       run: (request) => {
         const key = text(request, 'key')
         if (key === 'full' && !isConfirmed(request)) {
-          throw new SepiolaError('EPERM', 'this stops all writes to the cluster: pass --yes-i-really-mean-it if you really mean it')
+          throw new SepiolaError('EPERM', 'setting the full flag stops all writes to the cluster; pass --yes-i-really-mean-it to confirm')
         }
         return setMap(key, true)
       },
@@ -84,14 +84,14 @@ export function osdFlagCommands(osdmap: OsdMapService): Command[] {
       description: `unset <${keys}>`,
       run: (request) => setMap(text(request, 'key'), false),
     },
-    { prefix: 'osd pause', permission: 'rw', args: [], description: 'pause osd', run: () => setMap('pause', true) },
-    { prefix: 'osd unpause', permission: 'rw', args: [], description: 'unpause osd', run: () => setMap('pause', false) },
+    { prefix: 'osd pause', permission: 'rw', args: [], description: 'pause all client reads and writes', run: () => setMap('pause', true) },
+    { prefix: 'osd unpause', permission: 'rw', args: [], description: 'resume client reads and writes', run: () => setMap('pause', false) },
     ...(['set', 'unset'] as const).map(
       (verb): Command => ({
         prefix: `osd ${verb}-group`,
         permission: 'rw',
         args: ['flags', 'who*'],
-        description: `${verb} <${PER_OSD_FLAGS.join('|')}>, separated by commas, on OSDs by id`,
+        description: `${verb} a comma-separated list of flags (${PER_OSD_FLAGS.join('|')}) on the given OSDs`,
         run: (request) => setOsds(groupFlags(request), request, 'who', verb === 'set'),
       }),
     ),

@@ -1,4 +1,4 @@
-// `ceph osd ls|dump|map|out|in|down|new|purge|...`: OSDs as the map has them, and an administrator's changes to them.
+// `ceph osd ls|dump|map|out|in|down|new|purge|...`: commands that show and modify the OSDs in the OSDMap.
 import { pgIdString, SepiolaError } from '../../../../base/mod.ts'
 import { LUMINOUS, OSD_IN, type OSDMap, OsdState, removeItem } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
@@ -53,10 +53,10 @@ export function osdCommands(osdmap: OsdMapService, pgmap: PgMapService): Command
       'osd destroy',
       'rw',
       ['id', 'sure?'],
-      'mark osd as being destroyed. Keeps the ID intact, the OSD must be created anew',
+      'mark an OSD as destroyed and remove its key, but keep its id for a replacement OSD',
       osds.destroy,
     ),
-    command('osd new', 'rw', ['uuid', 'id?'], 'create a new OSD; its id is answered', osds.create),
+    command('osd new', 'rw', ['uuid', 'id?'], 'create a new OSD and print its id', osds.create),
     command('osd create', 'rw', ['uuid?', 'id?'], 'create new osd (with optional UUID and ID)', osds.create),
     command('osd reweight', 'rw', ['id', 'weight'], 'reweight osd to 0.0 < <weight> < 1.0', osds.reweight),
     command('osd reweightn', 'rw', ['weights'], 'reweight osds with {<id>: <weight>,...}', osds.reweightMany),
@@ -182,7 +182,7 @@ class OsdCommands {
     return committed(`set new max_osd = ${newmax}`)
   }
 
-  /** Does something to each OSD named; what is so already is said, not refused. */
+  /** Applies a change to each named OSD. An OSD that is already in the requested state is reported, but is not an error. */
   #each(request: CommandRequest, change: (id: number) => string): CommandResult {
     const outs = osdIds(request, 'ids', this.#map).map((id) => (this.#pending.osd(id) ? change(id) : `osd.${id} does not exist. `))
     return committed(outs.join(''))
@@ -260,19 +260,20 @@ class OsdCommands {
   }
   create(request: CommandRequest): CommandResult {
     const uuid = textArg(request, 'uuid') ?? ''
-    if (uuid !== '' && !/^[0-9a-fA-F-]{36}$/.test(uuid)) throw invalid(`'${uuid}' is not a uuid`)
+    if (uuid !== '' && !/^[0-9a-fA-F-]{36}$/.test(uuid)) throw invalid(`invalid UUID '${uuid}'`)
     const osds = this.#pending.osds
     const same = uuid === '' ? undefined : osds.find((osd) => osd.uuid === uuid)
     const wanted = textArg(request, 'id')
     if (same) {
-      if (wanted !== undefined && osdIdOf(wanted) !== same.id) throw new SepiolaError('EEXIST', `uuid ${uuid} is osd.${same.id}'s`)
+      if (wanted !== undefined && osdIdOf(wanted) !== same.id)
+        throw new SepiolaError('EEXIST', `UUID ${uuid} is already used by osd.${same.id}`)
       return { ...answer(request, { osdid: same.id }, String(same.id)), afterCommit: true }
     }
     let id = 0
     if (wanted !== undefined) id = osdIdOf(wanted)
     else while (this.#pending.osd(id)) id++
     const known = this.#pending.osd(id)
-    if (known && known.uuid !== '') throw new SepiolaError('EEXIST', `osd.${id} exists already`)
+    if (known && known.uuid !== '') throw new SepiolaError('EEXIST', `osd.${id} already exists`)
     if (known) this.#pending.editOsd(id, { uuid, state: known.state & ~OsdState.destroyed })
     else this.#pending.createOsd(id, { uuid })
     return { ...answer(request, { osdid: id }, String(id)), afterCommit: true }
@@ -290,12 +291,12 @@ class OsdCommands {
     } catch {
       weights = undefined
     }
-    if (typeof weights !== 'object' || weights === null) throw invalid('weights are given as {"<id>": <weight>,...}')
-    // All are looked at before any is changed.
+    if (typeof weights !== 'object' || weights === null) throw invalid('invalid weights: expected JSON of the form {"<id>": <weight>,...}')
+    // Validate all weights before changing any.
     const edits = Object.entries(weights).map(([word, weight]) => {
       const id = osdIdOf(word)
       if (!this.#map.exists(id)) throw missing(`osd.${id} does not exist`)
-      if (typeof weight !== 'number' || !(weight >= 0 && weight <= 1)) throw invalid(`the weight of osd.${id} is not from 0 to 1`)
+      if (typeof weight !== 'number' || !(weight >= 0 && weight <= 1)) throw invalid(`the weight of osd.${id} must be a number from 0 to 1`)
       return { id, weight: Math.floor(weight * 0x10000) }
     })
     for (const { id, weight } of edits) this.#pending.editOsd(id, { weight, autoOut: false })
@@ -305,7 +306,7 @@ class OsdCommands {
     const version = text(request, 'version')
     const release = RELEASES.indexOf(version) + 1
     if (release === 0) throw invalid(`${version} is not a valid release name`)
-    if (release < LUMINOUS) throw new SepiolaError('EPERM', 'maps here need clients of luminous or later')
+    if (release < LUMINOUS) throw new SepiolaError('EPERM', `cannot require '${version}': the minimum supported client release is luminous`)
     this.#pending.minCompatClient = release
     return committed(`set require_min_compat_client to ${version}`)
   }
@@ -399,7 +400,7 @@ class OsdCommands {
   pgTemp(request: CommandRequest): CommandResult {
     const pg = pgArg(request, this.#map)
     const ids = this.#members(request)
-    if (new Set(ids).size !== ids.length) throw invalid('an OSD can be in an acting set once only')
+    if (new Set(ids).size !== ids.length) throw invalid('an OSD can appear only once in an acting set')
     this.#pending.setPgTemp(pg, ids)
     return committed(`set ${pgIdString(pg)} pg_temp mapping to ${setText(ids)}`)
   }
@@ -434,7 +435,7 @@ class OsdCommands {
     const pairs: [number, number][] = []
     for (let i = 0; i < ids.length; i += 2) {
       const [from, to] = [ids[i] as number, ids[i + 1] as number]
-      if (from === to) throw invalid(`from osd.${from} to itself maps nothing`)
+      if (from === to) throw invalid(`cannot map osd.${from} to itself`)
       pairs.push([from, to])
     }
     this.#pending.setUpmapItems(pg, pairs)

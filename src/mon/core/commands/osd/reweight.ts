@@ -1,5 +1,5 @@
-// `ceph osd reweight-by-utilization`, `reweight-by-pg` and their `test-` forms: OSDs that are fuller than the others get a lower override weight, a
-// few and a little at a time; those that have less than their share get some of it back.
+// `ceph osd reweight-by-utilization`, `reweight-by-pg` and their `test-` forms. They lower the override weight of overloaded OSDs and raise
+// that of underloaded OSDs, for a few OSDs and by a small step at a time.
 import type { OSDMap } from '../../../../maps/mod.ts'
 import { answer, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
@@ -15,7 +15,7 @@ interface Loads {
   readonly byOsd: readonly (readonly [osd: number, load: number])[]
 }
 interface Limits {
-  /** Percent of the average from which an OSD is overloaded. */
+  /** The percentage of the average load at which an OSD is overloaded. */
   readonly oload: number
   readonly maxChange: number
   readonly maxOsds: number
@@ -27,15 +27,15 @@ interface Change {
   readonly next: number
 }
 
-/** How full each disk is, against all of them together. */
+/** Returns each OSD's utilisation and the overall average. */
 function usedShares(map: OSDMap, pgmap: PgMapService): Loads {
   const stats = pgmap.osdStatsUp(map).filter(({ osd, totalBytes }) => map.isIn(osd) && totalBytes > 0)
   const [used, total] = [stats.reduce((sum, s) => sum + s.usedBytes, 0), stats.reduce((sum, s) => sum + s.totalBytes, 0)]
-  if (total === 0) throw missing('no OSD has told how full it is')
+  if (total === 0) throw missing('no OSD has reported its utilization yet')
   return { average: used / total, byOsd: stats.map((s) => [s.osd, s.usedBytes / s.totalBytes]) }
 }
 
-/** How many copies of PGs each has for its CRUSH weight. */
+/** Returns each OSD's number of PG replicas per unit of CRUSH weight. */
 function pgsPerWeight(map: OSDMap, pools: readonly number[]): Loads {
   const counts = new Map<number, number>()
   const weights = new Map<number, number>()
@@ -48,11 +48,14 @@ function pgsPerWeight(map: OSDMap, pools: readonly number[]): Loads {
   const weighted = [...weights].filter(([, weight]) => weight > 0)
   const sum = weighted.reduce((total, [, weight]) => total + weight, 0)
   const copies = weighted.reduce((total, [osd]) => total + (counts.get(osd) ?? 0), 0)
-  if (copies === 0) throw missing('there are no PGs on these OSDs')
+  if (copies === 0) throw missing('cannot reweight: the selected pools have no PGs on any OSD')
   return { average: copies / sum, byOsd: weighted.map(([osd, weight]) => [osd, (counts.get(osd) ?? 0) / weight]) }
 }
 
-/** The most uneven first. A weight goes down only from the overload threshold on, and up wherever an OSD has less than the average. */
+/**
+ * Computes the changes, starting with the OSD furthest from the average. A weight decreases only at or above the overload threshold, and
+ * increases whenever the OSD is below the average.
+ */
 function reweigh(map: OSDMap, { average, byOsd }: Loads, { oload, maxChange, maxOsds, increasing }: Limits): Change[] {
   const step = Math.floor(maxChange * FULL_WEIGHT)
   const changes: Change[] = []
@@ -73,7 +76,7 @@ function reweigh(map: OSDMap, { average, byOsd }: Loads, { oload, maxChange, max
 export function reweightCommands(osdmap: OsdMapService, pgmap: PgMapService): Command[] {
   const limitsOf = (request: CommandRequest): Limits => {
     const oload = optionalIntegerArg(request, 'oload') ?? 120
-    // Below the average itself nothing is overloaded; a cluster would chase its own tail.
+    // A threshold at or below the average would always find overloaded OSDs, so reweighting would never converge.
     if (oload <= 100)
       throw invalid(
         `You must give a percentage higher than 100. The reweighting threshold will be calculated as <average-utilization> times <input-percentage>. For example, an argument of 200 would reweight OSDs which are twice as utilized as the average OSD.`,

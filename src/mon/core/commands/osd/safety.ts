@@ -1,4 +1,4 @@
-// `ceph osd ok-to-stop` and `safe-to-destroy`: whether data stays available without some OSDs, and whether any would be lost with them.
+// `ceph osd ok-to-stop` and `safe-to-destroy`: check that data stays available without some OSDs, and that none would be lost with them.
 import { SepiolaError } from '../../../../base/mod.ts'
 import { answer } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
@@ -9,7 +9,7 @@ import { mapOf, missing, osdIds } from '../args.ts'
 const named = (ids: readonly number[]): string => ids.join(',')
 
 export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): Command[] {
-  /** Nothing of the cluster is on these OSDs any more, and no copy is missing that they might have. */
+  /** An OSD is safe to destroy if no PG maps to it and it cannot hold a replica that is missing elsewhere. */
   const safeToDestroy = (request: CommandRequest): CommandResult => {
     const map = mapOf(osdmap)
     const ids = osdIds(request, 'ids', map)
@@ -21,7 +21,7 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
     const there = ids.filter((id) => map.exists(id))
     const active = there.filter((id) => pgsOn(id) > 0)
     const idle = there.filter((id) => !active.includes(id))
-    // One that is down cannot say any more what it holds; once all else is clean, it is not needed.
+    // An OSD that is down cannot report what it stores. It is not needed once all PGs are clean.
     const silent = allClean ? [] : idle.filter((id) => !map.isUp(id) || !pgmap.osdStat(id))
     const stored = idle.filter((id) => map.isUp(id) && !allClean && (pgmap.osdStat(id)?.numPgs ?? 0) > 0)
     const safe = ids.filter((id) => !active.includes(id) && !silent.includes(id) && !stored.includes(id))
@@ -44,7 +44,7 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
     return answer(request, json, text)
   }
 
-  /** Every PG keeps enough members to serve when these OSDs stop. */
+  /** OSDs can be stopped if every PG keeps at least min_size OSDs in its acting set. */
   const okToStop = (request: CommandRequest): CommandResult => {
     const map = mapOf(osdmap)
     const ids = osdIds(request, 'ids', map)

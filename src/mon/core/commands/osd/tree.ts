@@ -1,4 +1,4 @@
-// `ceph osd tree` and `ceph osd df`: OSDs where CRUSH has them.
+// `ceph osd tree` and `ceph osd df`: OSDs shown by their position in the CRUSH hierarchy.
 
 import type { OSDMap } from '../../../../maps/mod.ts'
 import { ITEM_NONE, OsdState } from '../../../../maps/mod.ts'
@@ -10,7 +10,7 @@ import type { PgMapService } from '../../pgmap/service.ts'
 import { doubleCountedBytes } from '../../pgmap/shared-disks.ts'
 import { crushItemOf, invalid, mapOf, text } from '../args.ts'
 
-/** An item of the hierarchy where it is held, roots first, each before its items. */
+/** An item at one position in the hierarchy. Items are listed depth first, each parent before its children. */
 export interface TreeItem {
   readonly id: number
   readonly depth: number
@@ -18,7 +18,7 @@ export interface TreeItem {
   readonly children: readonly number[]
 }
 
-/** `top`: that item with what is below it alone. */
+/** If `top` is given, lists only that item and its descendants. */
 export function treeItems(map: OSDMap, options: { shadow?: boolean; top?: number | undefined } = {}): TreeItem[] {
   const { crush } = map
   const items: TreeItem[] = []
@@ -53,14 +53,14 @@ export function treeCommands(osdmap: OsdMapService, pgmap: PgMapService): Comman
   return [
     {
       prefix: 'osd tree',
-      description: 'print OSD tree, of the OSDs in some states only if they are named',
+      description: 'print the OSD tree, optionally only the OSDs in the given states',
       args: ['states*'],
       permission: 'r',
       run: (request) => tree(mapOf(osdmap), request),
     },
     {
       prefix: 'osd tree-from',
-      description: 'print OSD tree in bucket, of the OSDs in some states only if they are named',
+      description: 'print the OSD tree under <bucket>, optionally only the OSDs in the given states',
       args: ['bucket', 'states*'],
       permission: 'r',
       run: (request) => tree(mapOf(osdmap), request, bucketArg(mapOf(osdmap), request, 'bucket')),
@@ -78,7 +78,7 @@ export function treeCommands(osdmap: OsdMapService, pgmap: PgMapService): Comman
     },
     {
       prefix: 'osd df',
-      description: 'show OSD utilization: plain or tree, and of a device class (class) or of what is below a bucket (name) alone',
+      description: "show OSD utilization as 'plain' or 'tree', optionally filtered by 'class' CLASS or 'name' BUCKET",
       args: ['output_method?', 'filter_by?', 'filter?'],
       permission: 'r',
       run: (request) => df(mapOf(osdmap), pgmap, request),
@@ -92,10 +92,11 @@ const fixed = (weight: number): number => Number((weight / 0x10000).toFixed(5))
 
 const bucketArg = (map: OSDMap, request: CommandRequest, arg: string): number => crushItemOf(map.crush, text(request, arg), 'bucket')
 
-/** `top`: what is below it alone. */
+/** If `top` is given, shows only that subtree. */
 function tree(map: OSDMap, request: CommandRequest, top?: number): CommandResult {
   const states = listArg(request, 'states')
-  for (const state of states) if (!Object.hasOwn(STATES, state)) throw invalid(`'${state}' is not one of ${Object.keys(STATES).join(', ')}`)
+  for (const state of states)
+    if (!Object.hasOwn(STATES, state)) throw invalid(`invalid OSD state '${state}': expected one of ${Object.keys(STATES).join(', ')}`)
   const shown = (id: number): boolean => states.length === 0 || states.every((state) => STATES[state]?.(map, id) === true)
   const all = treeItems(map, { top })
   const items = states.length === 0 ? all : all.filter(({ id }) => map.crush.devicesUnder(id).some(shown))
@@ -163,25 +164,26 @@ const plus = (a: DiskUsage, b: DiskUsage): DiskUsage => ({
   avail: a.avail + b.avail,
 })
 
-/** The OSDs that were asked for, and what they are under; undefined: all of the cluster. */
+/** Returns the OSDs that the filter selects and the bucket above them, or undefined if there is no filter. */
 function filterOf(map: OSDMap, request: CommandRequest): { osds: Set<number>; top: number | undefined } | undefined {
   const by = textArg(request, 'filter_by')
   if (by === undefined) return undefined
   const filter = textArg(request, 'filter')
-  if (by !== 'class' && by !== 'name') throw invalid(`osd df filters by 'class' or 'name', not by '${by}'`)
-  if (filter === undefined) throw invalid(`osd df needs the ${by === 'class' ? 'device class' : 'name of a bucket or an OSD'} to filter by`)
+  if (by !== 'class' && by !== 'name') throw invalid(`invalid filter type '${by}': expected 'class' or 'name'`)
+  if (filter === undefined)
+    throw invalid(`osd df requires the ${by === 'class' ? 'device class' : 'name of a bucket or an OSD'} to filter by`)
   if (by === 'class') {
     if (map.crush.classId(filter) === undefined) throw invalid(`unrecognized device class '${filter}'`)
     return { osds: new Set(map.osds.map(({ id }) => id).filter((id) => map.crush.deviceClass(id) === filter)), top: undefined }
   }
   const top = map.crush.itemId(filter)
-  if (top === undefined) throw invalid(`'${filter}' is no bucket and no OSD of the CRUSH map`)
+  if (top === undefined) throw invalid(`bucket or OSD '${filter}' does not exist in the CRUSH map`)
   return { osds: new Set(map.crush.devicesUnder(top)), top }
 }
 
 function df(map: OSDMap, pgmap: PgMapService, request: CommandRequest): CommandResult {
   const method = textArg(request, 'output_method') ?? 'plain'
-  if (method !== 'plain' && method !== 'tree') throw invalid(`osd df takes 'plain' or 'tree', not '${method}'`)
+  if (method !== 'plain' && method !== 'tree') throw invalid(`invalid output method '${method}': expected 'plain' or 'tree'`)
   const isTree = method === 'tree'
   const filter = filterOf(map, request)
   const isShown = (id: number): boolean => filter === undefined || filter.osds.has(id)
@@ -204,7 +206,7 @@ function df(map: OSDMap, pgmap: PgMapService, request: CommandRequest): CommandR
   const total = sumOf(osds.map(({ id }) => id))
   const share = (use: DiskUsage): number => (use.kb > 0 ? (100 * use.used) / use.kb : 0)
   const isBranch = (id: number): boolean => filter === undefined || map.crush.devicesUnder(id).some(isShown)
-  // Of OSDs one by one: also those that share a disk are compared with one another.
+  // The average is over individual OSDs, so that OSDs that share a disk are also compared with each other.
   const average = share(osds.map(({ id }) => useOf(id)).reduce(plus, NOTHING))
   const relative = (use: DiskUsage): number => (average > 0 ? share(use) / average : 0)
   const items = treeItems(map, { top: filter?.top }).filter(({ id }) => (id >= 0 ? isShown(id) : isTree && isBranch(id)))

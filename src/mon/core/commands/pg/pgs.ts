@@ -1,4 +1,4 @@
-// `ceph pg ...`: PGs as they were last reported, and as the map has them now.
+// `ceph pg ...`: commands that show the last reported state and the current mapping of PGs.
 import { eversionString, pgIdString, stamp } from '../../../../base/mod.ts'
 import type { OSDMap } from '../../../../maps/mod.ts'
 import { answer, listArg, textArg } from '../../common/command-output.ts'
@@ -34,7 +34,7 @@ export function pgCommands(osdmap: OsdMapService, pgmap: PgMapService): Command[
     command(
       'pg dump_stuck',
       ['stuckops*'],
-      `show information about stuck pgs (${Object.keys(STUCK).join('|')}), for --threshold seconds at least`,
+      `show PGs that have been stuck (${Object.keys(STUCK).join('|')}) for at least --threshold seconds`,
       pgs.dumpStuck,
     ),
     command('pg ls', ['args*'], 'list pgs with specific pool, osd, state', pgs.list),
@@ -83,7 +83,7 @@ class PgCommands {
   dump(request: CommandRequest, context: MonContext): CommandResult {
     const what = listArg(request, 'dumpcontents')
     for (const word of what) {
-      if (!(DUMPS as readonly string[]).includes(word)) throw invalid(`'${word}' is not one of ${DUMPS.join(', ')}`)
+      if (!(DUMPS as readonly string[]).includes(word)) throw invalid(`invalid section '${word}': expected one of ${DUMPS.join(', ')}`)
     }
     const has = (...words: string[]): boolean => what.length === 0 || what.includes('all') || words.some((word) => what.includes(word))
     const views = this.#pgmap.views()
@@ -186,7 +186,8 @@ class PgCommands {
     const kinds = listArg(request, 'stuckops').filter((word) => !/^\d+$/.test(word))
     const number = listArg(request, 'stuckops').find((word) => /^\d+$/.test(word)) ?? textArg(request, 'threshold')
     const threshold = number === undefined ? STUCK_SECONDS : parseIntegerArg('threshold', number)
-    for (const kind of kinds) if (!Object.hasOwn(STUCK, kind)) throw invalid(`'${kind}' is not one of ${Object.keys(STUCK).join(', ')}`)
+    for (const kind of kinds)
+      if (!Object.hasOwn(STUCK, kind)) throw invalid(`invalid stuck state '${kind}': expected one of ${Object.keys(STUCK).join(', ')}`)
     const wanted = kinds.length > 0 ? kinds : ['unclean']
     const views = this.#pgmap
       .views()
@@ -196,7 +197,7 @@ class PgCommands {
   }
 
   #listed(request: CommandRequest, states: readonly string[], which: (view: PgView) => boolean): CommandResult {
-    // "active+clean" asks for both words, as does ceph.
+    // "active+clean" requires both states, as in Ceph.
     const wanted = states.flatMap((state) => state.split('+'))
     const views = this.#pgmap.views().filter((view) => which(view) && wanted.every((word) => view.states.has(word)))
     return answer(request, { pg_ready: true, pg_stats: views.map(pgJson) }, () => `${lsTable(views)}\n\n${OMAP_NOTE}`)
@@ -209,7 +210,7 @@ class PgCommands {
   list(request: CommandRequest): CommandResult {
     const words = [...listArg(request, 'args'), ...listArg(request, 'states')]
     const first = words[0]
-    // A first word that is a number is a pool's id.
+    // If the first word is a number, it is a pool id.
     const named = first !== undefined && /^\d+$/.test(first)
     const pool = named ? this.#poolId(first) : optionalIntegerArg(request, 'pool')
     return this.#listed(request, named ? words.slice(1) : words, ({ pg }) => pool === undefined || pg.pool === pool)

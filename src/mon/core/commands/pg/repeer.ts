@@ -1,4 +1,4 @@
-// `ceph pg repeer PGID`: a PG peers anew, because another member leads it for one epoch.
+// `ceph pg repeer PGID`: forces a PG to peer again, by making another OSD in its acting set the primary for one epoch.
 import { pgIdString, SepiolaError } from '../../../../base/mod.ts'
 import { committed } from '../../common/command-output.ts'
 import type { Command } from '../../common/service.ts'
@@ -17,11 +17,11 @@ export function repeerCommand(osdmap: OsdMapService): Command {
       const { acting, actingPrimary } = map.pgToUpActing(pg)
       const other = acting.find((id) => id !== actingPrimary && map.isUp(id))
       if (other === undefined) {
-        const who = actingPrimary >= 0 ? `osd.${actingPrimary} alone: 'osd down ${actingPrimary}' makes it peer anew` : 'no OSD'
-        throw new SepiolaError('EAGAIN', `pg ${pgIdString(pg)} is on ${who}`)
+        const who = actingPrimary >= 0 ? `only osd.${actingPrimary}; run 'osd down ${actingPrimary}' instead` : 'no OSD'
+        throw new SepiolaError('EAGAIN', `cannot repeer pg ${pgIdString(pg)}: its acting set has ${who}`)
       }
       osdmap.pending.repeer(pg, other)
-      return committed(`pg ${pgIdString(pg)} peers anew`)
+      return committed(`instructing pg ${pgIdString(pg)} to repeer`)
     },
   }
 }

@@ -1,4 +1,4 @@
-// `ceph pg scrub PGID`, `ceph osd deep-scrub N`, `ceph osd pool repair POOL` and the like: passed on to the primaries of the PGs they name.
+// `ceph pg scrub PGID`, `ceph osd deep-scrub N`, `ceph osd pool repair POOL` and similar commands. Each is forwarded to the PGs' primaries.
 import { type EntityName, type PgId, pgIdString } from '../../../../base/mod.ts'
 import { listArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, DaemonReply } from '../../common/service.ts'
@@ -53,7 +53,7 @@ function ofPg(osdmap: OsdMapService, kind: Kind, request: CommandRequest): Comma
   return { rc: 0, outs: `instructing pg ${id} on osd.${osd} to ${kind}`, out: '', send: [scrubMessage(osdmap, osd, kind, [pg])] }
 }
 
-/** To each primary, those of its PGs that are meant. */
+/** Returns one message per primary, listing its PGs in the given pools. */
 function scrubMessages(osdmap: OsdMapService, kind: Kind, pools: Iterable<number>, osds: readonly number[]): DaemonReply[] {
   const map = mapOf(osdmap)
   const byPrimary = new Map<number, PgId[]>(osds.map((osd) => [osd, []]))

@@ -1,5 +1,5 @@
-// `ceph osd pool application ...`: the applications that use a pool, and the keys and values that they note there. Capabilities name these as `tag
-// APPLICATION KEY=VALUE`.
+// `ceph osd pool application ...`: the applications that use a pool, and their key/value metadata. Capabilities refer to the metadata as
+// `tag APPLICATION KEY=VALUE`.
 import { applicationMetadata, SepiolaError } from '../../../../base/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
@@ -14,7 +14,7 @@ const KEYS_MAX = 64
 const CHARS_MAX = 128
 const isWord = (word: string): boolean => /^[A-Za-z0-9._-]+$/.test(word) && word.length <= CHARS_MAX
 
-/** With one more key of an application, which is enabled if it was not. */
+/** Returns the applications with one metadata key set, enabling the application if necessary. */
 export function withMetadata(applications: Applications, app: string, key: string, value: string): Applications {
   const metadata = { ...applicationMetadata(applications[app] ?? ''), [key]: value }
   return { ...applications, [app]: JSON.stringify(metadata) }
@@ -107,21 +107,21 @@ export function poolApplicationCommands(osdmap: OsdMapService): Command[] {
     },
     {
       prefix: 'osd pool application set',
-      description: 'set a key of an application on a pool to a value',
+      description: "set a key in an application's metadata on a pool",
       args: ['pool', 'app', 'key', 'value'],
       permission: 'rw',
       run: set,
     },
     {
       prefix: 'osd pool application rm',
-      description: "take a key out of an application's metadata on a pool",
+      description: "remove a key from an application's metadata on a pool",
       args: ['pool', 'app', 'key'],
       permission: 'rw',
       run: remove,
     },
     {
       prefix: 'osd pool application get',
-      description: 'get the applications of all pools or of one, the keys of one application, or the value of one key',
+      description: 'show the applications of all pools or one pool, the keys of one application, or the value of one key',
       args: ['pool?', 'app?', 'key?'],
       permission: 'r',
       run: get,

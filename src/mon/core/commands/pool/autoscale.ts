@@ -1,4 +1,4 @@
-// `ceph osd pool autoscale-status`: the PGs that each pool has beside those that the autoscaler would give it.
+// `ceph osd pool autoscale-status`: compares each pool's PG count with the autoscaler's recommendation.
 import { answer } from '../../common/command-output.ts'
 import type { Command } from '../../common/service.ts'
 import { bytesText, textTable } from '../../common/text.ts'

@@ -1,5 +1,5 @@
-// `ceph osd erasure-code-profile ...` and `osd crush rule create-erasure`: profiles, by which erasure-coded pools cut their objects into shards, and
-// rules that place the shards.
+// `ceph osd erasure-code-profile ...` and `osd crush rule create-erasure`. A profile defines how a pool splits objects into shards, and a
+// rule places the shards.
 import { SepiolaError } from '../../../../base/mod.ts'
 import { addSimpleRule, CrushError, type Pool, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, listArg, textArg } from '../../common/command-output.ts'
@@ -17,7 +17,7 @@ const FAILURE_DOMAINS = ['osd', 'host', 'chassis', 'rack'] as const
 
 export type Profile = Readonly<Record<string, string>>
 
-/** What a profile is of where nothing is said (Ceph's osd_pool_default_erasure_code_profile). */
+/** The default values of a profile (Ceph's osd_pool_default_erasure_code_profile). */
 const defaultsOf = (context: MonContext): Profile => ({
   k: '2',
   m: '2',
@@ -32,18 +32,18 @@ const KEYS: ReadonlySet<string> = new Set([
   ...['jerasure-per-chunk-alignment', 'packetsize'],
 ])
 
-/** @throws SepiolaError EINVAL for what no code has. */
+/** @throws SepiolaError EINVAL for an unsupported profile. */
 function checked(profile: Profile): Profile {
   for (const key of Object.keys(profile)) {
     if (key.startsWith('ruleset-'))
       throw invalid(`property '${key}' is no longer supported; try 'crush-${key.slice('ruleset-'.length)}' instead`)
-    if (!KEYS.has(key)) throw invalid(`'${key}' is not a property of an erasure code profile: ${[...KEYS].join(', ')}`)
+    if (!KEYS.has(key)) throw invalid(`unknown erasure code profile property '${key}': expected one of ${[...KEYS].join(', ')}`)
   }
   const k = parseIntegerArg('k', profile['k'] ?? '', { min: 2, max: CHUNKS_MAX - 1 })
   const m = parseIntegerArg('m', profile['m'] ?? '', { min: 1, max: CHUNKS_MAX - 2 })
-  if (k + m > CHUNKS_MAX) throw invalid(`k=${k} and m=${m} are ${k + m} chunks; at most ${CHUNKS_MAX} are possible`)
+  if (k + m > CHUNKS_MAX) throw invalid(`k=${k} and m=${m} add up to ${k + m} chunks, but the limit is ${CHUNKS_MAX}`)
   const { plugin = '', technique = '', w = '8' } = profile
-  // Both make the same chunks of the same data.
+  // Both plugins produce identical chunks.
   if (plugin !== 'jerasure' && plugin !== 'isa') throw invalid(`erasure code plugin '${plugin}' is not supported: use jerasure or isa`)
   if (technique !== 'reed_sol_van') throw invalid(`technique '${technique}' is not supported: use reed_sol_van`)
   if (w !== '8') throw invalid(`w=${w} is not supported: use w=8`)
@@ -54,7 +54,7 @@ function stripeUnit(profile: Profile): number {
   const found = /^(\d{1,9})([Kk]?)$/.exec(profile['stripe_unit'] ?? String(STRIPE_UNIT_BYTES))
   const bytes = found ? Number(found[1]) * (found[2] ? 1024 : 1) : 0
   if (bytes < 64 || bytes > STRIPE_UNIT_BYTES_MAX || bytes % 64 !== 0)
-    throw invalid(`stripe_unit '${profile['stripe_unit']}' is not a multiple of 64 from 64 to ${STRIPE_UNIT_BYTES_MAX}`)
+    throw invalid(`invalid stripe_unit '${profile['stripe_unit']}': expected a multiple of 64 from 64 to ${STRIPE_UNIT_BYTES_MAX}`)
   return bytes
 }
 
@@ -65,7 +65,7 @@ function profileOf(pending: PendingMap, name: string, context: MonContext): Prof
   return found
 }
 
-/** What a pool takes from its profile. */
+/** Returns the pool fields that are derived from a profile. */
 export function erasureShape(
   pending: PendingMap,
   profileName: string,
@@ -84,7 +84,7 @@ export function erasureShape(
   }
 }
 
-/** The rule by its name; one of that name is made if there is none. */
+/** Returns the id of the named rule, creating the rule if it does not exist. */
 export function erasureRule(pending: PendingMap, name: string, profileName: string, context: MonContext): number {
   const known = pending.crush.ruleId(name)
   if (known !== undefined) {
@@ -102,7 +102,7 @@ export function erasureRule(pending: PendingMap, name: string, profileName: stri
   try {
     pending.editCrush((crush) => void addSimpleRule(crush, rule))
   } catch (error) {
-    if (error instanceof CrushError) throw invalid(`no rule can be made of profile '${profileName}': ${error.message}`)
+    if (error instanceof CrushError) throw invalid(`cannot create a rule from profile '${profileName}': ${error.message}`)
     throw error
   }
   return pending.crush.ruleId(name) as number
@@ -121,8 +121,7 @@ export function erasureCommands(osdmap: OsdMapService): Command[] {
         mapOf(osdmap)
         const { pending } = osdmap
         const name = text(request, 'name')
-        if (!/^[A-Za-z0-9_.-]{1,128}$/.test(name))
-          throw invalid(`'${name}' is not a name for a profile: use letters, digits, '_', '-' and '.'`)
+        if (!/^[A-Za-z0-9_.-]{1,128}$/.test(name)) throw invalid(`invalid profile name '${name}': use letters, digits, '_', '-' and '.'`)
         const words = listArg(request, 'profile')
         const force = isSet(request, 'force') || words.includes('--force')
         const given = words
@@ -139,7 +138,8 @@ export function erasureCommands(osdmap: OsdMapService): Command[] {
             'EPERM',
             `will not override erasure code profile ${name} because the existing profile ${shown(known)} is different from the proposed profile ${shown(profile)}`,
           )
-        if (pending.erasureProfiles.size >= PROFILES_MAX) throw invalid('there are too many erasure code profiles')
+        if (pending.erasureProfiles.size >= PROFILES_MAX)
+          throw invalid(`the limit of ${PROFILES_MAX} erasure code profiles has been reached`)
         pending.setErasureProfile(name, profile)
         return committed('')
       },

@@ -1,4 +1,4 @@
-// `ceph osd pool ...`: pools made, listed, changed and removed.
+// `ceph osd pool ...`: commands that create, list, modify and remove pools.
 import { misspelledKey, SepiolaError } from '../../../../base/mod.ts'
 import { type Pool, PoolFlag, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, failure, textArg } from '../../common/command-output.ts'
@@ -28,7 +28,7 @@ import { poolApplicationCommands } from './applications.ts'
 import { DEFAULT_PROFILE, erasureRule, erasureShape } from './erasure.ts'
 import { poolQuotaCommands } from './quotas.ts'
 
-/** Variables that a pool has only once they are set. */
+/** Variables that a pool has only after they have been set. */
 const POOL_OPTIONS = ['recovery_priority', 'scrub_min_interval', 'scrub_max_interval', 'deep_scrub_interval']
 
 const PG_NUM_MAX = 65_536
@@ -106,14 +106,17 @@ const newPool = (name: string, pgNum: number, pgpNum: number, context: MonContex
   poolSnaps: [],
 })
 
-/** The OSDs that are in, the copies of PGs that they have together, and how many each may have. */
+/** Returns the number of OSDs that are in, the total number of PG replicas, and the limit per OSD. */
 const pgLoad = (pending: PendingMap, { options }: MonContext) => ({
   inside: Math.max(pending.osds.filter(({ weight }) => weight > 0).length, options.get('osd_pool_default_size')),
   now: pending.pools.reduce((sum, { pgNum, size }) => sum + pgNum * size, 0),
   most: options.get('mon_max_pg_per_osd'),
 })
 
-/** Ceph begins a pool with one PG, so its clients count on dozens: once half the room is used, each takes an eighth of the rest. */
+/**
+ * Ceph starts a pool with one PG, so its clients expect to be able to create dozens of pools. Once half of the PG budget is used, each new
+ * pool from a Ceph client gets at most an eighth of the remainder.
+ */
 function defaultPgNum(pending: PendingMap, { speaksCeph }: CommandRequest, context: MonContext): number {
   const wanted = context.options.get('osd_pool_default_pg_num')
   const { inside, now, most } = pgLoad(pending, context)
@@ -136,7 +139,7 @@ class PoolCommands {
     const name = text(request, 'pool')
     if (name.length > NAME_CHARS_MAX || /\p{Cc}/u.test(name)) throw invalid(`'${name.slice(0, 40)}' is not a valid pool name`)
     const words = ['pg_num', 'pgp_num', 'pool_type', 'erasure_code_profile', 'rule'].map((key) => textArg(request, key))
-    // As ceph takes them: a word that is no number begins with the type, or is the rule.
+    // Parsed as in Ceph: the non-numeric words are the pool type (and profile), followed by the rule.
     const numbers = words.filter((word) => word !== undefined && /^-?\d+$/.test(word)) as string[]
     const named = words.filter((word) => word !== undefined && !/^-?\d+$/.test(word)) as string[]
     const erasure = named[0] === 'erasure'
@@ -157,7 +160,10 @@ class PoolCommands {
     }
     const size = optionalIntegerArg(request, 'size', { min: 1, max: SIZE_MAX }) ?? context.options.get('osd_pool_default_size')
     if (size === 1 && context.options.get('osd_pool_default_size') > 1 && !isConfirmed(request)) {
-      throw new SepiolaError('EPERM', 'a pool of size 1 loses data with the first disk: you must pass --yes-i-really-mean-it to have it')
+      throw new SepiolaError(
+        'EPERM',
+        'a pool of size 1 loses data when any of its disks fails; pass --yes-i-really-mean-it to create it anyway',
+      )
     }
     const crushRule = this.#rule(pending, ruleName)
     this.#checkPgCount(pending, pgNum * size, context)
@@ -183,7 +189,11 @@ class PoolCommands {
     const { crush } = pending
     const id = name === undefined ? crush.rules.findIndex((rule) => rule?.type === PoolType.replicated) : crush.ruleId(name)
     if (id === undefined || id < 0)
-      throw missing(name === undefined ? 'there is no replicated CRUSH rule' : `specified rule ${name} doesn't exist`)
+      throw missing(
+        name === undefined
+          ? "no replicated CRUSH rule exists; create one with 'osd crush rule create-replicated'"
+          : `specified rule ${name} doesn't exist`,
+      )
     if (crush.rules[id]?.type !== PoolType.replicated) throw invalid(`rule ${name} is not for replicated pools`)
     return id
   }
@@ -202,7 +212,7 @@ class PoolCommands {
     const pools = [...map.pools.values()].sort((a, b) => a.id - b.id)
     const detail = textArg(request, 'detail')
     if (detail !== undefined && detail !== 'detail' && detail !== 'true')
-      return failure('EINVAL', `osd pool ls takes 'detail', not '${detail}'`)
+      return failure('EINVAL', `invalid argument '${detail}' for osd pool ls: expected 'detail'`)
     if (detail === undefined) {
       const names = pools.map(({ name }) => name)
       return answer(request, names, names.join('\n'))
@@ -337,7 +347,7 @@ class PoolCommands {
     }
   }
 
-  /** What pg_num is to become. pgp_num goes with it, unless it has been set otherwise. */
+  /** Returns the new pg_num target. pgp_num follows it unless pgp_num has been set to a different value. */
   #pgNumTargets(pool: Fields, value: string, context: MonContext): Partial<Fields> {
     mayChangePgs(pool, 'pg_num')
     const pgNumTarget = parseIntegerArg('pg_num', value)
@@ -433,7 +443,7 @@ class PoolCommands {
 }
 
 function autoscaleOption(value: string): Pool['options'] {
-  if (!autoscaleModes.some((mode) => mode === value)) throw invalid(`specified invalid mode ${value}: it is on, off or warn`)
+  if (!autoscaleModes.some((mode) => mode === value)) throw invalid(`specified invalid mode ${value}: expected on, off or warn`)
   return { pg_autoscale_mode: value }
 }
 function mayChangePgs(pool: Fields, what: string): void {

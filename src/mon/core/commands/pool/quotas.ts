@@ -1,4 +1,4 @@
-// `ceph osd pool get-quota` and `set-quota`: the bytes and objects that a pool may hold.
+// `ceph osd pool get-quota` and `set-quota`: limits on the bytes and objects in a pool.
 import { answer, committed } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import { bytesText, countText } from '../../common/text.ts'
@@ -33,7 +33,7 @@ export function poolQuotaCommands(osdmap: OsdMapService, pgmap: PgMapService): C
     const pool = pendingPoolNamed(osdmap, text(request, 'pool'))
     const field = text(request, 'field')
     const value = text(request, 'val')
-    if (field !== 'max_objects' && field !== 'max_bytes') throw invalid(`field is max_objects or max_bytes, not '${field}'`)
+    if (field !== 'max_objects' && field !== 'max_bytes') throw invalid(`invalid field '${field}': expected max_objects or max_bytes`)
     const isBytes = field === 'max_bytes'
     const limit = isBytes ? scaledNumber(value, 1024, /^(\d+)([KMGTPkmgtp]?)(?:i?B?)$/) : scaledNumber(value, 1000, /^(\d+)([kMGTP]?)$/)
     osdmap.pending.editPool(pool.id, isBytes ? { quotaMaxBytes: limit } : { quotaMaxObjects: limit })

@@ -1,6 +1,7 @@
-// Snapshots of pools (after Ceph's pool operations of that name): ids are counted per pool, and a removed one stays in the map until every PG
-// of the pool has said that it has nothing of it any more. A pool's snapshots are either its own, with names, under which every write happens,
-// or self-managed: which objects those cover, their users say with their writes. The first that is made decides for good.
+// Pool snapshot commands, modelled on Ceph's pool operations. Snapshot ids are allocated per pool. A removed snapshot stays in the map
+// until every PG of the pool has reported that it is trimmed.
+// A pool has either named pool snapshots, which cover every write, or self-managed snapshots, which clients pass with each write. The first
+// snapshot sets the mode permanently.
 import { sizeOfIntervals, unionOf } from '../../../../base/mod.ts'
 import { type Pool, PoolFlag } from '../../../../maps/mod.ts'
 import { answer } from '../../common/command-output.ts'
@@ -11,7 +12,7 @@ import { checkPoolId, integerArg, invalid, missing, pendingPoolNamed, text } fro
 const NAME_CHARS_MAX = 256
 const POOL_SNAPS_MAX = 1024
 type Mode = Pick<Pool, 'name' | 'flags' | 'snapSeq'>
-/** @throws SepiolaError EINVAL, in Ceph's words. */
+/** @throws SepiolaError EINVAL with Ceph's message. */
 function mustBeSelfManaged({ name, flags }: Mode): void {
   if ((flags & PoolFlag.poolSnaps) !== 0) throw invalid(`pool ${name} is in pool snaps mode`)
 }
@@ -57,7 +58,8 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
         const pool = poolOf(request)
         mustBeSelfManaged(pool)
         const snapid = integerArg(request, 'snapid', { min: 1 })
-        if (snapid > pool.snapSeq) throw missing(`pool '${pool.name}' has no snapshot ${snapid}: the newest is ${pool.snapSeq}`)
+        if (snapid > pool.snapSeq)
+          throw missing(`snapshot ${snapid} does not exist in pool '${pool.name}': the latest snapshot id is ${pool.snapSeq}`)
         const removedSnaps = unionOf(pool.removedSnaps, [snapid, 1])
         if (sizeOfIntervals(removedSnaps) > sizeOfIntervals(pool.removedSnaps)) osdmap.pending.editPool(pool.id, { removedSnaps })
         return { ...answer(request, { snapid }, ''), outs: `removed snapshot ${snapid} of pool '${pool.name}'`, afterCommit: true }
@@ -65,7 +67,7 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
     },
     {
       prefix: 'osd pool mksnap',
-      description: 'make snapshot <snap> in <pool>',
+      description: 'create snapshot <snap> of <pool>',
       args: ['pool', 'snap'],
       permission: 'rw',
       run(request, { nowMs }) {
@@ -77,7 +79,7 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
         if (known)
           return { ...answer(request, { snapid: known.id, created: false }, ''), outs: `pool ${pool.name} snap ${name} already exists` }
         if (pool.poolSnaps.length >= POOL_SNAPS_MAX)
-          throw invalid(`pool ${pool.name} has ${POOL_SNAPS_MAX} snapshots, and can have no more`)
+          throw invalid(`pool ${pool.name} has reached the limit of ${POOL_SNAPS_MAX} snapshots; remove one with 'osd pool rmsnap'`)
         const snapSeq = pool.snapSeq + 1
         const poolSnaps = [...pool.poolSnaps, { id: snapSeq, name, stampMs: nowMs }]
         osdmap.pending.editPool(pool.id, { snapSeq, poolSnaps, flags: pool.flags | PoolFlag.poolSnaps })

@@ -27,7 +27,7 @@ describe('pg repeer', () => {
     driver.run('pg repeer 1.0')
     expect(driver.map.pgToUpActing({ pool: 1, seed: 0 } as never).actingPrimary).toBe(other)
     for (const osd of [1, 2]) driver.fail(osd, 0, { immediate: true })
-    expect(driver.run('pg repeer 1.0')).toMatchObject({ rc: -11, outs: expect.stringContaining('osd.0 alone') })
+    expect(driver.run('pg repeer 1.0')).toMatchObject({ rc: -11, outs: expect.stringContaining('only osd.0') })
     expect(driver.run('pg repeer 1.77').rc).toBe(-2)
   })
 })

@@ -147,7 +147,7 @@ describe('pg_num', () => {
     expect(pool(driver).pgNumPending).toBe(1)
     // Nobody says anything.
     driver.advance(20_000)
-    expect(driver.log.filter((line) => line.includes('put off'))).toHaveLength(2)
+    expect(driver.log.filter((line) => line.includes('postponed'))).toHaveLength(2)
     // To grow instead ends it too.
     begin(7000)
     expect(pool(driver).pgNumPending).toBe(1)
