@@ -1,4 +1,4 @@
-// Gateways that die at a write, and what is looked at afterwards.
+// Gateways that crash at a write, and the checks that run afterwards.
 import { expect } from 'vitest'
 import type { Bucket } from '../../../src/rgw/bucket/layout.ts'
 import { listObjects } from '../../../src/rgw/bucket/list.ts'
@@ -115,7 +115,7 @@ export async function atEveryWrite(
   throw new Error('it never got through')
 }
 
-/** Waits for work that nobody waits for. */
+/** Waits for background work to finish. */
 export async function settled(fact: () => boolean): Promise<void> {
   for (let i = 0; i < 2000 && !fact(); i++) await new Promise((resolve) => setImmediate(resolve))
   expect(fact()).toBe(true)

@@ -88,7 +88,7 @@ export async function refusal(call: Promise<unknown>): Promise<{ name: string; s
   return { name: 'accepted', status: undefined }
 }
 
-/** Holds a client before its n-th operation from now on, until it may go on. */
+/** Pauses a client before its n-th operation from now, until it is released. */
 export function holdBefore(rados: MemoryRados, n: number): { readonly held: Promise<void>; release(): void } {
   let count = 0
   let release = (): void => {}

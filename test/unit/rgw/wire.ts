@@ -87,7 +87,7 @@ function completeResponses(text: string): number {
   return count
 }
 
-/** Writes raw bytes, and resolves with what came back once that is so many responses, or the gateway closes. With 0 the client closes at once. */
+/** Writes raw bytes, and resolves with the output after the given number of responses or a close. With 0 the client closes immediately. */
 export function sendRaw(fixture: Fixture, bytes: Uint8Array | string, responses = 1): Promise<string> {
   const url = new URL(fixture.rgw.endpoint)
   return new Promise((resolve) => {

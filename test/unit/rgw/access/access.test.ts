@@ -1,4 +1,4 @@
-// Access over HTTP: policies, ACLs, ownership, public access blocks, and those who do not sign.
+// Access control over HTTP: policies, ACLs, ownership, public access blocks and anonymous requests.
 import {
   CopyObjectCommand,
   CreateBucketCommand,
@@ -133,7 +133,7 @@ describe('ACLs', () => {
     await owner.send(new PutBucketAclCommand({ Bucket, ACL: 'public-read-write' }))
     expect(await outcome(put(alice, 'a'))).toBe('accepted')
     expect(await anonymous('PUT', `/${Bucket}/b`)).toBe(200)
-    // What alice wrote is hers, what nobody signed is the owner's.
+    // Alice owns her uploads, and the bucket owner owns anonymous uploads.
     expect([await outcome(get(owner, 'a')), await outcome(get(alice, 'a')), await outcome(get(owner, 'b'))]).toEqual([
       'AccessDenied',
       'accepted',
@@ -180,7 +180,7 @@ describe('ACLs', () => {
       'AccessDenied',
     ])
     expect((await bob.send(new GetObjectAclCommand({ Bucket, Key: 'k' }))).Grants).toHaveLength(2)
-    // Its owner can always mend it.
+    // Its owner can always repair it.
     const Grants2 = [
       { Grantee: { Type: 'CanonicalUser' as const, ID: 'tester' }, Permission: 'FULL_CONTROL' as const },
       { Grantee: { Type: 'AmazonCustomerByEmail' as const, EmailAddress: 'bob@example.org' }, Permission: 'READ' as const },

@@ -1,4 +1,4 @@
-// The evaluator of access by itself: what policies mean, and what holds whatever they say.
+// The access evaluator in isolation: the meaning of policies, and the invariants that hold for any policy.
 import { describe, expect, test } from 'vitest'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { type BucketAccess, decide } from '../../../../src/rgw/access/decide.ts'

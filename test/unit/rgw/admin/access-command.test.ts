@@ -1,4 +1,4 @@
-// `bucket policy test` and `policy`: who may do what, and why.
+// `bucket policy test` and `policy`: access decisions and their explanations.
 import { expect, test } from 'vitest'
 import { withSetting } from '../../../../src/rgw/bucket/settings.ts'
 import { commandLine } from '../command-line.ts'

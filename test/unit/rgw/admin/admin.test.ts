@@ -19,7 +19,7 @@ afterEach(async () => {
 })
 
 const names = ['small', 'a b/ü%20', '_under', '%2F', 'ゆき ☃ 100%.txt']
-/** A bucket as the one that Ceph's answers tell of. */
+/** Creates a bucket like the bucket in Ceph's recorded responses. */
 async function photos(): Promise<CommandLine & { readonly s3: Fixture['s3']; readonly uploadId: string }> {
   fixture = await startFixture({ options: { rgw_obj_stripe_size_bytes: 64 << 10 } })
   const { s3, rgw } = fixture
@@ -239,7 +239,7 @@ test('a bucket that is given away and renamed is whole, whenever a crash comes, 
     )
     rados.fault = undefined
     const names = (await run('bucket list')) as string[]
-    // Whoever looks at it finishes what was begun: it has one name, under which everything is.
+    // Any reader completes the rename, so the bucket has one name that holds all its objects.
     for (const name of names) await run(`object stat --bucket ${name} --object a`).catch(() => {})
     const [name, ...others] = (await run('bucket list')) as string[]
     expect(others).toEqual([])

@@ -1,4 +1,4 @@
-// The list of a user's buckets: one more costs the same however many there are.
+// A user's bucket list: the cost of adding a bucket does not depend on the number of buckets.
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { encodeRecord, userBuckets } from '../../../../src/rgw/bucket/layout.ts'
@@ -27,7 +27,7 @@ test('making a bucket takes the same work with three thousand as with none', asy
   }
   const names = Array.from({ length: 3000 }, (_, n): [string, Uint8Array] => [`old-${n}`, encodeRecord(pb.RgwUserBucket, { id: `${n}` })])
   await store.context.pools.users.omapSet(userBuckets('many'), names)
-  // The first one counts those that are there.
+  // The first creation counts the existing buckets.
   await operations('many', 'one-more')
   await operations('none', 'the-first')
   expect(await operations('many', 'another')).toBe(await operations('none', 'the-second'))

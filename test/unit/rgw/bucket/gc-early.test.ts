@@ -1,4 +1,4 @@
-// Garbage that is collected before its time: what somebody may yet refer to stays.
+// Early garbage collection keeps all data that may still be referenced.
 import { randomBytes } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { collectEarly } from '../../../../src/rgw/bucket/gc-early.ts'

@@ -132,7 +132,7 @@ test('a folder is there for as long as any key in it', async () => {
     const query = { prefix: '', delimiter: '/', after: '', max: 10 }
     return (await listObjects(store.context, store.index, bucket, query)).commonPrefixes
   }
-  // Their entries are still there, but somebody may be removing them: their heads tell.
+  // Their entries still exist, but a deletion may be in progress, so their heads are read.
   for (const key of ['a/1', 'b/1']) await store.index.prepare(bucket, key, 'tag', 'delete')
   expect(await folders()).toEqual(['a/', 'b/'])
   for (const key of ['a/1', 'b/1']) await store.context.pools.data.remove(headName(bucket.id, key))

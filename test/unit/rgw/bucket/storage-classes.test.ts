@@ -1,4 +1,4 @@
-// Storage classes: data lies in the pool of its class, rules move it there, and it stays the object that it was.
+// Storage classes: data is stored in the pool of its class, and a transition preserves the object's identity.
 import { randomBytes } from 'node:crypto'
 import type { LifecycleRule, StorageClass } from '@aws-sdk/client-s3'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'

@@ -91,7 +91,7 @@ test('a page of versions costs what it shows, however many keys there are', asyn
   for (let n = 0; n < 600; n++) {
     const key = `k${String(n).padStart(4, '0')}`
     for (let versions = n % 3; versions >= 0; versions--) await store.objects.put(bucket, key, uploadOf(Buffer.from('x')), put)
-    // Hidden keys are passed over by listings of objects, and read by nobody.
+    // Object listings skip hidden keys without reading them.
     if (n >= 300) await store.objects.remove(bucket, key)
   }
   const query = { prefix: '', delimiter: '', after: '', max: 30 }

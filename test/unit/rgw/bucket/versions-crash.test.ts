@@ -48,7 +48,7 @@ async function contents(at: Pick<Scene, 'store' | 'bucket'>): Promise<string> {
   return texts.join(', ')
 }
 
-/** Each head and each stripe belongs to a version, or to an upload under way; and each history has versions. */
+/** Each head and each stripe belongs to a version or to an upload in progress, and each history has versions. */
 async function expectNoLeak(at: Scene): Promise<void> {
   const { rados, store, bucket } = at
   const heads = new Set<string>()

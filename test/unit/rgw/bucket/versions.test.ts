@@ -1,4 +1,4 @@
-// Versions as clients of S3 meet them.
+// Object versioning as S3 clients see it.
 import {
   CompleteMultipartUploadCommand,
   CopyObjectCommand,

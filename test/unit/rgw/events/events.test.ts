@@ -1,4 +1,4 @@
-// Bucket notifications: who hears of what, in which words, and that nothing that was acknowledged goes untold.
+// Bucket notifications: routing, the record format, and delivery of every acknowledged change.
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import {

@@ -1,4 +1,4 @@
-// The ways to reach a gateway: over TLS, by names of its host, in any region, and without a signature where it is open.
+// Access to a gateway over TLS, by host name, in any region, and without a signature where that is enabled.
 import { request } from 'node:http'
 import { CreateBucketCommand, GetObjectCommand, ListBucketsCommand, PutBucketCorsCommand, PutObjectCommand } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'

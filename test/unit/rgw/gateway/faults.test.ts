@@ -1,4 +1,4 @@
-// Errors on demand: what clients see of a fault, and what has happened behind it.
+// S3 fault injection: the response that the client receives, and whether the operation took effect.
 import {
   CreateBucketCommand,
   DeleteObjectCommand,

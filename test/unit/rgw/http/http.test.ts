@@ -1,4 +1,4 @@
-// The HTTP shell: addressing, refusals with AWS' codes and statuses, bodies of every form and none, clients that misbehave.
+// The HTTP server: addressing, AWS's error codes and statuses, every form of body, and misbehaving clients.
 import { createHash, createHmac, randomBytes } from 'node:crypto'
 import { request as httpRequest } from 'node:http'
 import { CreateBucketCommand, GetObjectCommand, HeadObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3'

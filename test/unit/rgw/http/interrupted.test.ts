@@ -10,7 +10,7 @@ import { csvOf, type Path, pathsToRun, perform, prepareTransfers, RawClient, typ
 const STRIPE = 128 << 10
 const options = { rgw_obj_stripe_size_bytes: STRIPE }
 const fixture = await startFixture({ options })
-/** On the same pools. It gives up on a silent client at once. */
+/** A gateway on the same pools that times out a silent client immediately. */
 const impatient = await startFixture({ options, rados: fixture.rados.another(), limits: { idleMs: 10, drainMs: 10 } })
 afterAll(() => Promise.all([fixture.stop(), impatient.stop()]))
 const { uploads, downloads } = await prepareTransfers(fixture, csvOf(2.5 * STRIPE))

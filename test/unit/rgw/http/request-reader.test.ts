@@ -1,4 +1,4 @@
-// The reader of HTTP requests: it finds the same requests however their bytes are cut, and takes nothing that Node's own parser refuses or reads otherwise.
+// The HTTP request parser: results do not depend on how the bytes are split, and it accepts nothing that Node's parser rejects or reads differently.
 import { createServer } from 'node:http'
 import { Duplex } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'

@@ -1,4 +1,4 @@
-// Clients that send and take little at a time, many of them: they take nobody's turn, hold little memory, and get to their end.
+// Many slow clients: they do not block other requests, hold little memory, and finish their transfers.
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'

@@ -329,7 +329,7 @@ test('every key of the reference that no test above or below fills is refused, i
     's3:Unknown',
     'aws:PrincipalTag/',
   ]
-  // Any x-amz- header is a key, as the probes show for those that AWS lists.
+  // Any x-amz- header is a key. The probes show this for the headers that AWS lists.
   const unfilled = [...new Set(all.map((key) => (key.endsWith('/') ? key : spelled(key))))].filter(
     (key) => !filled.has(key) && !key.startsWith('s3:x-amz-'),
   )
@@ -364,7 +364,7 @@ test('each key that the reference lists for an action is evaluated for it, or re
   const found: string[] = []
   for (const action of new Set(probes.map((probe) => probe.action))) {
     const own = probes.filter((probe) => probe.action === action)
-    // The test of the global keys covers those that all of S3 has.
+    // The test of the global keys covers the keys that every S3 action has.
     const listed = (await listedKeys(action)).filter((key) => !(key in ofS3) && key !== 's3:tlsversion')
     for (const key of listed.filter((one) => !own.some(({ values }) => one in values))) {
       const reply = await store('user', { Action: action, Condition: { Null: { [key]: 'false' } } })

@@ -1,4 +1,4 @@
-// Users and the commands over them.
+// The user store and the user commands.
 import { expect, test } from 'vitest'
 import { silentLogger } from '../../../../src/base/mod.ts'
 import { UsageError } from '../../../../src/cli/common/io.ts'

@@ -1,4 +1,4 @@
-// Lifecycle rules: what they say is due goes, and nothing else.
+// Lifecycle rules delete exactly the versions that are due.
 import {
   type BucketLifecycleConfiguration,
   CreateBucketCommand,
@@ -76,7 +76,7 @@ test('old versions go after their days, but for the newest of them, and a delete
   }
   await at.store.objects.remove(at.bucket, 'gone')
   await at.store.objects.remove(at.bucket, 'k')
-  // Superseded on the days 1, 2, 3 and 4: of those that are due the newest stays.
+  // Superseded on days 1, 2, 3 and 4. The newest of the due versions is kept.
   expect(await run(at, 4.5)).toEqual({ objects: 0, versions: 2, markers: 1, uploads: 0, moved: 0 })
   expect(await keys(at)).toEqual(['-k', 'k', 'k'])
   expect(await run(at, 100)).toMatchObject({ versions: 1, markers: 0 })

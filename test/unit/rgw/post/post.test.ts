@@ -1,4 +1,4 @@
-// Uploads by a browser's form: who signed it, what its policy allows, and what the browser is told.
+// Browser-based POST uploads: signatures, POST policies and responses.
 import { createHmac } from 'node:crypto'
 import { CreateBucketCommand, GetObjectCommand } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'

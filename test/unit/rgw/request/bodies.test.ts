@@ -1,4 +1,4 @@
-// Bodies on their way in: how long they say they are, in each form that clients send, and what they say they hash to.
+// Request bodies: declared lengths, every encoding that clients send, and declared hashes.
 import { createReadStream, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

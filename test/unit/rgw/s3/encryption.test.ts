@@ -1,4 +1,4 @@
-// Encrypted objects: what clients get back, what lies in RADOS, and who gets nothing.
+// Server-side encryption: the data that clients receive, the data stored in RADOS, and denied reads.
 import { createHash, randomBytes } from 'node:crypto'
 import {
   CompleteMultipartUploadCommand,

@@ -1,4 +1,4 @@
-// Object Lock: nothing removes or overwrites a version that is held, and only who may can make a hold less.
+// Object Lock: a locked version cannot be removed or overwritten, and shortening a retention requires permission.
 import {
   CompleteMultipartUploadCommand,
   CopyObjectCommand,

@@ -1,4 +1,4 @@
-// Conditional deletes, and the parts that GetObjectAttributes tells of.
+// Conditional deletes, and the parts that GetObjectAttributes reports.
 import {
   CompleteMultipartUploadCommand,
   CreateBucketCommand,

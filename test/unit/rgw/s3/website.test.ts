@@ -1,4 +1,4 @@
-// A bucket as a website: index pages, error pages and redirects, of what everybody may read alone.
+// Static websites: index pages, error pages and redirects, limited to publicly readable objects.
 import type { WebsiteConfiguration } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Fixture, refusal, startFixture } from '../harness.ts'

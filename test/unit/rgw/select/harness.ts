@@ -45,7 +45,7 @@ export class Tables {
     yield* (await client.send(command)).Payload ?? []
   }
 
-  /** The result of a query on what was put last; of one that is refused, its status and code. */
+  /** Queries the last object that was written. For a rejected query, returns the status and the error code. */
   async ask(sql: string, asked?: Asked, client?: S3Client): Promise<string> {
     try {
       return rowsOf(await Array.fromAsync(this.events(sql, asked, client)))

@@ -1,4 +1,4 @@
-// Swift's keys, tokens and TempURLs let in whom they should, and S3 keeps its buckets named swift, auth and info.
+// Swift authentication with keys, tokens and TempURLs. S3 buckets named swift, auth and info remain reachable.
 import { createHmac } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { removeSubuser } from '../../../../src/rgw/mod.ts'

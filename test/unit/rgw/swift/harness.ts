@@ -10,7 +10,7 @@ export const PUT_MAX = 1 << 20
 export const md5 = (text: string): string => hash('md5', text)
 
 type Headers = Record<string, string>
-/** @param line METHOD PATH; a path without a slash in front lies in the owner's account. */
+/** @param line METHOD PATH. A path without a leading slash is relative to the owner's account. */
 export type Client = (line: string, headers?: Headers, body?: string) => Promise<Reply>
 
 export const status = async (reply: Promise<Reply>): Promise<number> => (await reply).status

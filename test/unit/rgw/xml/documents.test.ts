@@ -7,7 +7,7 @@ import { type Fixture, refusal, startFixture } from '../harness.ts'
 import { callsBy, operations } from '../service-model.ts'
 
 const ofAcls = /^(Owner\.(ID|DisplayName)|Grants\.(Permission|Grantee\.(Type|DisplayName|EmailAddress|ID|URI)))$/
-/** Elements that no Get gives back as they were sent; the tests of their operations show what they do. */
+/** Elements that no Get operation returns as they were sent. The tests of their operations cover them. */
 const obeyed: Record<string, RegExp> = {
   CompleteMultipartUpload: /^Parts\.(ETag|PartNumber|Checksum(CRC32C?|CRC64NVME|SHA(1|256|512)|MD5|XXHASH(3|64|128)))$/,
   CreateBucket: /^(LocationConstraint|Tags\.(Key|Value))$/,

@@ -1,4 +1,4 @@
-// A signature covers everything that selects the operation: whoever holds a signed request cannot turn it into another one.
+// A signature covers everything that selects the operation, so a signed request cannot be turned into another request.
 import { createHmac } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isLong } from '../../../../support/length.ts'
@@ -114,7 +114,7 @@ function* tampered(signed: Request, isPresigned: boolean): Generator<[what: stri
   yield ['another key', { ...signed, path: `${signed.path}x` }]
 }
 
-/** The short run tries one operation of each method and level, and those that several parameters select. */
+/** The short run tries one operation of each method and level, and every operation that several parameters select. */
 const typical =
   /^(ListBuckets|ListObjectsV2|(Create|Delete|Head)Bucket|(Get|Head|Put|Copy|Delete)Object|DeleteObjects|UploadPart|CompleteMultipartUpload)$/
 
