@@ -1,7 +1,7 @@
-// Ends a mount whose user has given up: its calls may wait for ever, and a session that is left open holds other clients up.
+// Unmounts a file system when its command is aborted. Pending calls could wait forever, and an open session would block other clients.
 import { addAbortListener } from 'node:events'
 import type { FileSystem } from './mod.ts'
 
-/** A failure is told to whoever calls `unmount` afterwards. */
+/** A failure is reported to the next caller of `unmount`. */
 export const unmountOnAbort = (fs: FileSystem, signal: AbortSignal): Disposable =>
   addAbortListener(signal, () => void fs.unmount().catch(() => {}))

@@ -1,4 +1,4 @@
-// Finds the command that was asked for and runs it. Each one is loaded when it is needed: start-up time is part of every answer.
+// The command dispatcher. Each command is loaded on demand to keep start-up fast.
 import { SepiolaError } from '../base/errors.ts'
 import type { Rados } from '../librados/mod.ts'
 import { connector } from './common/connect.ts'
@@ -9,7 +9,7 @@ import { type CliIo, type Connect, UsageError } from './common/io.ts'
 
 type Handler = (argv: string[], globals: Globals, io: CliIo, connect: Connect) => Promise<number>
 
-/** `pg PGID COMMAND` is for the PG itself; all else that begins with `pg` is for the monitors. */
+/** `pg PGID COMMAND` goes to the PG's primary. All other `pg` commands go to the monitors. */
 const isOfPg = (words: readonly string[]): boolean => words.length > 1 && /^\d+\.[0-9a-f]+(s\d+)?$/.test(words[0] ?? '')
 
 const handlers: Record<string, () => Promise<Handler>> = {
@@ -45,7 +45,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
     const { runCrushtool } = await import('./crushtool.ts')
     return (argv, _globals, io) => runCrushtool(argv, io)
   },
-  // One word alone is a daemon to be; for more see daemonCommand.
+  // `daemon NAME` runs a daemon. With more arguments it is an alias of `tell` (see daemonCommand).
   daemon:
     async () =>
     async ([name = ''], { dir }) => {
@@ -57,10 +57,10 @@ const handlers: Record<string, () => Promise<Handler>> = {
 }
 
 const startDaemons: ReadonlySet<string> = new Set(['up', 'join', 'test', 'thrash'])
-/** Programs of their own in Ceph. */
+/** Commands that accept `help` and `--version` after their name, as Ceph's separate programs do. */
 const tools: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin', 'user', 'bucket', 'object', 'cluster', 'fs'])
 
-/** @returns the exit code: exit-code.ts. */
+/** Runs a command line. @returns the exit code (common/exit-code.ts). */
 export async function main(
   argv: readonly string[],
   environment: NodeJS.ProcessEnv,
@@ -74,14 +74,14 @@ export async function main(
     words = rest
     io = makeIo(given.format)
     const [verb, ...args] = rest
-    // Only the names of RADOS may be any bytes.
+    // Only RADOS names may contain arbitrary bytes.
     if (!(verb === 'rados' ? Object.values(given) : argv).join().isWellFormed()) {
-      io.err('an argument is not UTF-8: the name would become another one')
+      io.err("an argument is not valid UTF-8; only 'sepiola rados' accepts such names")
       return WRONG_USAGE
     }
     if (verb === '--version' || verb === '-v' || (verb === 'version' && args.length === 0 && given.help)) return printVersion(io)
     if (tools.has(verb ?? '') && args.length === 1 && (args[0] === '--version' || args[0] === '-v')) return printVersion(io)
-    // Also `rbd help create`.
+    // The form `rbd help create` is accepted too.
     const ofTool = tools.has(verb ?? '') && args[0] === 'help'
     if (verb === 'help' || given.help || ofTool) {
       const { helpFor } = await import('./help.ts')
@@ -95,7 +95,7 @@ export async function main(
     if (verb?.startsWith('-')) throw await unknownOption(verb)
     if (startDaemons.has(verb ?? '')) (await import('../env/node/runtime.ts')).assertRunsDaemons()
     const globals = given.conf === undefined ? given : (await import('./common/conf.ts')).withConf(given)
-    // In a pipe nobody reads along.
+    // Report waits only on a terminal.
     const onWait = io.interactive ? (what: string) => io.err(`waiting for ${what}`) : undefined
     const { connect, close, isAsMachine } = connector(globals, io.signal, onWait)
     let onFound: (rados: Rados) => void
@@ -127,7 +127,9 @@ export async function main(
     } finally {
       over.abort()
       if (isAsMachine() && [FAILED, errnoOf('EACCES')].includes(code))
-        io.err('note: this machine has joined with a token, and its key may only look at the cluster; --keyring FILE gives another')
+        io.err(
+          'note: this machine joined with a token, so its key has read-only access to the cluster; use --keyring FILE to authenticate with another key',
+        )
       io.cutOff?.removeEventListener('abort', close)
       await close()
     }
@@ -136,14 +138,14 @@ export async function main(
   }
 }
 
-/** Rejects when a command that is connected is not to be waited for any longer. */
+/** Runs the watchdog for a connected command. Rejects when the command should no longer be waited for. */
 async function watch(rados: Rados, words: readonly string[], { dir, mon }: Globals, io: CliIo, over: AbortSignal): Promise<void> {
   const [{ runWatchdog, COMMAND_LIMITS, SERVER_LIMITS }, directory] = await Promise.all([
     import('./common/watchdog.ts'),
     mon === undefined ? import('../datadir/access.ts') : undefined,
   ])
-  const fate = directory?.followFate(dir) ?? (async () => 'there' as const)
-  return runWatchdog({ rados, dir, fate }, io, words.includes('serve') ? SERVER_LIMITS : COMMAND_LIMITS, over)
+  const presence = directory?.followFate(dir) ?? (async () => 'there' as const)
+  return runWatchdog({ rados, dir, presence }, io, words.includes('serve') ? SERVER_LIMITS : COMMAND_LIMITS, over)
 }
 
 async function run(words: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
@@ -159,7 +161,7 @@ async function run(words: readonly string[], globals: Globals, io: CliIo, connec
   return (await import('./ceph/mon-command.ts')).runMonCommand(words, globals, io, connect)
 }
 
-/** Commands that the monitors have no part in, though they look like theirs. */
+/** Returns the handler of a command that looks like a monitor command but goes directly to a daemon. */
 function daemonCommand(verb: string, args: readonly string[]): (() => Promise<Handler>) | undefined {
   const ofOsd = () => import('./ceph/tell/daemons.ts')
   if (verb === 'pg' && isOfPg(args)) return async () => (words, _globals, io, connect) => ofOsd().then((to) => to.runPg(words, io, connect))
@@ -175,7 +177,7 @@ async function unknownOption(flag: string): Promise<UsageError> {
   const { nearestNames } = await import('../base/mod.ts')
   const [near] = nearestNames([flag.replace(/=.*/s, '')], globalFlags)
   return new UsageError(
-    `there is no option '${flag}'${near ? `; did you mean '${near}'?` : " before the command; 'sepiola --help' lists those there are"}`,
+    `unknown option '${flag}'${near ? `; did you mean '${near}'?` : " before the command; 'sepiola --help' lists the global options"}`,
   )
 }
 
@@ -194,9 +196,9 @@ function explain(error: unknown, io: CliIo, failed: (code: unknown) => number): 
     io.err('sepiola: interrupted')
     return FAILED
   }
-  // A file system's errors have a code and Node's sentence.
+  // File system errors have a code and a message in Node's format.
   const code = error instanceof Error ? (error as { code?: unknown }).code : undefined
-  const told = error instanceof SepiolaError || error instanceof TypeError || typeof code === 'string'
-  io.err(`sepiola: ${told ? (error as Error).message : error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
+  const isExpected = error instanceof SepiolaError || error instanceof TypeError || typeof code === 'string'
+  io.err(`sepiola: ${isExpected ? (error as Error).message : error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
   return failed(code)
 }

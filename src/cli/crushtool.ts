@@ -1,4 +1,4 @@
-// `sepiola crushtool ...`: compiles, decompiles and tests CRUSH maps, with crushtool's options and lines.
+// `sepiola crushtool ...`: compiles, decompiles and tests CRUSH maps, with the options and output format of Ceph's crushtool.
 import { textOf, utf8 } from '../base/mod.ts'
 import {
   type CrushMap,
@@ -16,11 +16,31 @@ import {
 } from '../crush/mod.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 
-export const crushtoolUsage = `sepiola crushtool -c TEXT [-o BIN]     compile a map
-sepiola crushtool -d BIN [-o TEXT]     decompile one
-sepiola crushtool -i MAP --test [--show-mappings] [--show-bad-mappings] [--show-statistics] [--show-utilization]
-    [--rule R] [--num-rep N | --min-rep N --max-rep N] [--min-x A] [--max-x B] [--x X] [--weight OSD W]...
-MAP is Ceph's text or binary form; - is standard input or output.`
+const crushtoolUsage = `usage: sepiola crushtool -c TEXT [-o BIN]
+       sepiola crushtool -d BIN [-o TEXT]
+       sepiola crushtool -i MAP --test [OPTIONS]`
+export const crushtoolHelp = `${crushtoolUsage}
+
+Compiles, decompiles and tests CRUSH maps, like Ceph's crushtool. A file name of - means standard input or output.
+
+  -c TEXT                compile a map from Ceph's text format
+  -d BIN                 decompile a binary map
+  -i MAP                 read a map in the text or binary format
+  -o FILE                write the resulting map to this file
+  --test                 map a range of input values with the rules of the map
+
+Options for --test:
+  --show-mappings        print the OSDs that each input maps to
+  --show-bad-mappings    print the inputs that map to too few OSDs
+  --show-statistics      print how many inputs map to each number of OSDs
+  --show-utilization     print how many inputs map to each OSD
+  --rule R               test only the rule with this ID (default: all rules)
+  --num-rep N            the number of replicas
+  --min-rep N --max-rep N
+                         a range of replica counts
+  --min-x A --max-x B    the range of input values (default: 0 to 1023)
+  --x X                  a single input value
+  --weight OSD W         override the weight of an OSD, from 0 (out) to 1 (in); can be repeated`
 
 type Io = Pick<CliIo, 'out' | 'err' | 'readFile' | 'writeFile'> & { readonly signal?: AbortSignal }
 
@@ -40,7 +60,7 @@ interface Request {
 }
 
 const shows = new Set(['--show-mappings', '--show-bad-mappings', '--show-statistics', '--show-utilization', '--show-utilization-all'])
-/** Output is handed over in pieces of about this size. */
+/** The approximate size of each write to standard output. */
 const PIECE_CHARS = 1 << 16
 
 /** @returns the exit code. @throws UsageError, CrushError. */
@@ -48,7 +68,7 @@ export async function runCrushtool(argv: readonly string[], io: Io): Promise<num
   const request = parse(argv)
   const { compile, decompile, input, output } = request
   if ([compile, decompile, input].filter((path) => path !== undefined).length !== 1)
-    throw new UsageError(`crushtool takes one of -c, -d and -i\n${crushtoolUsage}`)
+    throw new UsageError(`crushtool requires exactly one of -c, -d and -i\n${crushtoolUsage}`)
   if (compile !== undefined) {
     const map = compileCrushMap(textOf(await io.readFile(compile)))
     if (output === undefined) io.out("crushtool successfully built or modified map.  Use '-o <file>' to write it out.\n")
@@ -65,7 +85,7 @@ export async function runCrushtool(argv: readonly string[], io: Io): Promise<num
   }
   if (output !== undefined) await io.writeFile(output, encodeCrushMap(map))
   if (request.test) return test(map, request, io)
-  if (output === undefined) throw new UsageError(`crushtool -i needs --test or -o\n${crushtoolUsage}`)
+  if (output === undefined) throw new UsageError(`crushtool -i requires --test or -o\n${crushtoolUsage}`)
   return 0
 }
 
@@ -95,12 +115,13 @@ function parse(argv: readonly string[]): Request {
   let at = 0
   const value = (flag: string): string => {
     const word = words[at++]
-    if (word === undefined) throw new UsageError(`${flag} needs a value\n${crushtoolUsage}`)
+    if (word === undefined) throw new UsageError(`${flag} requires a value\n${crushtoolUsage}`)
     return word
   }
   const whole = (flag: string, max: number): number => {
     const word = value(flag)
-    if (!/^\d+$/.test(word) || Number(word) > max) throw new UsageError(`${flag} takes a whole number up to ${max}, not '${word}'`)
+    if (!/^\d+$/.test(word) || Number(word) > max)
+      throw new UsageError(`invalid value '${word}' for ${flag}: expected an integer from 0 to ${max}`)
     return Number(word)
   }
   while (at < words.length) {
@@ -122,13 +143,14 @@ function parse(argv: readonly string[]): Request {
       const osd = whole(flag, 0x7fffffff)
       const word = value(flag)
       const weight = Number(word)
-      if (word === '' || !Number.isFinite(weight)) throw new UsageError(`--weight takes an OSD and a number, not '${word}'`)
+      if (word === '' || !Number.isFinite(weight))
+        throw new UsageError(`invalid weight '${word}' for --weight: expected an OSD ID followed by a number`)
       request.weights.set(osd, weight)
-    } else throw new UsageError(`unknown option '${flag}'\n${crushtoolUsage}`)
+    } else throw new UsageError(`unknown option '${flag}'; 'sepiola help crushtool' lists the options\n${crushtoolUsage}`)
   }
-  if (request.maxX < request.minX) throw new UsageError(`--max-x ${request.maxX} is below --min-x ${request.minX}`)
+  if (request.maxX < request.minX) throw new UsageError(`--max-x ${request.maxX} must not be less than --min-x ${request.minX}`)
   if ((request.minRep ?? 1) < 1 || (request.maxRep ?? MAX_RESULT) < (request.minRep ?? 1))
-    throw new UsageError('--num-rep, --min-rep and --max-rep begin at 1')
+    throw new UsageError('--num-rep and --min-rep must be at least 1, and --max-rep must not be less than --min-rep')
   return request
 }
 

@@ -1,52 +1,71 @@
-// `sepiola --help` and `sepiola help COMMAND`: the general text, and help on one command from its tool's usage.
+// `sepiola --help` and `sepiola help COMMAND`: the general help text, and the help for each command.
 import { cephTool } from './ceph/tool.ts'
 import { clusterTool } from './cluster/usage.ts'
 import type { OwnCommand, ToolName } from './common/names.ts'
 import { findCommand, type Tool, toolHelp } from './common/tool.ts'
-import { upHelp } from './lifecycle/up.ts'
+import { upHelp } from './lifecycle/up-help.ts'
 
 export const helpText = `usage: sepiola [--dir DIR | --mon HOST:PORT,... --keyring FILE [--tls-ca FILE]] [--name client.admin] [--format plain|json] COMMAND
-       'sepiola help COMMAND' tells what a command takes, 'sepiola help osd pool' lists what begins so
 
-Start and break a cluster
-  up                 start a cluster, or restart the one in DIR, and wait for HEALTH_OK
-  down               stop it
-  join, leave        make this machine part of a cluster that runs elsewhere; take it out for good
-  machine            ls, token create|ls|rm, drain, rm: the machines of a cluster, and tokens that let more in
-  dashboard          the address and password of the page that shows it live
-  cluster            ls, add-osd, add-mon, add-mds, add-rgw, rotate-key, kill, start, pause, resume, partition, heal, inject: its daemons, and faults on purpose;
-                     snapshot, restore: the whole cluster in a file
-  thrash             break the cluster for N minutes under a load whose every answer is checked
-  test -- COMMAND    run a test suite of any language beside a cluster of its own
+Run 'sepiola help COMMAND' for details of a command. A prefix, as in 'sepiola help osd pool', lists all commands that begin with it.
 
-Look and administer (as ceph)
+Run a cluster
+  up                 create or restart a cluster, and wait for HEALTH_OK
+  down               stop the cluster's daemons
+  join, leave        add this machine to an existing cluster, or remove it permanently
+  machine            manage machines and join tokens: ls, drain, rm, token create|ls|rm
+  dashboard          print the URL and password of the web dashboard
+  cluster            manage daemons: ls, start, add-osd, add-mon, add-mds, add-rgw, rebuild, rotate-key
+                     inject faults: kill, pause, resume, partition, heal, inject
+                     back up and restore the whole cluster: snapshot, restore
+  thrash             inject random faults under load and verify every result
+  test -- COMMAND    run a test suite in any language against a temporary cluster
+
+Monitor and administer (like ceph)
   status, health, -w, quorum_status, df, versions, node ls, progress, report
-  osd                tree, df, perf, ls, dump, map, out, in, reweight-by-utilization, pool ..., crush ..., getcrushmap, setcrushmap
-  pg                 dump, ls, stat, repeer; PGID query: what its primary knows
+                     show the state of the cluster
+  osd                manage OSDs, pools and the CRUSH map: tree, df, perf, ls, dump, map, out, in, pool ..., crush ...
+  pg                 inspect and repair placement groups: dump, ls, stat, repeer, PGID query
   config, auth, mon, log
-
-Use it
-  rados              put, get, ls, rm, stat, append, xattrs, omap, bench (as rados)
-  rbd                block images: create, snap, clone, export, import, du, bench, ... (as rbd); serve: over NBD
-  fs                 ls, put, get, cat, mkdir, rm, mv, stat, du, tree, serve --sftp: files (as cephfs-shell); file systems (as ceph)
+                     manage configuration, keys, monitors and the cluster log
   tell mon.X|osd.N|mds.ID
-                     a command to a daemon itself (as ceph tell)
+                     send a command directly to a daemon
+
+Store data
+  rados              objects (like rados): put, get, ls, rm, stat, append, xattrs, omap, bench
+  rbd                block images (like rbd): create, snap, clone, export, import, du, bench; serve exports them over NBD
+  fs                 files (like cephfs-shell): ls, put, get, cat, mkdir, rm, mv, stat, du, tree; serve --sftp exports them over SFTP
   user, bucket, object, gc, ...
-                     users, buckets and objects of the S3 gateway (as radosgw-admin, whose name may stand before them)
-  locate             the way from an S3, image, file or object name to its bytes and copies, step by step
+                     S3 users, buckets and objects (like radosgw-admin; 'sepiola help radosgw-admin' lists all commands)
+  locate             trace an S3 object, image, file or RADOS object to the OSDs that store it
 
-Offline
-  lab                simulated clusters in the browser, step by step, with lessons
+Tools that need no running cluster
+  lab                explore simulated clusters in the browser, with lessons
   crushtool          compile, decompile and test CRUSH maps
-  objectstore        fsck, list and export an OSD's store
+  objectstore        check, list and export the store of a stopped OSD
+  completion         print a shell completion script: source <(sepiola completion)
 
-  completion         a script with which the shell completes commands and options: source <(sepiola completion)
+Global options
+  --dir DIR          the cluster's data directory (default: $SEPIOLA_DIR, or ./sepiola-data)
+  --mon HOST:PORT,...
+                     connect to these monitors instead of using a data directory
+  --keyring FILE     the keyring that contains the client's key
+  --tls-ca FILE      the CA certificate of a cluster that uses TLS
+  --name NAME        the client name (default: client.admin)
+  --format FORMAT    the output format: plain, json or json-pretty
+  --connect-timeout SECONDS
+                     the timeout for connecting to a monitor
 
-The cluster is found in --dir, else $SEPIOLA_DIR, else ./sepiola-data; or by --mon, or --conf FILE with 'mon host' and 'keyring'.
-Before a command also as ceph: --id NAME, --connect-timeout SECONDS, -i FILE, -o FILE, -s, -w, -W CHANNEL, --watch-debug, --verbose.
+Options that must come before the command (as in ceph)
+  --conf FILE        read 'mon host' and 'keyring' from a ceph.conf
+  --id NAME          the same as --name client.NAME
+  -i FILE, -o FILE   read a monitor command's input from a file, or write its output to a file
+  -s                 show the cluster status
+  -w, -W CHANNEL     follow the cluster log, or one channel of it; --watch-debug includes debug messages
+  --verbose          print each command that is sent to the monitors
 
-Exit code: 0 done, 2 a wrong command line. What failed ends as Ceph's program does: with the errno (2 ENOENT, 16 EBUSY, 22 EINVAL) as
-ceph, rbd and radosgw-admin, with 1 as rados; Sepiola's own commands end with 1.
+The exit code is 0 on success and 2 for a usage error. If a ceph, rbd or radosgw-admin command fails, the exit code is the errno, such as
+2 (ENOENT), 16 (EBUSY) or 22 (EINVAL). If a rados command or one of Sepiola's own commands fails, the exit code is 1.
 `
 
 const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
@@ -58,8 +77,8 @@ const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
 }
 const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   up: async () => upHelp,
-  completion: async () => (await import('./completion/run.ts')).completionHelp,
-  down: async () => 'sepiola down [--dir D]: stops all daemons of D cleanly',
+  completion: async () => (await import('./completion/usage.ts')).completionHelp,
+  down: async () => "usage: sepiola down [--dir D]\n\nStops all daemons of the data directory D cleanly. Run 'sepiola up' to restart them.",
   join: async () => (await import('./lifecycle/join.ts')).joinHelp,
   leave: async () => (await import('./lifecycle/join.ts')).leaveHelp,
   dashboard: async () => (await import('./lifecycle/dashboard.ts')).dashboardHelp,
@@ -68,21 +87,21 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
       .filter(({ name }) => name.startsWith('tell'))
       .map((tool) => toolHelp(tool, []))
       .join('\n'),
-  lab: async () => (await import('./lab.ts')).labUsage,
+  lab: async () => (await import('./lab.ts')).labHelp,
   test: async () => (await import('./lifecycle/test.ts')).testHelp,
-  thrash: async () => (await import('./thrash.ts')).thrashUsage,
-  locate: async () => (await import('../locate/target.ts')).locateUsage,
-  objectstore: async () => (await import('./objectstore.ts')).objectstoreUsage,
-  crushtool: async () => (await import('./crushtool.ts')).crushtoolUsage,
+  thrash: async () => (await import('./thrash.ts')).thrashHelp,
+  locate: async () => (await import('./locate.ts')).locateHelp,
+  objectstore: async () => (await import('./objectstore.ts')).objectstoreHelp,
+  crushtool: async () => (await import('./crushtool.ts')).crushtoolHelp,
 }
 
-/** Help for the words after `help` (or before --help); the general text for none. */
+/** Returns the help for the words after `help` or before --help. Returns the general help if there are no words. */
 export async function helpFor(typed: readonly string[]): Promise<string> {
   const words = typed.filter((word) => !word.startsWith('-'))
   const [verb, ...rest] = words
   if (verb === undefined) return helpText
   const tool = Object.hasOwn(tools, verb) ? await tools[verb as ToolName]() : undefined
-  // `help fs volume` is about the monitors' commands.
+  // `help fs volume` refers to monitor commands.
   const ofMonitors = rest.length > 0 && Object.keys(cephTool.usages).some((name) => `${name} `.startsWith(`${words.join(' ')} `))
   if (tool && !(ofMonitors && !findCommand(tool, rest))) return toolHelp(tool, rest)
   const { rgwTool, rgwWords } = await import('./rgw/usage.ts')

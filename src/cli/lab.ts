@@ -1,4 +1,4 @@
-// `sepiola lab`: serves the dashboard's laboratory alone, until it is interrupted. The clusters in it run in the browser.
+// `sepiola lab`: serves the dashboard's laboratory on its own until interrupted. Its simulated clusters run in the browser.
 import { once } from 'node:events'
 import { startDashboardServer } from '../../cluster/dashboard/starter.ts'
 import { hostPort, SepiolaError } from '../base/mod.ts'
@@ -7,10 +7,18 @@ import { defaultShape, type LabOrigin } from '../lab-contract/types.ts'
 import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 
-export const labUsage = `sepiola lab [--port ${LAB_ADDRESS.port}] [--host ${LAB_ADDRESS.host}] [--workload W] [--seed N]
-    serves the laboratory and prints its address: simulated clusters in the browser, step by step, with lessons. It needs no cluster.
-    --seed opens a cluster to play with; with --workload, that run of the simulator's tests. --port 0 takes any free port.
-    Workloads: ${workloadNames.join(', ')}`
+const labUsage = 'sepiola lab [--port P] [--host ADDRESS] [--workload W] [--seed N]'
+export const labHelp = `usage: ${labUsage}
+
+Serves the laboratory and prints its URL. The laboratory runs simulated clusters in the browser, step by step, and includes lessons.
+It does not need a running cluster.
+
+  --port P          the port to listen on (default: ${LAB_ADDRESS.port}); 0 chooses a free port
+  --host ADDRESS    the listen address (default: ${LAB_ADDRESS.host})
+  --seed N          open a simulated cluster with this random seed
+  --workload W      open the simulator's test run for this workload and seed
+
+Workloads: ${workloadNames.join(', ')}`
 
 const flags = { port: { type: 'string' }, host: { type: 'string' }, workload: { type: 'string' }, seed: { type: 'string' } } as const
 
@@ -18,7 +26,7 @@ function originOf({ workload, seed: typed }: { workload?: string; seed?: string 
   const seed = wholeNumber('--seed', typed, 1, 0, Number.MAX_SAFE_INTEGER)
   if (workload === undefined) return typed === undefined ? undefined : { kind: 'cluster', seed, ...defaultShape }
   if (!workloadNames.some((name) => name === workload))
-    throw new UsageError(`--workload takes ${workloadNames.join(', ')}, not '${workload}'`)
+    throw new UsageError(`invalid value '${workload}' for --workload: expected one of ${workloadNames.join(', ')}`)
   return { kind: 'sim', seed, workload }
 }
 
@@ -28,10 +36,10 @@ export async function runLab(argv: readonly string[], _globals: Globals, io: Cli
   const host = values.host || LAB_ADDRESS.host
   const port = wholeNumber('--port', values.port, LAB_ADDRESS.port, 0, 65_535)
   const server = await startDashboardServer({ host, port }).catch((cause: SepiolaError) => {
-    throw cause.code === 'EBUSY' ? new SepiolaError('EBUSY', `${cause.message}: choose another with --port`, { cause }) : cause
+    throw cause.code === 'EBUSY' ? new SepiolaError('EBUSY', `${cause.message}; choose another port with --port`, { cause }) : cause
   })
   const url = labLink(origin, { at: hostPort({ host: ['0.0.0.0', '::'].includes(host) ? 'localhost' : host, port: server.port }) })
-  io.out(io.format === 'plain' ? `The laboratory is at ${url}\nCtrl-C stops it.\n` : `${JSON.stringify({ url })}\n`)
+  io.out(io.format === 'plain' ? `The laboratory is at ${url}\nPress Ctrl-C to stop.\n` : `${JSON.stringify({ url })}\n`)
   if (!io.signal.aborted) await once(io.signal, 'abort')
   await server.stop()
   return 0

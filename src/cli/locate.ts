@@ -1,17 +1,33 @@
-// `sepiola locate`: the way from a name to the bytes, step by step, down to each copy. It shows and does not compute: each room tells where its
-// names lead (`where.ts`), and OSDs what they have, so that no layout is written down twice.
+// `sepiola locate`: prints the path from a name to each replica of its data. It computes no layout itself. Each module resolves its own
+// names and the OSDs report their replicas, so no layout is implemented twice.
 
 import { SepiolaError } from '../base/mod.ts'
 import { ITEM_NONE } from '../crush/mod.ts'
 import type { IoCtx, ObjectPlacement, Rados } from '../librados/mod.ts'
-import { type LocateResult, locate, locateUsage, type ObjectRange, parseTarget } from '../locate/mod.ts'
+import { type LocateResult, locate, type ObjectRange, parseTarget } from '../locate/mod.ts'
 import { type Globals, parseFlags } from './common/globals.ts'
 import type { CliIo, Connect } from './common/io.ts'
 
-export { locateUsage } from '../locate/mod.ts'
+const locateUsage = 'sepiola locate NAME [--trace] [--all] [--fs NAME] [-N NAMESPACE]'
+export const locateHelp = `usage: ${locateUsage}
+
+Shows where data is stored: the indexes and headers that lead to it, its RADOS objects and their extents, their PGs, and each replica.
+
+NAME has one of these forms:
+  s3://BUCKET/KEY[?versionId=ID][+OFFSET]
+  rbd:[POOL/]IMAGE[@SNAP][+OFFSET]
+  cephfs:/PATH[+OFFSET]
+  rados:POOL/OBJECT
++OFFSET selects the RADOS object that holds that byte, and accepts units such as 4M and 1G. An existing name that itself ends in such a suffix
+takes precedence.
+
+  --trace         also read the objects, and show the time that each step takes
+  --all           show all RADOS objects instead of only the first few
+  --fs NAME       the file system of a cephfs: name (default: the first file system)
+  -N NAMESPACE    the namespace of a rados: name`
 
 const DEFAULT_OBJECTS_SHOWN = 8
-/** More than this of one object is not read for a trace. */
+/** The maximum number of bytes that a trace reads from one object. */
 const TRACE_BYTES_MAX = 4 << 20
 
 const flags = {
@@ -130,10 +146,10 @@ function plain(rados: Rados, found: LocateResult, shown: readonly PlacedRange[],
   }
   const count = found.count
   lines.push(
-    `${String(steps.length + 1).padStart(2)}  ${'objects'.padEnd(10)}  ${count === 0 ? 'none: there are no bytes' : `${count} range${count === 1 ? '' : 's'} of RADOS objects, placed by OSDMap epoch ${rados.osdMap.epoch}`}`,
+    `${String(steps.length + 1).padStart(2)}  ${'objects'.padEnd(10)}  ${count === 0 ? 'none: the size is 0' : `${count} range${count === 1 ? '' : 's'} of RADOS objects, placed by OSDMap epoch ${rados.osdMap.epoch}`}`,
   )
   for (const one of shown) lines.push('', ...objectLines(rados, one))
-  if (shown.length < count) lines.push('', `    ... and ${count - shown.length} more: --all shows them`)
+  if (shown.length < count) lines.push('', `    ... and ${count - shown.length} more; use --all to show them`)
   return `${lines.join('\n')}\n`
 }
 
@@ -156,8 +172,8 @@ function objectLines(rados: Rados, { placement, ...range }: PlacedRange): string
     return `        ${what.filter((word) => word !== '').join('  ')}`.trimEnd()
   })
   return [
-    `    bytes ${at} to ${at + length}${of === undefined ? '' : ` through ${of}`}`,
-    `      ${where}  [${offset}, ${offset + length})${absent ? '  is not there' : ''}${readMs === undefined ? '' : `   read in ${ms(readMs)}`}`,
+    `    bytes ${at} to ${at + length}${of === undefined ? '' : ` from parent ${of}`}`,
+    `      ${where}  [${offset}, ${offset + length})${absent ? '  does not exist' : ''}${readMs === undefined ? '' : `   read in ${ms(readMs)}`}`,
     `      hash ${hex(placement.hash)} -> PG ${pgName(placement)} of ${pgNum} -> up ${osds(placement.up)} acting ${osds(placement.acting)} primary ${placement.actingPrimary < 0 ? 'none' : `osd.${placement.actingPrimary}`}`,
     ...rows,
   ]

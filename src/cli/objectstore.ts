@@ -1,14 +1,22 @@
-// `sepiola objectstore ...`: looks into the store of an OSD that is not running.
+// `sepiola objectstore ...`: checks, lists and exports the store of a stopped OSD.
 import { SepiolaError } from '../base/mod.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
 import { checkMonitorStore, isMonitorFolder } from '../mon/mod.ts'
 import { type BlockStore, fsckBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 
-export const objectstoreUsage = `sepiola objectstore fsck DATA-DIR [--repair]                     check everything; --repair puts right what can be
-sepiola objectstore list DATA-DIR [COLLECTION]                   the objects
-sepiola objectstore export DATA-DIR [COLLECTION [NAME]] [-o FILE]  objects as JSON lines (values in base64); with -o, NAME's data to FILE
-DATA-DIR belongs to an OSD that is stopped; fsck also takes a monitor's. It exits with 1 when it found what it did not repair.`
+const objectstoreUsage = `usage: sepiola objectstore fsck DATA-DIR [--repair]
+       sepiola objectstore list DATA-DIR [COLLECTION]
+       sepiola objectstore export DATA-DIR [COLLECTION [NAME]] [-o FILE]`
+export const objectstoreHelp = `${objectstoreUsage}
+
+Inspects the store of a stopped OSD. DATA-DIR is the OSD's own directory. fsck also accepts a monitor's directory.
+
+  fsck        check all metadata and data; the exit code is 1 if any error remains unrepaired
+  list        list the objects, optionally of one collection (a PG ID, or meta)
+  export      print objects as JSON lines, with values in base64
+  --repair    let fsck repair the errors that it can
+  -o FILE     let export write the data of the object NAME to a file`
 
 type Io = Pick<CliIo, 'out' | 'err' | 'writeFile' | 'format'>
 const pageObjects = 256
@@ -25,13 +33,15 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
     more.length > 0 ||
     words.length > (takes[verb] as number)
   ) {
-    throw new UsageError(`objectstore takes fsck, list or export and a data directory\n${objectstoreUsage}`)
+    throw new UsageError(`objectstore requires a subcommand (fsck, list or export) and a data directory\n${objectstoreUsage}`)
   }
-  if (verb !== 'fsck' && repair) throw new UsageError('--repair belongs to fsck')
-  if (output !== undefined && (verb !== 'export' || name === undefined)) throw new UsageError('-o belongs to export of one object')
+  if (verb !== 'fsck' && repair) throw new UsageError('--repair can be used only with fsck')
+  if (output !== undefined && (verb !== 'export' || name === undefined))
+    throw new UsageError('-o can be used only when exporting a single object')
   const env = createNodeEnv()
   if (await isMonitorFolder(env, path)) {
-    if (verb !== 'fsck') throw new SepiolaError('EINVAL', `${path} is a monitor's folder: it holds no objects`)
+    if (verb !== 'fsck')
+      throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)
     const { problems, repaired } = await checkMonitorStore(env, path, { repair })
     return report({ errors: problems.map((detail) => ({ kind: 'monitor', detail, repaired })) }, '', io)
   }
@@ -61,8 +71,8 @@ function parse(argv: readonly string[]): { words: string[]; repair: boolean; out
     if (word === '--repair') repair = true
     else if (word === '-o' || word === '--file') {
       output = argv[++i]
-      if (output === undefined) throw new UsageError(`${word} needs a file`)
-    } else if (word.startsWith('-') && word !== '-') throw new UsageError(`objectstore does not know ${word}\n${objectstoreUsage}`)
+      if (output === undefined) throw new UsageError(`${word} requires a file name`)
+    } else if (word.startsWith('-') && word !== '-') throw new UsageError(`unknown option '${word}'\n${objectstoreUsage}`)
     else words.push(word)
   }
   return { words, repair, output }
@@ -77,7 +87,7 @@ interface Problem {
   readonly repaired: boolean
 }
 
-/** @param contents a line about what is there, for people. */
+/** Prints the result of fsck and returns the exit code. @param contents a summary line for the plain format. */
 function report(found: { readonly errors: readonly Problem[] }, contents: string, io: Io): number {
   const left = found.errors.filter(({ repaired }) => !repaired).length
   if (io.format === 'plain') {
@@ -136,7 +146,7 @@ const toError = (error: unknown): SepiolaError => {
 }
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64')
 
-/** One line of JSON an object. What cannot be read is named in `error`, and the export goes on. */
+/** Prints one line of JSON per object. If an object cannot be read, its line has an `error` field and the export continues. */
 async function exportObjects(store: BlockStore, collections: readonly string[], name: string | undefined, io: Io): Promise<void> {
   let found = false
   for (const cid of collections) {
@@ -147,7 +157,7 @@ async function exportObjects(store: BlockStore, collections: readonly string[], 
       io.out(`${JSON.stringify({ ...line(cid, oid), ...whole })}\n`)
     }
   }
-  if (name !== undefined && !found) throw new SepiolaError('ENOENT', `there is no object ${name} in ${collections.join(', ')}`)
+  if (name !== undefined && !found) throw new SepiolaError('ENOENT', `object ${name} does not exist in ${collections.join(', ')}`)
 }
 
 async function contentOf(store: BlockStore, cid: string, oid: ObjectKey): Promise<object> {
@@ -168,7 +178,7 @@ async function contentOf(store: BlockStore, cid: string, oid: ObjectKey): Promis
 async function exportData(store: BlockStore, cid: string, name: string, output: string, io: Io): Promise<void> {
   let best: ObjectKey | undefined
   for await (const oid of objectsOf(store, cid)) if (oid.name === name && (best === undefined || oid.snap === 0)) best = oid
-  if (!best) throw new SepiolaError('ENOENT', `there is no object ${name} in ${cid}`)
+  if (!best) throw new SepiolaError('ENOENT', `object ${name} does not exist in ${cid}`)
   const size = (await store.stat(cid, best))?.size ?? 0
   await io.writeFile(output, await store.read(cid, best, 0, size))
 }

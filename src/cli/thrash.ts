@@ -1,4 +1,5 @@
-// `sepiola thrash`: faults on a cluster's real daemons under a checked load, and the verdict. Exit code 1 on any violation.
+// `sepiola thrash`: injects faults into a cluster's daemons under a verified workload, and prints the result. The exit code is 1 on any
+// violation.
 import { randomInt } from 'node:crypto'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,10 +11,18 @@ import { removeEmptyFolder } from '../env/node/mod.ts'
 import { type Globals, parseFlags } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 
-export const thrashUsage = `sepiola thrash [--minutes 5] [--seed S] [--own] [--json]
-    kills, pauses, separates, fills and slows the daemons of the cluster and damages bytes on one OSD's disk, while clients whose every answer is
-    checked go on over librados and S3; then heals, waits for clean, deep-scrubs, reads back and prints a verdict. Exit 1 on any violation.
-    Without a cluster in --dir, or with --own, it starts one of its own in a temporary directory and removes it afterwards.`
+const thrashUsage = 'sepiola thrash [--minutes 5] [--seed S] [--own] [--json]'
+export const thrashHelp = `usage: ${thrashUsage}
+
+Injects random faults into a running cluster while librados and S3 clients use it, and verifies every result that the clients receive.
+The faults are killed and paused daemons, network partitions, full and slow disks, and corrupted bytes on one OSD's disk.
+At the end, thrash removes the faults, waits until all PGs are clean, runs a deep scrub, reads all data back and prints a report.
+The exit code is 1 if it finds a consistency violation.
+
+  --minutes N    the duration of the run (default: 5)
+  --seed S       the seed for the random choices (default: a random seed)
+  --own          use a temporary cluster, which is removed after a successful run; this is the default if ./sepiola-data has no cluster
+  --json         print the report as JSON`
 
 const flags = {
   minutes: { type: 'string' },
@@ -25,9 +34,11 @@ const flags = {
 export async function runThrash(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
   const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: thrashUsage })
   const minutes = Number(values.minutes ?? '5')
-  if (!(minutes > 0 && minutes <= 10_000)) throw new UsageError(`--minutes takes a number above 0, not '${values.minutes}'`)
+  if (!(minutes > 0 && minutes <= 10_000))
+    throw new UsageError(`invalid value '${values.minutes}' for --minutes: expected a number greater than 0 and at most 10000`)
   const seed = values.seed === undefined ? randomInt(1, 2 ** 31) : Number(values.seed)
-  if (!Number.isSafeInteger(seed) || seed < 0) throw new UsageError(`--seed takes a whole number, not '${values.seed}'`)
+  if (!Number.isSafeInteger(seed) || seed < 0)
+    throw new UsageError(`invalid value '${values.seed}' for --seed: expected a non-negative integer`)
   const isJson = values.json === true || globals.format !== 'plain'
   const onProgress = (text: string): void => {
     if (!isJson || io.interactive) io.err(text)
@@ -35,14 +46,17 @@ export async function runThrash(argv: readonly string[], globals: Globals, io: C
   const options = { seconds: minutes * 60, seed, onProgress, signal: io.signal }
   const own = values.own === true || !hasCluster(globals.dir)
   if (own && values.own !== true && globals.dir !== './sepiola-data')
-    throw new SepiolaError('ENOENT', `no cluster in ${globals.dir}: start one with 'sepiola up', or let thrash start its own with --own`)
+    throw new SepiolaError(
+      'ENOENT',
+      `no cluster found in ${globals.dir}; start one with 'sepiola up', or pass --own to use a temporary cluster`,
+    )
   let verdict: ThrashVerdict
   if (own) {
     const parent = mkdtempSync(join(tmpdir(), 'sepiola-thrash-'))
     const dir = join(parent, 'cluster')
     let keep = true
     try {
-      onProgress(`a cluster of its own in ${dir}`)
+      onProgress(`starting a temporary cluster in ${dir}`)
       const cluster = await Cluster.start({ mode: 'processes', dir, mons: 3, osds: 3, rgw: 1 })
       try {
         verdict = await thrash({ dir, layout: cluster.layout, ...options })
@@ -51,7 +65,7 @@ export async function runThrash(argv: readonly string[], globals: Globals, io: C
         await cluster.stop()
       }
     } finally {
-      if (keep) io.err(`logs and data are kept in ${dir}`)
+      if (keep) io.err(`the logs and data have been kept in ${dir}`)
       else {
         removeTemporaryCluster(dir)
         removeEmptyFolder(parent)
@@ -68,22 +82,22 @@ export async function runThrash(argv: readonly string[], globals: Globals, io: C
 }
 
 function report(v: ThrashVerdict): string {
-  const stall = (door: 'rados' | 's3'): string => {
-    const { ms, at, what } = v.longest_stall[door]
-    return `${(ms / 1000).toFixed(2)} s (${what}, begun at ${at} s)`
+  const stall = (protocol: 'rados' | 's3'): string => {
+    const { ms, at, what } = v.longest_stall[protocol]
+    return `${(ms / 1000).toFixed(2)} s (${what}, started at ${at} s)`
   }
   const scrub = v.deep_scrub
     ? `deep scrub: ${v.deep_scrub.pgs} PGs, ${v.deep_scrub.inconsistent} inconsistent, ${v.deep_scrub.inconsistentAfterRepair} after repair`
-    : 'deep scrub: not done'
+    : 'deep scrub: not run'
   return [
     ...v.faults.map(({ at, seconds, what }) => `${at.toFixed(1).padStart(8)} s  for ${seconds.toFixed(1).padStart(5)} s  ${what}`),
-    `operations: ${v.operations.rados} rados (${v.unknown.rados} of unknown outcome), ${v.operations.s3} s3 (${v.unknown.s3})`,
+    `operations: ${v.operations.rados} rados (${v.unknown.rados} with unknown outcome), ${v.operations.s3} s3 (${v.unknown.s3} with unknown outcome)`,
     `checked: ${v.histories_checked} histories, ${v.s3_objects_checked} S3 objects`,
     `longest stall: rados ${stall('rados')}`,
     `               s3    ${stall('s3')}`,
-    `clean ${v.clean_after === null ? 'never' : `${v.clean_after} s after the last fault`}; ${scrub}; ${v.damaged_blocks} blocks damaged on purpose`,
+    `${v.clean_after === null ? 'never became clean' : `clean ${v.clean_after} s after the last fault`}; ${scrub}; ${v.damaged_blocks} blocks deliberately corrupted`,
     ...v.violations.map((what) => `VIOLATION ${what}`),
     v.ok ? `ok: no violation in ${v.seconds} s, ${v.faults.length} faults` : `FAILED: ${v.violations.length} violations`,
-    `replay the choices with: sepiola thrash --minutes ${v.minutes} --seed ${v.seed}`,
+    `to repeat the same random choices, run: sepiola thrash --minutes ${v.minutes} --seed ${v.seed}`,
   ].join('\n')
 }

@@ -1,12 +1,10 @@
-// The `sepiola` program: hands the process's arguments, files and terminal to the command. Exit codes: common/exit-code.ts.
+// The `sepiola` program. It connects the process's arguments, files and terminal to the command. Exit codes are in common/exit-code.ts.
 import { writeSync } from 'node:fs'
 import { open, readFile, writeFile } from 'node:fs/promises'
 import { addAbortSignal } from 'node:stream'
 import { setTimeout } from 'node:timers'
 import { textOrBytes } from '../base/text/byte-names.ts'
-import { main } from '../cli/command.ts'
-import { FAILED } from '../cli/common/exit-code.ts'
-import type { CliIo } from '../cli/common/io.ts'
+import { type CliIo, FAILED, main } from '../cli/mod.ts'
 import { onInterrupt, typedArguments } from '../env/node/program.ts'
 import { installDashboard } from './dashboard.ts'
 
@@ -15,7 +13,7 @@ installDashboard()
 const interrupted = new AbortController()
 const { stdin, stdout, stderr } = process
 
-/** An interrupt ends the wait for it, and what has come is not taken for all. */
+/** Standard input. An interrupt makes the read fail, so that partial input is not mistaken for complete input. */
 const input = (): AsyncIterable<Uint8Array> =>
   addAbortSignal(
     interrupted.signal,
@@ -54,9 +52,9 @@ const makeIo = (format: CliIo['format']): CliIo => ({
 
 function cannotAnswer(error: NodeJS.ErrnoException): void {
   if (interrupted.signal.aborted) return
-  // Whoever reads has seen enough: `sepiola osd dump | head -1`.
+  // The reader has closed the pipe, as in `sepiola osd dump | head -1`.
   if (error.code === 'EPIPE') process.exit()
-  writeSync(2, `sepiola: cannot write the answer: ${error.message}\n`)
+  writeSync(2, `sepiola: cannot write to standard output: ${error.message}\n`)
   process.exit(FAILED)
 }
 stdout.on('error', cannotAnswer)
@@ -64,10 +62,10 @@ stderr.on('error', () => {})
 const isDaemon = process.argv[2] === 'daemon'
 if (!isDaemon) {
   onInterrupt(() => interrupted.abort())
-  // Only for those that go on for longer.
+  // Only long-running commands need this.
   setTimeout(async () => (await import('../env/node/mod.ts')).countBuffers(), 500).unref()
 }
-// Whatever a command waits for, be it only a timer, which keeps no process alive by itself: it ends when it has answered.
+// Keep the process alive until the command finishes. It may be waiting only for unreferenced timers.
 const alive = setInterval(() => {}, 2 ** 30)
 void main(typedArguments(process.argv.slice(2)), process.env, makeIo).then((code) => {
   clearInterval(alive)

@@ -1,10 +1,9 @@
-// Rados: a connection to a cluster. Follows the maps, opens pools, administers them through the monitors.
+// Rados: a connection to a cluster. It follows the cluster maps, opens pools, and sends administrative commands to the monitors.
 
 import type { MessageBody } from '../../proto/mod.ts'
 import {
   checkOptions,
   entity,
-  errorCodeOf,
   fromUtf8,
   type Logger,
   Options,
@@ -16,16 +15,19 @@ import {
 } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
 import { ANY_HOST, FSMap, instanceString, OSDMap, parseInstance } from '../maps/mod.ts'
-import { createMessenger, type Message, type Messenger, MonClient, type MonClientApi, parseKey } from '../msg/mod.ts'
+import { createMessenger, type Messenger, MonClient, type MonClientApi, parseKey } from '../msg/mod.ts'
 import { Tracer } from '../trace/mod.ts'
-import { type ConnectContext, type ConnectOptions, prepareConnect } from './connect.ts'
+import { CONNECT_OPTIONS, type ConnectContext, type ConnectOptions, prepareConnect } from './connect.ts'
 import { type DescribeOptions, describeObject } from './describe-object.ts'
 import { ClusterLog, type LogLine } from './monitors/cluster-log.ts'
+import { FsMapSubscription } from './monitors/fs-map.ts'
 import { Registration } from './monitors/registration.ts'
 import { clusterStats } from './monitors/stats.ts'
 import { tellMon } from './monitors/tell-mon.ts'
 import { type Anchor, KeepAlive } from './objecter/keep-alive.ts'
-import { Objecter, type ObjectTarget } from './objecter/objecter.ts'
+import { Objecter } from './objecter/objecter.ts'
+import type { ObjectTarget } from './objecter/requests.ts'
+import { tellResultOf } from './objecter/tell-result.ts'
 import { OpenedPools } from './pool/opened-pools.ts'
 import { RadosPoolIoCtx } from './pool/rados-ioctx.ts'
 import {
@@ -48,16 +50,9 @@ import {
 export type TellCommand = Readonly<Record<string, unknown>> & { readonly prefix: string }
 const TELL_TIMEOUT_MS = 30_000
 
-/** @throws RadosError that the OSD answered with. */
-function tellResultOf({ body, data }: Message): TellResult {
-  const { result, text } = body as MessageBody<'OsdCommandReply'>
-  if (result < 0) throw new RadosError(errorCodeOf(result), text)
-  return { text, json: data.length === 0 ? undefined : JSON.parse(new TextDecoder().decode(data)) }
-}
-
 export type PoolVariable = 'size' | 'min_size' | 'pg_num' | 'pgp_num' | 'crush_rule'
 
-/** What the link to the monitors throws, as librados' callers expect it. */
+/** Rethrows an error of the monitor client as a RadosError. */
 function rethrow(error: unknown): never {
   if (error instanceof SepiolaError && !(error instanceof RadosError)) throw new RadosError(error.code, error.message, { cause: error })
   throw error
@@ -65,6 +60,7 @@ function rethrow(error: unknown): never {
 
 const FIRST_MAP_WAIT_MS = 500
 
+/** A connection to a cluster. Create it with `Rados.connect` and end it with `close`. */
 export class Rados implements RadosClient, AsyncDisposable {
   readonly #env: Env
   readonly #options: Options
@@ -73,12 +69,11 @@ export class Rados implements RadosClient, AsyncDisposable {
   readonly #objecter: Objecter
   readonly #registration: Registration
   readonly #tracer: Tracer
-  #fsMap: FSMap | undefined
-  readonly #fsMapListeners = new Set<(map: FSMap) => void>()
+  readonly #fsMaps: FsMapSubscription
   readonly #clusterLog: ClusterLog
   readonly #log: Logger
   readonly #onWait: ConnectOptions['onWait']
-  /** The map that is here is from before a restore. */
+  /** True if the current map predates a restore. */
   #isMapStale = false
   readonly #openedPools = new OpenedPools()
   /** @internal */
@@ -114,12 +109,13 @@ export class Rados implements RadosClient, AsyncDisposable {
       nonce,
       services: ['osd', 'mds'],
       onOsdMaps: (maps) => this.#takeMaps(maps),
-      onFsMap: (map) => this.#takeFsMap(FSMap.fromPb(map)),
+      onFsMap: (map) => this.#fsMaps.take(FSMap.fromPb(map)),
       onRestored: () => this.#startOver(),
       onMessage: (message) => {
         if (message.type === 'ClusterLog') this.#clusterLog.take(message.body)
       },
     })
+    this.#fsMaps = new FsMapSubscription(this.#monitors)
     this.#clusterLog = new ClusterLog(this.#monitors)
     this.#messenger = createMessenger({
       env,
@@ -151,34 +147,23 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
 
   /**
-   * Connects and resolves once the maps are here.
-   * @throws RadosError EACCES (refused), ETIMEDOUT (no monitor in quorum answered), ENOENT (no cluster in `dir`), ESHUTDOWN (it does not run); TypeError for
-   * wrong arguments.
+   * Connects to a cluster. Resolves when the first OSD map has arrived.
+   * @throws RadosError EACCES (authentication failed), ETIMEDOUT (no monitor in quorum replied), ENOENT (no cluster in `dir`) or ESHUTDOWN
+   * (the cluster is not running); TypeError for invalid arguments.
    */
   static async connect(connect: ConnectOptions, inject: { env?: Env; tracer?: Tracer; anchor?: Anchor } = {}): Promise<Rados> {
-    checkOptions(connect, {
-      monHosts: 'string[]',
-      name: 'string',
-      key: 'string|object',
-      dir: 'string',
-      tls: 'object',
-      options: 'object',
-      log: 'object',
-      onWait: 'function',
-      signal: 'signal',
-      timeoutMs: 'number',
-    })
+    checkOptions(connect, CONNECT_OPTIONS)
     checkOptions(inject, { env: 'object', tracer: 'object', anchor: 'object' })
-    const asked = connect.name ?? 'client.admin'
-    const around = await prepareConnect(connect, asked, inject)
-    const { found, explain, over } = around
-    const { name = asked } = found
+    const requestedName = connect.name ?? 'client.admin'
+    const context = await prepareConnect(connect, requestedName, inject)
+    const { found, explain, over } = context
+    const { name = requestedName } = found
     try {
       const hosts = connect.monHosts ?? found.monHosts
       const key = connect.key ?? found.key
-      if (!hosts || hosts.length === 0 || key === undefined) throw new TypeError('Rados.connect takes monHosts and key, or dir')
+      if (!hosts || hosts.length === 0 || key === undefined) throw new TypeError('Rados.connect requires either monHosts and key, or dir')
       const secret = typeof key === 'string' ? parseKey(key) : key
-      const rados = new Rados(around, parseMonHosts(hosts), name, secret, new Options(connect.options), connect, inject.tracer)
+      const rados = new Rados(context, parseMonHosts(hosts), name, secret, new Options(connect.options), connect, inject.tracer)
       return await rados.#open({ ...connect, name }, explain)
     } finally {
       over()
@@ -199,7 +184,9 @@ export class Rados implements RadosClient, AsyncDisposable {
     }
   }
 
-  /** Monitors say nothing to whoever may not have the map: after a while they are asked why. */
+  /**
+   * Waits for the first map. Monitors silently ignore a subscription that lacks permission, so a query after a delay retrieves the error.
+   */
   async #firstMap(): Promise<void> {
     const refused = new Promise<never>((_resolve, reject) => {
       const ask = (): void => {
@@ -212,7 +199,7 @@ export class Rados implements RadosClient, AsyncDisposable {
 
   #startOver(): void {
     this.#isMapStale = true
-    this.#fsMap = undefined
+    this.#fsMaps.reset()
     for (const cache of [...this.caches]) cache.drop()
   }
 
@@ -230,7 +217,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     }
     if (map && map !== this.#objecter.map) this.#objecter.useMap(map)
     const last = maps.incremental.at(-1)?.epoch ?? 0
-    // An incremental between is missing: ask again from where we are.
+    // An incremental map is missing. Subscribe again from the current epoch.
     if (map && last > map.epoch) this.#monitors.subscribe('osdmap', map.epoch + 1)
   }
 
@@ -241,7 +228,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   get fsid(): string {
     return this.#objecter.map?.fsid ?? ''
   }
-  /** The newest map that has come. */
+  /** The newest OSD map that this connection has received. */
   get osdMap(): OSDMap {
     return this.#objecter.map as OSDMap
   }
@@ -249,23 +236,26 @@ export class Rados implements RadosClient, AsyncDisposable {
     return { epoch: this.#objecter.map?.epoch ?? 0, ...this.#objecter.counters }
   }
 
-  /** This connection's instance address, as the blocklist, watchers and lockers name it: 0.0.0.0:0/NONCE, the host being what others see. */
+  /**
+   * This connection's instance address, as used in the blocklist and for watchers and lockers. Its form is 0.0.0.0:0/NONCE, where 0.0.0.0
+   * stands for the host that peers see.
+   */
   get addr(): string {
     return instanceString({ host: ANY_HOST, port: 0, nonce: this.#objecter.incarnation })
   }
 
-  /** @internal A call has been waiting for this: the logger and `onWait` are told. */
+  /** @internal Reports what a call is waiting for to the logger and to `onWait`. */
   tellWait(what: string): void {
-    this.#log.warn({ what }, 'a call waits')
+    this.#log.warn({ what }, 'a call is waiting')
     this.#onWait?.(what)
   }
 
-  /** This client's instance (rados_get_instance_id): no other that is connected has the same. */
+  /** This client's instance ID (rados_get_instance_id). It is unique among the connected clients. */
   get instanceId(): number {
     return this.#monitors.globalId
   }
 
-  /** By its name, or its id (rados_ioctx_create2). @throws RadosError ENOENT. */
+  /** Opens a pool by name or ID (rados_ioctx_create, rados_ioctx_create2). @throws RadosError ENOENT if the pool does not exist. */
   async openPool(which: string | number, options: { namespace?: string } = {}): Promise<RadosIoCtx> {
     checkOptions(options, { namespace: 'string' })
     const { namespace = '' } = options
@@ -276,46 +266,50 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
 
   /**
-   * Fences an instance off for so many seconds (default 3600): OSDs refuse its operations with ESHUTDOWN, those included that are under way.
-   * @returns the map's epoch from which that holds. It is here: after any operation of ours on a PG the instance changes nothing there any more.
-   * @throws RadosError EINVAL (not an instance address), EACCES.
+   * Blocklists a client instance for `seconds` (default: 3600). OSDs reject its operations with ESHUTDOWN, including those in flight.
+   * @returns the epoch from which the entry applies. This connection already has that map, so after any of its operations on a PG, the
+   * blocklisted instance can no longer change that PG.
+   * @throws RadosError EINVAL (invalid instance address), EACCES.
    */
   async blocklistAdd(addr: string, seconds?: number, call: CallOptions = {}): Promise<number> {
-    if (!parseInstance(addr)) throw new RadosError('EINVAL', `not an instance address (HOST:0/NONCE): ${JSON.stringify(addr)}`)
+    if (!parseInstance(addr)) throw new RadosError('EINVAL', `invalid instance address ${JSON.stringify(addr)}: expected HOST:0/NONCE`)
     const expire = seconds === undefined ? {} : { expire: seconds }
     await this.#mustCommand({ prefix: 'osd blocklist add', addr, ...expire }, call)
     return this.waitForLatestOsdMap()
   }
-  /** An instance that is not listed is fine. */
+  /** Removes a client instance from the blocklist. Succeeds even if the instance is not listed. */
   async blocklistRm(addr: string, call: CallOptions = {}): Promise<void> {
     await this.#mustCommand({ prefix: 'osd blocklist rm', addr }, call)
     await this.#newestMap()
   }
 
-  /** Follows the map to where the monitors have it now (librados' wait_for_latest_osdmap). @returns its epoch. */
+  /** Waits until this connection has the monitors' latest OSD map (rados_wait_for_latest_osdmap). @returns its epoch. */
   async waitForLatestOsdMap(): Promise<number> {
     return (await this.#newestMap()).epoch
   }
-  /** Resolves once this connection has the map of an epoch or a later one. */
+  /** Waits until this connection has an OSD map of at least the given epoch. @returns the epoch of that map. */
   async waitForOsdMap(epoch: number): Promise<number> {
     return (await this.#objecter.mapAtLeast(epoch)).epoch
   }
 
-  /** The map as the monitors have it now. */
+  /** Fetches the monitors' latest map. */
   async #newestMap(): Promise<OSDMap> {
     const { version } = await this.awaited.during(this.#monitors.getVersion('osdmap').catch(rethrow))
     return this.#objecter.mapAtLeast(version)
   }
 
-  /** Resolves once watchers' handlers are done with every notify that has come so far. */
+  /** Resolves when the watch handlers have finished processing all notifications received so far (rados_watch_flush). */
   watchFlush(): Promise<void> {
     return this.#objecter.watches.flush()
   }
 
+  /** Lists the pools in the current map, sorted by ID. */
   listPools(): PoolSummary[] {
     return [...this.osdMap.pools.values()].map(({ id, name }) => ({ id, name })).sort((a, b) => a.id - b.id)
   }
-  /** Resolves once it is in the map that this connection follows. @throws RadosError EEXIST is not one: an existing pool is fine, as `ceph osd pool create`. */
+  /**
+   * Creates a pool and resolves when it is in this connection's map. Like `ceph osd pool create`, it succeeds if the pool already exists.
+   */
   async createPool(name: string, options: CreatePoolOptions = {}): Promise<void> {
     checkOptions(options, { ...CALL_OPTIONS, pgNum: 'number', size: 'number', minSize: 'number', rule: 'string', application: 'string' })
     const { pgNum, size, minSize, rule, application, ...call } = options
@@ -328,20 +322,25 @@ export class Rados implements RadosClient, AsyncDisposable {
     if (application !== undefined) await this.#mustCommand({ prefix: 'osd pool application enable', pool: name, app: application }, call)
     await this.#newestMap()
   }
+  /** Deletes a pool and all its objects permanently. */
   async deletePool(name: string, call: CallOptions = {}): Promise<void> {
     await this.#mustCommand({ prefix: 'osd pool rm', pool: name, pool2: name, yes_i_really_really_mean_it: true }, call)
     await this.#newestMap()
   }
+  /** Returns a pool setting (`ceph osd pool get`). */
   async getPool(name: string, variable: PoolVariable, call: CallOptions = {}): Promise<number> {
     const { out } = await this.#mustCommand({ prefix: 'osd pool get', pool: name, var: variable, format: 'json' }, call)
     return (JSON.parse(new TextDecoder().decode(out)) as Record<string, number>)[variable] as number
   }
+  /** Changes a pool setting (`ceph osd pool set`). */
   async setPool(name: string, variable: PoolVariable, value: number | string, call: CallOptions = {}): Promise<void> {
     await this.#mustCommand({ prefix: 'osd pool set', pool: name, var: variable, val: String(value) }, call)
     await this.#newestMap()
   }
 
-  /** Any command of the monitors, with Ceph's argument names. A refusal is in `rc`; only a missing answer throws. */
+  /**
+   * Sends a monitor command, with Ceph's argument names. A failed command is reported in `rc`. The call rejects only if no reply arrives.
+   */
   async monCommand(args: Readonly<Record<string, unknown>>, data?: Uint8Array, call: CallOptions = {}): Promise<CommandResult> {
     checkOptions(call, CALL_OPTIONS)
     return this.awaited.during(this.#monitors.command(args, data, call).catch(rethrow))
@@ -352,6 +351,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     return result
   }
 
+  /** Returns the space usage and I/O statistics of the cluster and its pools. */
   async stats(call: CallOptions = {}): Promise<ClusterStats> {
     const ask = async (args: object): Promise<unknown> =>
       JSON.parse(fromUtf8((await this.#mustCommand({ ...args, format: 'json' }, call)).out))
@@ -359,59 +359,74 @@ export class Rados implements RadosClient, AsyncDisposable {
       ...(await Promise.all([ask({ prefix: 'df', detail: 'detail' }), ask({ prefix: 'pg dump', dumpcontents: ['pools'] })])),
     )
   }
-  /** PGs in which scrubs have found errors (rados_inconsistent_pg_list); `tellPg(PGID, { prefix: 'list-inconsistent-obj' })` says more. */
+  /**
+   * Lists the PGs in which scrubs have found errors (rados_inconsistent_pg_list). For details, use `tellPg(PGID, { prefix:
+   * 'list-inconsistent-obj' })`.
+   */
   async inconsistentPgs(pool: string, call: CallOptions = {}): Promise<string[]> {
     const args = { prefix: 'pg ls-by-pool', poolstr: pool, states: ['inconsistent'], format: 'json' }
     const { pg_stats: stats } = JSON.parse(fromUtf8((await this.#mustCommand(args, call)).out)) as { pg_stats: { pgid: string }[] }
     return stats.map(({ pgid }) => pgid)
   }
   /**
-   * Shows this program among the services in `status`, for as long as it is connected (rados_service_register): `serviceRegister('rgw', 'a', { hostname })`.
-   * @throws RadosError EEXIST when it is one already, EINVAL for a name of the cluster's own.
+   * Registers this client as a service daemon, which `status` lists while the client is connected (rados_service_register). Example:
+   * `serviceRegister('rgw', 'a', { hostname })`.
+   * @throws RadosError EEXIST if the client is already registered, EINVAL for an empty or reserved name.
    */
   serviceRegister(service: string, daemon: string, metadata: Readonly<Record<string, string>> = {}): void {
     this.#registration.register(service, daemon, metadata)
   }
-  /** What it is doing, in words of its own (rados_service_update_status). @throws RadosError ENOENT when it is not registered. */
+  /**
+   * Updates the status of the registered service (rados_service_update_status). @throws RadosError ENOENT if the client is not registered.
+   */
   serviceUpdateStatus(status: Readonly<Record<string, string>>): void {
     this.#registration.update(status)
   }
-  /** @internal The counters of a registered service have changed: the monitors are told soon what `dump` gives then. */
+  /**
+   * @internal Signals that the registered service's counters have changed. The result of `dump` is sent to the monitors after a short
+   * delay.
+   */
   serviceCounted(dump: () => object): void {
     this.#registration.counted(dump)
   }
-  /** What the monitor says of itself that this connection uses, as Ceph's mon_status (rados_ping_monitor). */
+  /** Returns the status of the monitor that this connection uses, in the format of Ceph's mon_status (rados_ping_monitor). */
   async pingMonitor(call: CallOptions = {}): Promise<Readonly<Record<string, unknown>>> {
     return JSON.parse(fromUtf8((await this.#mustCommand({ prefix: 'mon_status', format: 'json' }, call)).out))
   }
 
   /**
-   * A command to an OSD itself (`ceph tell osd.N`), by default for 30 s at most.
-   * @param command `{ prefix: 'config show' }`.
-   * @throws RadosError ENOENT (no such OSD), EINVAL (no such command), EACCES, ETIMEDOUT (it is down, or does not answer).
+   * Sends a command directly to an OSD (`ceph tell osd.N`). The default timeout is 30 seconds.
+   * @param command for example `{ prefix: 'config show' }`.
+   * @throws RadosError ENOENT (no such OSD), EINVAL (unknown command), EACCES, ETIMEDOUT (the OSD is down or does not reply).
    */
   async tellOsd(osd: number, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
     checkOptions(options, CALL_OPTIONS)
     const map = this.osdMap
-    if (!map.exists(osd)) throw new RadosError('ENOENT', `there is no osd.${osd}`)
+    if (!map.exists(osd)) throw new RadosError('ENOENT', `osd.${osd} does not exist`)
     return tellResultOf(await this.#objecter.command({ osd }, JSON.stringify(command), { timeoutMs: TELL_TIMEOUT_MS, ...options }))
   }
-  /** The same to a monitor, by name (`ceph tell mon.a`). @throws RadosError ENOENT, EINVAL, EACCES; SepiolaError ECONNRESET, ETIMEDOUT. */
+  /**
+   * Sends a command directly to the named monitor (`ceph tell mon.a`). The default timeout is 30 seconds.
+   * @throws RadosError ENOENT, EINVAL, EACCES; SepiolaError ECONNRESET, ETIMEDOUT.
+   */
   async tellMon(name: string, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
     checkOptions(options, CALL_OPTIONS)
     const connection = { env: this.#env, monitors: this.#monitors, options: this.#options, timeoutMs: TELL_TIMEOUT_MS }
     return tellMon(connection, name, command, options)
   }
-  /** The same to a PG's primary, whoever that is by then (`ceph pg PGID COMMAND`). @param pgid "1.0" */
+  /**
+   * Sends a command to the current primary of a PG (`ceph pg PGID COMMAND`). The default timeout is 30 seconds.
+   * @param pgid a PG ID such as "1.0".
+   */
   async tellPg(pgid: string, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
     checkOptions(options, CALL_OPTIONS)
     const pg = parsePgId(pgid)
     const pool = pg && this.osdMap.pools.get(pg.pool)
-    if (!pg || !pool || pg.seed >= pool.pgNum) throw new RadosError('ENOENT', `there is no PG ${pgid}`)
+    if (!pg || !pool || pg.seed >= pool.pgNum) throw new RadosError('ENOENT', `PG ${pgid} does not exist`)
     return tellResultOf(await this.#objecter.command({ pg }, JSON.stringify(command), { timeoutMs: TELL_TIMEOUT_MS, ...options }))
   }
 
-  /** Where the newest map puts an object. @throws RadosError ENOENT. */
+  /** Returns the PG and OSDs of an object according to the current map. @throws RadosError ENOENT if the pool does not exist. */
   locate(pool: string, oid: string, namespace = ''): ObjectLocation {
     const map = this.osdMap
     const info = map.poolByName(pool)
@@ -420,13 +435,20 @@ export class Rados implements RadosClient, AsyncDisposable {
     return { epoch: map.epoch, pg, ...map.pgToUpActing(pg) }
   }
 
-  /** Where an object is, and what every OSD that should have it has of it. An OSD that does not answer in `timeoutMs` (default 2 s) is shown so. @throws RadosError ENOENT. */
+  /**
+   * Returns the location of an object and the state of each replica. An OSD that does not reply within `timeoutMs` (default: 2 seconds) has
+   * the state 'no answer'.
+   * @throws RadosError ENOENT if the pool does not exist.
+   */
   async describeObject(pool: string, oid: string, options: DescribeOptions = {}): Promise<ObjectPlacement> {
     checkOptions(options, { namespace: 'string', snap: 'number', byte: 'number', timeoutMs: 'number', signal: 'signal' })
     return describeObject(this.#objecter, { ...this.locate(pool, oid, options.namespace), pool, oid }, options)
   }
 
-  /** The cluster log as it grows, until the signal aborts or the connection is closed. A reader that falls more than a thousand lines behind loses the oldest. */
+  /**
+   * Streams the cluster log until the signal aborts or the connection closes. A reader that falls more than 1,000 lines behind loses the
+   * oldest lines.
+   */
   watchClusterLog(options: { signal?: AbortSignal } = {}): AsyncIterable<LogLine> {
     checkOptions(options, { signal: 'signal' })
     const { signal } = options
@@ -434,24 +456,14 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
 
   /**
-   * The map of file systems and MDSs: told now, if it is known, and each time it changes. The first listener begins the subscription.
-   * @returns what ends it.
+   * Subscribes to the map of file systems and MDSs. The listener is called immediately if the map is known, and again whenever it changes.
+   * @returns a function that removes the listener.
    */
   subscribeFsMap(listener: (map: FSMap) => void): () => void {
-    this.#fsMapListeners.add(listener)
-    if (this.#fsMap) listener(this.#fsMap)
-    if (this.#fsMapListeners.size === 1) this.#monitors.subscribe('fsmap', this.#fsMap ? this.#fsMap.epoch + 1 : 0)
-    return () => {
-      if (this.#fsMapListeners.delete(listener) && this.#fsMapListeners.size === 0) this.#monitors.unsubscribe('fsmap')
-    }
-  }
-  #takeFsMap(map: FSMap): void {
-    if (this.#fsMap && map.epoch <= this.#fsMap.epoch) return
-    this.#fsMap = map
-    for (const listener of [...this.#fsMapListeners]) listener(map)
+    return this.#fsMaps.subscribe(listener)
   }
 
-  /** Ends the connection; operations in flight reject with ESHUTDOWN. */
+  /** Closes the connection. Operations in flight reject with ESHUTDOWN. */
   async close(): Promise<void> {
     if (this.#closed) return
     this.#closed = true
@@ -466,11 +478,11 @@ export class Rados implements RadosClient, AsyncDisposable {
     return this.close()
   }
 
-  /** @internal The link to the monitors: it authenticates a messenger of one's own to MDSs. */
+  /** @internal The monitor client. It also authenticates the messenger that a file system client uses for MDSs. */
   get monClient(): MonClientApi {
     return this.#monitors
   }
-  /** @internal The objects whose operations have not been answered, the oldest first. */
+  /** @internal Returns the targets of the operations that are still waiting for a reply, oldest first. */
   unanswered(): ObjectTarget[] {
     return this.#objecter.unanswered()
   }
@@ -478,7 +490,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   get options(): Options {
     return this.#options
   }
-  /** The environment it runs on. */
+  /** The environment (clock, timers and network) in which this connection runs. */
   get env(): Env {
     return this.#env
   }

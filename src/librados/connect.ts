@@ -1,44 +1,65 @@
-// Options of a connection: monitors, name, key and environment, as the caller gives them or as the directory of a cluster says.
-import { type Logger, SepiolaError } from '../base/mod.ts'
+// Connection options. The monitors, client name and key come from the caller or from a cluster's data directory.
+import { type Logger, type OptionTypes, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import type { Anchor } from './objecter/keep-alive.ts'
 import { RadosError } from './types.ts'
 
+/** The options of `Rados.connect`. Specify either `dir`, or `monHosts` and `key`. */
 export interface ConnectOptions {
-  /** Monitors as "host:port". */
+  /** The monitor addresses, each as "host:port". */
   monHosts?: readonly string[]
-  /** Who connects; default client.admin. */
+  /** The client name. Default: client.admin. */
   name?: string
-  /** Its key: the bytes, or base64 as in a keyring. */
+  /** The client's key, as bytes or as the base64 text from a keyring. */
   key?: Uint8Array | string
-  /** Instead of all three: the directory of a cluster that `sepiola up` made. */
+  /** The data directory of a cluster created by `sepiola up`. It provides the monitor addresses and the key. */
   dir?: string
-  /** For a cluster that speaks TLS: the authority that signed its certificates, PEM. With `dir` it is found there. */
+  /** The CA certificate (PEM) of a cluster that uses TLS. With `dir`, it is read from the data directory. */
   tls?: { readonly ca: string | Uint8Array } | undefined
-  /** Options by name (src/base/config/options.ts). */
+  /** Configuration options by name. `sepiola config ls` lists them. */
   options?: Readonly<Record<string, unknown>>
+  /** The logger for diagnostic messages. Default: no logging. */
   log?: Logger
-  /** Told what a call on a file system or an image waits for, when that takes more than a moment: "client.x (...) to let go of /a/b". */
+  /**
+   * Called with a description when a file system or image call has been waiting for a while, for example for another client to release a
+   * file.
+   */
   onWait?: ((what: string) => void) | undefined
+  /** Aborts the connection attempt. */
   signal?: AbortSignal | undefined
-  /** Gives up connecting; default rados_mon_op_timeout_ms. */
+  /** The timeout for connecting, in milliseconds. Default: the option rados_mon_op_timeout_ms. */
   timeoutMs?: number
 }
 
-/** What a connection is made with. */
+export const CONNECT_OPTIONS: OptionTypes<ConnectOptions> = {
+  monHosts: 'string[]',
+  name: 'string',
+  key: 'string|object',
+  dir: 'string',
+  tls: 'object',
+  options: 'object',
+  log: 'object',
+  onWait: 'function',
+  signal: 'signal',
+  timeoutMs: 'number',
+}
+
+/** The environment and settings for one connection attempt. */
 export interface ConnectContext {
   readonly env: Env
-  /** What the directory says, if one was named. */
+  /** The settings from the data directory, if one was given. */
   readonly found: Partial<Pick<ConnectOptions, 'monHosts' | 'name' | 'key'>>
-  /** An error in words that name the directory's part in it. */
+  /** Adds information from the data directory to an error, such as which monitors are down. */
   explain(error: SepiolaError): SepiolaError
-  /** For calls that are waited for. */
+  /** Keeps the process alive while calls are pending. */
   readonly anchor: Anchor | undefined
-  /** The attempt is over: the program may end again when it has nothing else to do. */
+  /** Ends the attempt, so that it no longer keeps the process alive. */
   over(): void
 }
 
-/** An Env that is given has its network already, and keeps its program alive by itself or by the anchor given. @throws RadosError. */
+/**
+ * A caller-supplied Env already has its network, and keeps the process alive either itself or through the given anchor. @throws RadosError.
+ */
 export async function prepareConnect(
   connect: ConnectOptions,
   name: string,

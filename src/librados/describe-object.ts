@@ -1,4 +1,4 @@
-// Rados.describeObject: asks every OSD that should have an object for its copy.
+// Rados.describeObject: queries every OSD that should store an object for the state of its replica.
 import type { MessageBody } from '../../proto/mod.ts'
 import { errno, errorText, eversionString } from '../base/mod.ts'
 import { ITEM_NONE } from '../crush/mod.ts'
@@ -17,10 +17,10 @@ export interface DescribeOptions {
 const versionText = (v: { epoch?: number | null; version?: number | null } | null | undefined): string =>
   eversionString({ epoch: v?.epoch ?? 0, version: Number(v?.version ?? 0) })
 
-/** @throws RadosError as the OSD refused. */
+/** @throws RadosError if the OSD returned an error. */
 function copyFrom(reply: MessageBody<'CopyReply'>): Omit<ObjectCopy, 'osd' | 'role'> {
   if (reply.result === -errno.ENOENT) return { state: 'no pg' }
-  if (reply.result < 0) throw RadosError.of(reply.result, `an OSD does not tell of its copy: ${errorText(reply.result)}`)
+  if (reply.result < 0) throw RadosError.of(reply.result, `cannot query an OSD for its replica: ${errorText(reply.result)}`)
   const seen = reply.exists
     ? { version: versionText(reply.version), size: reply.size, mtime: new Date(reply.mtimeMs), clone: reply.clone }
     : {}

@@ -1,4 +1,4 @@
-// librados: the client of a cluster (after Ceph's librados). `Rados.connect`, pools, and the operations on their objects.
+// librados: the cluster client, modelled on Ceph's librados. It provides `Rados.connect`, pools and object operations.
 
 export { decodeName, nameBytes } from '../base/mod.ts'
 export { type PoolVariable, Rados, type TellCommand } from './client.ts'

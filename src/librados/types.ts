@@ -1,4 +1,4 @@
-// librados as its users see it. Names and meaning are those of Ceph's librados. Gateways and file systems program against these types;
+// The public types of librados, with the names and semantics of Ceph's librados. Gateways and file systems are written against these types.
 // `client.ts` and `pool/` implement them.
 export * from './contract/calls.ts'
 export type * from './contract/cluster.ts'

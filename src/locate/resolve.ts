@@ -1,4 +1,5 @@
-// Resolves S3, image, file and object names to RADOS objects, in steps that can be shown, and run again to be timed.
+// Name resolution for `locate`. It maps an S3 object, image, file or RADOS object to its RADOS objects, in steps that can be shown and
+// rerun for timing.
 
 import { unmountOnAbort } from '../cephfs/unmount-on-abort.ts'
 import { absent, type Rados, RadosError } from '../librados/mod.ts'
@@ -6,35 +7,35 @@ import { parseTarget, splitOffset, type Target } from './target.ts'
 
 export interface Step {
   readonly what: string
-  /** In words. */
+  /** A description for display. */
   readonly text: string
   readonly details: Readonly<Record<string, unknown>>
-  /** Does what the door does at this step. */
+  /** Repeats the read that a client performs at this step. */
   readonly run: (() => Promise<unknown>) | undefined
 }
 export interface ObjectRange {
   readonly pool: string
   readonly namespace: string
   readonly oid: string
-  /** 0: the head. */
+  /** The snapshot ID, or 0 for the head. */
   readonly snap: number
-  /** Bytes: within the object, and in what was asked for. */
+  /** The byte range within the RADOS object. `at` is its offset in the S3 object, image or file. */
   readonly offset: number
   readonly length: number
   readonly at: number
-  /** Where it is a parent's: whose. */
+  /** The name of the parent image, if the range belongs to a parent. */
   readonly of?: string
-  /** Known not to be there: the range reads as zeros, or from the parent that follows. */
+  /** True if the object is known not to exist. The range then reads as zeros, or from the parent whose range follows. */
   readonly absent?: boolean
 }
 export interface LocateResult {
-  /** What was asked for, in full. */
+  /** The full name of the target. */
   readonly name: string
   readonly size: number
   readonly steps: readonly Step[]
-  /** The first of them, at least as many as are to be shown. */
+  /** The first ranges: at least as many as are to be shown. */
   readonly objects: readonly ObjectRange[]
-  /** How many there are in all, as far as the way to them tells: a clone's parents are not counted. */
+  /** The total number of ranges. The ranges of a clone's parents are not counted. */
   readonly count: number
   close?(): Promise<void>
 }
@@ -43,10 +44,10 @@ export interface LocateOptions {
   readonly namespace: string
   readonly signal: AbortSignal
   readonly shown: number
-  /** Of an image or a file without an offset: the byte from which on objects are wanted. */
+  /** For an image or file without an offset, the byte at which the list of objects starts. */
   readonly from?: number
 }
-type TargetOf<D extends Target['door']> = Extract<Target, { door: D }>
+type TargetOf<D extends Target['kind']> = Extract<Target, { kind: D }>
 
 const step = (what: string, text: string, details: Readonly<Record<string, unknown>>, run?: () => Promise<unknown>): Step => ({
   what,
@@ -56,11 +57,14 @@ const step = (what: string, text: string, details: Readonly<Record<string, unkno
 })
 const quoted = (text: string): string => JSON.stringify(text)
 
-/** A name that ends as an offset does is taken whole first. `target`: how it was understood. */
+/**
+ * Resolves a name. If it ends in something like +OFFSET, the whole text is tried as a name first. `target` is the interpretation that was
+ * used.
+ */
 export async function locate(rados: Rados, text: string, options: LocateOptions): Promise<LocateResult & { readonly target: Target }> {
   const open = async (target: Target) => ({ ...(await resolveTarget(rados, target, options)), target })
   const target = parseTarget(text)
-  if (target.door === 'rados' || splitOffset(text) === undefined) return open(target)
+  if (target.kind === 'rados' || splitOffset(text) === undefined) return open(target)
   try {
     return await open(parseTarget(text, false))
   } catch (error) {
@@ -71,7 +75,7 @@ export async function locate(rados: Rados, text: string, options: LocateOptions)
 }
 
 export function resolveTarget(rados: Rados, target: Target, options: LocateOptions): Promise<LocateResult> {
-  switch (target.door) {
+  switch (target.kind) {
     case 'rados':
       return resolveRados(rados, target, options)
     case 's3':
@@ -91,7 +95,7 @@ async function resolveRados(rados: Rados, { pool, oid }: TargetOf<'rados'>, { na
   return {
     name: `rados:${pool}/${oid}`,
     size,
-    steps: [step('pool', `${pool} has the id ${io.poolId}`, about)],
+    steps: [step('pool', `${pool} has ID ${io.poolId}`, about)],
     count: 1,
     objects: [{ pool, namespace, oid, snap: 0, offset: 0, length: size, at: 0, ...(stat ? {} : { absent: true }) }],
   }
@@ -100,7 +104,7 @@ async function resolveRados(rados: Rados, { pool, oid }: TargetOf<'rados'>, { na
 async function resolveS3(rados: Rados, { bucket, key, offset }: TargetOf<'s3'>): Promise<LocateResult> {
   const { openStore, whereIsS3Object } = await import('../rgw/mod.ts')
   if (!rados.listPools().some(({ name }) => name === 'default.rgw.meta')) {
-    throw new RadosError('ENOENT', 'no S3 gateway has ever run in this cluster')
+    throw new RadosError('ENOENT', 'this cluster has no S3 objects because no S3 gateway has ever run in it')
   }
   const [, name = key, version] = /^(.+)\?versionId=(null|[01][0-9a-f]{37})$/s.exec(key) ?? []
   const found = await whereIsS3Object(await openStore(rados.env, rados), bucket, name, version)
@@ -111,7 +115,7 @@ async function resolveS3(rados: Rados, { bucket, key, offset }: TargetOf<'s3'>):
     rados.openPool(head.pool),
   ])
   if (offset !== undefined && offset >= head.size) {
-    throw new RadosError('EINVAL', `byte ${offset} is beyond the end of s3://${bucket}/${key}: it has ${head.size}`)
+    throw new RadosError('EINVAL', `offset ${offset} is past the end of s3://${bucket}/${key}, which is ${head.size} bytes long`)
   }
   const chosen = found.extents.filter(({ at, length }) => offset === undefined || (offset >= at && offset < at + length))
   return {
@@ -120,26 +124,26 @@ async function resolveS3(rados: Rados, { bucket, key, offset }: TargetOf<'s3'>):
     steps: [
       step(
         'bucket',
-        `object ${record.oid} of ${record.pool} (namespace ${record.namespace}): the bucket's id is ${bucketId}`,
+        `object ${record.oid} in ${record.pool} (namespace ${record.namespace}): the bucket ID is ${bucketId}`,
         { ...record, bucket_id: bucketId },
         () => records.read(record.oid),
       ),
       step(
         'index',
-        `shard ${index.shard}, object ${index.oid} of ${index.pool}, omap key ${quoted(index.key)}${index.listed ? '' : ' (not listed yet)'}`,
+        `shard ${index.shard}, object ${index.oid} in ${index.pool}, omap key ${quoted(index.key)}${index.listed ? '' : ' (not listed yet)'}`,
         index,
         () => indexes.omapGetByKeys(index.oid, [index.key]),
       ),
       ...(history
         ? [
-            step('versions', `object ${history.oid} of ${history.pool} names version ${history.version}`, history, () =>
+            step('versions', `object ${history.oid} in ${history.pool} points to version ${history.version}`, history, () =>
               indexes.omapGet(history.oid, { prefix: 'v', max: 1 }),
             ),
           ]
         : []),
       step(
         'head',
-        `object ${head.oid} of ${head.pool}: its xattrs give size, etag ${head.etag} and ${head.parts > 0 ? `a manifest of ${head.parts} parts` : 'the tag of the tail'}`,
+        `object ${head.oid} in ${head.pool}: its xattrs hold the size, the ETag ${head.etag} and ${head.parts > 0 ? `a manifest of ${head.parts} parts` : 'the tag of the tail objects'}`,
         head,
         () => data.getXattrs(head.oid),
       ),
@@ -156,24 +160,21 @@ async function resolveRbd(rados: Rados, { image, offset }: TargetOf<'rbd'>, { sh
   const range = offset === undefined ? { offset: from } : { offset, length: 1 }
   const found = await whereInImage(io, spec.image, { snapshot: spec.snapshot, ...range, objectsMax: shown })
   if (offset !== undefined && offset >= found.size) {
-    throw new RadosError('EINVAL', `byte ${offset} is beyond the end of rbd:${imageSpecName(spec)}: it has ${found.size}`)
+    throw new RadosError('EINVAL', `offset ${offset} is past the end of rbd:${imageSpecName(spec)}, which is ${found.size} bytes long`)
   }
   const { pool } = spec
-  const striped = found.stripeCount > 1 ? `, ${found.stripeUnit} bytes in turn over ${found.stripeCount}` : ''
+  const striped = found.stripeCount > 1 ? `, striped in units of ${found.stripeUnit} bytes over ${found.stripeCount} objects` : ''
   const map = found.objectMapObject
   return {
     name: `rbd:${imageSpecName(spec)}`,
     size: found.size,
     steps: [
-      step(
-        'name',
-        `object ${found.idObject} of ${pool} holds the image's id ${found.id}`,
-        { pool, oid: found.idObject, id: found.id },
-        () => io.read(found.idObject),
+      step('name', `object ${found.idObject} in ${pool} holds the image ID ${found.id}`, { pool, oid: found.idObject, id: found.id }, () =>
+        io.read(found.idObject),
       ),
       step(
         'header',
-        `object ${found.headerObject} of ${pool}, omap: objects of ${found.objectSize} bytes named ${found.prefix}.N in ${found.dataPool}${striped}`,
+        `object ${found.headerObject} in ${pool}, omap: the data is in objects of ${found.objectSize} bytes named ${found.prefix}.N in ${found.dataPool}${striped}`,
         {
           pool,
           oid: found.headerObject,
@@ -187,8 +188,10 @@ async function resolveRbd(rados: Rados, { image, offset }: TargetOf<'rbd'>, { sh
       ),
       ...(found.snapId === 0
         ? []
-        : [step('snapshot', `${spec.snapshot} has the id ${found.snapId} in ${found.headerObject}`, { snap_id: found.snapId })]),
-      ...(map ? [step('object map', `object ${map} of ${pool} says which objects are there`, { pool, oid: map }, () => io.read(map))] : []),
+        : [step('snapshot', `${spec.snapshot} has ID ${found.snapId} in ${found.headerObject}`, { snap_id: found.snapId })]),
+      ...(map
+        ? [step('object map', `object ${map} in ${pool} records which data objects exist`, { pool, oid: map }, () => io.read(map))]
+        : []),
     ],
     count: offset === undefined ? found.objects : found.extents.length,
     objects: found.extents.map(({ image: of, exists, objectNo: _, ...extent }) => ({
@@ -210,7 +213,7 @@ async function resolveCephfs(
   try {
     const found = await mounted.whereIs(path, offset === undefined ? { offset: from, objectsMax: shown } : { offset, length: 1 })
     if (offset !== undefined && offset >= found.size) {
-      throw new RadosError('EINVAL', `byte ${offset} is beyond the end of cephfs:${path}: it has ${found.size}`)
+      throw new RadosError('EINVAL', `offset ${offset} is past the end of cephfs:${path}, which is ${found.size} bytes long`)
     }
     const map = await new Promise<{ filesystems: readonly { name: string; metadataPool: number }[] }>((resolve) => {
       const stop = rados.subscribeFsMap((newest) => {
@@ -228,15 +231,13 @@ async function resolveCephfs(
     const steps: Step[] = []
     for (const { name, parent, ino, kind } of found.dentries) {
       if (name === '.snap' || found.snapid !== 0) {
-        steps.push(
-          step('dentry', `${quoted(name)} as of a snapshot: ${kind} with inode 0x${ino.toString(16)}`, { name, parent, ino, kind }),
-        )
+        steps.push(step('dentry', `${quoted(name)} in a snapshot: ${kind} with inode 0x${ino.toString(16)}`, { name, parent, ino, kind }))
         continue
       }
       const { oid, key } = dentryPlace(parent, await leavesOf(parent), name)
       const stored = (await absent(metadata.omapGetByKeys(oid, [key]))) ?? new Map<string, Uint8Array>()
-      const where = `directory object ${oid} of ${metadata.poolName}, omap key ${quoted(key)}`
-      const journaled = stored.has(key) ? '' : ' (so far in the MDS journal alone)'
+      const where = `directory object ${oid} in ${metadata.poolName}, omap key ${quoted(key)}`
+      const journaled = stored.has(key) ? '' : ' (only in the MDS journal so far)'
       steps.push(
         step(
           'dentry',
@@ -252,7 +253,7 @@ async function resolveCephfs(
       steps.push(
         step(
           'layout',
-          `objects of ${layout.objectSize} bytes named ${found.ino.toString(16)}.N in ${data}${layout.stripeCount > 1 ? `, ${layout.stripeUnit} bytes in turn over ${layout.stripeCount}` : ''}`,
+          `objects of ${layout.objectSize} bytes named ${found.ino.toString(16)}.N in ${data}${layout.stripeCount > 1 ? `, striped in units of ${layout.stripeUnit} bytes over ${layout.stripeCount} objects` : ''}`,
           {
             object_size: layout.objectSize,
             stripe_unit: layout.stripeUnit,

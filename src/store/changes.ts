@@ -1,10 +1,11 @@
-// Changes that a write makes to one object: made once on the primary, applied to its own store and sent to the replicas as they are. Payloads
-// stay chunk lists: nothing is copied between a client's frame, the store and the replicas' frames. A block store logs them in the same form.
+// Change: what a write does to an object. The primary computes the changes once, applies them to its own store, and sends them unchanged to
+// the replicas. A block store logs them in the same form. Payloads stay chunk lists, so no data is copied between the client's frame, the
+// store and the replicas' frames.
 import { pb } from '../../proto/mod.ts'
 import { type Chunks, chunksLength, SepiolaError } from '../base/mod.ts'
 import type { ObjectKey, StoreOp } from './types.ts'
 
-/** `oid`: when it is not the write's own object. */
+/** `oid` is set only if the change applies to another object than the write's own. */
 export type Change = Step & { readonly oid?: ObjectKey }
 type Step =
   | { readonly op: 'clone'; readonly to: ObjectKey }
@@ -42,7 +43,7 @@ export const toStoreOps = (cid: string, oid: ObjectKey, changes: readonly Change
   changes.map((change) => toStoreOp(cid, change.oid ?? oid, change))
 
 function toStoreOp(cid: string, oid: ObjectKey, change: Change): StoreOp {
-  // Nearly all changes are of these two: objects of one shape, made without looking at what there is to copy.
+  // Nearly all changes are of these two kinds. Building them explicitly is faster than a spread and gives each kind a single shape.
   if (change.op === 'write') return { op: 'write', cid, oid, offset: change.offset, data: change.data }
   if (change.op === 'setAttrs') return { op: 'setAttrs', cid, oid, attrs: change.attrs }
   return { ...change, cid, oid } as StoreOp
@@ -70,7 +71,7 @@ export function keyFromPb(oid: pb.ObjectId.$Properties | null | undefined): Obje
   return { hash: oid.hash ?? 0, namespace: oid.namespace ?? '', name: oid.name ?? '', snap: oid.snap ?? 0 }
 }
 
-/** Without its object, and without the data of a write. */
+/** Encodes a change without its object and without write data. */
 export function stepToPb(c: Step): pb.StoreChange {
   const out = new pb.StoreChange()
   out.op = codes[c.op]
@@ -127,7 +128,7 @@ export function changesToPb(changes: readonly Change[]): { changes: pb.StoreChan
   return { changes: encoded, data }
 }
 
-/** @param data of a write. @throws SepiolaError EINVAL. */
+/** @param data the payload, if the change is a write. @throws SepiolaError EINVAL. */
 export function stepFromPb(c: pb.StoreChange.$Properties, data: Chunks): Step {
   switch (c.op) {
     case codes.clone:

@@ -1,7 +1,10 @@
-// Damage: the error for data that the disk no longer has as it was written; and the collections in which objects of a lost one are found.
+// Damage, the error for stored data that has been corrupted, and the names of the collections that hold objects whose collection was lost.
 import { SepiolaError } from '../base/mod.ts'
 
-/** The disk answered, and not with what was written: that is lost here. An EIO of the disk itself says nothing about what is on it. */
+/**
+ * The disk returned data that differs from what was written, so this copy is lost. In contrast, an I/O error from the disk does not show
+ * that the stored data is bad.
+ */
 export class Damage extends SepiolaError {
   constructor(message: string, cause?: unknown) {
     super('EIO', message, cause === undefined ? {} : { cause })
@@ -9,6 +12,6 @@ export class Damage extends SepiolaError {
 }
 
 const LOST = 'lost-'
-/** Objects whose collection's record is gone are found in one of this name. */
+/** Returns the name of the collection that holds objects whose collection record is missing. */
 export const lostCollection = (part: number): string => LOST + part
 export const isLostCollection = (cid: string): boolean => cid.startsWith(LOST)

@@ -1,4 +1,4 @@
-// The order of objects within a collection, and the bounds on names: shared by every implementation.
+// The sort order of objects in a collection, and the limits on names and values. All ObjectStore implementations share them.
 import { compareUtf8, isName, isNameLonger, SepiolaError } from '../base/mod.ts'
 import type { ObjectKey, StoreOp, Transaction } from './types.ts'
 
@@ -9,10 +9,12 @@ export const maxAttrNameBytes = 256
 export const maxAttrValueBytes = 64 << 10
 export const maxOmapKeyBytes = 2048
 export const maxOmapValueBytes = 4 << 20
-/** Far above osd_max_object_size_bytes' default; the largest offset any op may reach. */
+/** The largest offset that any op may reach. It is far above the default of osd_max_object_size_bytes. */
 export const maxObjectBytes = 1 << 30
 
-/** Reverses the 32 bits: sorted by this, objects that share low hash bits (one PG) stay together when a PG splits. */
+/**
+ * Reverses the 32 bits of a hash. In this order, the objects of a PG, which share their low hash bits, stay contiguous when the PG splits.
+ */
 export function reverseBits(hash: number): number {
   let v = hash >>> 0
   v = ((v >>> 1) & 0x55555555) | ((v & 0x55555555) << 1)
@@ -22,7 +24,7 @@ export function reverseBits(hash: number): number {
   return ((v >>> 16) | (v << 16)) >>> 0
 }
 
-/** Listing order: bit-reversed hash, namespace, name (both by their bytes), snap with head (0) last. */
+/** Compares objects in listing order: bit-reversed hash, namespace and name (by bytes), then snap with the head (0) last. */
 export function compareObjectKeys(a: ObjectKey, b: ObjectKey): number {
   if (a.hash !== b.hash) return reverseBits(a.hash) - reverseBits(b.hash)
   const text = compareUtf8(a.namespace, b.namespace) || compareUtf8(a.name, b.name)
@@ -47,7 +49,7 @@ function checkText(text: string, maxBytes: number, what: string): void {
   if (isNameLonger(text, maxBytes)) {
     throw new SepiolaError('ENAMETOOLONG', `${what} is longer than ${maxBytes} bytes`)
   }
-  if (!isName(text)) invalid(`${what} is not well-formed Unicode, nor escaped bytes`)
+  if (!isName(text)) invalid(`${what} is not valid Unicode or escaped bytes`)
 }
 function checkObject(oid: ObjectKey): void {
   if (!Number.isInteger(oid.hash) || oid.hash < 0 || oid.hash > 0xffff_ffff) invalid(`object hash ${oid.hash} is not a 32-bit number`)
@@ -58,7 +60,7 @@ function checkObject(oid: ObjectKey): void {
 function checkRange(offset: number, length: number): void {
   if (!Number.isSafeInteger(offset) || !Number.isSafeInteger(length) || offset < 0 || length < 0) invalid(`bad range ${offset}~${length}`)
   if (offset + length > maxObjectBytes)
-    throw new SepiolaError('EFBIG', `an object may have ${maxObjectBytes} bytes, not ${offset + length}`)
+    throw new SepiolaError('EFBIG', `an object size of ${offset + length} bytes exceeds the limit of ${maxObjectBytes} bytes`)
 }
 
 function checkAttr(value: Uint8Array, name: string): void {
@@ -66,7 +68,7 @@ function checkAttr(value: Uint8Array, name: string): void {
   if (value.byteLength > maxAttrValueBytes) throw new SepiolaError('E2BIG', `attribute ${name} is longer than ${maxAttrValueBytes} bytes`)
 }
 
-/** @param before the op before it, which mostly is about the same object. */
+/** @param before the previous op, which usually has the same object and lets the check be skipped. */
 function checkOp(op: StoreOp, before: StoreOp | undefined): void {
   if (!before || op.cid !== before.cid) checkText(op.cid, maxCollectionIdBytes, 'collection id')
   if (op.op === 'createCollection' || op.op === 'removeCollection') return
@@ -74,7 +76,7 @@ function checkOp(op: StoreOp, before: StoreOp | undefined): void {
     checkText(op.to, maxCollectionIdBytes, 'collection id')
     const { bits, seed } = op
     if (!Number.isInteger(bits) || bits < 0 || bits > 32 || !Number.isInteger(seed) || seed < 0 || seed >= 2 ** bits) {
-      invalid(`${seed} is no number of ${bits} bits`)
+      invalid(`seed ${seed} does not fit into ${bits} bits`)
     }
     return
   }
@@ -125,12 +127,12 @@ function checkOp(op: StoreOp, before: StoreOp | undefined): void {
   }
 }
 
-/** Checks all that can be known without looking at the store. @throws SepiolaError EINVAL, ENAMETOOLONG, EFBIG, E2BIG. */
+/** Validates everything that does not depend on the store's content. @throws SepiolaError EINVAL, ENAMETOOLONG, EFBIG, E2BIG. */
 export function checkTransaction(transaction: Transaction): void {
   for (let i = 0; i < transaction.length; i++) checkOp(transaction[i] as StoreOp, i > 0 ? transaction[i - 1] : undefined)
 }
 
-/** The bounds [gte, lt) or (gt, lt) that an OmapRange comes to; undefined for one that holds nothing. lt undefined = to the end. */
+/** Converts an OmapRange to a lower bound, which may be exclusive, and an upper bound. An undefined `lt` means no upper bound. */
 export function omapBounds(range: { after?: string; gte?: string; lt?: string; prefix?: string }): {
   from: string
   exclusive: boolean

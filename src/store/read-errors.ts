@@ -1,5 +1,5 @@
-// Objects whose data cannot be read, on purpose (`tell osd.N injectdataerr`). As in Ceph, nothing on the disk changes: an error lasts until the
-// object is removed or replaced, which a repair does, or until the store is closed.
+// Injected read errors (`tell osd.N injectdataerr`). As in Ceph, nothing changes on disk. An error lasts until the object is removed or
+// replaced, for example by a repair, or until the store is closed.
 import { SepiolaError } from '../base/mod.ts'
 import type { CollectionId, ObjectKey, Transaction } from './types.ts'
 
@@ -12,7 +12,8 @@ export class ReadErrors {
 
   /** @throws SepiolaError EBUSY. */
   add(cid: CollectionId, oid: ObjectKey): void {
-    if (this.#keys.size >= OBJECTS_MAX) throw new SepiolaError('EBUSY', `${OBJECTS_MAX} objects are unreadable already: repair them first`)
+    if (this.#keys.size >= OBJECTS_MAX)
+      throw new SepiolaError('EBUSY', `cannot inject more than ${OBJECTS_MAX} read errors; repair the affected objects first`)
     this.#keys.add(keyOf(cid, oid))
   }
 

@@ -1,5 +1,5 @@
-// A sorted map in memory: keys in leaves of bounded size, so that inserting into a large one moves few entries.
-// Lookups O(log n); iteration is safe against changes behind the cursor only through `from`, which restarts by key.
+// SortedMap: an in-memory sorted map with O(log n) lookups. Keys are kept in leaves of bounded size, so an insertion moves few entries. To
+// iterate while the map changes, call `from` again with the last key.
 
 const leafMax = 256
 
@@ -49,7 +49,7 @@ export class SortedMap<K, V> {
     leaf.values.splice(~at, 0, value)
     this.#size++
     if (leaf.keys.length > leafMax) {
-      // Keys that arrive in order fill their leaves: only a leaf that grew in the middle is halved.
+      // Sequential inserts fill their leaves completely. A leaf is split in half only after an insert in the middle.
       const half = ~at === leaf.keys.length - 1 ? leafMax : leafMax >> 1
       this.#leaves.splice(index + 1, 0, { keys: leaf.keys.splice(half), values: leaf.values.splice(half) })
     }
@@ -68,12 +68,12 @@ export class SortedMap<K, V> {
     return true
   }
 
-  /** In order. Several times as quick as `from`. */
+  /** Visits all values in key order. It is several times faster than `from`. */
   each(visit: (value: V) => void): void {
     for (const { values } of this.#leaves) for (const value of values) visit(value)
   }
 
-  /** Drops every entry whose value `stays` does not want. */
+  /** Removes every entry for which `stays` returns false. */
   keep(stays: (value: V) => boolean): void {
     this.#size = 0
     for (const leaf of this.#leaves) {
@@ -90,7 +90,10 @@ export class SortedMap<K, V> {
     this.#leaves = this.#leaves.filter(({ keys }) => keys.length > 0)
   }
 
-  /** A map of its own with the entries that are not in [from, to); no `to`: to the end. Leaf by leaf: much cheaper than to set each. */
+  /**
+   * Returns a copy without the entries in [from, to). Without `to`, the range is unbounded. It copies whole leaves, which is much faster
+   * than inserting each entry.
+   */
   without(from?: K, to?: K): SortedMap<K, V> {
     const copy = new SortedMap<K, V>(this.#compare)
     const add = (leaf: Leaf<K, V>, start: number, end: number): void => {
@@ -117,7 +120,10 @@ export class SortedMap<K, V> {
     this.#size = 0
   }
 
-  /** Entries from `key` on in order (all when undefined); `exclusive` leaves out `key` itself. Do not change the map meanwhile. */
+  /**
+   * Yields the entries in order, starting at `key` or at the first entry. `exclusive` omits `key` itself. Do not modify the map while
+   * iterating.
+   */
   *from(key?: K, exclusive = false): Generator<[K, V]> {
     let index = key === undefined ? 0 : this.#leafOf(key)
     let at = 0
@@ -132,7 +138,7 @@ export class SortedMap<K, V> {
     }
   }
 
-  /** The first leaf whose last key is not below `key`. */
+  /** Returns the index of the first leaf whose last key is not less than `key`. */
   #leafOf(key: K): number {
     let low = 0
     let high = this.#leaves.length
@@ -145,7 +151,7 @@ export class SortedMap<K, V> {
     return low
   }
 
-  /** The index of the key, or the complement of where it would go. */
+  /** Returns the index of the key, or the bitwise complement of its insertion point. */
   #search(keys: K[], key: K): number {
     let low = 0
     let high = keys.length - 1

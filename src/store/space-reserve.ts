@@ -2,7 +2,7 @@
 // without a reserve a file system that another program has filled would block both. The content of the file has no meaning.
 //
 // - A store creates its reserve when the file system is low on space, so short-lived clusters pay nothing. The daemons of a persistent
-//   cluster create it in advance, because another program can take any amount of space at once.
+//   cluster create it in advance, because another program can take any amount of space at any time.
 // - A running daemon releases at most three quarters of it, and only as needed, since the other program may take what is released. The
 //   rest is for opening LevelDB, which first writes its log into a table.
 // - It grows back as soon as there is space, before the block file may grow again.
@@ -11,7 +11,7 @@ import type { Disk, Env } from '../env/mod.ts'
 
 const RESERVE_FILE = 'reserve'
 export const MON_RESERVE_BYTES = 4 << 20
-/** The reserve of a large store is larger. */
+/** The minimum reserve of an OSD. A large store has a larger reserve. */
 export const OSD_RESERVE_BYTES = 8 << 20
 /** A file system with less free space than this is low on space. */
 export const LOW_SPACE_BYTES = 2 ** 31
@@ -29,7 +29,7 @@ export function isOutOfSpace(error: unknown): boolean {
   return false
 }
 
-/** The size of the reserve file. A link of that name is removed: its target is not the daemon's to fill or truncate. */
+/** Returns the size of the reserve file. A link with that name is removed, because the daemon must not fill or truncate its target. */
 async function reserveSize(disk: Disk, path: string): Promise<number> {
   const found = await disk.stat(path)
   if (!found?.isLink) return found?.size ?? 0
@@ -46,7 +46,7 @@ export async function releaseReserve(disk: Disk, directory: string, bytes: numbe
   const file = await disk.open(path, 'create')
   try {
     await file.truncate(size - released)
-    // ext4 and XFS hand out freed blocks again only after their journal has committed.
+    // ext4 and XFS reuse freed blocks only after their journal has committed.
     await file.sync()
   } finally {
     await file.close()
@@ -78,7 +78,7 @@ export class SpaceReserve {
 
   /**
    * Releases space if the file system is nearly full, or grows the reserve towards `targetBytes` if there is space.
-   * @param comingBytes what the caller is about to write.
+   * @param comingBytes the number of bytes that the caller is about to write.
    * @returns the file system's space afterwards.
    */
   adjust(targetBytes: number, comingBytes = 0): ReturnType<Disk['space']> {

@@ -1,25 +1,30 @@
-// ObjectStore: what an OSD needs of its disk (after Ceph's ObjectStore). Collections hold objects; an object has data, xattrs,
-// an omap and an omap header; a Transaction changes any number of objects atomically.
+// ObjectStore: the OSD's interface to its disk, modelled on Ceph's ObjectStore. Collections hold objects. An object has data, xattrs, an
+// omap and an omap header. A Transaction changes any number of objects atomically.
 //
-// Promises every implementation keeps (test/contract runs the same suite over all):
-// - Transactions take effect in the order they were queued, each whole or not at all, also after power loss.
-// - `queueTransaction` returns a promise that resolves once the transaction is durable; promises resolve in queue order.
-// - A read started after `queueTransaction` was called sees its effects, durable or not.
-// - Every data byte read was verified against its checksum: damage is SepiolaError EIO, never wrong bytes.
-// - A transaction that cannot apply (unknown collection, no space) rejects and changes nothing; nothing after it is lost.
-// - touch, write, zero, truncate, setAttrs, omapSet, omapAppend, omapSetHeader and the target of cloneRange create what is not there; removals of
-//   what is not there do nothing; clone, cloneRange and rename of what is not there reject with ENOENT, createCollection of what is with EEXIST,
-//   splitCollection into what is likewise, and mergeCollection into what is not with ENOENT.
-// - A write over a part of what is damaged applies; what it leaves of that stays damaged.
-// - Bytes handed in must not change until the store lets go of them; bytes handed out may be the store's own and must not be changed.
+// Every implementation gives these guarantees, which one shared test suite checks:
+// - Transactions take effect atomically and in queue order, even after a power loss.
+// - The promise of `queueTransaction` resolves when the transaction is durable. Promises resolve in queue order.
+// - A read that starts after `queueTransaction` was called sees the transaction's effects, even if they are not durable yet.
+// - All data is verified against its checksum. Damage causes SepiolaError EIO, never wrong bytes.
+// - A transaction that cannot be applied (unknown collection, no space) is rejected and changes nothing. Later transactions are unaffected.
+// - touch, write, zero, truncate, setAttrs, omapSet, omapAppend and omapSetHeader create a missing object, and cloneRange creates a missing
+//   target. Removing a missing object, attribute or key does nothing.
+// - clone, cloneRange and rename fail with ENOENT if the source is missing, and mergeCollection if the target is missing. createCollection
+//   and splitCollection fail with EEXIST if the new collection exists.
+// - A write to part of a damaged block succeeds. The rest of that block stays damaged.
+// - The caller must not modify buffers that it passed in until the store releases them, and must never modify buffers that the store
+//   returns.
 import type { Chunks, MaybePromise } from '../base/mod.ts'
 
-/** Name of a collection: a PG ("3.1f") or "meta". */
+/** The name of a collection: a PG ID such as "3.1f", or "meta". */
 export type CollectionId = string
 
-/** An object within a collection. Listing order: bit-reversed hash, namespace, name (both as UTF-8), snap with head (0) last. */
+/**
+ * The key of an object in a collection. Objects are sorted by bit-reversed hash, namespace and name (as UTF-8), then snap with the head (0)
+ * last.
+ */
 export interface ObjectKey {
-  readonly hash: number // u32, Ceph's object hash: a PG's objects stay contiguous when it splits
+  readonly hash: number // Ceph's 32-bit object hash
   readonly namespace: string
   readonly name: string // any UTF-8 up to 2,048 bytes
   readonly snap: number // 0 = head
@@ -27,13 +32,18 @@ export interface ObjectKey {
 
 export type StoreOp =
   | { readonly op: 'createCollection'; readonly cid: CollectionId }
-  | { readonly op: 'removeCollection'; readonly cid: CollectionId } // with everything in it
-  /** Makes `to` and gives it the objects whose hash ends in the low `bits` bits of `seed`. Costs the same however many they are. */
+  | { readonly op: 'removeCollection'; readonly cid: CollectionId } // also removes its objects
+  /**
+   * Creates `to` and moves the objects whose low `bits` hash bits equal `seed` into it. The cost does not depend on the number of objects.
+   */
   | { readonly op: 'splitCollection'; readonly cid: CollectionId; readonly to: CollectionId; readonly bits: number; readonly seed: number }
-  /** Gives `to` the same objects, in place of those that it had of such hashes. What else `cid` has goes, and `cid` with it. As cheap. */
+  /**
+   * Moves the objects that match `bits` and `seed` into `to`, replacing its objects in that range. Then removes `cid` and its remaining
+   * objects. It is as cheap as a split.
+   */
   | { readonly op: 'mergeCollection'; readonly cid: CollectionId; readonly to: CollectionId; readonly bits: number; readonly seed: number }
   | { readonly op: 'touch'; readonly cid: CollectionId; readonly oid: ObjectKey }
-  /** Creates the object. `staged`: what `stage` made of the same data. */
+  /** Writes data, creating the object if necessary. `staged` is the result of calling `stage` with the same data. */
   | {
       readonly op: 'write'
       readonly cid: CollectionId
@@ -42,9 +52,9 @@ export type StoreOp =
       readonly data: Chunks
       readonly staged?: StagedData | undefined
     }
-  | { readonly op: 'zero'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly offset: number; readonly length: number } // extends the size as a write would; stores nothing
+  | { readonly op: 'zero'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly offset: number; readonly length: number } // extends the size like a write, but stores nothing
   | { readonly op: 'truncate'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly size: number }
-  | { readonly op: 'remove'; readonly cid: CollectionId; readonly oid: ObjectKey } // absent: no effect
+  | { readonly op: 'remove'; readonly cid: CollectionId; readonly oid: ObjectKey } // does nothing if the object does not exist
   | { readonly op: 'setAttrs'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly attrs: ReadonlyMap<string, Uint8Array> }
   | { readonly op: 'rmAttrs'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly names: readonly string[] }
   | { readonly op: 'clearAttrs'; readonly cid: CollectionId; readonly oid: ObjectKey }
@@ -54,11 +64,11 @@ export type StoreOp =
       readonly oid: ObjectKey
       readonly pairs: readonly (readonly [string, Uint8Array])[]
     }
-  /** Adds to the end of a key's value, or sets it. It costs as much as the whole value, which the caller keeps short. */
+  /** Appends to a key's value, or creates the key. The cost is proportional to the whole value, so keep the value short. */
   | { readonly op: 'omapAppend'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly key: string; readonly value: Uint8Array }
   | { readonly op: 'omapRm'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly keys: readonly string[] }
-  | { readonly op: 'omapRmRange'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly gte: string; readonly lt: string } // lt '' = to the end
-  | { readonly op: 'omapClear'; readonly cid: CollectionId; readonly oid: ObjectKey } // the header too
+  | { readonly op: 'omapRmRange'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly gte: string; readonly lt: string } // an empty lt means no upper bound
+  | { readonly op: 'omapClear'; readonly cid: CollectionId; readonly oid: ObjectKey } // also clears the header
   | { readonly op: 'omapSetHeader'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly header: Uint8Array }
   | { readonly op: 'clone'; readonly cid: CollectionId; readonly oid: ObjectKey; readonly to: ObjectKey } // replaces `to`, with attrs and omap
   | {
@@ -74,19 +84,22 @@ export type StoreOp =
 
 export type Transaction = readonly StoreOp[]
 
-/** A message that says what a transaction begins with: a store that logs transactions logs these bytes in place of those ops. */
+/**
+ * The wire bytes of a message that encodes the first `ops` ops of a transaction. A store can log these bytes instead of encoding those ops
+ * again.
+ */
 export interface WireBytes {
-  /** Its field 4 has them as StoreChanges (changes.ts); no other field is looked at. */
+  /** The encoded message. Field 4 holds the ops as StoreChanges (changes.ts); other fields are ignored. */
   readonly header: Uint8Array
   readonly ops: number
   readonly cid: CollectionId
-  /** Of the changes that name no object. */
+  /** The object of the changes that do not name one. */
   readonly oid: ObjectKey
 }
 
-/** Data that is on the disk before the transaction that writes it. */
+/** Data that was written to disk ahead of its transaction. */
 export interface StagedData {
-  /** No transaction will write it. */
+  /** Frees the data when no transaction will use it. */
   release(): void
 }
 
@@ -97,16 +110,16 @@ export interface StoreSpace {
   readonly totalBytes: number
   readonly usedBytes: number
   readonly availBytes: number
-  /** What small writes can still use, even when `availBytes` is 0: deletions write records too. Default: `availBytes`. */
+  /** The space that small writes, such as the records of deletions, can still use when `availBytes` is 0. Default: `availBytes`. */
   readonly cleanupBytes?: number
   readonly dataBytes: number
   readonly omapBytes: number
   readonly metaBytes: number
-  /** Where the store lies on a file system that others may use as well. */
+  /** Present if the store is on a file system that others may also use. */
   readonly shared?: {
     readonly fileSystem: string
     readonly freeBytes: number
-    /** Of `availBytes`, what needs the file system's free space. */
+    /** The part of `availBytes` that depends on the file system's free space. */
     readonly claimBytes: number
   }
 }
@@ -119,50 +132,54 @@ export interface OmapRange {
 }
 
 export interface ObjectStore {
-  /** What was wrong with its records when it was opened: some may be missing, or as they were before. */
+  /** Descriptions of the damage that was found when the store was opened. If there are any, records may be missing or outdated. */
   readonly flaws?: readonly string[]
-  /** Ends in order: everything queued is durable once it resolves. */
+  /** Closes the store. Resolves when all queued transactions are durable. */
   close(): Promise<void>
 
-  /** `letGo` is called once it is durable, but only where the store holds no part of its writes' data by then, and has handed out none. */
-  queueTransaction(transaction: Transaction, letGo?: () => void, travelled?: WireBytes): Promise<void>
   /**
-   * Writes a large write's data before its transaction is queued, so that nothing queued behind that waits for the writing. Resolves
-   * with what one write op takes along, or gives back; undefined where there is nothing to be won. Changes nothing that can be read.
+   * Queues a transaction and resolves when it is durable. `releaseBuffers` is called at that point, but only if the
+   * store no longer refers to the write buffers and has not returned any of them from a read.
+   */
+  queueTransaction(transaction: Transaction, releaseBuffers?: () => void, wireBytes?: WireBytes): Promise<void>
+  /**
+   * Writes the data of a large write before its transaction is queued, so that later transactions do not wait for it. It changes nothing
+   * visible.
+   * @returns a handle to pass to one write op or to release, or undefined if staging would not help.
    */
   stage(data: Chunks): Promise<StagedData | undefined>
 
   listCollections(): Promise<CollectionId[]>
   collectionExists(cid: CollectionId): Promise<boolean>
-  /** Up to `max` objects after the cursor (exclusive), in listing order; `end` when nothing follows. */
+  /** Lists up to `max` objects after `after`, in listing order. `end` is true if no more follow. */
   listObjects(cid: CollectionId, options: { after?: ObjectKey; max: number }): Promise<{ objects: ObjectKey[]; end: boolean }>
 
-  /** undefined when the object is not there. */
+  /** Returns the object's size, or undefined if the object does not exist. */
   stat(cid: CollectionId, oid: ObjectKey): Promise<ObjectStat | undefined>
-  /** Short at the end of the object, empty past it; holes read as zeros. @throws SepiolaError ENOENT, EIO. */
+  /** Reads a range, which is cut off at the end of the object. Holes read as zeros. @throws SepiolaError ENOENT, EIO. */
   read(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<Uint8Array>
-  /** A fault on purpose: `read` of this object fails with EIO until it is removed or replaced, or the store is closed. */
+  /** Injects a fault: `read` of this object fails with EIO until the object is removed or replaced, or the store is closed. */
   injectReadError(cid: CollectionId, oid: ObjectKey): void
-  /** Allocated ranges within [offset, offset+length), for sparse reads. @throws SepiolaError ENOENT. */
+  /** Returns the allocated ranges within [offset, offset+length), for sparse reads. @throws SepiolaError ENOENT. */
   extents(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<{ offset: number; length: number }[]>
-  /** Of a store with a block file: where that has a byte of an object. undefined for a hole, and for what is not there. */
+  /** Returns the offset in the block file of a byte of an object, or undefined for a hole or a missing object. */
   diskOffset?(cid: CollectionId, oid: ObjectKey, byte: number): Promise<number | undefined>
-  /** undefined when the object or the attribute is not there. */
+  /** Returns an attribute, or undefined if the object or the attribute does not exist. */
   getAttr(cid: CollectionId, oid: ObjectKey, name: string): Promise<Uint8Array | undefined>
-  /** The same, at once where that can be: every operation on an object begins with one. */
+  /** Like `getAttr`, but synchronous when possible. Every object operation begins with this call. */
   getAttrSoon?(cid: CollectionId, oid: ObjectKey, name: string): MaybePromise<Uint8Array | undefined>
-  /** @throws SepiolaError ENOENT. */
+  /** Returns all attributes of an object. @throws SepiolaError ENOENT. */
   getAttrs(cid: CollectionId, oid: ObjectKey): Promise<Map<string, Uint8Array>>
   omapHeader(cid: CollectionId, oid: ObjectKey): Promise<Uint8Array | undefined>
   omapGet(cid: CollectionId, oid: ObjectKey, keys: readonly string[]): Promise<Map<string, Uint8Array>>
-  /** In UTF-8 byte order. */
+  /** Returns a page of omap entries in UTF-8 byte order. */
   omapRange(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<{ pairs: [string, Uint8Array][]; more: boolean }>
 
   space(): Promise<StoreSpace>
-  /** A small value beside the collections: identity ("fsid", "whoami", "osd_fsid", ...). */
+  /** Returns a small store-wide value, such as "fsid", "whoami" or "osd_fsid". */
   getMeta(key: string): Promise<string | undefined>
   setMeta(key: string, value: string): Promise<void>
 }
 
-/** What an OSD needs of a store that a program brings: it runs without fault injection. */
+/** The interface that a custom store must implement for an OSD. Fault injection is optional. */
 export type OwnObjectStore = Omit<ObjectStore, 'injectReadError'> & Partial<ObjectStore>

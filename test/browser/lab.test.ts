@@ -110,7 +110,10 @@ describe.skipIf(!hasChromium)('the laboratory', () => {
 
   test('the command refuses an unknown workload and a port in use', () => {
     const ran = (...words: string[]) => spawnSync(process.execPath, [...command, ...words], { encoding: 'utf8' })
-    expect(ran('--workload', 'x')).toMatchObject({ status: 2, stderr: expect.stringContaining('--workload takes objects') })
-    expect(ran('--port', new URL(url).port)).toMatchObject({ status: 1, stderr: expect.stringContaining('choose another with --port') })
+    expect(ran('--workload', 'x')).toMatchObject({ status: 2, stderr: expect.stringContaining('for --workload: expected one of objects') })
+    expect(ran('--port', new URL(url).port)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('choose another port with --port'),
+    })
   })
 })

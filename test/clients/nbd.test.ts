@@ -289,7 +289,7 @@ describe('the command', () => {
     expect((await serve('nopool/x')).stderr).toMatch(/nopool/)
     expect((await serve()).code).toBe(2)
     expect((await serve('rbd/copy', '--all')).code).toBe(2)
-    expect((await serve('rbd/copy', 'copy')).stderr).toMatch(/named twice/)
+    expect((await serve('rbd/copy', 'copy')).stderr).toMatch(/specified more than once/)
     expect((await serve('a/b/c/d')).code).toBe(2)
     expect((await serve('copy', '--tls-cert', 'x')).code).toBe(2)
     expect((await serve('copy', '--tls-psk', join(dir, 'no-such-file'))).stderr).toMatch(/cannot read/)

@@ -37,7 +37,7 @@ test('a command says that it waits for a stopped cluster, and ends by SIGTERM or
   await bothSay(`waiting: the cluster in ${cluster.dir} is not running`)
   ended.child.kill('SIGTERM')
   expect(await exited(ended.child)).toBe(1)
-  await expect.poll(() => ended.said).toContain('sepiola: interrupted while it waited for the cluster')
+  await expect.poll(() => ended.said).toContain('sepiola: interrupted while waiting for the cluster')
   rmSync(cluster.dir, { recursive: true })
   expect(await exited(left.child)).not.toBe(0)
   await expect.poll(() => left.said).toContain('has been removed')

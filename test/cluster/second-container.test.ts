@@ -68,7 +68,7 @@ describe.runIf(canUnshare)('a cluster that runs outside the container', () => {
   test.runIf(isLong)('a copy of its directory is not in use, and stopping the copy leaves the original running', async () => {
     const copy = join(parent, 'copy')
     cpSync(dir, copy, { recursive: true })
-    expect((await sepiola(['down', '--dir', copy])).stderr).toContain('nothing was running')
+    expect((await sepiola(['down', '--dir', copy])).stderr).toContain('no daemons were running')
     expect(await here()).toEqual(before)
   })
 

@@ -192,11 +192,11 @@ describe('inside this process', () => {
     const bytes = readFileSync(good)
     const flipped = (at: number) => Buffer.from(bytes.map((byte, i) => (i === at ? byte ^ 0x10 : byte)))
     const cases: [Buffer | string, RegExp][] = [
-      ['', /is no state of a cluster/],
+      ['', /is not a cluster snapshot/],
       ['version https://git-lfs.github.com/spec/v1\n', /git lfs pull/],
-      [bytes.subarray(0, bytes.length >> 1), /cut short/],
-      [bytes.subarray(0, -4), /cut short/],
-      [flipped(bytes.length >> 1), /damaged|cut short/],
+      [bytes.subarray(0, bytes.length >> 1), /truncated/],
+      [bytes.subarray(0, -4), /truncated/],
+      [flipped(bytes.length >> 1), /damaged|truncated/],
       [flipped(bytes.length - 6), /damaged/],
       [Buffer.from(bytes.toString('latin1').replaceAll('\n', '\r\n'), 'latin1'), /mark it as binary/],
       [Buffer.concat([Buffer.from('sepiola state 2'), bytes.subarray(15)]), /format 2/],
@@ -206,7 +206,7 @@ describe('inside this process', () => {
       await expect(cluster.restore(join(folder, 'bad.state'))).rejects.toThrow(cause)
     }
     await expect(cluster.restore(join(folder, 'none'))).rejects.toMatchObject({ code: 'ENOENT' })
-    await expect(cluster.restore(folder)).rejects.toThrow(/it is a folder/)
+    await expect(cluster.restore(folder)).rejects.toThrow(/it is a directory/)
     await expect(cluster.restore(cluster.snapshot() as never)).rejects.toThrow(/await cluster.snapshot/)
     await expect(Cluster.start({ from: good, dir: cluster.dir })).rejects.toMatchObject({ code: 'EEXIST' })
     expect(await keysOf(s3, 'photos')).toEqual(['kept'])
@@ -237,7 +237,10 @@ test('the command line saves a running cluster, puts it back, and makes another 
     await io.writeFull('a', Buffer.from('then'))
     await cluster.ok('cluster', 'snapshot', file)
     await io.writeFull('a', Buffer.from('later'))
-    expect(await cluster.run('cluster', 'restore', join(cluster.dir, 'keyring'))).toMatchObject({ code: 1, stderr: /is no state/ })
+    expect(await cluster.run('cluster', 'restore', join(cluster.dir, 'keyring'))).toMatchObject({
+      code: 1,
+      stderr: /is not a cluster snapshot/,
+    })
     expect(await cluster.run('cluster', 'snapshot', join(cluster.dir, 'keyring'))).toMatchObject({ code: 2 })
     await cluster.ok('cluster', 'restore', file)
     expect(Buffer.from(await io.read('a')).toString()).toBe('then')
@@ -245,7 +248,7 @@ test('the command line saves a running cluster, puts it back, and makes another 
     await cluster.stop()
   }
   const dir = join(folder, 'another')
-  expect((await sepiola(['cluster', 'restore', file, '--dir', dir])).stderr).toMatch(/'sepiola up --dir .*' starts the cluster/)
+  expect((await sepiola(['cluster', 'restore', file, '--dir', dir])).stderr).toMatch(/start the cluster with 'sepiola up --dir .*'/)
   await using another = await Cluster.start({ dir })
   await using rados = await another.connect()
   expect(Buffer.from(await (await rados.openPool('data')).read('a')).toString()).toBe('then')

@@ -33,7 +33,7 @@ test('a program that is not there is 127', async () => {
   expect(await sepiola([...SMALL, '--', 'pytest -q'], { env })).toEqual({
     code: 127,
     stdout: '',
-    stderr: "sepiola: pytest -q: no such program; no shell reads the command: for that, run sh -c '...'\n",
+    stderr: "sepiola: pytest -q: no such program; the command does not run in a shell, so use sh -c '...' for shell syntax\n",
   })
 })
 
@@ -49,9 +49,9 @@ test.each([
 })
 
 test.each([
-  [['test'], 'the command is missing'],
+  [['test'], 'missing command to run'],
   [['test', '--osd', '3', '--', 'true'], "did you mean '--osds'?"],
-  [['--dir', 'x', 'test', '--', 'true'], 'takes no --dir'],
+  [['--dir', 'x', 'test', '--', 'true'], 'cannot be used with --dir'],
 ])('wrong usage starts nothing: %j', async (args, said) => {
   expect(await sepiola(args, { env })).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(said) })
 })

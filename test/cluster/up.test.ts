@@ -62,7 +62,7 @@ describe('a cluster of processes', () => {
     expect(await cluster.ok('config', 'show', 'osd.1')).toMatch(/^osd_max_scrubs +2 +override$/m)
     await cluster.ok('tell', 'osd.*', 'config', 'unset', 'osd_max_scrubs')
     expect(await cluster.ok('config', 'show', 'osd.1')).not.toMatch(/osd_max_scrubs/)
-    expect((await cluster.run('tell', 'mon.z', 'version')).stderr).toMatch(/there is no mon\.z/)
+    expect((await cluster.run('tell', 'mon.z', 'version')).stderr).toMatch(/mon\.z does not exist/)
   })
 
   test('a PG peers anew when it is told to', async () => {
@@ -179,9 +179,9 @@ describe('a cluster of processes', () => {
     await cluster.ok('down')
     const refused = async (...args: string[]): Promise<string> => (await cluster.run('up', '--detach', ...args)).stderr
     expect(await refused('--mons', '26')).toMatch(/25/)
-    expect(await refused('--store', 'memory')).toMatch(/the store 'block' for good/)
-    expect(await refused('--size', '2')).toMatch(/made with pools of size 3, not 2/)
-    expect(await refused('--mds', '0')).toMatch(/needs a metadata server/)
+    expect(await refused('--store', 'memory')).toMatch(/from 'block' to 'memory'/)
+    expect(await refused('--size', '2')).toMatch(/from size 3 to 2/)
+    expect(await refused('--mds', '0')).toMatch(/--mds must be at least 1/)
     const before = readFileSync(join(cluster.dir, 'cluster.json'), 'utf8')
     const base = await freePortBase({ mon: 3, grpc: 3, osd: 4, mds: 2 })
     const keys = ['--access-key', 'ANOTHER', '--secret-key', 'another-secret']
@@ -236,6 +236,23 @@ describe('up in the foreground', () => {
   })
 })
 
+test.each([
+  [1, []],
+  [2, ['kill osd.1', 'start osd.1']],
+])('with %i OSDs, up suggests only daemons that exist, and labels the gRPC API', async (osds, suggestions) => {
+  const dir = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
+  try {
+    const flags = `--mons 1 --osds ${osds} --mds 0 --rgw 0 --store memory --port-base 0 --no-dashboard --detach`
+    const { code, stdout } = await sepiola(['up', '--dir', dir, ...flags.split(' ')])
+    expect(code).toBe(0)
+    expect(stdout.match(/(?<= cluster )(kill|start) \S+/g) ?? []).toEqual(suggestions)
+    expect(stdout).toMatch(/^ {2}gRPC API +127\.0\.0\.1:\d+ \(optional; /m)
+  } finally {
+    await sepiola(['down', '--dir', dir])
+    rmSync(dir, { recursive: true, force: true })
+  }
+})
+
 describe('bad input', () => {
   const cases: [name: string, args: string[], code: number, stderr: RegExp][] = [
     ['unknown command', ['frobnicate'], 2, /frobnicate/],
@@ -245,7 +262,7 @@ describe('bad input', () => {
     ['flag without value', ['status', '--dir'], 2, /--dir/],
     ['size above OSDs', ['up', '--osds', '1', '--size', '3', '--port-base', '0', '--s3-port', '0'], 1, /size 3 need at least 3 OSDs/],
     ['no cluster', ['status'], 1, /no cluster in/],
-    ['bad daemon', ['cluster', 'kill', 'foo'], 2, /names no daemon/],
+    ['bad daemon', ['cluster', 'kill', 'foo'], 2, /invalid daemon name/],
     ['one key of two', ['up', '--access-key', 'A', '--port-base', '0', '--s3-port', '0'], 1, /together/],
     ['mon without keyring', ['--mon', '127.0.0.1:1', 'status'], 2, /--keyring/],
   ]
@@ -335,7 +352,7 @@ describe('damage and wrong keys', () => {
     await cluster.ok('down')
     writeFileSync(join(cluster.dir, 'osd.0', 'block'), 'garbage')
     const refused = await cluster.run('up', '--detach')
-    expect([refused.code, refused.stderr]).toEqual([1, expect.stringMatching(/no data can be served without osd\.0 and osd\.2/)])
+    expect([refused.code, refused.stderr]).toEqual([1, expect.stringMatching(/cannot serve any data without osd\.0 and osd\.2/)])
     expect((await cluster.daemons()).filter(({ pid }) => pid !== null)).toEqual([])
   })
 })

@@ -1,5 +1,5 @@
-// Commands to the monitors: `sepiola status`, `sepiola osd tree`, ... The words become a command as `ceph` would send it. Words that are none of theirs
-// may be radosgw-admin's: `sepiola user ls`.
+// Monitor commands such as `sepiola status` and `sepiola osd tree`. The arguments are parsed into the command that `ceph` would send.
+// Arguments that match no monitor command may be a radosgw-admin command, such as `sepiola user ls`.
 import { errorCodeOf } from '../../base/mod.ts'
 import { monCommands, parseCommandLine, verbatimCommands } from '../../mon/mod.ts'
 import { errnoOf } from '../common/exit-code.ts'
@@ -23,7 +23,7 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   }
   const parsed = parseCommandLine([...found.name.split(' '), ...found.args], monCommands)
   if ('error' in parsed) throw new UsageError(parsed.error)
-  if (parsed.args['block'] === true) throw new UsageError("--block: no command waits for a scrub; 'sepiola -w' shows when it ends")
+  if (parsed.args['block'] === true) throw new UsageError("--block is not supported; run 'sepiola -w' to see when the scrub finishes")
   const data = input === undefined ? undefined : await io.readFile(input)
   if (globals.verbose) io.err(`Submitting command: ${JSON.stringify({ ...parsed.args, format: globals.format })}`)
   const rados = await connect()

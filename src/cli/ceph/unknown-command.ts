@@ -1,9 +1,9 @@
-// The error for words that begin no command at all: it names the nearest commands, the monitors' and Sepiola's own.
+// The error for an unknown top-level command. It suggests the most similar monitor commands and Sepiola commands.
 import { ownCommands, toolNames } from '../common/names.ts'
 import { unknownCommand } from '../common/tool.ts'
 import { cephTool } from './tool.ts'
 
-/** @param more names that count as well where the words were typed. */
+/** @param more additional command names to consider as suggestions. */
 export function unknownTopLevelCommand(words: readonly string[], more: readonly string[] = []): Error {
   const names = [
     ...more,

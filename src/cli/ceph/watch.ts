@@ -1,11 +1,11 @@
-// `sepiola -w`: the status, then the cluster log as it grows and how far recovery has come, until Ctrl-C.
+// `sepiola -w`: prints the status, then follows the cluster log and recovery progress until Ctrl-C.
 import { fromUtf8, stamp } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo, Connect } from '../common/io.ts'
 import { runMonCommand } from './mon-command.ts'
 
-/** The mildest first. */
+/** In order of increasing severity. */
 const levels = ['debug', 'info', 'sec', 'warn', 'error']
 const PROGRESS_EVERY_MS = 2000
 
@@ -30,7 +30,7 @@ export async function runWatch(globals: Globals, io: CliIo, connect: Connect): P
   return 0
 }
 
-/** A line for each event of progress whenever it has moved, with the rate of recovery. */
+/** Prints a line for each progress event whenever it changes, with the recovery rate. */
 function watchProgress(rados: Rados, io: CliIo): NodeJS.Timeout {
   let shown = ''
   let asking = false
@@ -46,7 +46,7 @@ function watchProgress(rados: Rados, io: CliIo): NodeJS.Timeout {
     if (asking) return
     asking = true
     look()
-      .catch(() => {}) // asked again in two seconds
+      .catch(() => {}) // the next tick retries
       .finally(() => {
         asking = false
       })

@@ -1,4 +1,4 @@
-// `sepiola cluster ...`: the daemons of a local cluster as processes, and faults on purpose.
+// `sepiola cluster ...`: manages the daemon processes of a local cluster and injects faults.
 
 import { addAbortListener } from 'node:events'
 import { resolve } from 'node:path'
@@ -39,7 +39,7 @@ import { clusterTool } from './usage.ts'
 const ELSEWHERE = 'in another container or on another machine'
 const signalPattern = /^(?:SIG)?(KILL|TERM|INT|HUP|QUIT|ABRT|SEGV|STOP|CONT)$/
 
-/** A command to the monitors; resolves with its output. */
+/** Returns a function that sends a monitor command and resolves with its output. */
 const commandOf =
   (rados: Rados) =>
   async (args: Readonly<Record<string, unknown>>): Promise<Uint8Array> => {
@@ -59,7 +59,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       throw new UsageError((error as Error).message)
     }
     const all = daemonsOf(readLayout(dir)).map((d) => d.name)
-    if (!all.includes(name)) throw new SepiolaError('ENOENT', `this cluster has no ${name}: it has ${all.join(', ')}`)
+    if (!all.includes(name)) throw new SepiolaError('ENOENT', `daemon ${name} does not exist; this cluster has ${all.join(', ')}`)
     return name
   }
   const oneDaemon = (): string =>
@@ -114,7 +114,10 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       const usage = 'sepiola cluster kill ID [--signal KILL]'
       const { values, positionals } = parseFlags(rest, { signal: { type: 'string', short: 's' } }, { min: 1, max: 1, usage })
       const signal = signalPattern.exec(values.signal ?? 'KILL')
-      if (!signal) throw new UsageError(`--signal: '${values.signal}' is no signal that can be sent; usage: ${usage}`)
+      if (!signal)
+        throw new UsageError(
+          `invalid value '${values.signal}' for --signal: expected KILL, TERM, INT, HUP, QUIT, ABRT, SEGV, STOP or CONT; usage: ${usage}`,
+        )
       const name = known(positionals[0] as string)
       await runner().kill(name, `SIG${signal[1]}` as NodeJS.Signals)
       io.err(`sent SIG${signal[1]} to ${name}`)
@@ -149,7 +152,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
     case 'add-mon': {
       const [id] = parseFlags(rest, {}, { min: 0, max: 1, usage: 'sepiola cluster add-mon [NAME]' }).positionals
       if (id !== undefined && !/^(mon\.)?[\w-]{1,64}$/.test(id))
-        throw new UsageError("a monitor's name has 1 to 64 letters, digits, '-' and '_'")
+        throw new UsageError("invalid monitor name: use 1 to 64 letters, digits, '-' or '_'")
       return add(
         (rados) => addServer(dir, 'mon', commandOf(rados), id?.replace(/^mon\./, '')),
         (rados, name) => awaitMonitor(commandOf(rados), parseDaemonId(name).id),
@@ -171,7 +174,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
         await close()
       }
       await runner().start(name)
-      io.err(`${name} has been made anew and started`)
+      io.err(`rebuilt and started ${name}`)
       return 0
     }
     case 'rotate-key': {
@@ -183,10 +186,10 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
         const command = commandOf(rados)
         if (isAdmin) {
           await rotateAdminKey(dir, command, () => Rados.connect({ dir }))
-          io.err(`client.admin has a new key, in ${dir}/keyring`)
+          io.err(`replaced the key of client.admin; the new key is in ${dir}/keyring`)
         } else {
           const used = await rotateKey(dir, name, command)
-          io.err(used ? `${name} uses its new key` : `${name} will use its new key when it starts`)
+          io.err(used ? `${name} now uses its new key` : `${name} will use its new key when it starts`)
         }
       } finally {
         await close()
@@ -197,9 +200,9 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       const { positionals } = parseFlags(rest, {}, { min: 2, max: 64, usage: 'sepiola cluster partition A,B C,D' })
       const groups = positionals.map((group) => group.split(',').filter(Boolean).map(known))
       const all = groups.flat()
-      if (new Set(all).size !== all.length) throw new UsageError('a daemon can be in one group only')
+      if (new Set(all).size !== all.length) throw new UsageError('a daemon cannot be in more than one group')
       await runner().partition(groups)
-      io.err(`separated ${groups.map((g) => g.join('+')).join(' | ')}`)
+      io.err(`partitioned the network: ${groups.map((g) => g.join('+')).join(' | ')}`)
       return 0
     }
     case 'inject':
@@ -207,7 +210,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
     case 'heal':
       parseFlags(rest, {}, { min: 0, max: 0, usage: 'sepiola cluster heal' })
       await runner().partition([])
-      io.err('the network is whole again')
+      io.err('removed the network partition')
       return 0
     default:
       throw unknownCommand(clusterTool, argv)
@@ -252,7 +255,7 @@ async function runInject(
   const { positionals, values } = parseFlags(argv, s3FaultFlags, { min: 1, max: 3, usage })
   const [id = '', fault, value] = positionals
   if (fault !== 's3' && Object.keys(values).length > 0)
-    throw new UsageError(`--${Object.keys(values)[0]} is for faults of S3; usage: ${usage}`)
+    throw new UsageError(`--${Object.keys(values)[0]} applies only to S3 faults; usage: ${usage}`)
   if (id === 'ls' && fault === undefined) {
     const all = Object.entries(runner.faults()).map(([daemon, faults]) => ({ id: daemon, faults: faultTexts(faults) }))
     if (globals.format !== 'plain') io.out(`${JSON.stringify(all, undefined, globals.format === 'json-pretty' ? 2 : 0)}\n`)
@@ -263,7 +266,7 @@ async function runInject(
     return 0
   }
   const name = known(id)
-  if (fault === undefined) throw new UsageError(`which fault? usage: ${usage}`)
+  if (fault === undefined) throw new UsageError(`missing fault name; usage: ${usage}`)
   let faults: Faults
   try {
     const before = runner.faults()[name] ?? {}
@@ -275,6 +278,8 @@ async function runInject(
     throw new UsageError(`${(error as Error).message}; usage: ${usage}`)
   }
   await runner.inject(name, faults)
-  io.err(faultTexts(faults).length === 0 ? `${name} has no faults any more` : `${name} has ${faultTexts(faults).join(', ')}`)
+  io.err(
+    faultTexts(faults).length === 0 ? `${name} has no injected faults` : `faults injected into ${name}: ${faultTexts(faults).join(', ')}`,
+  )
   return 0
 }

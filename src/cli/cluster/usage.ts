@@ -1,25 +1,28 @@
-// Usage of each `sepiola cluster` command, with a word on its arguments.
+// Usage of the `sepiola cluster` commands and their arguments.
 import type { Tool } from '../common/tool.ts'
 
 const commands: Readonly<Record<string, readonly [args: string, does: string]>> = {
-  ls: ['', 'Lists the daemons, their processes and states.'],
-  kill: ['ID [--signal KILL]', 'Ends a daemon as kill -9 does.'],
-  start: ['ID', 'Starts a daemon that is down.'],
-  pause: ['ID', 'Freezes a daemon (SIGSTOP).'],
-  resume: ['ID', 'Lets it go on.'],
-  'add-osd': ['[--host H] [--rack R]', 'Makes a new OSD and starts it; data moves to it.'],
-  'add-mon': ['[NAME]', "Makes one more monitor, starts it and waits until it votes; 'sepiola mon remove' takes one away."],
-  'add-mds': ['', 'Makes one more metadata server and starts it; the first brings the file system.'],
-  'add-rgw': ['', 'Makes one more S3 gateway and starts it.'],
-  rebuild: ['ID', 'Makes a monitor anew that nothing repairs, from what the others know.'],
-  'rotate-key': ['ID', 'Gives a daemon a new key while it runs; client.admin: yourself.'],
-  snapshot: ['FILE', 'Saves the whole cluster, keys too, to a file; its daemons restart for that.'],
-  restore: ['FILE', 'Puts such a state in the place of all that the cluster holds, or makes a cluster of it.'],
-  partition: ['GROUP GROUP...', 'Separates groups of daemons.'],
-  heal: ['', 'Ends the partition.'],
-  inject: ['ID FAULT [MS]', 'Adds a fault, until it is cleared.'],
-  'inject rgw.a s3': ["'OPERATION BUCKET/KEY' HOW", 'Makes an S3 gateway fail at such requests.'],
-  'inject ls': ['', 'Lists the faults in force.'],
+  ls: ['', 'Lists the daemons with their process IDs and states.'],
+  kill: ['ID [--signal KILL]', 'Sends a signal to a daemon (default: SIGKILL, like kill -9).'],
+  start: ['ID', 'Starts a daemon that is not running.'],
+  pause: ['ID', 'Pauses a daemon (SIGSTOP).'],
+  resume: ['ID', 'Resumes a paused daemon (SIGCONT).'],
+  'add-osd': ['[--host H] [--rack R]', 'Creates and starts a new OSD. The cluster then rebalances data onto it.'],
+  'add-mon': [
+    '[NAME]',
+    "Creates and starts a new monitor, and waits until it joins the quorum. To remove a monitor, use 'sepiola mon remove'.",
+  ],
+  'add-mds': ['', 'Creates and starts a metadata server. Adding the first one also creates the file system.'],
+  'add-rgw': ['', 'Creates and starts an S3 gateway.'],
+  rebuild: ['ID', 'Rebuilds a damaged monitor from the other monitors.'],
+  'rotate-key': ['ID', 'Replaces the key of a daemon without a restart. Use client.admin as the ID to replace the admin key.'],
+  snapshot: ['FILE', 'Saves a backup of the whole cluster, including its keys, to a file. Running daemons are restarted.'],
+  restore: ['FILE', "Replaces all of the cluster's contents with a snapshot file, or creates a cluster from the file."],
+  partition: ['GROUP GROUP...', 'Partitions the network so that the groups of daemons cannot reach each other.'],
+  heal: ['', 'Removes the network partition.'],
+  inject: ['ID FAULT [MS]', 'Injects a disk or network fault into a daemon. The fault lasts until you clear it.'],
+  'inject rgw.a s3': ["'OPERATION BUCKET/KEY' HOW", 'Makes an S3 gateway fail or delay the matching requests.'],
+  'inject ls': ['', 'Lists the active faults.'],
 }
 
 export const clusterTool: Tool = {
@@ -27,22 +30,34 @@ export const clusterTool: Tool = {
   usages: Object.fromEntries(Object.entries(commands).map(([name, [args]]) => [name, `sepiola cluster ${name} ${args}`.trimEnd()])),
   does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
   words: {
-    ID: 'mon.a, osd.0, mds.a, rgw.a',
-    FILE: 'a state of a cluster',
-    NAME: "the monitor's; by default the next free letter",
-    '--signal': 'TERM ends it cleanly',
-    '--host': 'where CRUSH has it',
-    '--rack': 'where CRUSH has it',
-    GROUP: 'daemons, separated by commas: osd.0,osd.1',
+    ID: 'a daemon name, such as mon.a, osd.0, mds.a or rgw.a',
+    FILE: 'the path of a cluster snapshot file',
+    NAME: 'the name of the new monitor (default: the next unused letter)',
+    '--signal': 'the signal to send; TERM stops the daemon cleanly',
+    '--host': 'the host of the OSD in the CRUSH map',
+    '--rack': 'the rack of the OSD in the CRUSH map',
+    GROUP: 'a comma-separated list of daemons, such as osd.0,osd.1',
     FAULT: 'disk-error, disk-full, disk-slow MS, net-delay MS, net-drop, or clear',
-    OPERATION: 'as AWS names it; * is any text',
-    BUCKET: 'of these buckets alone',
-    KEY: 'of these keys alone',
-    HOW: 'the flags below',
-    MS: 'by how much every disk call, or every message, takes longer',
+    OPERATION: 'an S3 operation name, such as PutObject; * is a wildcard',
+    BUCKET: 'match only these buckets; * is a wildcard',
+    KEY: 'match only these keys; * is a wildcard',
+    HOW: 'one or more of --status CODE, --code NAME, --cut, --half, --delay MS, --after and --times N',
+    MS: 'the delay in milliseconds that is added to each disk call or message',
   },
-  notes: `Faults: disk-error, every disk call fails with EIO, and an OSD or monitor ends by itself; disk-full, no byte is free, and an OSD reports itself full;
-disk-slow MS; net-delay MS; net-drop, nothing arrives, to it or from it, and connections stay; clear, none of these any more; clear disk-slow, that one no more.
-HOW, for requests such as 'PutObject photos/*', 'List*' or '* photos/cat.jpg': --status 503 [--code SlowDown], what AWS would answer; --cut, the connection ends
-without an answer; --half, in the middle of the body; --delay MS; --after, once the work is done; --times N, and then no more.`,
+  notes: `Faults (FAULT):
+  disk-error       Every disk call fails with EIO. An OSD or monitor then exits.
+  disk-full        The disk has no free space. An OSD then reports that it is full.
+  disk-slow MS     Every disk call is delayed.
+  net-delay MS     Every message is delayed.
+  net-drop         All messages to and from the daemon are dropped. Connections stay open.
+  clear [FAULT]    Removes all faults from the daemon, or only the given fault.
+
+S3 faults (HOW) apply to requests that match a pattern such as 'PutObject photos/*', 'List*' or '* photos/cat.jpg':
+  --status CODE    Respond with this HTTP status, such as 503.
+  --code NAME      Use this S3 error code in the response, such as SlowDown.
+  --cut            Close the connection without a response.
+  --half           Close the connection in the middle of the body.
+  --delay MS       Delay the request.
+  --after          Apply the fault after the operation has been carried out.
+  --times N        Apply the fault to the next N matching requests only.`,
 }

@@ -1,11 +1,12 @@
-// `--conf FILE`: a ceph.conf that says where the cluster is, by `mon host` and `keyring` or `key` in [global], [client] or the client's own section.
+// `--conf FILE`: reads the cluster's address and credentials from a ceph.conf. It uses `mon host` and `keyring` or `key` from [global],
+// [client] or the client's own section.
 import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { parseConf, textOf } from '../../base/mod.ts'
 import type { Globals } from './globals.ts'
 import { UsageError } from './io.ts'
 
-/** What the command line names as well wins over the file. @throws UsageError. */
+/** Merges the file into the global flags. The command line takes precedence. @throws UsageError. */
 export function withConf(globals: Globals): Globals {
   const { conf, name } = globals
   if (conf === undefined) return globals
@@ -17,12 +18,12 @@ export function withConf(globals: Globals): Globals {
   }
   const option = (key: string): string | undefined =>
     [name, 'client', 'global'].map((section) => sections.get(section)?.get(key)).find((value) => value !== undefined && value !== '')
-  // Also as Ceph writes them: [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0].
+  // Ceph's address vector form is accepted too: [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0].
   const hosts = option('mon_host')
     ?.replaceAll(/\bv[12]:|\/\d+/g, '')
     .match(/\[[0-9a-fA-F]*:[0-9a-fA-F:.]+\](?::\d+)?|[^\s,;[\]]+/g)
   const mon = globals.mon ?? hosts?.join(',')
-  if (mon === undefined) throw new UsageError(`--conf: ${conf} names no monitors: it needs 'mon host = HOST:PORT, ...'`)
+  if (mon === undefined) throw new UsageError(`--conf: ${conf} does not list any monitors; add 'mon host = HOST:PORT, ...'`)
   const keyring = option('keyring')
     ?.replaceAll('$cluster', 'ceph')
     .replaceAll('$name', () => name)

@@ -1,4 +1,4 @@
-// Makes the librados connection that the global flags ask for: by the directory of a local cluster, or by monitors and a keyring.
+// The CLI's librados connection. The global flags select either the data directory of a local cluster or monitor addresses and a keyring.
 import { readFileSync } from 'node:fs'
 import type { Rados } from '../../librados/mod.ts'
 import type { Globals } from './globals.ts'
@@ -12,7 +12,10 @@ function readCa(path: string): Uint8Array {
   }
 }
 
-/** One connection, made at the first call. @throws SepiolaError (no cluster, no key, refused, no answer), UsageError. */
+/**
+ * Returns a connector that opens one shared connection on first use. @throws SepiolaError (no cluster or key, access denied, timeout),
+ * UsageError.
+ */
 export function connector(
   globals: Globals,
   signal?: AbortSignal,
@@ -21,7 +24,7 @@ export function connector(
   let connection: Promise<Rados> | undefined
   let isAsMachine = false
   const open = async (): Promise<Rados> => {
-    // Only now: daemons are commands, too, and need nothing of this.
+    // Loaded lazily because daemons also start through the CLI and do not need these modules.
     const [{ entity, textOf }, { Rados }, { hasCluster }, { readKey }, { authorityInKeyring }] = await Promise.all([
       import('../../base/mod.ts'),
       import('../../librados/mod.ts'),
@@ -30,21 +33,21 @@ export function connector(
       import('../../datadir/tls.ts'),
     ])
     const { mon, keyring, name, tlsCa, connectTimeoutMs } = globals
-    const patience = connectTimeoutMs === undefined ? {} : { timeoutMs: connectTimeoutMs }
+    const timeout = connectTimeoutMs === undefined ? {} : { timeoutMs: connectTimeoutMs }
     try {
       entity(name)
     } catch {
-      throw new UsageError(`--name takes an entity such as client.admin, not '${name}'`)
+      throw new UsageError(`invalid value '${name}' for --name: expected a name such as client.admin`)
     }
     if (mon === undefined) {
       const key = keyring === undefined ? undefined : readKey(keyring, name)
-      const rados = await Rados.connect({ dir: globals.dir, name, key, signal, onWait, ...patience })
+      const rados = await Rados.connect({ dir: globals.dir, name, key, signal, onWait, ...timeout })
       isAsMachine = rados.monClient.name !== name
       return rados
     }
     const path = keyring ?? (hasCluster(globals.dir) ? `${globals.dir}/keyring` : undefined)
     const key = globals.key ?? (path === undefined ? undefined : readKey(path, name))
-    if (key === undefined) throw new UsageError('--mon needs --keyring FILE')
+    if (key === undefined) throw new UsageError('--mon requires --keyring FILE')
     const ca = tlsCa === undefined ? (globals.key === undefined && path ? authorityInKeyring(path) : undefined) : textOf(readCa(tlsCa))
     return Rados.connect({
       monHosts: mon.split(','),
@@ -53,7 +56,7 @@ export function connector(
       tls: ca === undefined ? undefined : { ca },
       signal,
       onWait,
-      ...patience,
+      ...timeout,
     })
   }
   return {

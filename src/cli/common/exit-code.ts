@@ -1,11 +1,11 @@
-// Exit codes: 0 done, 2 a wrong command line. A command that failed ends as Ceph's program of that name does: `ceph`, `rbd` and `radosgw-admin` with the
-// errno (2 ENOENT, 16 EBUSY, 22 EINVAL), `rados` with 1, and so do Sepiola's own.
+// Exit codes: 0 for success and 2 for a usage error. A failed command exits like the corresponding Ceph program. `ceph`, `rbd` and
+// `radosgw-admin` commands exit with the errno (2 ENOENT, 16 EBUSY, 22 EINVAL). `rados` and Sepiola's own commands exit with 1.
 import { type ErrorCode, errno } from '../../base/errors.ts'
 
 export const FAILED = 1
 export const WRONG_USAGE = 2
 
-/** Programs of Sepiola's own, and `rados`. All other first words are Ceph's. */
+/** The commands that exit with 1 on failure: Sepiola's own commands and `rados`. */
 const plain: ReadonlySet<string> = new Set([
   'up',
   'down',
@@ -23,10 +23,10 @@ const plain: ReadonlySet<string> = new Set([
   'fs serve',
 ])
 
-/** A code that is no errno's counts as 1. */
+/** Returns the errno of an error code, or 1 if the code is not an errno name. */
 export const errnoOf = (code: unknown): number => errno[code as ErrorCode] ?? FAILED
 
-/** @param connected false: the command got no further than looking for the cluster, which `ceph` tells by the sentence alone. */
+/** Returns the exit code of a failed command. @param connected false if the command failed to connect. `ceph` exits with 1 in that case. */
 export function failedCode(words: readonly string[], code: unknown, connected: boolean): number {
   const [first = '', second = ''] = words
   if (plain.has(first) || plain.has(`${first} ${second}`)) return FAILED

@@ -1,10 +1,11 @@
-// Explains why a command gets no answer from a local cluster whose disk is full: the monitors then wait for space, and cannot report it themselves.
+// A notice that explains why a local cluster with a full disk does not respond. Its monitors are waiting for space and cannot report that
+// themselves.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CliIo } from './io.ts'
 
 const CHECK_EVERY_MS = 3000
 
-/** Prints at most one line, and only while the command still runs. */
+/** Prints at most one line, and only while the command is still running. */
 export async function noteFullDisk(dir: string, io: Pick<CliIo, 'err'>, over: AbortSignal): Promise<void> {
   for (;;) {
     await sleep(CHECK_EVERY_MS, undefined, { ref: false })

@@ -1,4 +1,4 @@
-// Global flags: every command takes them, wherever they stand, and some of them say where the cluster is.
+// Global flags, which every command accepts and which locate the cluster, and helpers for parsing a command's own flags.
 import { parseArgs } from 'node:util'
 import { nearestNames } from '../../base/text/suggestions.ts'
 import { UsageError } from './io.ts'
@@ -7,31 +7,31 @@ export interface Globals {
   readonly dir: string
   readonly mon: string | undefined
   readonly keyring: string | undefined
-  /** From --conf, in place of a keyring. */
+  /** A key from --conf, used instead of a keyring. */
   readonly key?: string | undefined
-  /** The CA of a cluster that speaks TLS, with --mon. */
+  /** The CA certificate file of a cluster that uses TLS. It is used with --mon. */
   readonly tlsCa: string | undefined
   readonly name: string
   readonly format: 'plain' | 'json' | 'json-pretty'
   readonly help: boolean
-  /** A file that says where the cluster is; read by conf.ts. */
+  /** The path of a ceph.conf, which conf.ts reads. */
   readonly conf?: string | undefined
-  /** How long to look for a monitor. */
+  /** The timeout for connecting to a monitor. */
   readonly connectTimeoutMs?: number | undefined
-  /** What goes to the monitors is shown. */
+  /** Whether to print the commands that are sent to the monitors. */
   readonly verbose?: boolean
-  /** Follow the cluster's log: this channel (* for all), from this level on. */
+  /** The channel (* for all) and minimum level of the cluster log to follow. */
   readonly watch?: { readonly channel: string; readonly level: string } | undefined
 }
 
 type GlobalFlagValues = Record<string, string>
-/** What to do with a value. */
+/** The key under which a flag's value is stored, or a function that handles the value. */
 type FlagHandler = string | ((value: string, found: GlobalFlagValues) => void)
 const refuse = (sentence: string) => (): never => {
   throw new UsageError(sentence)
 }
 
-/** Wherever they stand. */
+/** Flags that are accepted anywhere on the command line. */
 const valueFlags: ReadonlyMap<string, FlagHandler> = new Map<string, FlagHandler>([
   ['--dir', 'dir'],
   ['--mon', 'mon'],
@@ -45,7 +45,7 @@ const valueFlags: ReadonlyMap<string, FlagHandler> = new Map<string, FlagHandler
   ['--connect-timeout', 'connectTimeout'],
 ])
 
-/** As `ceph`, `rados` and `rbd` take them before their command; behind it they may mean something else. */
+/** Flags that `ceph`, `rados` and `rbd` accept before the command. After the command they may have another meaning. */
 const earlyValueFlags: ReadonlyMap<string, FlagHandler> = new Map<string, FlagHandler>([
   ['-f', 'format'],
   ['-c', 'conf'],
@@ -62,13 +62,15 @@ const earlyValueFlags: ReadonlyMap<string, FlagHandler> = new Map<string, FlagHa
     '--cluster',
     (value) => {
       if (value !== 'ceph')
-        throw new UsageError('--cluster: clusters have no names here: --dir DIR names the one meant, or --mon its monitors')
+        throw new UsageError(
+          '--cluster is not supported because clusters have no names; select a cluster with --dir DIR or --mon HOST:PORT',
+        )
     },
   ],
-  ['--admin-daemon', refuse("--admin-daemon: daemons have no such sockets: 'sepiola tell DAEMON COMMAND' reaches them")],
-  ['--setuser', refuse('--setuser: files belong to whoever runs the command')],
-  ['--setgroup', refuse('--setgroup: files belong to whoever runs the command')],
-  ['--period', refuse("--period: no command polls; 'sepiola -w' follows what happens")],
+  ['--admin-daemon', refuse("--admin-daemon is not supported because daemons have no admin sockets; use 'sepiola tell DAEMON COMMAND'")],
+  ['--setuser', refuse('--setuser is not supported; run the command as the user who should own the files')],
+  ['--setgroup', refuse('--setgroup is not supported; run the command with the group that should own the files')],
+  ['--period', refuse("--period is not supported; use 'sepiola -w' to follow cluster events")],
 ])
 const earlySwitches: ReadonlyMap<string, (found: GlobalFlagValues) => void> = new Map([
   ...['debug', 'info', 'sec', 'warn', 'error'].map(
@@ -81,20 +83,23 @@ const earlySwitches: ReadonlyMap<string, (found: GlobalFlagValues) => void> = ne
   ['--verbose', (found: GlobalFlagValues) => void (found['verbose'] = 'yes')],
   ['--concise', (found: GlobalFlagValues) => void delete found['verbose']],
 ])
-/** Ceph's other programs: an option behind their name stands before their command as well. */
+/** Ceph's other programs. A flag directly after one of these names also counts as being before the command. */
 const programs: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin'])
 
-/** The options there are before a command, for "did you mean". */
+/** All flags that are accepted before a command. Used for "did you mean" suggestions. */
 export const globalFlags: readonly string[] = [...valueFlags.keys(), ...earlyValueFlags.keys(), ...earlySwitches.keys()]
 
-/** Takes the global flags out of a command line; the rest stays in order. `-f json` means --format where the command has no -f of its own. @throws UsageError. */
+/**
+ * Extracts the global flags from a command line and keeps the order of the rest. `-f` means --format when a format name follows it.
+ * @throws UsageError.
+ */
 export function takeGlobals(argv: readonly string[], environment: NodeJS.ProcessEnv): { globals: Globals; rest: string[] } {
   const rest: string[] = []
   const found: GlobalFlagValues = {}
   let help = false
   for (let i = 0; i < argv.length; i++) {
     const word = argv[i] as string
-    // Behind `test` stands another program's command line.
+    // The arguments after `test` include another program's command line.
     if (word === '--' || rest[0] === 'test') {
       rest.push(...argv.slice(i))
       break
@@ -105,18 +110,18 @@ export function takeGlobals(argv: readonly string[], environment: NodeJS.Process
         : [word, undefined]
     const isOfProgram = rest.length === 1 && programs.has(rest[0] as string)
     const early = rest.length === 0 || (isOfProgram && flag !== '-s')
-    // As in mkdir(1). No monitor's address is a bare number.
+    // `fs mkdir -m MODE`, as in mkdir(1). A monitor address is never a bare number.
     const isMode = flag === '-m' && rest[0] === 'fs' && rest.includes('mkdir') && /^\d+$/.test(argv[i + 1] ?? '')
     const known =
       (isMode ? undefined : valueFlags.get(flag)) ??
-      // There -i is the client, as of the daemons; of ceph it is a file.
+      // In these programs -i is the client ID. In `ceph` it is an input file.
       (isOfProgram && flag === '-i' ? 'id' : undefined) ??
       (early ? earlyValueFlags.get(flag) : undefined) ??
       (flag === '-f' && /^(plain|json|json-pretty)$/.test(argv[i + 1] ?? '') ? 'format' : undefined)
     const turn = early && inline === undefined ? earlySwitches.get(flag) : undefined
     if (known !== undefined) {
       const value = inline ?? argv[++i]
-      if (value === undefined || value === '') throw new UsageError(`${flag} needs a value`)
+      if (value === undefined || value === '') throw new UsageError(`${flag} requires a value`)
       if (typeof known === 'string') found[known] = value
       else known(value, found)
     } else if (turn) turn(found)
@@ -126,7 +131,7 @@ export function takeGlobals(argv: readonly string[], environment: NodeJS.Process
   return { globals: globalsOf(found, help, environment), rest: wordsOf(found, rest) }
 }
 
-/** Files of a command stand behind it; -s is a command by itself. */
+/** Moves -i and -o after the command, and turns -s into the `status` command. */
 function wordsOf(found: GlobalFlagValues, rest: readonly string[]): string[] {
   const files = ['in', 'out'].flatMap((which) => (found[which] === undefined ? [] : [`-${which[0]}`, found[which]]))
   return [...(found['status'] ? ['status'] : rest), ...files]
@@ -137,7 +142,7 @@ export const defaultDir = (environment: NodeJS.ProcessEnv): string => environmen
 function globalsOf(found: GlobalFlagValues, help: boolean, environment: NodeJS.ProcessEnv): Globals {
   const format = found['format'] ?? 'plain'
   if (format !== 'plain' && format !== 'json' && format !== 'json-pretty')
-    throw new UsageError(`--format takes plain, json or json-pretty, not '${format}'`)
+    throw new UsageError(`invalid value '${format}' for --format: expected plain, json or json-pretty`)
   const seconds = wholeNumber('--connect-timeout', found['connectTimeout'], 0, 0, 86_400)
   const watched = found['channel'] !== undefined || found['level'] !== undefined
   return {
@@ -157,7 +162,7 @@ function globalsOf(found: GlobalFlagValues, help: boolean, environment: NodeJS.P
 
 type FlagSpec = Record<string, { type: 'string' | 'boolean'; short?: string }>
 
-/** node:util's parseArgs, its complaints as UsageError. */
+/** Wraps parseArgs from node:util, checks the number of positional arguments, and reports problems as UsageError. */
 export function parseFlags<S extends FlagSpec>(
   argv: readonly string[],
   options: S,
@@ -169,7 +174,7 @@ export function parseFlags<S extends FlagSpec>(
   } catch (cause) {
     const said = (cause as Error).message.replace(/\. To specify.*$/s, '')
     const ambiguous = /^Option '(?:-\w, )?(-[\w-]+)(?: [^']*)?' argument is ambiguous/.exec(said)?.[1]
-    if (ambiguous) throw new UsageError(`${ambiguous} needs a value; one that begins with a dash is written ${ambiguous}=-VALUE`)
+    if (ambiguous) throw new UsageError(`${ambiguous} requires a value; if the value begins with a dash, write ${ambiguous}=-VALUE`)
     const unknown = /^Unknown option '(--[\w-]+)'/.exec(said)?.[1]
     const [near] = unknown
       ? nearestNames(
@@ -182,17 +187,16 @@ export function parseFlags<S extends FlagSpec>(
   const count = parsed.positionals.length
   if (count < positionals.min || count > positionals.max) {
     const extra = parsed.positionals[positionals.max]
-    throw new UsageError(
-      `${count < positionals.min ? 'an argument is missing' : `unexpected argument '${extra}'`}; usage: ${positionals.usage}`,
-    )
+    throw new UsageError(`${count < positionals.min ? 'missing argument' : `unexpected argument '${extra}'`}; usage: ${positionals.usage}`)
   }
   return parsed
 }
 
-/** A whole number from a flag. @throws UsageError. */
+/** Parses a flag's value as an integer within a range. @throws UsageError. */
 export function wholeNumber(flag: string, text: string | undefined, fallback: number, min: number, max: number): number {
   if (text === undefined) return fallback
   const n = Number(text)
-  if (!/^\d+$/.test(text) || n < min || n > max) throw new UsageError(`${flag} takes a whole number from ${min} to ${max}, not '${text}'`)
+  if (!/^\d+$/.test(text) || n < min || n > max)
+    throw new UsageError(`invalid value '${text}' for ${flag}: expected an integer from ${min} to ${max}`)
   return n
 }

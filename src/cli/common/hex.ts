@@ -1,6 +1,6 @@
-// Binary values as hex and text, for people to read.
+// Hex dumps of binary values.
 
-/** As `rados` prints binary values: sixteen bytes a line, offset, hex, text. */
+/** Formats bytes as `rados` does: offset, hex and text, with 16 bytes per line. */
 export function hexDump(bytes: Uint8Array): string {
   const hex = (n: number, width: number): string => n.toString(16).padStart(width, '0')
   let text = ''
@@ -20,5 +20,5 @@ export function hexDump(bytes: Uint8Array): string {
   return `${text}${hex(bytes.byteLength, 8)}\n`
 }
 
-/** What a notify or its answer brought; nothing for an empty one. */
+/** Formats the payload of a notify or its reply. Returns '' for an empty payload. */
 export const payloadText = (bytes: Uint8Array): string => (bytes.length === 0 ? '' : hexDump(bytes))

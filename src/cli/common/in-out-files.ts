@@ -1,7 +1,7 @@
-// `-i FILE` and `-o FILE`: input of a command from a file, and its answer into one, as `ceph` has them.
+// `-i FILE` and `-o FILE`: read a command's input from a file and write its output to a file, as in `ceph`.
 import { type CliIo, UsageError } from './io.ts'
 
-/** Commands whose last argument may come from a file (-i FILE) or whose answer may go to one (-o FILE). @throws UsageError. */
+/** Extracts -i FILE and -o FILE from the arguments. @throws UsageError. */
 export function takeFiles(argv: readonly string[]): { words: string[]; input: string | undefined; output: string | undefined } {
   const words: string[] = []
   const files: Record<string, string> = {}
@@ -13,14 +13,14 @@ export function takeFiles(argv: readonly string[]): { words: string[]; input: st
     }
     if (word === '-i' || word === '-o' || word === '--in-file' || word === '--out-file') {
       const path = argv[++i]
-      if (path === undefined) throw new UsageError(`${word} needs a file name`)
+      if (path === undefined) throw new UsageError(`${word} requires a file name`)
       files[word.replaceAll('-', '')[0] as string] = path
     } else words.push(word)
   }
   return { words, input: files['i'], output: files['o'] }
 }
 
-/** Runs a command whose answer goes to the file that -o names, if it does. */
+/** Runs a command and redirects its output to the file given by -o, if any. */
 export async function withOutput(argv: readonly string[], io: CliIo, run: (argv: string[], io: CliIo) => Promise<number>): Promise<number> {
   const { words, output } = takeFiles(argv)
   if (output === undefined) return run(words, io)

@@ -1,31 +1,31 @@
-// CliIo: the output, files and terminal that a command may use. Tests hand in their own.
+// CliIo: the output streams, files and terminal that a command may use. Tests provide their own implementation.
 import type { Runner } from '../../../cluster/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 
 export interface CliIo {
-  /** A line for the user's eyes or a pipe; no newline is added. */
+  /** Writes to standard output without adding a newline. */
   out(text: string | Uint8Array): void
-  /** A sentence for stderr; a newline is added. */
+  /** Writes a message and a newline to standard error. */
   err(text: string): void
-  /** '-' is standard input. */
+  /** Reads a file. '-' means standard input. */
   readFile(path: string): Promise<Uint8Array>
-  /** Standard input as it comes. */
+  /** Reads standard input as a stream. */
   readStream(): AsyncIterable<Uint8Array>
-  /** '-' is standard output. */
+  /** Writes a file. '-' means standard output. */
   /** With `isSecret`, only the file's owner can read it. */
   writeFile(path: string, data: Uint8Array, options?: { readonly isSecret: boolean }): Promise<void>
-  /** Standard output is a terminal: a value without a line end gets one. */
+  /** Whether standard output is a terminal. If so, a value without a final newline gets one. */
   readonly printsOnTerminal: boolean
-  /** Standard error is a terminal: progress may be shown. */
+  /** Whether standard error is a terminal, so that progress may be shown. */
   readonly interactive: boolean
-  /** Replaces the progress line on the terminal; '' takes it away. Nothing in a pipe. */
+  /** Replaces the progress line on the terminal. An empty string clears it. */
   progress(text: string): void
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal
   readonly format: 'plain' | 'json' | 'json-pretty'
-  /** The cluster's daemons, where the command runs inside a program that has them. Default: the processes of its directory. */
+  /** Controls the daemons when the command runs inside the program that hosts them. Default: the processes of the data directory. */
   readonly runner?: Runner
-  /** Closes the command's connection, which fails whatever still waits for the cluster. For a command that has no process of its own to end. */
+  /** Closes the command's connection, which fails its pending operations. It cancels a command that does not run in its own process. */
   readonly cutOff?: AbortSignal
 }
 

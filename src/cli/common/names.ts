@@ -1,4 +1,5 @@
-// The first words that are Sepiola's own: programs of their own in Ceph, and commands that Ceph does not have. All other words are for the monitors.
+// The top-level command names that the CLI handles itself: tools with subcommands, and commands that Ceph does not have. Other commands go
+// to the monitors.
 export const toolNames = ['cluster', 'fs', 'rados', 'rbd', 'radosgw-admin'] as const
 export type ToolName = (typeof toolNames)[number]
 

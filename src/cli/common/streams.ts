@@ -1,4 +1,4 @@
-// Files and pipes as streams, for commands that hold only a piece in memory.
+// Streaming access to files and pipes, for commands that hold only one chunk in memory at a time.
 import { createReadStream } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { textOrBytes } from '../../base/mod.ts'
@@ -23,7 +23,7 @@ export async function* readAll(path: string, io: CliIo): AsyncGenerator<Uint8Arr
   }
 }
 
-/** A new file, or standard output; a file that was not finished is taken away. */
+/** Writes to a new file or to standard output. An incomplete file is deleted. */
 export async function intoFile(
   path: string,
   io: CliIo,

@@ -1,9 +1,9 @@
-// Sizes, times, tables and progress as `rbd` and `rados` print them.
+// Formatting of sizes, times, tables and progress in the style of `rbd` and `rados`.
 import type { CliIo } from './io.ts'
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB', 'EiB']
 
-/** At most seven characters, as Ceph's byte_u_t: 24 MiB, 1.5 GiB, 12 KiB. */
+/** Formats a size in at most seven characters, like Ceph's byte_u_t: 24 MiB, 1.5 GiB, 12 KiB. */
 export function bytesText(bytes: number): string {
   let unit = 0
   let value = bytes
@@ -16,7 +16,7 @@ export function bytesText(bytes: number): string {
   return `${Math.floor(value)} ${UNITS[unit]}`
 }
 
-/** As ctime(3). */
+/** Formats a time like ctime(3). */
 export function timeText(date: Date): string {
   const two = (n: number): string => String(n).padStart(2, '0')
   const day = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'][date.getDay()]
@@ -25,7 +25,7 @@ export function timeText(date: Date): string {
   return `${day} ${month} ${String(date.getDate()).padStart(2)} ${clock} ${date.getFullYear()}`
 }
 
-/** Columns two spaces apart, headers to the left; `>` before a header puts its values to the right. */
+/** Formats a table with two spaces between columns. Headers are left-aligned. A header that starts with `>` right-aligns its values. */
 export function table(headers: readonly string[], rows: readonly (readonly string[])[]): string {
   const names = headers.map((header) => header.replace(/^>/, ''))
   const widths = names.map((name, i) => Math.max(name.length, ...rows.map((row) => (row[i] ?? '').length)))

@@ -1,34 +1,34 @@
-// Tool: a program's commands with their usage. From it come help on one command or on all, the nearest command to a wrong one, and advice for those that
-// only Ceph has.
+// Tool: the description of a set of commands. It provides the help texts, suggestions for mistyped commands, and alternatives for
+// unsupported Ceph commands.
 import { nearestNames, SepiolaError } from '../../base/mod.ts'
 import { UsageError } from './io.ts'
 
 export interface Tool {
-  /** What comes before its commands: "rbd"; '' for those that `ceph` has. */
+  /** The prefix of the tool's commands, such as "rbd". It is empty for the `ceph` commands. */
   readonly name: string
-  /** By the command's words ("snap create"): how it is called, from "sepiola" on; a line for each way. */
+  /** The usage of each command ("snap create"), starting with "sepiola". Each form has its own line. */
   readonly usages: Readonly<Record<string, string>>
-  /** By the command's words: a sentence. */
+  /** A short description of each command. */
   readonly does?: Readonly<Record<string, string>>
-  /** What a placeholder ("IMAGE", "KEY=VALUE") or a flag ("--size") stands for. "snap create IMAGE" wins over "IMAGE". */
+  /** The description of each placeholder ("IMAGE", "KEY=VALUE") and flag ("--size"). "snap create IMAGE" overrides "IMAGE". */
   readonly words?: Readonly<Record<string, string>>
-  /** Other names for commands, or for their first words: { list: 'ls' }. */
+  /** Aliases of commands or command prefixes, such as { list: 'ls' }. */
   readonly aliases?: Readonly<Record<string, string>>
-  /** Ceph's commands that are not here, or the words that they begin with: the sentence that says what to do. */
+  /** The message for each unsupported Ceph command or command prefix. It suggests an alternative. */
   readonly instead?: Readonly<Record<string, string>>
-  /** What holds for all commands; the last lines of the whole help. */
+  /** Notes that apply to all commands. They are printed after the list of commands. */
   readonly notes?: string
 }
 
 const isFlag = (word: string): boolean => word.startsWith('-')
 const full = ({ name }: Tool, words: string): string => (name === '' ? words : `${name} ${words}`)
-/** The longest of the names that the words begin with. */
+/** Returns the longest name that is a prefix of the words. */
 function longest(words: readonly string[], names: readonly string[]): string | undefined {
   const begins = (name: string): boolean => name.split(' ').every((word, i) => words[i] === word)
   return names.filter(begins).sort((a, b) => b.split(' ').length - a.split(' ').length)[0]
 }
 
-/** The command that the words begin with, and the words after it. */
+/** Returns the command that the words begin with, and its arguments. */
 export function findCommand(tool: Tool, words: readonly string[]): { name: string; args: readonly string[] } | undefined {
   const name = longest(words, Object.keys(tool.usages))
   if (name !== undefined) return { name, args: words.slice(name.split(' ').length) }
@@ -38,7 +38,7 @@ export function findCommand(tool: Tool, words: readonly string[]): { name: strin
   return findCommand({ ...tool, aliases: {} }, [...real.split(' '), ...words.slice(alias.split(' ').length)])
 }
 
-/** What to do instead of a command that only Ceph has, though its first words may be a command here. */
+/** Returns the error for an unsupported Ceph command, even if a shorter prefix of it is a supported command. */
 export function unsupportedCommand(tool: Tool, words: readonly string[]): SepiolaError | undefined {
   const name = longest(words, Object.keys(tool.instead ?? {}))
   if (name === undefined || name.split(' ').length < (findCommand(tool, words)?.name.split(' ').length ?? 0)) return undefined
@@ -46,7 +46,7 @@ export function unsupportedCommand(tool: Tool, words: readonly string[]): Sepiol
 }
 
 const NEXT_MAX = 20
-/** For words that name no command of the tool: what would, or what to do instead. */
+/** Returns the error for an unknown command, with suggestions or an alternative. */
 export function unknownCommand(tool: Tool, typed: readonly string[]): UsageError | SepiolaError {
   const flag = typed.findIndex(isFlag)
   const given = flag < 0 ? typed : typed.slice(0, flag)
@@ -56,36 +56,36 @@ export function unknownCommand(tool: Tool, typed: readonly string[]): UsageError
   const instead = unsupportedCommand(tool, words)
   if (instead) return instead
   const help = `'sepiola help${tool.name && ` ${tool.name}`}'`
-  if (words.length === 0) return new UsageError(`a command is missing; ${help} lists them`)
+  if (words.length === 0) return new UsageError(`missing command; ${help} lists the commands`)
   const others = Object.keys(aliases).filter((name) => Object.hasOwn(tool.usages, aliases[name] as string))
   const names = [...new Set([...Object.keys(tool.usages), ...others])]
   const deeper = names.filter((name) => name.startsWith(`${words.join(' ')} `))
   if (deeper.length > 0) {
     const next = [...new Set(deeper.map((name) => name.split(' ')[words.length] as string))]
-    const more = next.length > NEXT_MAX ? `, ...; 'sepiola help ${full(tool, words.join(' '))}' lists them` : ''
-    return new UsageError(`'${full(tool, words.join(' '))}' wants one more word: ${next.slice(0, NEXT_MAX).join(', ')}${more}`)
+    const more = next.length > NEXT_MAX ? `, ...; 'sepiola help ${full(tool, words.join(' '))}' lists them all` : ''
+    return new UsageError(`'${full(tool, words.join(' '))}' requires a subcommand: ${next.slice(0, NEXT_MAX).join(', ')}${more}`)
   }
   const likely = nearestNames(words, names)
   const near = likely.map((name) => `'${full(tool, name)}'`)
   const shown = words.slice(0, likely[0]?.split(' ').length ?? longestGroup(words, names) + 1).join(' ')
-  const what = `there is no command '${full(tool, shown)}'`
+  const what = `unknown command '${full(tool, shown)}'`
   if (near.length > 0) return new UsageError(`${what}; did you mean ${near.join(' or ')}?`)
   const group = words.slice(0, longestGroup(words, names)).join(' ')
-  return new UsageError(`${what}; ${group ? `'sepiola help ${full(tool, group)}'` : help} lists those there are`)
+  return new UsageError(`${what}; ${group ? `'sepiola help ${full(tool, group)}'` : help} lists the commands`)
 }
-/** How many of the words begin some command. */
+/** Returns the number of leading words that are a prefix of some command. */
 function longestGroup(words: readonly string[], names: readonly string[]): number {
   let n = 0
   while (n < words.length && names.some((name) => `${name} `.startsWith(`${words.slice(0, n + 1).join(' ')} `))) n++
   return n
 }
 
-/** Wrong arguments of a command: the sentence, and how it is called. */
+/** Returns a usage error that consists of the problem and the command's usage. */
 export const wrongArguments = (tool: Tool, name: string, what: string): UsageError =>
   new UsageError(`${full(tool, name)}: ${what}; usage: ${(tool.usages[name] ?? '').replaceAll('\n', '\n  or: ')}`)
 
 const TOKEN = /--?[A-Za-z][\w-]*|[A-Z][A-Z0-9_-]*(?:=[A-Z]+)?/g
-/** A line on each argument of a command, for those that have one. */
+/** Returns a help line for each argument of a command that has a description. */
 function argumentLines({ words = {} }: Tool, name: string, usage: string): string[] {
   const tokens = [...new Set(usage.match(TOKEN) ?? [])]
   const known = tokens.flatMap((token) => {
@@ -106,7 +106,9 @@ function commandHelp(tool: Tool, name: string): string {
 }
 
 const LISTED_COLUMNS = 78
-/** Help on the command that the words begin with, on those that begin with the words, or on all. @throws UsageError when there is none. */
+/**
+ * Returns the help for one command, for all commands with the given prefix, or for the whole tool. @throws UsageError if nothing matches.
+ */
 export function toolHelp(tool: Tool, words: readonly string[]): string {
   const found = words.length > 0 ? findCommand(tool, words) : undefined
   if (found) return commandHelp(tool, found.name)
@@ -122,5 +124,5 @@ export function toolHelp(tool: Tool, words: readonly string[]): string {
       ? `${usage.padEnd(LISTED_COLUMNS / 2)} ${does}`
       : `${usage}\n      ${does}`
   })
-  return `usage: sepiola ${full(tool, 'COMMAND')}; 'sepiola help ${full(tool, 'COMMAND')}' tells more of one\n${lines.join('\n')}\n${tool.notes ? `\n${tool.notes}\n` : ''}`
+  return `usage: sepiola ${full(tool, 'COMMAND')}; run 'sepiola help ${full(tool, 'COMMAND')}' for details\n${lines.join('\n')}\n${tool.notes ? `\n${tool.notes}\n` : ''}`
 }

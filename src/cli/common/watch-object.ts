@@ -1,9 +1,9 @@
-// Shows the notifies that an object's watchers get: `rados watch`, `rbd watch`.
+// Prints the notifications on an object, for `rados watch` and `rbd watch`.
 import type { IoCtx, RadosError } from '../../librados/mod.ts'
 import { payloadText } from './hex.ts'
 import type { CliIo } from './io.ts'
 
-/** Until Ctrl-C, or the watch is lost. */
+/** Runs until Ctrl-C is pressed or the watch is lost. */
 export async function watchObject(io: IoCtx, oid: string, cli: CliIo): Promise<void> {
   let end: (error: RadosError | undefined) => void = () => {}
   const ended = new Promise<RadosError | undefined>((resolve) => {
@@ -16,7 +16,7 @@ export async function watchObject(io: IoCtx, oid: string, cli: CliIo): Promise<v
     onError: (error) => end(error),
   })
   try {
-    cli.err(`watching ${io.poolName}/${oid} as cookie ${handle.cookie}; Ctrl-C ends it`)
+    cli.err(`watching ${io.poolName}/${oid} with cookie ${handle.cookie}; press Ctrl-C to stop`)
     const error = cli.signal.aborted ? undefined : await ended
     if (error) throw error
   } finally {

@@ -1,50 +1,50 @@
-// Ends a command that would wait for ever. Clients wait for a cluster for as long as it takes, which is wrong once the user has interrupted them, and once
-// the cluster has been removed.
+// A watchdog that ends a command that would otherwise wait forever. Clients wait for a cluster indefinitely, which is wrong after the user
+// has interrupted the command or the cluster has been removed.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { CliIo } from './io.ts'
 
-/** In looks, of which there is one a second. */
+/** Limits in seconds. The watchdog checks once a second. */
 export interface WatchdogLimits {
-  /** How long an interrupted command may wait without an answer. */
+  /** The maximum time that an interrupted command may wait without receiving a reply. */
   readonly unanswered: number
-  /** How long it may go on while it is answered: it may be taking away what it has half made. */
+  /** The maximum time that an interrupted command may continue while it receives replies, for example to clean up partial work. */
   readonly interrupted: number
 }
 export const COMMAND_LIMITS: WatchdogLimits = { unanswered: 3, interrupted: 15 }
-/** It holds writes of its own clients, and a daemon that restarts is worth waiting for. */
+/** A server holds its clients' writes, so it waits long enough for a daemon to restart. */
 export const SERVER_LIMITS: WatchdogLimits = { unanswered: 30, interrupted: Number.POSITIVE_INFINITY }
 
-/** Of the cluster that a command has found by its directory. `stopped` says how it is started. */
+/** The state of a cluster that was found through its data directory. `stopped` is a message that explains how to start it. */
 export type ClusterPresence = 'there' | 'removed' | { readonly stopped: string }
 export interface WatchedCluster {
   readonly rados: Pick<Rados, 'counters'>
   readonly dir: string
-  fate(): Promise<ClusterPresence>
+  presence(): Promise<ClusterPresence>
 }
 
-/** Never resolves before `over`. @throws SepiolaError ECANCELED (interrupted), ESHUTDOWN (the cluster is gone). */
+/** Resolves only after `over` aborts. @throws SepiolaError ECANCELED (interrupted), ESHUTDOWN (the cluster was removed). */
 export async function runWatchdog(
-  { rados, dir, fate }: WatchedCluster,
+  { rados, dir, presence }: WatchedCluster,
   io: Pick<CliIo, 'signal' | 'err'>,
-  patience: WatchdogLimits,
+  limits: WatchdogLimits,
   over: AbortSignal,
-  nextLook = (): Promise<void> => sleep(1000, undefined, { ref: false }),
+  nextCheck = (): Promise<void> => sleep(1000, undefined, { ref: false }),
 ): Promise<void> {
   let [interrupted, unanswered, answers] = [0, 0, 0]
-  let isTold = false
-  for (await nextLook(); !over.aborted; await nextLook()) {
+  let hasReported = false
+  for (await nextCheck(); !over.aborted; await nextCheck()) {
     if (io.signal.aborted) {
       const completed = rados.counters.opsCompleted
       unanswered = completed === answers ? unanswered + 1 : 0
       answers = completed
-      if (unanswered >= patience.unanswered || ++interrupted >= patience.interrupted)
-        throw new SepiolaError('ECANCELED', 'interrupted while it waited for the cluster: what it had asked for may or may not be done')
+      if (unanswered >= limits.unanswered || ++interrupted >= limits.interrupted)
+        throw new SepiolaError('ECANCELED', 'interrupted while waiting for the cluster; the operation may or may not have completed')
     }
-    const now = await fate()
-    if (now === 'removed') throw new SepiolaError('ESHUTDOWN', `the cluster in ${dir} has been removed, or moved`)
-    if (now !== 'there' && !isTold && !over.aborted) io.err(`waiting: ${now.stopped}`)
-    isTold = now !== 'there'
+    const now = await presence()
+    if (now === 'removed') throw new SepiolaError('ESHUTDOWN', `the cluster in ${dir} has been removed or moved`)
+    if (now !== 'there' && !hasReported && !over.aborted) io.err(`waiting: ${now.stopped}`)
+    hasReported = now !== 'there'
   }
 }

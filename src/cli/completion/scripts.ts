@@ -1,7 +1,8 @@
-// The completion of each shell, around the table of commands. All do the same: the words typed so far, without options, choose lines of the table.
-// A word with a dash is completed from the options of those commands, another from the next word of longer ones, and else as a file.
+// The completion script of each shell. Each script embeds the command table and selects rows by the words typed so far, ignoring options. A
+// word that starts with a dash is completed from the options of those commands. Any other word is completed as the next command word, or
+// else as a file name.
 
-/** Their values stand between the words of a command. */
+/** Flags that take a value. The value must not be mistaken for a command word. */
 const WITH_VALUE = '--dir --mon -m --keyring -k --name -n --id --format -f -p --pool -c --conf --connect-timeout --tls-ca'.split(' ')
 const COMMON = '--dir --mon --keyring --name --format --help'
 

@@ -1,4 +1,4 @@
-// The commands and their options, read from the usage that `sepiola help` prints: a new one is completed as soon as it has its help.
+// The table of commands and options for completion. It is derived from the help texts, so every documented command is completed.
 import { cephTool } from '../ceph/tool.ts'
 import { clusterTool } from '../cluster/usage.ts'
 import { ownCommands } from '../common/names.ts'
@@ -9,18 +9,18 @@ import { radosTool } from '../rados/usage.ts'
 import { rbdTool } from '../rbd/help.ts'
 import { radosgwAdminTool, rgwTool } from '../rgw/usage.ts'
 
-/** Second words that no tool lists. */
+/** Subcommands that no Tool lists. */
 const more = [
   ...['fsck', 'list', 'export'].map((word) => `objectstore ${word}`),
   ...['bash', 'zsh', 'fish', 'powershell'].map((word) => `completion ${word}`),
   'help',
 ]
 
-/** A line for each command, sorted: `osd pool create :--size --rule`. */
+/** Returns one sorted line per command, such as `osd pool create :--size --rule`. */
 export async function commandTable(): Promise<string> {
   const of = (tool: Tool): [string, string][] =>
     Object.entries(tool.usages).map(([name, usage]) => [tool.name === '' ? name : `${tool.name} ${name}`, usage])
-  // The lines that begin with the command or with an option; sentences speak of other commands' options too.
+  // Use only lines that begin with the command or an option. Prose may mention the options of other commands.
   const own = ownCommands.map(async (name): Promise<[string, string]> => {
     const lines = (await helpFor([name])).match(/^ *(usage: )?(sepiola |--).*/gm) ?? []
     return [name, lines.map((line) => line.trim().replace(/ {2}.*/, '')).join(' ')]

@@ -1,4 +1,5 @@
-// The `fs` commands for extended attributes, and for what CephFS keeps in them: quotas; and snapshots, which are directories in `.snap`.
+// The `fs` commands for extended attributes, quotas (which CephFS stores in extended attributes) and snapshots (which are directories in
+// `.snap`).
 import { SepiolaError } from '../../base/mod.ts'
 import { UsageError } from '../common/io.ts'
 import { type CommandContext, printJson } from './commands.ts'
@@ -28,7 +29,7 @@ export async function listxattr({ files, io, paths: [path = ''] }: CommandContex
 const quotaName = { max_bytes: 'ceph.quota.max_bytes', max_files: 'ceph.quota.max_files' } as const
 type Quota = keyof typeof quotaName
 
-/** No quota is 0, as Ceph says it. */
+/** Returns 0 if no quota is set, as Ceph does. */
 async function quotaOf(files: ShellFiles, path: string, which: Quota): Promise<number> {
   try {
     return Number(text(await files.getxattr(path, quotaName[which])))
@@ -41,20 +42,24 @@ const multiples: Readonly<Record<string, number>> = { '': 1, K: 2 ** 10, M: 2 **
 function limit(flag: string, given: unknown): string {
   const m = /^(\d{1,15})([KMGT]?)(?:iB|i|B)?$/.exec(String(given))
   const n = m ? Number(m[1]) * (multiples[m[2] as string] as number) : Number.NaN
-  if (!Number.isSafeInteger(n)) throw new UsageError(`--${flag} takes a whole number, 0 for none, or one such as 10G, not '${given}'`)
+  if (!Number.isSafeInteger(n))
+    throw new UsageError(`invalid value '${given}' for --${flag}: expected an integer, a size such as 10G, or 0 for no limit`)
   return String(n)
 }
 
-/** `quota get PATH`, `quota set [--max_bytes N] [--max_files N] PATH`, as cephfs-shell's. */
+/** `quota get PATH` and `quota set [--max_bytes N] [--max_files N] PATH`, as in cephfs-shell. */
 export async function quota({ files, io, paths: [verb, path = ''], flags }: CommandContext): Promise<void> {
   const given = (['max_bytes', 'max_files'] as const).filter((which) => flags[which] !== undefined)
   if (verb === 'set') {
-    if (given.length === 0) throw new UsageError('quota set needs --max_bytes N or --max_files N')
+    if (given.length === 0) throw new UsageError('quota set requires --max_bytes N or --max_files N')
     const limits = given.map((which) => [quotaName[which], limit(which, flags[which])] as const)
     for (const [name, value] of limits) await files.setxattr(path, name, new TextEncoder().encode(value))
     return
   }
-  if (verb !== 'get' || given.length > 0) throw new UsageError(`quota takes get PATH, or set with limits and a PATH, not '${verb}'`)
+  if (verb !== 'get' || given.length > 0)
+    throw new UsageError(
+      `invalid arguments for 'quota ${verb}': expected 'quota get PATH' or 'quota set [--max_bytes N] [--max_files N] PATH'`,
+    )
   const found = { max_bytes: await quotaOf(files, path, 'max_bytes'), max_files: await quotaOf(files, path, 'max_files') }
   if (io.format === 'plain') io.out(`max_bytes: ${found.max_bytes}\nmax_files: ${found.max_files}\n`)
   else printJson(io, found)
@@ -62,12 +67,12 @@ export async function quota({ files, io, paths: [verb, path = ''], flags }: Comm
 
 // --- snapshots ---
 
-/** `snap ls PATH`, `snap create|rm PATH NAME`; cephfs-shell's order, NAME PATH, is taken too, and its `delete` for rm. */
+/** `snap ls PATH` and `snap create|rm PATH NAME`. The argument order NAME PATH and the verb `delete` of cephfs-shell are accepted too. */
 export async function snap({ files, io, paths: [verb, ...words] }: CommandContext): Promise<void> {
   const path = words.find((word) => word.startsWith('/'))
   const names = words.filter((word) => word !== path)
   const [name = ''] = names
-  if (path === undefined) throw new UsageError(`snap ${verb}: the path of a directory is missing`)
+  if (path === undefined) throw new UsageError(`snap ${verb}: missing directory path; the path must begin with '/'`)
   const folder = join(path, '.snap')
   if (verb === 'ls' && names.length === 0) {
     const found = (await files.readdir(folder, { withFileTypes: true })).map((entry) => entry.name).sort()
@@ -80,9 +85,9 @@ export async function snap({ files, io, paths: [verb, ...words] }: CommandContex
     return
   }
   if (!['create', 'rm', 'delete'].includes(verb as string) || names.length !== 1)
-    throw new UsageError('snap takes ls PATH, create PATH NAME or rm PATH NAME')
+    throw new UsageError("expected 'snap ls PATH', 'snap create PATH NAME' or 'snap rm PATH NAME'")
   if (/[/\0]/.test(name) || name === '.' || name === '..' || name === '')
-    throw new SepiolaError('EINVAL', `'${name}' cannot be the name of a snapshot`)
+    throw new SepiolaError('EINVAL', `invalid snapshot name '${name}': it must not be empty, '.' or '..', or contain '/'`)
   if (verb === 'create') await files.mkdir(join(folder, name), {})
   else await files.rmdir(join(folder, name))
 }

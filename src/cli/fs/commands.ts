@@ -1,4 +1,4 @@
-// The `fs` commands that work inside the file system: listings, names, attributes. What moves bytes in and out is in transfer.ts.
+// The `fs` commands that list, rename and change files inside the file system. The commands that transfer data are in transfer.ts.
 import { forEachLimit, SepiolaError } from '../../base/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { basename, hasCode, join, type ShellFiles, type Stats } from './files.ts'
@@ -17,7 +17,7 @@ const STATS_AT_A_TIME = 32
 export const printJson = (io: CliIo, value: unknown): void =>
   io.out(`${JSON.stringify(value, undefined, io.format === 'json-pretty' ? 2 : 0)}\n`)
 
-/** A directory's entries with their attributes, by name; what goes meanwhile is left out. */
+/** Returns a directory's entries and their attributes, sorted by name. Entries that are deleted during the listing are skipped. */
 async function rowsOf(files: ShellFiles, path: string): Promise<Row[]> {
   const rows: Row[] = []
   const names = (await files.readdir(path, { withFileTypes: true })).map((entry) => entry.name)
@@ -88,7 +88,10 @@ interface Usage {
   files: number
   directories: number
 }
-/** Bytes, files and directories below a path; a file with several names counts once for each. `onDirectory` comes after what it holds. */
+/**
+ * Totals the bytes, files and directories below a path. A file is counted once per hard link. `onEntry` sees a directory after its
+ * contents.
+ */
 async function usageOf(files: ShellFiles, path: string, onEntry: (path: string, usage: Usage, directory: boolean) => void): Promise<Usage> {
   const stats = await files.lstat(path)
   const usage: Usage = { bytes: 0, files: 0, directories: 0 }
@@ -138,7 +141,7 @@ interface Node {
 }
 export async function tree({ files, io, paths, flags }: CommandContext): Promise<void> {
   const depthMax = flags['depth'] === undefined ? Number.POSITIVE_INFINITY : Number(flags['depth'])
-  if (!(depthMax >= 1)) throw new UsageError(`-L takes a depth of 1 or more, not '${flags['depth']}'`)
+  if (!(depthMax >= 1)) throw new UsageError(`invalid value '${flags['depth']}' for -L: expected a depth of 1 or more`)
   const [path = '/'] = paths
   let directories = 0
   let others = 0
@@ -169,7 +172,8 @@ export async function tree({ files, io, paths, flags }: CommandContext): Promise
 }
 
 function octalMode(text: unknown, flag: string): number {
-  if (typeof text !== 'string' || !/^[0-7]{1,4}$/.test(text)) throw new UsageError(`${flag} takes an octal mode such as 755, not '${text}'`)
+  if (typeof text !== 'string' || !/^[0-7]{1,4}$/.test(text))
+    throw new UsageError(`invalid mode '${text}' for ${flag}: expected an octal mode such as 755`)
   return Number.parseInt(text, 8)
 }
 
@@ -181,20 +185,21 @@ export async function rmdir({ files, paths }: CommandContext): Promise<void> {
   for (const path of paths) await files.rmdir(path)
 }
 export async function rm({ files, paths, flags }: CommandContext): Promise<void> {
-  if (paths.includes('/')) throw new UsageError('rm: the root cannot be removed; name what is in it')
+  if (paths.includes('/')) throw new UsageError('rm: cannot remove the root directory; remove its contents instead')
   const [recursive, force] = [flags['recursive'] === true, flags['force'] === true]
   for (const path of paths) {
     if (!recursive && (await files.lstat(path).catch(() => undefined))?.isDirectory())
-      throw new SepiolaError('EISDIR', `${path} is a directory; -r removes it with all that is in it`)
+      throw new SepiolaError('EISDIR', `${path} is a directory; use -r to remove it and its contents`)
     await files.rm(path, { recursive, force })
   }
 }
 
-/** Where SOURCE goes: into DESTINATION if that is a directory, else to that name. */
+/** Returns the target path of SOURCE: a path inside DESTINATION if that is a directory, otherwise DESTINATION itself. */
 export async function destinationOf(files: ShellFiles, source: string, destination: string, many: boolean): Promise<string> {
   const there = await files.stat(destination).catch(() => undefined)
   if (there?.isDirectory()) return join(destination, basename(source))
-  if (many) throw new SepiolaError('ENOTDIR', `${destination} is not a directory: several things cannot go there`)
+  if (many)
+    throw new SepiolaError('ENOTDIR', `${destination} is not a directory; with several sources, the destination must be a directory`)
   return destination
 }
 
@@ -211,7 +216,8 @@ export async function chmod({ files, paths }: CommandContext): Promise<void> {
 export async function chown({ files, paths }: CommandContext): Promise<void> {
   const [owner = '', ...rest] = paths
   const m = /^(\d{1,10})?(?::(\d{1,10}))?$/.exec(owner)
-  if (!m || owner === '' || owner === ':') throw new UsageError(`chown takes UID, UID:GID or :GID in numbers, not '${owner}'`)
+  if (!m || owner === '' || owner === ':')
+    throw new UsageError(`invalid owner '${owner}' for chown: expected a numeric UID, UID:GID or :GID`)
   for (const path of rest) {
     const { uid, gid }: Stats = await files.stat(path)
     await files.chown(path, m[1] === undefined ? uid : Number(m[1]), m[2] === undefined ? gid : Number(m[2]))
@@ -235,7 +241,7 @@ export async function touch({ files, paths }: CommandContext): Promise<void> {
 }
 export async function truncate({ files, paths }: CommandContext): Promise<void> {
   const [size = '', ...rest] = paths
-  if (!/^\d{1,15}$/.test(size)) throw new UsageError(`truncate takes SIZE in bytes, not '${size}'`)
+  if (!/^\d{1,15}$/.test(size)) throw new UsageError(`invalid size '${size}' for truncate: expected a number of bytes`)
   for (const path of rest) await files.truncate(path, Number(size))
 }
 export async function df({ files, io, paths }: CommandContext): Promise<void> {

@@ -1,6 +1,7 @@
-// Files: the calls that the `fs` commands make. They have the shape of node:fs/promises, so that tests run the commands on node:fs itself; extended
-// attributes, which node:fs does not have, come on top.
+// ShellFiles: the file system calls that the `fs` commands use. They match node:fs/promises, so tests can run the commands on node:fs. The
+// calls for extended attributes are additions.
 import type { FileStats, FileSystemStats, OpenDirectory, OpenFile } from '../../cephfs/sftp/files.ts'
+import { UsageError } from '../common/io.ts'
 
 export interface Stats extends FileStats {
   readonly ino: number
@@ -39,7 +40,21 @@ export interface ShellFiles {
   listxattr(path: string): Promise<string[]>
 }
 
-/** An absolute path, its dots and doubled slashes resolved; names below it. */
+/** Appends a name to a normalised absolute path. */
 export const join = (directory: string, name: string): string => (directory === '/' ? `/${name}` : `${directory}/${name}`)
 export const basename = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 export const hasCode = (error: unknown, code: string): boolean => (error as { code?: unknown } | undefined)?.code === code
+
+/**
+ * Normalises an absolute path by resolving dots and removing repeated and trailing slashes. @throws UsageError if the path is not absolute.
+ */
+export function remotePath(text: string): string {
+  if (!text.startsWith('/')) throw new UsageError(`invalid path '${text}': a path in the file system must begin with '/'`)
+  const names: string[] = []
+  for (const name of text.split('/')) {
+    if (name === '' || name === '.') continue
+    if (name === '..') names.pop()
+    else names.push(name)
+  }
+  return `/${names.join('/')}`
+}

@@ -3,7 +3,9 @@
 import type { FileSystem } from '../../cephfs/mod.ts'
 import type { Connect } from '../common/io.ts'
 
-/** @throws Error ENOENT when there is no such file system or root. Modes are used as they are given: commands say which they mean. */
+/**
+ * Mounts with umask 0 because each command specifies its modes exactly. @throws Error ENOENT if the file system or the root does not exist.
+ */
 export async function mount(
   connect: Connect,
   { fs, root, signal }: { fs?: string | undefined; root?: string; signal: AbortSignal },

@@ -1,10 +1,10 @@
-// Files and their attributes as the `fs` commands print them.
+// Output formatting for the `fs` commands.
 import { isoStamp } from '../../base/mod.ts'
 import { modeText } from '../../cephfs/sftp/text.ts'
 import type { Stats } from './files.ts'
 
 const units = ['', 'K', 'M', 'G', 'T', 'P', 'E']
-/** "1.5M", in powers of 1,024, as ls -h. */
+/** Formats a size in powers of 1,024 like `ls -h`, for example "1.5M". */
 export function humanSize(bytes: number): string {
   let n = bytes
   let unit = 0
@@ -37,7 +37,7 @@ export function statJson(path: string, s: Stats, target?: string): Record<string
     ...(target !== undefined && { target }),
   }
 }
-/** As stat(1). */
+/** Formats attributes like stat(1). */
 export function statText(path: string, s: Stats, target?: string): string {
   return [
     `  File: ${path}${target === undefined ? '' : ` -> ${target}`}`,
@@ -56,7 +56,7 @@ export interface Row {
   readonly stats: Stats
   readonly target?: string | undefined
 }
-/** As ls -l, columns as wide as they must be. */
+/** Formats rows like `ls -l`. */
 export function longRows(rows: readonly Row[], human: boolean): string {
   const cells = rows.map(({ name, stats, target }) => [
     modeText(stats.mode),

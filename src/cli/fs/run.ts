@@ -1,16 +1,15 @@
-// `sepiola fs ...`: files and directories of a file system, as cephfs-shell has them, and the monitors' `fs` commands, as ceph has them.
-// A word that begins with '/' is a path; where Ceph has a command of the same name (`fs ls`, `fs get NAME`, `fs rm NAME`), its absence
-// means Ceph's.
+// `sepiola fs ...`: the file commands of cephfs-shell and the `fs` monitor commands of `ceph`. An argument that begins with '/' is a path.
+// `fs ls`, `fs get` and `fs rm` exist in both sets; without a path argument they are monitor commands.
 
 import { SepiolaError } from '../../base/mod.ts'
 import { unmountOnAbort } from '../../cephfs/unmount-on-abort.ts'
 import type { Globals } from '../common/globals.ts'
 import { parseFlags } from '../common/globals.ts'
-import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import type { CliIo, Connect } from '../common/io.ts'
 import * as attributes from './attributes.ts'
 import type { CommandContext, Flags } from './commands.ts'
 import * as commands from './commands.ts'
-import type { ShellFiles } from './files.ts'
+import { remotePath, type ShellFiles } from './files.ts'
 import * as transfer from './transfer.ts'
 import { fsTool } from './usage.ts'
 
@@ -39,10 +38,10 @@ type FlagName = keyof typeof flagSpecs
 
 interface Verb {
   readonly flags: readonly FlagName[]
-  /** Letters that mean another flag for this command. */
+  /** Short flags that differ from the default for this command. */
   readonly short?: Readonly<Record<string, string>>
   readonly args: readonly [min: number, max: number]
-  /** Which arguments are paths of the file system; the command sees to the others itself. */
+  /** The arguments that are file system paths. The command parses the other arguments itself. */
   readonly paths: 'all' | 'first' | 'from second' | 'last' | 'own'
   readonly run: (run: CommandContext) => Promise<void>
 }
@@ -90,22 +89,10 @@ const verbs: Readonly<Record<string, Verb>> = {
   snap: { flags: [], args: [2, 3], paths: 'own', run: attributes.snap },
   chown: { flags: [], args: [2, MANY], paths: 'from second', run: commands.chown },
 }
-/** Verbs that Ceph has too: without a path they are Ceph's. */
+/** Verbs that are monitor commands when they have no path argument. */
 const shared: ReadonlySet<string> = new Set(['ls', 'get', 'rm'])
 
-/** An absolute path without dots or doubled slashes, no slash at its end. @throws UsageError when it is not absolute. */
-export function remotePath(text: string): string {
-  if (!text.startsWith('/')) throw new UsageError(`a path in the file system begins with '/', not '${text}'`)
-  const names: string[] = []
-  for (const name of text.split('/')) {
-    if (name === '' || name === '.') continue
-    if (name === '..') names.pop()
-    else names.push(name)
-  }
-  return `/${names.join('/')}`
-}
-
-/** Whether these words are for the files, not for the monitors. */
+/** Returns true for a file command and false for a monitor command. */
 export function isFileCommand([verb = '', ...rest]: readonly string[]): boolean {
   if (verb === 'serve' || verb === 'scrub') return true
   if (!Object.hasOwn(verbs, verb)) return false
@@ -158,7 +145,7 @@ export async function runFs(argv: string[], globals: Globals, io: CliIo, connect
     if (error.code !== 'EACCES' || root !== undefined) throw error
     throw new SepiolaError(
       'EACCES',
-      "this key may not see the root of the file system: --root DIR names the directory that it is for, as '/'",
+      'this key has no access to the root of the file system; use --root DIR to mount the directory that the key is authorised for',
     )
   })
   using _cutOff = io.cutOff && unmountOnAbort(mounted, io.cutOff)

@@ -1,4 +1,4 @@
-// `sepiola fs serve --sftp`: a file system for sftp, sshfs, rclone and whatever else speaks SFTP.
+// `sepiola fs serve --sftp`: serves a file system to SFTP clients such as sftp, sshfs and rclone.
 import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
@@ -9,8 +9,8 @@ import { fingerprintOf, generateHostKey, serveSftp } from '../../cephfs/sftp/mod
 import type { Timers } from '../../env/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { remotePath } from './files.ts'
 import { mount } from './mount.ts'
-import { remotePath } from './run.ts'
 import { fsTool } from './usage.ts'
 
 const flags = {
@@ -29,10 +29,10 @@ const flags = {
   'idle-timeout': { type: 'string' },
 } as const
 
-/** How often the server looks whether the file system still takes it for a client. */
+/** The interval between checks of whether the file system has evicted this client. */
 const EVICTION_CHECK_MS = 5000
 
-/** A secret kept in a file of mode 0600, made at the first call. */
+/** Reads a secret from a file. If the file does not exist, creates it with a new secret and mode 0600. */
 async function loadOrCreateSecret(file: string, make: () => string): Promise<string> {
   try {
     return textOf(await readFile(file))
@@ -50,7 +50,7 @@ async function loadOrCreateSecret(file: string, make: () => string): Promise<str
   }
 }
 const cannotRead = (file: string, error: unknown): SepiolaError =>
-  new SepiolaError('EINVAL', `${file} cannot be read: ${(error as Error).message}`, { cause: error })
+  new SepiolaError('EINVAL', `cannot read ${file}: ${(error as Error).message}`, { cause: error })
 const readText = async (file: string): Promise<string> => {
   try {
     return textOf(await readFile(file))
@@ -61,11 +61,13 @@ const readText = async (file: string): Promise<string> => {
 
 export async function runServe(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: fsTool.usages['serve'] as string })
-  if (!values.sftp) throw new UsageError(`fs serve needs --sftp; 'sepiola help fs serve' tells more`)
+  if (!values.sftp) throw new UsageError(`fs serve requires --sftp; run 'sepiola help fs serve' for details`)
   const umaskText = values.umask ?? '022'
-  if (!/^[0-7]{1,4}$/.test(umaskText)) throw new UsageError(`--umask takes an octal number such as 022, not '${umaskText}'`)
+  if (!/^[0-7]{1,4}$/.test(umaskText))
+    throw new UsageError(`invalid value '${umaskText}' for --umask: expected an octal number such as 022`)
   const user = values.user ?? 'sepiola'
-  if (!/^[\w.@-]{1,64}$/.test(user)) throw new UsageError(`--user: '${user}' is no name for a user`)
+  if (!/^[\w.@-]{1,64}$/.test(user))
+    throw new UsageError(`invalid value '${user}' for --user: use 1 to 64 letters, digits, '_', '.', '@' or '-'`)
   const port = wholeNumber('--port', values.port, 2022, 0, 65_535)
   const connectionsMax = wholeNumber('--max-connections', values['max-connections'], 64, 1, 10_000)
   const idleMs = wholeNumber('--idle-timeout', values['idle-timeout'], 0, 0, 86_400) * 1000
@@ -74,10 +76,11 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
 
   const dir = resolve(globals.dir)
   const home = globals.mon === undefined || hasCluster(dir) ? join(dir, 'sftp') : undefined
-  if (home !== undefined && !hasCluster(dir)) throw new SepiolaError('ENOENT', `there is no cluster in ${dir}`)
+  if (home !== undefined && !hasCluster(dir))
+    throw new SepiolaError('ENOENT', `no cluster found in ${dir}; check --dir, or create a cluster with 'sepiola up'`)
   const hostKeyFile = values['host-key'] ?? (home && join(home, 'host_ed25519'))
   if (hostKeyFile === undefined)
-    throw new UsageError('--mon without the cluster’s directory needs --host-key FILE; it is made if it is not there')
+    throw new UsageError('--mon requires --host-key FILE when there is no local data directory; the file is created if it does not exist')
   const hostKey = await loadOrCreateSecret(hostKeyFile, generateHostKey)
   try {
     fingerprintOf(hostKey)
@@ -87,9 +90,9 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
   let password: string | undefined
   if (values['password-file'] !== undefined) {
     password = (await readText(values['password-file'])).split(/\r?\n/, 1)[0]
-    if (!password) throw new SepiolaError('EINVAL', `${values['password-file']} holds no password: its first line is it`)
+    if (!password) throw new SepiolaError('EINVAL', `${values['password-file']} contains no password; put the password on the first line`)
   } else if (keysFile === undefined) {
-    // Programs would take one that begins with a hyphen for their option.
+    // Use hex, because client programs would mistake a password that begins with a hyphen for an option.
     const fresh = (): string => randomBytes(15).toString('hex')
     password = home === undefined ? fresh() : (await loadOrCreateSecret(join(home, 'password'), () => `${fresh()}\n`)).trimEnd()
   }
@@ -117,7 +120,7 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
       printServerDetails(io, { ...server.endpoint, fingerprint: server.fingerprint, user, password: printed, keysFile, root })
       const shutOut = await untilAbortedOrEvicted(files, rados.env.timers, io.signal)
       if (shutOut) {
-        io.err(`sepiola: the file system has shut this server out (${shutOut.message}); start it again`)
+        io.err(`sepiola: the file system evicted this SFTP server (${shutOut.message}); restart the server`)
         return 1
       }
       io.err('stopping')
@@ -130,7 +133,7 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
   return 0
 }
 
-/** @returns the error when this client was evicted: nothing it does works any more. */
+/** @returns the error if this client was evicted. All of its calls fail after that. */
 function untilAbortedOrEvicted(files: Pick<FileSystem, 'stat'>, timers: Timers, signal: AbortSignal): Promise<Error | undefined> {
   return new Promise((resolve) => {
     const done = (error?: Error): void => {
@@ -179,13 +182,13 @@ function printServerDetails(io: CliIo, { host, port, fingerprint, user, password
         ? `  rclone lsl :sftp: --sftp-host ${named} --sftp-port ${port} --sftp-user ${user} --sftp-key-file KEY`
         : `  rclone lsl :sftp: --sftp-host ${named} --sftp-port ${port} --sftp-user ${user} --sftp-pass $(rclone obscure -- '${password}')`,
       '',
-      'Ctrl-C stops it.',
+      'Press Ctrl-C to stop.',
       '',
     ].join('\n'),
   )
 }
 
-/** Warnings and worse, as sentences for the terminal or a service's journal. */
+/** Returns a logger that writes messages of level info and above to standard error as plain text. */
 function logTo(io: CliIo): Logger {
   const say = (fields: object, message: string): void =>
     io.err([message, ...Object.entries(fields).map(([name, value]) => `${name}=${value}`)].join(' '))

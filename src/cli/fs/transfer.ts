@@ -1,4 +1,4 @@
-// `fs put`, `fs get`, `fs cat`, `fs cp`: bytes between this machine's files and the file system's, in pieces, several at a time.
+// `fs put`, `fs get`, `fs cat` and `fs cp`: copy data between local files and the file system, several chunks at a time.
 import * as local from 'node:fs/promises'
 import { basename as localBasename, join as localJoin, resolve as localResolve } from 'node:path'
 import { forEachLimit, nameOfBytes, SepiolaError, utimeOf } from '../../base/mod.ts'
@@ -13,7 +13,7 @@ const PIECE_BYTES = 4 << 20
 const PIECES_AT_A_TIME = 4
 const FILES_AT_A_TIME = 8
 
-/** What a transfer's ends have in common: node:fs, and the file system. */
+/** The calls that node:fs and the file system have in common. */
 type Side = Pick<
   ShellFiles,
   'readdir' | 'lstat' | 'stat' | 'mkdir' | 'readlink' | 'symlink' | 'unlink' | 'chmod' | 'utimes' | 'lutimes'
@@ -63,7 +63,7 @@ async function writeFully(file: OpenFile, data: Uint8Array, position: number): P
   for (let done = 0; done < data.byteLength; ) done += (await file.write(data, done, data.byteLength - done, position + done)).bytesWritten
 }
 
-/** Closes in any case; a close that fails after all went well is a failure: what was written may be lost. */
+/** Runs the action and always closes the file. If only the close fails, that error is thrown, because written data may be lost. */
 async function using<T>(file: OpenFile, action: () => Promise<T>): Promise<T> {
   let result: T
   try {
@@ -91,7 +91,7 @@ async function copyFile(job: Job, source: string, target: string): Promise<void>
   await using(reader, async () => {
     const writer = await job.to.open(target, 'w', stats.mode & 0o777)
     await using(writer, async () => {
-      // The size may change while it is read: pieces are read until one comes short.
+      // The size may change during the copy, so read chunks until a short read.
       let ended = false
       function* pieces(): Generator<number> {
         for (let at = 0; !ended; at += PIECE_BYTES) yield at
@@ -138,7 +138,7 @@ async function copyTree(job: Job, source: string, target: string, sourceJoin: ty
     kind === 'file' ? copyFile(job, from, to) : copyLink(job, from, to),
   )
   if (!job.preserve) return
-  // The innermost first: what is put into a directory changes its times.
+  // Process the deepest directories first, because changes inside a directory update its times.
   for (const [from, to] of directories.reverse()) {
     const stats = await job.from.stat(from)
     await job.to.chmod(to, stats.mode & 0o7777)
@@ -155,7 +155,7 @@ async function transfer(
 ): Promise<void> {
   const stats = await job.from.stat(source)
   if (!stats.isDirectory()) return copyFile(job, source, target)
-  if (!recursive) throw new SepiolaError('EISDIR', `${source} is a directory; -r copies it with all that is in it`)
+  if (!recursive) throw new SepiolaError('EISDIR', `${source} is a directory; use -r to copy it and its contents`)
   await copyTree(job, source, target, from, to)
 }
 
@@ -176,7 +176,7 @@ async function putStandardInput(files: ShellFiles, io: CliIo, target: string): P
   })
 }
 
-/** `put LOCAL... [PATH]`: into PATH if that is a directory, else as PATH; `-` is standard input. */
+/** `put LOCAL... [PATH]`: copies into PATH if it is a directory, otherwise to PATH itself. `-` means standard input. */
 export async function put({ files, io, paths, flags }: CommandContext, remotePath: (text: string) => string): Promise<void> {
   const many = paths.length > 2
   const destination = remotePath(paths.length === 1 ? '/' : (paths.at(-1) as string))
@@ -186,13 +186,14 @@ export async function put({ files, io, paths, flags }: CommandContext, remotePat
     for (const source of sources) {
       if (source === '-') {
         if (paths.length === 1 || (await isDirectory(files, destination)))
-          throw new UsageError('put -: name the file that standard input becomes')
+          throw new UsageError("put: when reading standard input, specify the destination file, such as 'put - /file.txt'")
         await putStandardInput(files, io, destination)
         continue
       }
       const name = localBasename(localResolve(source))
       const intoIt = await isDirectory(files, destination)
-      if (!intoIt && many) throw new SepiolaError('ENOTDIR', `${destination} is not a directory: several things cannot go there`)
+      if (!intoIt && many)
+        throw new SepiolaError('ENOTDIR', `${destination} is not a directory; with several sources, the destination must be a directory`)
       await transfer(job, source, intoIt ? join(destination, name) : destination, flags['recursive'] === true, [localJoin, join])
     }
   } finally {
@@ -202,7 +203,10 @@ export async function put({ files, io, paths, flags }: CommandContext, remotePat
 
 const intoLocal = (folder: string, name: string): string => localJoin(folder, localName(name))
 
-/** `get PATH... [LOCAL]`: into LOCAL if that is a directory, else as LOCAL, else into the working directory; `-` is standard output. */
+/**
+ * `get PATH... [LOCAL]`: copies into LOCAL (default: the working directory) if it is a directory, otherwise to LOCAL itself. `-` means
+ * standard output.
+ */
 export async function get({ files, io, paths, flags }: CommandContext, remotePath: (text: string) => string): Promise<void> {
   const destination = paths.length === 1 ? '.' : (paths.at(-1) as string)
   const sources = (paths.length === 1 ? paths : paths.slice(0, -1)).map(remotePath)
@@ -212,7 +216,7 @@ export async function get({ files, io, paths, flags }: CommandContext, remotePat
     for (const source of sources) {
       const intoIt = await isDirectory(localSide, destination)
       if (!intoIt && sources.length > 1)
-        throw new SepiolaError('ENOTDIR', `${destination} is not a directory: several things cannot go there`)
+        throw new SepiolaError('ENOTDIR', `${destination} is not a directory; with several sources, the destination must be a directory`)
       const target = intoIt && source !== '/' ? intoLocal(destination, basename(source)) : destination
       await transfer(job, source, target, flags['recursive'] === true, [join, intoLocal])
     }
@@ -229,7 +233,7 @@ export async function cp({ files, io, paths, flags }: CommandContext): Promise<v
     for (const source of sources) {
       const target = await destinationOf(files, source, destination, sources.length > 1)
       if (target === source || source === '/' || target.startsWith(`${source}/`))
-        throw new SepiolaError('EINVAL', `${source} cannot be copied into itself`)
+        throw new SepiolaError('EINVAL', `cannot copy ${source} into itself`)
       await transfer(job, source, target, flags['recursive'] === true, [join, join])
     }
   } finally {
@@ -242,7 +246,7 @@ async function catPaths(files: ShellFiles, io: CliIo, paths: readonly string[]):
     const file = await files.open(path, 'r')
     await using(file, async () => {
       const { size } = await file.stat()
-      // Later pieces are read while earlier ones leave, in order; one that comes short of what was asked for is the last.
+      // Read ahead while earlier chunks are written in order. A short read marks the end of the file.
       const coming: { length: number; data: Promise<Uint8Array> }[] = []
       const read = async (at: number, length: number): Promise<Uint8Array> => {
         const buffer = Buffer.allocUnsafeSlow(length)
@@ -269,13 +273,13 @@ async function catPaths(files: ShellFiles, io: CliIo, paths: readonly string[]):
 }
 export const cat = ({ files, io, paths }: CommandContext): Promise<void> => catPaths(files, io, paths)
 
-/** @throws SepiolaError EILSEQ for a name that the file system would keep as another one. */
+/** @throws SepiolaError EILSEQ for a name that is not valid UTF-8, which the file system could not store unchanged. */
 async function localEntries(path: string): Promise<Entry[]> {
   const entries = await local.readdir(path, { withFileTypes: true })
-  // U+FFFD may stand for bytes that are not UTF-8. Bun does not give bytes and types in one call.
+  // U+FFFD may replace bytes that are not valid UTF-8. Bun cannot return raw names and file types in one call.
   if (entries.some(({ name }) => name.includes('\ufffd'))) {
     const odd = (await local.readdir(path, 'buffer')).find((name) => nameOfBytes(name) === undefined)
-    if (odd) throw new SepiolaError('EILSEQ', `${localJoin(path, String(odd))}: the name is not UTF-8; rename it first`)
+    if (odd) throw new SepiolaError('EILSEQ', `${localJoin(path, String(odd))}: the name is not valid UTF-8; rename it first`)
   }
   return entries
 }

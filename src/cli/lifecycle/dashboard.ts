@@ -1,20 +1,22 @@
-// `sepiola dashboard`: the address and password of a cluster's page; and the flags that change them, which `up` takes too.
+// `sepiola dashboard`: prints the dashboard's URL and password. This file also defines the dashboard flags, which `up` accepts too.
 import { resolve } from 'node:path'
 import { checkDashboard, type DashboardAccess, type DashboardOptions, findDashboard } from '../../../cluster/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 
-const usage = 'sepiola dashboard [--dir D] [DASHBOARD]'
+const usage = 'sepiola dashboard [--dir D] [DASHBOARD OPTIONS]'
 
-export const dashboardFlagsHelp = `DASHBOARD, kept over restarts:
-  --dashboard-port P         9283, or a free one where that is taken or the monitors are not at 6789
-  --dashboard-host ADDRESS   where it listens (127.0.0.1; 0.0.0.0 for a phone on the network, over plain HTTP)
-  --dashboard-password TEXT  in place of a random one; 8 characters at least
-  --dashboard-origin URL     under which it is reached beside its addresses, such as a proxy's; may be repeated, '' for none`
+export const dashboardFlagsHelp = `Dashboard options (saved across restarts):
+  --dashboard-port P         the port (default: 9283, or a free port if 9283 is in use or the monitors do not use port 6789)
+  --dashboard-host ADDRESS   the listen address (default: 127.0.0.1); 0.0.0.0 allows access from the network, over plain HTTP
+  --dashboard-password TEXT  the password, at least 8 characters long (default: a random password)
+  --dashboard-origin URL     an additional URL of the dashboard, such as that of a proxy; can be repeated; '' clears the list`
 
-export const dashboardHelp = `${usage}
-Prints the address and the password of the page that shows and breaks the cluster; Prometheus reads /metrics there. Starts it if it does not run, and anew
-if a flag is given.
+export const dashboardHelp = `usage: ${usage}
+
+Prints the URL and password of the web dashboard, which shows the cluster live and can inject faults. Prometheus metrics are at /metrics on the same URL.
+Starts the dashboard if it is not running. Restarts it if you pass a dashboard option.
+
 ${dashboardFlagsHelp}`
 
 export const dashboardFlags = {
@@ -26,7 +28,7 @@ export const dashboardFlags = {
 
 type Values = { [Flag in `dashboard-${'port' | 'host' | 'password'}`]?: string } & { 'dashboard-origin'?: string[] }
 
-/** Undefined without any of the flags. @throws UsageError. */
+/** Returns undefined if no dashboard flag is given. @throws UsageError. */
 export function dashboardOptions(values: Values): DashboardOptions | undefined {
   if (!Object.keys(dashboardFlags).some((flag) => flag in values)) return undefined
   const port = values['dashboard-port']
@@ -47,8 +49,9 @@ export function dashboardOptions(values: Values): DashboardOptions | undefined {
 export const dashboardLines = ({ url, password }: DashboardAccess): string[] => [`dashboard   ${url}`, `password    ${password}`]
 
 export async function runDashboard(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
-  const { values } = parseFlags(argv, dashboardFlags, { min: 0, max: 0, usage })
-  if (globals.mon !== undefined) throw new UsageError("the dashboard runs beside a cluster's directory: name that with --dir")
+  const { values } = parseFlags(argv, dashboardFlags, { min: 0, max: 0, usage: `${usage}; 'sepiola help dashboard' lists the options` })
+  if (globals.mon !== undefined)
+    throw new UsageError("the dashboard command cannot be used with --mon; select the cluster's data directory with --dir")
   const access = await findDashboard(resolve(globals.dir), dashboardOptions(values))
   const indent = globals.format === 'json-pretty' ? 2 : 0
   io.out(`${globals.format === 'plain' ? dashboardLines(access).join('\n') : JSON.stringify(access, undefined, indent)}\n`)

@@ -1,4 +1,4 @@
-// `sepiola join` and `sepiola leave`: this machine becomes part of a cluster that runs elsewhere, and ends being so.
+// `sepiola join` and `sepiola leave`: add this machine to an existing cluster, and remove it.
 import { resolve } from 'node:path'
 import { hasCluster, type Invitation, joinCluster, leave, readToken } from '../../../cluster/mod.ts'
 import { parseMonHosts, SepiolaError, textOf } from '../../base/mod.ts'
@@ -6,27 +6,50 @@ import { type Globals, parseFlags } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { asUsage, checkUsage, machineFlags, machineOptions, progressLine, serve, toggleFlag } from './up.ts'
 
-const joinUsage =
-  'sepiola join (--token TOKEN | --token-file FILE | --mon HOST:PORT,... --keyring FILE) [--dir D] [--osds 3] [--mons 0] [--mds 0] [--rgw 0] [--host ADDRESS] [--machine NAME] [--port-base 6789] [--s3-port 9000] [--s3-host ADDRESS] [--tls-cert F --tls-key F] [--option NAME=VALUE]... [--restart] [--detach]'
+const joinUsage = 'sepiola join (--token TOKEN | --token-file FILE | --mon HOST:PORT,... --keyring FILE) [--dir D] [OPTIONS]'
 
-export const joinHelp = `${joinUsage}
-Starts daemons on this machine for a cluster that 'sepiola up --host ADDRESS' has started on another. Without any of --osds, --mons, --mds and --rgw it
-brings three OSDs; with any, what they name. Run again with the same D, as 'up' is, it starts what is there, and needs no token for that.
-  --token TOKEN              as 'up --host' prints it and 'machine token create' makes it; also --token-file FILE (- is stdin) or $SEPIOLA_TOKEN
-  --mon, --keyring           in place of a token: a copy of the first machine's keyring, which D then keeps. --mon also stands in for a token's addresses
-  --host ADDRESS             where the daemons listen; by default the address from which this machine reaches the monitors
-  --machine NAME             its host in the CRUSH map; by default its hostname, with a number if another machine has that
-  --tls-cert F --tls-key F   for a cluster with certificates of yours; otherwise the monitors sign one
-Ports that are taken give way to free ones, unless a flag names them. 'sepiola machine ls' tells what would stop without each machine.`
+export const joinHelp = `usage: ${joinUsage}
 
-export const leaveHelp = `sepiola leave [--dir D]
-Takes this machine out of its cluster for good: waits until the other machines have all data, stops its daemons, has the monitors forget it, and removes
-Sepiola's files from D. Other files stay; in a daemon's folder they must be moved away first.
-For a machine that is dead, on another one: sepiola machine rm NAME.`
+Adds this machine to a cluster that was started on another machine with 'sepiola up --host ADDRESS', and starts daemons for it.
+By default the machine runs three OSDs. If you pass any of --osds, --mons, --mds and --rgw, it runs only the daemons that you specify.
+To restart the daemons later, run the command again with the same data directory. That needs no token.
+
+Credentials:
+  --token TOKEN              a join token from 'sepiola up --host' or 'sepiola machine token create' (default: $SEPIOLA_TOKEN)
+  --token-file FILE          read the token from a file; - means standard input
+  --keyring FILE             a copy of the first machine's keyring, instead of a token; requires --mon; it is saved in the data directory
+  --mon HOST:PORT,...        the monitor addresses; overrides the addresses in a token
+
+Daemons:
+  --dir D                    this machine's data directory (default: $SEPIOLA_DIR, or ./sepiola-data)
+  --osds N                   the number of OSDs on this machine
+  --mons N                   the number of monitors on this machine
+  --mds N                    the number of metadata servers on this machine
+  --rgw N                    the number of S3 gateways on this machine
+  --option NAME=VALUE        set a configuration option; can be repeated
+  --detach                   run the daemons in the background and exit
+  --restart                  restart daemons that crash; cannot be used with --detach
+
+Network:
+  --host ADDRESS             the listen address of the daemons (default: the address from which this machine reaches the monitors)
+  --machine NAME             the machine's host name in the CRUSH map (default: its hostname, with a number added if that name is taken)
+  --port-base P              the first port of the daemons (default: 6789)
+  --s3-port P                the port of the first S3 gateway (default: 9000)
+  --s3-host ADDRESS          the listen address of the S3 gateways (default: the value of --host)
+  --tls-cert F --tls-key F   this machine's certificate and key, if the cluster uses your own certificates (default: the monitors sign one)
+
+If a default port is in use, a free port is chosen. 'sepiola machine ls' shows what would stop if each machine failed.`
+
+export const leaveHelp = `usage: sepiola leave [--dir D]
+
+Removes this machine from its cluster permanently. The command waits until the other machines hold all data, stops the local daemons, removes
+the machine from the monitors' records, and deletes Sepiola's files from the data directory D.
+Other files in D are kept. If a daemon's directory contains other files, move them away first.
+To remove a machine that has failed, run 'sepiola machine rm NAME' on another machine.`
 
 const flags = { ...machineFlags, token: { type: 'string' }, 'token-file': { type: 'string' } } as const
 
-/** An error where a file cannot be read: a machine that has joined does without. */
+/** Returns a read error instead of throwing it, because a machine that has already joined needs no token. */
 async function tokenOf(
   values: { token?: string; 'token-file'?: string },
   globals: Globals,
@@ -34,7 +57,7 @@ async function tokenOf(
 ): Promise<string | Error | undefined> {
   const { token, 'token-file': path } = values
   if ([token, path, globals.keyring].filter((one) => one !== undefined).length > 1)
-    throw new UsageError('one of --token, --token-file and --keyring, not several')
+    throw new UsageError('specify only one of --token, --token-file and --keyring')
   if (path === undefined) return token ?? (globals.keyring === undefined ? process.env['SEPIOLA_TOKEN'] || undefined : undefined)
   return io.readFile(path).then(textOf, (cause: Error) => new SepiolaError('ENOENT', `cannot read the token: ${cause.message}`, { cause }))
 }
@@ -44,18 +67,16 @@ function invitationBy(token: string | Error | undefined, { mon, keyring, name, t
   const monHosts = mon?.split(',')
   if (token !== undefined) return { token, monHosts }
   if (!monHosts || keyring === undefined)
-    throw new UsageError(
-      "the monitors let a machine in by --token TOKEN, or by --mon HOST:PORT and --keyring FILE: 'sepiola help join' tells more",
-    )
+    throw new UsageError("join requires --token TOKEN, or --mon HOST:PORT with --keyring FILE; run 'sepiola help join' for details")
   return { keyring, name, monHosts, caFile: tlsCa }
 }
 
 export async function runJoin(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
-  const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: joinUsage })
+  const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: `${joinUsage}; 'sepiola help join' lists the options` })
   const given = machineOptions(values, 0)
   const { 'tls-cert': cert, 'tls-key': key } = values
-  if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key are given together')
-  // The cluster's CA comes from the monitors.
+  if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key must be used together')
+  // The monitors provide the cluster's CA.
   const tls = cert !== undefined && key !== undefined ? { cert, key, ca: cert } : toggleFlag(values, 'tls')
   const dir = resolve(globals.dir)
   const token = await tokenOf(values, globals, io)
@@ -65,7 +86,8 @@ export async function runJoin(argv: readonly string[], globals: Globals, io: Cli
   if (isNew && typeof token === 'string') await asUsage(() => readToken(token))
   const counts = [given.mons, given.osds, given.mds, given.rgw]
   const osds = isNew && counts.every((count) => count === undefined) ? 3 : given.osds
-  if (isNew && !osds && !counts.some(Boolean)) throw new UsageError('a machine joins with one daemon at least')
+  if (isNew && !osds && !counts.some(Boolean))
+    throw new UsageError('a machine must join with at least one daemon; set --osds, --mons, --mds or --rgw to 1 or more')
   const invitation = (): Invitation => invitationBy(token, globals)
   const own = { osds, tls, invitation, token: typeof token === 'string' ? token : undefined }
   return serve((more) => joinCluster({ ...given, ...own, ...more }), values, globals, io)

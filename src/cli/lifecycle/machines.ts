@@ -1,4 +1,4 @@
-// Tells, once a machine's daemons run, how another one joins, and which machines the cluster cannot do without.
+// The report about machines that `up` and `join` print: a join token, and the machines whose failure would stop the cluster.
 
 import { readFileSync, statSync } from 'node:fs'
 import { type Cluster, hasAdminKey, isAmongOthers, replaceFile } from '../../../cluster/mod.ts'
@@ -26,30 +26,41 @@ function adviceOn(rows: readonly MachineRow[]): string[] {
   const hosts = rows.filter(({ daemons }) => daemons.some((name) => name.startsWith('osd.'))).length
   const forData = hosts < 3 ? names(({ pgs_stopped }) => pgs_stopped > 0) : ''
   return [
-    ...(forQuorum ? [`the monitors need ${forQuorum} for their quorum; with one monitor on each of three machines any one may fail`] : []),
+    ...(forQuorum
+      ? [`the monitors lose quorum without ${forQuorum}; to survive the failure of any machine, run one monitor on each of three machines`]
+      : []),
     ...(forData
-      ? [`data is served only while ${forData} ${forData.includes(' ') ? 'run' : 'runs'}; with OSDs on three machines any one may fail`]
+      ? [
+          `data is available only while ${forData} ${forData.includes(' ') ? 'are' : 'is'} running; to survive the failure of any machine, run OSDs on three machines`,
+        ]
       : []),
   ]
 }
 
-/** A token replaces only an earlier token, or an empty file. @throws SepiolaError EEXIST. */
+/** Checks that the file is absent, is empty or contains an earlier token. @throws SepiolaError EEXIST. */
 export function assertMayHoldToken(file: string): void {
   const size = statSync(replaceablePath(file), { throwIfNoEntry: false })?.size ?? 0
   if (size === 0 || (size < TOKEN_BYTES_MAX && /^(sepiola\d+-\S+)?$/.test(readFileSync(file, 'utf8').trim()))) return
   throw new SepiolaError(
     'EEXIST',
-    `--token-file: ${file} exists and holds no token, so it is not overwritten. Name another file, or delete it first.`,
+    `--token-file: ${file} already exists and does not contain a token; choose another file, or delete this one first`,
   )
 }
 
-/** What cannot be had is a note: the daemons run all the same. @param tokenFile takes the token, which is then not shown. */
+/**
+ * Returns a join token and advice on the cluster's machines. A failure becomes a note, because the daemons are running regardless.
+ * @param tokenFile the file to write the token to, instead of returning it.
+ */
 export async function inspectMachines(cluster: Cluster, wantsToken: boolean, tokenFile: string | undefined): Promise<MachinesReport> {
   const { dir, layout } = cluster
   const isAmong = isAmongOthers(dir, layout)
   const invites = (wantsToken || tokenFile !== undefined) && hasAdminKey(dir, layout)
   if (cluster.startedHealth === 'NO_QUORUM')
-    return { notes: invites ? ["a token needs the quorum: 'sepiola machine token create' makes one then"] : [] }
+    return {
+      notes: invites
+        ? ["cannot create a join token without a quorum; run 'sepiola machine token create' when the monitors have a quorum"]
+        : [],
+    }
   if (!invites && !isAmong) return { notes: [] }
   try {
     await using rados = await cluster.connect()
@@ -63,8 +74,8 @@ export async function inspectMachines(cluster: Cluster, wantsToken: boolean, tok
     const { token, expires } = await ask<JoinToken>('machine token create')
     if (tokenFile === undefined) return { invitation: { token, expires }, notes }
     replaceFile(replaceablePath(tokenFile), `${token}\n`)
-    return { notes: [...notes, `a token for 'sepiola join' is in ${tokenFile}, good until ${expires}`] }
+    return { notes: [...notes, `wrote a token for 'sepiola join' to ${tokenFile}; it expires at ${expires}`] }
   } catch (error) {
-    return { notes: [`${invites ? 'no token could be made' : 'the machines could not be listed'}: ${(error as Error).message}`] }
+    return { notes: [`${invites ? 'cannot create a join token' : 'cannot list the machines'}: ${(error as Error).message}`] }
   }
 }

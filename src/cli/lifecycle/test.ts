@@ -1,4 +1,4 @@
-// `sepiola test`: runs a command of any language beside a cluster of its own, which ends with it.
+// `sepiola test`: runs a command in any language against a temporary cluster, and removes the cluster when the command exits.
 import { parseArgs } from 'node:util'
 import { removeAfterKill } from '../../../cluster/internal.ts'
 import { applyVariables, Cluster, type ClusterOptions, CONTROL_VARIABLE, serveControl } from '../../../cluster/mod.ts'
@@ -9,18 +9,43 @@ import { type CliIo, UsageError } from '../common/io.ts'
 import { dashboardLines } from './dashboard.ts'
 import { checkUsage, machineOptions, s3Options, withAnonymousValue } from './up.ts'
 
-const testUsage =
-  'sepiola test [--bucket NAME,...] [--s3-user UID[,ACCESS,SECRET]]... [--access-key A --secret-key S] [--s3-port P] [--s3-host ADDRESS] [--s3-domain NAME,...] [--s3-region REGION] [--s3-tls] [--s3-anonymous [BUCKET,...]] [--mons 1] [--osds 3] [--mds 0] [--rgw 1] [--size 3] [--store memory|block] [--option NAME=VALUE]... [--from FILE] [--processes] [--dashboard] -- COMMAND [ARGUMENT...]'
+const testUsage = 'sepiola test [OPTIONS] -- COMMAND [ARGUMENT...]'
 
-export const testHelp = `${testUsage}
-Starts an empty cluster in memory and on free ports, runs COMMAND, and takes the cluster away. COMMAND finds it by AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID,
-AWS_SECRET_ACCESS_KEY and AWS_REGION, by SEPIOLA_DIR and by CEPH_CONF. A POST to $SEPIOLA_CONTROL/reset empties the cluster.
-No shell reads COMMAND: for pipes and variables, run sh -c '...'.
-  --from FILE    starts with the data of a state, as 'sepiola cluster snapshot' saves it
-  --processes    each daemon is a process, for COMMAND to break with 'sepiola cluster kill', 'inject' and the like
-  --dashboard    serves the cluster's page, and names it on stderr
-The other options are those of 'sepiola up'.
-Exit code: that of COMMAND; 128 and the number of a signal that ended it; 127 if there is no such program, 126 if it cannot be run; 1 if no cluster started.`
+export const testHelp = `usage: ${testUsage}
+
+Starts an empty in-memory cluster on free ports, runs COMMAND, and then removes the cluster.
+COMMAND finds the cluster through the environment variables AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, SEPIOLA_DIR
+and CEPH_CONF. It can send a POST request to $SEPIOLA_CONTROL/reset to empty the cluster.
+COMMAND does not run in a shell. To use pipes or variables, run sh -c '...'.
+
+Cluster options:
+  --mons N                   the number of monitors (default: 1)
+  --osds N                   the number of OSDs (default: 3)
+  --mds N                    the number of metadata servers (default: 0)
+  --rgw N                    the number of S3 gateways (default: 1)
+  --size N                   the number of replicas in each pool (default: 3, or the number of OSDs if that is smaller)
+  --store memory|block       keep the data in memory (the default) or on disk
+  --option NAME=VALUE        set a configuration option; can be repeated
+  --from FILE                start with the data of a file that 'sepiola cluster snapshot' saved
+  --processes                run each daemon as a process, so that COMMAND can use 'sepiola cluster kill', 'inject' and similar commands
+  --dashboard                serve the dashboard, and print its URL and password on standard error
+
+S3 options:
+  --bucket NAME,...          create these buckets
+  --access-key A --secret-key S
+                             the credentials of the first S3 user
+  --s3-user UID[,ACCESS,SECRET]
+                             create an additional S3 user; can be repeated
+  --s3-port P                the port of the S3 endpoint (default: a free port)
+  --s3-host ADDRESS          the listen address of the S3 endpoint (default: 127.0.0.1)
+  --s3-domain NAME,...       domains for virtual-hosted-style requests to BUCKET.NAME
+  --s3-region REGION         the region that the gateway reports (default: us-east-1)
+  --s3-tls                   serve HTTPS with a certificate that the cluster generates
+  --s3-anonymous [BUCKET,...]
+                             allow unsigned requests, for everything or only for the objects in these buckets
+
+The exit code is that of COMMAND, or 128 plus the signal number if a signal terminated it. It is 127 if COMMAND was not found, 126 if COMMAND
+could not be run, and 1 if the cluster failed to start.`
 
 const text = { type: 'string' } as const
 const texts = { type: 'string', multiple: true } as const
@@ -35,17 +60,18 @@ const flags = {
   help: { type: 'boolean', short: 'h' },
 } as const
 
-/** As a shell ends. */
+/** The exit codes that a shell uses. */
 const NOT_FOUND = 127
 const CANNOT_RUN = 126
 
 function clusterOptions(values: ReturnType<typeof parseFlags<typeof flags>>['values']): ClusterOptions {
   const { from, store = from === undefined ? 'memory' : undefined } = values
-  if (store !== undefined && store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
+  if (store !== undefined && store !== 'block' && store !== 'memory')
+    throw new UsageError(`invalid value '${store}' for --store: expected block or memory`)
   const given = machineOptions(values, 1)
   return {
     ...given,
-    // A state has its own.
+    // A snapshot determines the number of monitors itself.
     mons: given.mons ?? (from === undefined ? 1 : undefined),
     from,
     size: values.size === undefined ? undefined : wholeNumber('--size', values.size, 0, 1, 10),
@@ -58,7 +84,7 @@ function clusterOptions(values: ReturnType<typeof parseFlags<typeof flags>>['val
   }
 }
 
-/** The command begins behind `--`, or at the first word that is no option: yarn and PowerShell take a `--` away. */
+/** The command begins after `--` or at the first word that is not an option, because yarn and PowerShell remove a `--`. */
 function split(argv: readonly string[]): { own: readonly string[]; command: readonly string[] } {
   const { tokens } = parseArgs({ args: withAnonymousValue(argv), options: flags, strict: false, tokens: true })
   const first = tokens.find(({ kind }) => kind !== 'option')
@@ -70,19 +96,21 @@ export async function runTest(argv: readonly string[], globals: Globals, io: Cli
   const { own, command } = split(argv)
   const namesCluster =
     globals.dir !== defaultDir(process.env) || globals.mon !== undefined || own.some((word) => /^--(dir|mon)(=|$)/.test(word))
-  if (namesCluster) throw new UsageError("test makes a cluster of its own, and takes no --dir or --mon: 'sepiola up' makes one that stays")
-  // The whole usage would hide the sentence.
+  if (namesCluster)
+    throw new UsageError(
+      "test creates a temporary cluster and cannot be used with --dir or --mon; use 'sepiola up' for a persistent cluster",
+    )
   const usage = "sepiola test [OPTIONS] -- COMMAND; 'sepiola help test' lists the options"
   const { values } = parseFlags(own, flags, { min: 0, max: 0, usage })
   if (values.help) {
     io.out(`${testHelp}\n`)
     return 0
   }
-  if (command.length === 0) throw new UsageError(`the command is missing; usage: ${usage}`)
+  if (command.length === 0) throw new UsageError(`missing command to run; usage: ${usage}`)
   const options = clusterOptions(values)
   await checkUsage(options)
   const cluster = await Cluster.start({ ...options, signal: io.signal, onWarning: io.err })
-  // Daemons in processes of their own see to that themselves.
+  // Daemons that run as processes clean up after themselves.
   const callOff = values.processes ? undefined : removeAfterKill(cluster.dir)
   try {
     if (cluster.hasDashboard) for (const line of dashboardLines(cluster.dashboard)) io.err(line)
@@ -103,7 +131,7 @@ async function runWithCluster(cluster: Cluster, command: readonly string[], io: 
   } catch (error) {
     if (!(error instanceof SepiolaError)) throw error
     const isLine = error.code === 'ENOENT' && /[\s=]/.test(command[0] ?? '')
-    io.err(`sepiola: ${error.message}${isLine ? "; no shell reads the command: for that, run sh -c '...'" : ''}`)
+    io.err(`sepiola: ${error.message}${isLine ? "; the command does not run in a shell, so use sh -c '...' for shell syntax" : ''}`)
     return error.code === 'ENOENT' ? NOT_FOUND : CANNOT_RUN
   } finally {
     control.close()

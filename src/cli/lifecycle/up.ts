@@ -1,4 +1,4 @@
-// `sepiola up` and `sepiola down`: start a cluster of processes, and stop it.
+// `sepiola up` and `sepiola down`: start and stop a cluster whose daemons run as processes.
 
 import { resolve } from 'node:path'
 import { assertNotInUseElsewhere, assertRunFilesKept } from '../../../cluster/internal.ts'
@@ -28,36 +28,11 @@ import { hostPort } from '../../base/mod.ts'
 import { commandWord, setVariables } from '../../env/node/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { dashboardFlags, dashboardFlagsHelp, dashboardLines, dashboardOptions } from './dashboard.ts'
+import { dashboardFlags, dashboardLines, dashboardOptions } from './dashboard.ts'
 import { assertMayHoldToken, inspectMachines, type JoinToken } from './machines.ts'
+import { upUsage } from './up-help.ts'
 
-const upUsage =
-  'sepiola up [--dir D] [--host ADDRESS [--machine NAME] [--token-file F]] [--mons 3] [--osds 3 | --topology FILE] [--mds 1] [--rgw 1] [--size 3] [--port-base 6789] [--s3-port 9000] [--access-key A --secret-key S] [S3-ENDPOINT] [DASHBOARD | --no-dashboard] [--store block|memory] [--tls | --no-tls | --tls-cert F --tls-key F --tls-ca F] [--no-ceph-protocol] [--option NAME=VALUE]... [--restart] [--detach]'
-
-export const upHelp = `${upUsage}
-The defaults are those of a new cluster. One that there is starts as it was, with what the flags change: more OSDs, other numbers of metadata servers and
-gateways, ports, S3 keys, options, TLS. What cannot change (monitors, the store, the size of pools) is refused.
---host ADDRESS is where the daemons listen and other machines find them (127.0.0.1); it prints the line with which one joins, or writes its token to
---token-file. Beyond loopback the defaults are TLS, HTTPS for S3, and one monitor, for the next machines bring theirs. --machine names it in the CRUSH map.
-S3-ENDPOINT, kept over restarts as the rest is:
-  --s3-host ADDRESS          where the gateways listen (--host; ::1, or 0.0.0.0 for the network)
-  --s3-domain NAME,...       names of that host: each bucket is also at BUCKET.NAME, as it is at BUCKET.localhost
-  --s3-region REGION         what the gateways call their region (us-east-1); clients may name any
-  --s3-tls, --no-s3-tls      HTTPS with a certificate of the cluster's own, whose CA is printed; HTTP again
-  --s3-tls-cert F --s3-tls-key F [--s3-tls-ca F]   HTTPS with a certificate of yours; the CA is for clients
-  --bucket NAME,...          buckets that exist whenever the cluster has started; the first user's
-  --s3-user UID[,ACCESS,SECRET]   a user beside the first who exists then, too; may be repeated
-  --s3-anonymous, --no-s3-anonymous   requests without a signature are the first user's: WHOEVER REACHES THE PORT MAY READ, CHANGE AND DELETE EVERYTHING.
-                             Pages from elsewhere in a browser may not, unless a bucket's CORS rules name their origin.
-  --s3-anonymous BUCKET,...  the same for the objects of these buckets alone, which are made if need be
-${dashboardFlagsHelp}
-Ceph's own programs connect with DIR/ceph.conf. --no-ceph-protocol shuts them out, until --ceph-protocol lets them in again.
-Without --detach the daemons end with this command, whatever ends it; --restart starts those again that die.
-A daemon of a cluster that there is may fail to start: the others serve without it, and stderr says why and what to do. The exit code is 0 then, and --format
-json tells 'health' and the daemons that are 'down'; it is 1, and nothing is left running, where no data could be served.
-A machine among others does not wait for those that are down: without a quorum its daemons run and wait, 'health' is NO_QUORUM, and the exit code is 0.`
-
-/** Those that `join` has too. */
+/** The flags that `up` and `join` share. */
 export const machineFlags = {
   mons: { type: 'string' },
   osds: { type: 'string' },
@@ -103,18 +78,20 @@ const flags = {
   'no-dashboard': { type: 'boolean' },
 } as const
 
-/** The value of --s3-anonymous may be left out. */
+/** Supplies the value `*` when --s3-anonymous has no value. */
 export const withAnonymousValue = (argv: readonly string[]): string[] =>
   argv.map((arg, n) => (arg === '--s3-anonymous' && (argv[n + 1] ?? '-').startsWith('-') ? `${arg}=*` : arg))
 
 export async function runUp(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
-  const { values } = parseFlags(withAnonymousValue(argv), flags, { min: 0, max: 0, usage: upUsage })
+  const usage = `${upUsage}; 'sepiola help up' lists the options`
+  const { values } = parseFlags(withAnonymousValue(argv), flags, { min: 0, max: 0, usage })
   const { store } = values
-  if (store !== undefined && store !== 'block' && store !== 'memory') throw new UsageError(`--store takes block or memory, not '${store}'`)
+  if (store !== undefined && store !== 'block' && store !== 'memory')
+    throw new UsageError(`invalid value '${store}' for --store: expected block or memory`)
   if (values.topology !== undefined && values.osds !== undefined)
-    throw new UsageError('--topology says how many OSDs there are: leave out --osds')
+    throw new UsageError('--osds cannot be used with --topology, which defines the OSDs')
   const dashboard = dashboardOptions(values)
-  if (dashboard && values['no-dashboard']) throw new UsageError('--no-dashboard takes no settings of a dashboard')
+  if (dashboard && values['no-dashboard']) throw new UsageError('--no-dashboard cannot be used with other dashboard options')
   const dir = resolve(globals.dir)
   const isJoined = hasCluster(dir) && hasJoined(readLayout(dir))
   const given: ClusterOptions = {
@@ -134,13 +111,13 @@ export async function runUp(argv: readonly string[], globals: Globals, io: CliIo
   return serve(start, { ...values, invites: values.host !== undefined && !isJoined, tokenFile: values['token-file'] }, globals, io)
 }
 
-/** @param least how few monitors and OSDs there may be. @throws UsageError. */
+/** @param least the minimum number of monitors and of OSDs. @throws UsageError. */
 export function machineOptions(values: MachineFlags, least: 0 | 1): ClusterOptions {
-  if (values.detach && values.restart) throw new UsageError('--restart needs somebody to watch: leave out --detach')
+  if (values.detach && values.restart) throw new UsageError('--restart cannot be used with --detach')
   const options: Record<string, string> = {}
   for (const pair of values.option ?? []) {
     const at = pair.indexOf('=')
-    if (at < 1) throw new UsageError(`--option takes NAME=VALUE, not '${pair}'`)
+    if (at < 1) throw new UsageError(`invalid value '${pair}' for --option: expected NAME=VALUE`)
     options[pair.slice(0, at)] = pair.slice(at + 1)
   }
   const number = (name: 'mons' | 'osds' | 'mds' | 'rgw' | 'port-base' | 's3-port', min: number, max: number): number | undefined =>
@@ -159,7 +136,7 @@ export function machineOptions(values: MachineFlags, least: 0 | 1): ClusterOptio
   }
 }
 
-/** @throws UsageError in place of what the check throws. */
+/** Runs a check and rethrows its error as a UsageError. */
 export async function asUsage(check: () => unknown): Promise<void> {
   try {
     await check()
@@ -167,17 +144,17 @@ export async function asUsage(check: () => unknown): Promise<void> {
     throw new UsageError((error as Error).message)
   }
 }
-/** Values that are wrong whatever the machine and its files are. @throws UsageError. */
+/** Rejects values that are invalid regardless of the machine and its files. @throws UsageError. */
 export const checkUsage = (given: ClusterOptions): Promise<void> => asUsage(() => checkWords(given))
 
 type StartFunction = (more: Pick<ClusterOptions, 'onProgress' | 'onWarning' | 'signal'> & { readonly dir: string }) => Promise<Cluster>
 interface ServeOptions extends Pick<MachineFlags, 'detach' | 'restart'> {
-  /** With the line by which another machine joins. */
+  /** Whether to print the command that joins another machine. */
   readonly invites?: boolean
   readonly tokenFile?: string | undefined
 }
 
-/** Starts the daemons, says how they are reached, and stays with them unless it is to detach. */
+/** Starts the daemons and prints their endpoints. Without --detach, it then supervises them until it is interrupted. */
 export async function serve(start: StartFunction, values: ServeOptions, globals: Globals, io: CliIo): Promise<number> {
   const dir = resolve(globals.dir)
   if (values.tokenFile !== undefined) assertMayHoldToken(values.tokenFile)
@@ -194,18 +171,18 @@ export async function serve(start: StartFunction, values: ServeOptions, globals:
     await cluster.disconnect()
     return 0
   }
-  io.err(`running; Ctrl-C stops ${isAmongOthers(dir, cluster.layout) ? "this machine's daemons" : 'the cluster'}`)
+  io.err(`running; press Ctrl-C to stop ${isAmongOthers(dir, cluster.layout) ? "this machine's daemons" : 'the cluster'}`)
   await runUntilSignal(cluster, io, values.restart === true)
   return 0
 }
 
-/** Faults on purpose last from one `up` to the next, and may hold that up for a minute. */
+/** Reports injected faults. They persist across restarts and can delay `up` by a minute. */
 function reportFaults(dir: string, io: CliIo): void {
   const runner = processRunner(dir, () => readLayout(dir))
   for (const line of faultAdvice(dir, runner)) io.err(`note: ${line}`)
 }
 
-/** A new cluster has what is usual; one that there is has what it has, but for what is given. */
+/** Applies the defaults to a new cluster. An existing cluster keeps its saved settings unless a flag overrides them. */
 function withDefaults(dir: string, given: ClusterOptions): ClusterOptions {
   if (hasCluster(dir)) return { ...given, mds: given.mds ?? (isBeforeMds(dir) ? 1 : undefined) }
   return { ...given, mds: given.mds ?? 1, portBase: given.portBase ?? 6789, s3Port: given.s3Port ?? 9000 }
@@ -215,9 +192,9 @@ function tlsChoice(values: MachineFlags, ca: string | undefined): ClusterOptions
   const { 'tls-cert': cert, 'tls-key': key } = values
   const isTls = toggleFlag(values, 'tls')
   if (cert === undefined && key === undefined && ca === undefined) return isTls
-  if (isTls === false) throw new UsageError('--no-tls takes no certificate')
+  if (isTls === false) throw new UsageError('--no-tls cannot be used with --tls-cert, --tls-key or --tls-ca')
   if (cert === undefined || key === undefined || ca === undefined)
-    throw new UsageError('--tls-cert, --tls-key and --tls-ca are given together')
+    throw new UsageError('--tls-cert, --tls-key and --tls-ca must be used together')
   return { cert, key, ca }
 }
 
@@ -234,13 +211,13 @@ interface S3Flags {
   's3-user'?: string[]
   bucket?: string[]
 }
-/** `a,b` and repeated flags alike; '' for none. */
+/** Flattens comma-separated values and repeated flags. An empty string yields an empty list. */
 const listOf = (values: readonly string[] | undefined): string[] | undefined =>
   values?.flatMap((value) => value.split(',')).filter((value) => value !== '')
 
-/** Of a flag and its --no- form; undefined: neither is given. @throws UsageError. */
+/** Returns true for --FLAG, false for --no-FLAG and undefined for neither. @throws UsageError if both are given. */
 export function toggleFlag<F extends string>(values: NoInfer<{ [K in F | `no-${F}`]?: string | boolean }>, flag: F): boolean | undefined {
-  if (values[flag] && values[`no-${flag}`]) throw new UsageError(`--${flag} or --no-${flag}, not both`)
+  if (values[flag] && values[`no-${flag}`]) throw new UsageError(`--${flag} cannot be used with --no-${flag}`)
   return values[flag] === undefined && !values[`no-${flag}`] ? undefined : Boolean(values[flag])
 }
 
@@ -249,8 +226,8 @@ export function s3Options(values: S3Flags): Partial<ClusterOptions> {
   const { 's3-tls-cert': cert, 's3-tls-key': key, 's3-tls-ca': ca, 's3-anonymous': open = '' } = values
   const isTls = toggleFlag(values, 's3-tls')
   const hasFiles = cert !== undefined || key !== undefined || ca !== undefined
-  if (hasFiles && (cert === undefined || key === undefined)) throw new UsageError('--s3-tls-cert and --s3-tls-key are given together')
-  if (hasFiles && isTls === false) throw new UsageError('--no-s3-tls takes no certificate')
+  if (hasFiles && (cert === undefined || key === undefined)) throw new UsageError('--s3-tls-cert and --s3-tls-key must be used together')
+  if (hasFiles && isTls === false) throw new UsageError('--no-s3-tls cannot be used with --s3-tls-cert, --s3-tls-key or --s3-tls-ca')
   return {
     s3Region: values['s3-region'],
     s3Domains: listOf(values['s3-domain']),
@@ -259,7 +236,8 @@ export function s3Options(values: S3Flags): Partial<ClusterOptions> {
     buckets: listOf(values.bucket),
     users: values['s3-user']?.map((text) => {
       const [uid = '', accessKey, ...secret] = text.split(',')
-      if (accessKey !== undefined && secret.length === 0) throw new UsageError(`--s3-user takes UID or UID,ACCESS,SECRET, not '${text}'`)
+      if (accessKey !== undefined && secret.length === 0)
+        throw new UsageError(`invalid value '${text}' for --s3-user: expected UID or UID,ACCESS,SECRET`)
       return { uid, accessKey, secretKey: accessKey === undefined ? undefined : secret.join(',') }
     }),
   }
@@ -279,7 +257,10 @@ export function progressLine(io: CliIo): { show(text: string): void; clear(): vo
   }
 }
 
-/** With these on three machines, any one of them may fail. The line has no npx, which would fetch a package of that name and hand it the token. */
+/**
+ * With these daemons on three machines, any one machine may fail. The suggested command omits npx, which could fetch an unrelated package
+ * of that name and pass the token to it.
+ */
 const SUGGESTED_JOIN_FLAGS = '--mons 1 --osds 3 --mds 1 --rgw 1'
 
 function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals: Globals, io: CliIo): void {
@@ -323,10 +304,12 @@ function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals
     ...(layout.machine ? [`  machine     ${layout.machine.name} at ${layout.machine.host}`] : []),
     `  monitors    ${layout.monHosts.join(' ')}`,
     ...(layout.mons.length > 0
-      ? [`  gRPC        ${layout.mons.map(({ host, grpcPort: port }) => hostPort({ host, port })).join(' ')}`]
+      ? [
+          `  gRPC API    ${layout.mons.map(({ host, grpcPort: port }) => hostPort({ host, port })).join(' ')} (optional; for programs that administer the cluster)`,
+        ]
       : []),
     ...(isAdmin ? [`  keyring     ${cluster.dir}/keyring`] : []),
-    ...(layout.tls ? [`  TLS         ${cluster.dir}/tls/ca.pem`] : []),
+    ...(layout.tls ? [`  TLS CA      ${cluster.dir}/tls/ca.pem`] : []),
   ]
   if (serves('rgw')) {
     const { endpoint, accessKeyId, secretAccessKey, region, caFile } = cluster.s3
@@ -334,7 +317,7 @@ function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals
     const [bucket = 'hello'] = buckets
     const variables = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_DEFAULT_REGION: region }
     lines.push(
-      `  S3          ${endpoint}${anonymous ? ` (requests without a signature may do everything${anonymous === true ? '' : ` with the objects of ${anonymous}`})` : ''}`,
+      `  S3          ${endpoint}${anonymous ? ` (unsigned requests have full access${anonymous === true ? '' : ` to the objects in ${anonymous}`})` : ''}`,
       ...(caFile ? [`  S3 CA       ${caFile}`] : []),
       `  access key  ${accessKeyId}`,
       `  secret key  ${secretAccessKey}`,
@@ -359,6 +342,8 @@ function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals
       `  npx sepiola${where} fs serve --sftp`,
     )
   }
+  // Suggest a failure only if another OSD remains to serve the data.
+  const victim = daemonsOf(layout).filter(({ kind }) => kind === 'osd')[1]?.name
   lines.push(
     `  npx sepiola${where} osd pool create rbd 8 && npx sepiola${where} rbd create disk --size 1G && npx sepiola${where} rbd serve rbd/disk`,
     `  npx sepiola${where} status`,
@@ -366,13 +351,12 @@ function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals
       ? [cephTakesPath(ceph.conf) ? `  ceph -c ${commandWord(ceph.conf)} -s` : `  (cd ${commandWord(cluster.dir)} && ceph -c ceph.conf -s)`]
       : []),
     `  npx sepiola${where} osd tree`,
-    `  npx sepiola${where} cluster kill osd.1`,
-    `  npx sepiola${where} cluster start osd.1`,
+    ...(victim ? ['kill', 'start'].map((verb) => `  npx sepiola${where} cluster ${verb} ${victim}`) : []),
     `  npx sepiola${where} down`,
     '',
     ...(invitation
       ? [
-          `On each further machine that has Sepiola, until ${invitation.expires}:`,
+          `To add a machine, install Sepiola on it and run this command there (the token expires at ${invitation.expires}):`,
           `  sepiola join --token ${invitation.token} ${SUGGESTED_JOIN_FLAGS}`,
           '',
         ]
@@ -381,13 +365,16 @@ function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals
   io.out(lines.join('\n'))
 }
 
-/** Foreground: waits for Ctrl-C, SIGTERM or the end of the terminal; tells of daemons that end, and starts them again only if asked to. */
+/**
+ * Runs in the foreground until Ctrl-C, SIGTERM or the loss of the terminal. Reports daemons that exit, and restarts them if `restart` is
+ * set.
+ */
 async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Promise<void> {
   const allStopped = await cluster.watch(io.signal, async ({ name, state, ended }) => {
     if (state !== 'dead') return io.err(`${name} is ${state}`)
     const what = `${name} ${ended ?? 'has died'}`
-    io.err(restart ? `${what}; starting it again` : `${what}; 'sepiola cluster start ${name}' brings it back`)
-    cluster.log(what).catch(() => {}) // without a quorum there is no log
+    io.err(restart ? `${what}; restarting it` : `${what}; restart it with 'sepiola cluster start ${name}'`)
+    cluster.log(what).catch(() => {}) // the cluster log is unavailable without a quorum
     if (restart) await cluster.start(name).catch((error: Error) => io.err(error.message))
   })
   if (allStopped) {
@@ -395,7 +382,7 @@ async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Pr
     return io.err(
       isThere
         ? 'all daemons have been stopped'
-        : `${cluster.dir} was moved or removed while the cluster ran: its daemons end by themselves`,
+        : `${cluster.dir} was moved or removed while the cluster was running; its daemons will exit automatically`,
     )
   }
   io.err('stopping')
@@ -414,7 +401,7 @@ export async function runDown(argv: readonly string[], globals: Globals, io: Cli
     layout,
     processRunner(dir, () => layout),
   )
-  io.err(alive.length > 0 ? `stopped ${alive.map((d) => d.name).join(', ')}` : 'nothing was running')
+  io.err(alive.length > 0 ? `stopped ${alive.map((d) => d.name).join(', ')}` : 'no daemons were running')
   reportFaults(dir, io)
   return 0
 }

@@ -1,4 +1,4 @@
-// `sepiola rados bench`: the load of `rados bench`, and its summary lines.
+// `sepiola rados bench`: generates the same load and prints the same summary as `rados bench`.
 import { releaseBuffer } from '../../base/mod.ts'
 import type { Clock, Env } from '../../env/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/mod.ts'
@@ -10,17 +10,17 @@ export interface BenchOptions {
   readonly mode: 'write' | 'seq' | 'rand'
   readonly blockBytes: number
   readonly inFlight: number
-  /** Of writes; 0: as many as the time allows. */
+  /** The maximum number of objects to write. 0 means no limit. */
   readonly maxObjects: number
   readonly cleanup: boolean
 }
 
 const META_OBJECT = 'benchmark_last_metadata'
 const DATA_PREFIX = 'benchmark_data_'
-/** Each run of writes makes objects of its own, as Ceph's does: to replace objects is other work. Earlier releases gave their runs no name. */
+/** Each write run creates new objects, as in Ceph, because overwriting is a different workload. Runs from earlier releases have no name. */
 const objectName = (run: string | undefined, index: number): string => `${DATA_PREFIX}${run === undefined ? '' : `${run}_`}object${index}`
 
-/** In META_OBJECT: the run that reads are of. */
+/** The content of META_OBJECT: the write run that read benchmarks use. */
 interface LastRun {
   readonly run?: string
   readonly objectBytes: number
@@ -33,7 +33,7 @@ interface Sample {
   elapsedMs: number
 }
 
-/** Keeps `inFlight` operations going until the time is over or `next` says that there is no more. */
+/** Keeps `inFlight` operations running until the time is up or `next` returns undefined. */
 async function load(clock: Clock, options: BenchOptions, signal: AbortSignal, next: () => Promise<unknown> | undefined): Promise<Sample> {
   const sample: Sample = { latencies: [], perSecond: [], elapsedMs: 0 }
   const started = clock.monotonic()
@@ -128,7 +128,7 @@ export async function runBench(
   try {
     meta = JSON.parse(new TextDecoder().decode(await io.read(META_OBJECT))) as LastRun
   } catch (cause) {
-    throw new RadosError('ENOENT', "there is nothing to read: run 'bench SECONDS write --no-cleanup' first", { cause })
+    throw new RadosError('ENOENT', "no benchmark objects to read; run 'bench SECONDS write --no-cleanup' first", { cause })
   }
   let index = 0
   let state = 0x2545f491
@@ -147,7 +147,7 @@ export async function runBench(
   return 0
 }
 
-/** Removes what bench wrote. @returns how many objects. */
+/** Removes the objects that bench wrote. @returns the number of objects removed. */
 export async function benchCleanup(io: IoCtx, prefix = DATA_PREFIX): Promise<number> {
   let removed = 0
   const inFlight = new Set<Promise<void>>()

@@ -1,4 +1,4 @@
-// `rados listwatchers|watch|notify|lock ...`: notifies and advisory locks, by which clients work together on an object.
+// `rados listwatchers|watch|notify|lock ...`: the commands for watch/notify and advisory locks.
 import { pb } from '../../../proto/mod.ts'
 import { nameBytes, stamp } from '../../base/mod.ts'
 import { type IoCtx, type LockOptions, RadosError } from '../../librados/mod.ts'
@@ -25,7 +25,7 @@ async function notify(io: IoCtx, oid: string, message: string, cli: CliIo): Prom
   for (const { client, addr, cookie, payload } of acks)
     cli.out(`reply ${client} ${addr} cookie ${cookie} : ${payload.length} bytes\n${payloadText(payload)}`)
   for (const { client, addr, cookie } of timeouts) cli.out(`timeout ${client} ${addr} cookie ${cookie}\n`)
-  if (timeouts.length > 0) throw new RadosError('ETIMEDOUT', `${timeouts.length} of the watchers did not answer in time`)
+  if (timeouts.length > 0) throw new RadosError('ETIMEDOUT', `${timeouts.length} of the watchers did not reply before the timeout`)
 }
 
 // --- locks ---
@@ -47,7 +47,8 @@ async function lockInfo(io: IoCtx, oid: string, name: string, cli: CliIo): Promi
 }
 async function lockGet(io: IoCtx, oid: string, name: string, flags: Flags): Promise<void> {
   const type = textFlag(flags, 'lock-type') || 'exclusive'
-  if (type !== 'exclusive' && type !== 'shared') throw new UsageError(`--lock-type is exclusive or shared, not '${type}'`)
+  if (type !== 'exclusive' && type !== 'shared')
+    throw new UsageError(`invalid value '${type}' for --lock-type: expected exclusive or shared`)
   const seconds = wholeNumber('--lock-duration', flags['lock-duration'] as string | undefined, 0, 0, 1_000_000_000)
   const options: LockOptions = {
     cookie: textFlag(flags, 'lock-cookie') ?? '',
@@ -57,17 +58,20 @@ async function lockGet(io: IoCtx, oid: string, name: string, flags: Flags): Prom
   }
   await (type === 'exclusive' ? io.lockExclusive(oid, name, options) : io.lockShared(oid, name, options))
 }
-/** LOCKER: an entity's name, or an instance's address. */
+/** `locker` is a client name or an instance address. */
 async function lockBreak(io: IoCtx, oid: string, name: string, locker: string, flags: Flags): Promise<void> {
   const { lockers } = await io.lockInfo(oid, name)
   const meant = lockers.filter(
     ({ client, addr, cookie }) =>
       (client === locker || addr === locker) && (flags['lock-cookie'] === undefined || cookie === flags['lock-cookie']),
   )
-  if (meant.length === 0) throw new RadosError('ENOENT', `${locker} does not hold lock '${name}' of ${io.poolName}/${oid}`)
+  if (meant.length === 0) throw new RadosError('ENOENT', `${locker} does not hold lock '${name}' on ${io.poolName}/${oid}`)
   if (meant.length > 1) {
     const names = meant.map(({ addr, cookie }) => `${addr} (cookie '${cookie}')`).join(', ')
-    throw new RadosError('EINVAL', `${locker} holds lock '${name}' more than once; name one by its address or --lock-cookie: ${names}`)
+    throw new RadosError(
+      'EINVAL',
+      `${locker} holds lock '${name}' more than once; select one holder by its address or with --lock-cookie: ${names}`,
+    )
   }
   for (const one of meant) await io.breakLock(oid, name, one)
 }
@@ -75,7 +79,8 @@ async function lockBreak(io: IoCtx, oid: string, name: string, locker: string, f
 async function lock(io: IoCtx, args: readonly string[], cli: CliIo, flags: Flags): Promise<void> {
   const [what = '', oid = '', name = '', locker = ''] = args
   const counts: Readonly<Record<string, number>> = { list: 2, info: 3, get: 3, break: 4 }
-  if (counts[what] !== args.length) throw new UsageError('rados lock takes list OBJ, info OBJ LOCK, get OBJ LOCK or break OBJ LOCK LOCKER')
+  if (counts[what] !== args.length)
+    throw new UsageError("rados lock expects 'list OBJ', 'info OBJ LOCK', 'get OBJ LOCK' or 'break OBJ LOCK LOCKER'")
   if (what === 'list') await lockList(io, oid, cli)
   else if (what === 'info') await lockInfo(io, oid, name, cli)
   else if (what === 'get') await lockGet(io, oid, name, flags)

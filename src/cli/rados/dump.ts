@@ -1,4 +1,4 @@
-// `rados export|import`: a pool's objects as one stream.
+// `rados export|import`: exports and imports all objects of a pool as one stream.
 import { exportObjects, importObjects } from '../../librados/mod.ts'
 import { intoFile, readAll } from '../common/streams.ts'
 import type { Verb } from './verb.ts'
@@ -24,7 +24,7 @@ export const dumpVerbs: Readonly<Record<string, Verb>> = {
       }
       const objects = await importObjects(io, readAll(path, cli), { signal: cli.signal, dryRun, noOverwrite, onObject })
       cli.err(
-        `${dryRun ? 'would import' : 'imported'} ${objects - skipped} objects${skipped === 0 ? '' : `, ${skipped} are there already`}`,
+        `${dryRun ? 'would import' : 'imported'} ${objects - skipped} objects${skipped === 0 ? '' : `, skipped ${skipped} that already exist`}`,
       )
     },
   },

@@ -1,4 +1,4 @@
-// `sepiola rados list-inconsistent-pg|-obj|-snapset`: what scrubs have found, in the shape of `rados`.
+// `sepiola rados list-inconsistent-pg|-obj|-snapset`: prints the errors that scrubs have found, in the format of `rados`.
 import type { Rados } from '../../librados/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { json } from '../common/text.ts'
@@ -19,7 +19,7 @@ interface InconsistencyReport {
 
 function one(args: readonly string[], verb: string, what: string): string {
   const [word, ...rest] = args
-  if (word === undefined || rest.length > 0) throw new UsageError(`rados ${verb} takes one ${what}`)
+  if (word === undefined || rest.length > 0) throw new UsageError(`rados ${verb} requires exactly one argument: ${what}`)
   return word
 }
 

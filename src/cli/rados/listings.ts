@@ -1,4 +1,4 @@
-// `rados ls`: the objects of a pool, of a namespace or of one PG.
+// `rados ls`: lists the objects of a pool, a namespace or a PG.
 
 import { nameBytes } from '../../base/mod.ts'
 import type { RadosIoCtx } from '../../librados/mod.ts'
@@ -7,11 +7,12 @@ import { json } from '../common/text.ts'
 import type { Args, Flags, Verb } from './verb.ts'
 
 export const PGID = /^(\d+)\.([0-9a-f]+)$/
-/** The range of a PG's objects. */
+/** Returns the listing range of a PG. */
 function rangeOf(io: RadosIoCtx, pgid: Flags[string]): { cursor?: string; end?: string } {
   if (pgid === undefined) return {}
   const found = PGID.exec(String(pgid))
-  if (!found || Number(found[1]) !== io.poolId) throw new UsageError(`'${pgid}' is no PG of pool ${io.poolName}: ${io.poolId}.SEED`)
+  if (!found || Number(found[1]) !== io.poolId)
+    throw new UsageError(`invalid PG '${pgid}': the PG IDs of pool ${io.poolName} begin with '${io.poolId}.'`)
   const { start, end } = io.listRangeOfPg(Number.parseInt(found[2] as string, 16))
   return { cursor: start, end }
 }

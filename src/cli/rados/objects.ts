@@ -1,4 +1,4 @@
-// `rados put|get|rm|stat|...`: single objects, their bytes, attributes and omaps.
+// `rados put|get|rm|stat|...`: the commands for the data, xattrs and omap of single objects.
 import { nameBytes, stamp } from '../../base/mod.ts'
 import { type IoCtx, RadosError, type RadosIoCtx } from '../../librados/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
@@ -7,7 +7,7 @@ import { type CliIo, UsageError } from '../common/io.ts'
 import { json } from '../common/text.ts'
 import { type Args, type Flags, textFlag, type Verb } from './verb.ts'
 
-/** Objects are written and read in pieces of this size, several at a time. */
+/** The chunk size for reading and writing objects. */
 const PIECE_BYTES = 4 << 20
 
 async function forEachObject(objects: Args, action: (oid: string) => Promise<unknown>): Promise<void> {
@@ -40,7 +40,7 @@ const statVerb: Verb = {
     }),
 }
 
-/** Where a copy goes: the same place unless flags say another. */
+/** Returns the destination of a copy. Its pool and namespace default to those of the source. */
 async function targetOf(io: RadosIoCtx, flags: Flags): Promise<RadosIoCtx> {
   const pool = textFlag(flags, 'target-pool')
   const namespace = textFlag(flags, 'target-nspace') ?? io.namespace
@@ -53,13 +53,14 @@ async function targetOf(io: RadosIoCtx, flags: Flags): Promise<RadosIoCtx> {
 async function copy(io: RadosIoCtx, [oid = '', to = oid]: Args, _cli: CliIo, flags: Flags): Promise<void> {
   const target = await targetOf(io, flags)
   const isSame = target.poolId === io.poolId && target.namespace === io.namespace && (target.locatorKey ?? '') === (io.locatorKey ?? '')
-  if (isSame && to === oid) throw new UsageError('rados cp needs a target other than the object itself')
+  if (isSame && to === oid) throw new UsageError('rados cp: the source and the target are the same object')
   await target.copyFrom(to, io, oid)
 }
 
 async function touch(io: IoCtx, [oid = '', stamp]: Args, cli: CliIo): Promise<void> {
   const given = stamp === undefined ? undefined : new Date(/^\d+$/.test(stamp) ? Number(stamp) * 1000 : stamp)
-  if (given && !(given.getTime() > 0)) throw new UsageError(`not a time: '${stamp}' (seconds since 1970, or as 2026-01-31T12:00:00Z)`)
+  if (given && !(given.getTime() > 0))
+    throw new UsageError(`invalid time '${stamp}': expected seconds since 1970, or a timestamp such as 2026-01-31T12:00:00Z`)
   const mtime = given ?? new Date(io.client.env.clock.now())
   await io.operate(oid, (op) => op.create(), { mtime, signal: cli.signal })
 }

@@ -1,4 +1,4 @@
-// `rados df|cppool|purge`: whole pools.
+// `rados df|cppool|purge`: the commands that act on whole pools.
 import { forEachLimit } from '../../base/mod.ts'
 import { isCode, type Rados, RadosError, type RadosIoCtx } from '../../librados/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
@@ -7,7 +7,7 @@ import type { Args, Flags, Verb } from './verb.ts'
 
 const CONCURRENCY = 16
 
-/** Of one pool, or of all; what stands below is always of the cluster. */
+/** Prints the usage of one pool or of all pools. The totals are always those of the cluster. */
 export async function df(rados: Rados, name: string | undefined, cli: CliIo): Promise<void> {
   const { pools: all, objects, totalBytes, usedBytes, availBytes } = await rados.stats()
   const pools = name === undefined ? all : all.filter((pool) => pool.name === name)
@@ -49,11 +49,11 @@ export async function df(rados: Rados, name: string | undefined, cli: CliIo): Pr
   cli.out(`total_avail      ${bytesText(availBytes)}\ntotal_space      ${bytesText(totalBytes)}\n`)
 }
 
-/** Objects of all namespaces, each copied on the server. */
+/** Copies the objects of all namespaces. The OSDs copy the data directly. */
 async function copyPool(io: RadosIoCtx, [from = '', to = '']: Args, cli: CliIo): Promise<void> {
   const source = (await io.client.openPool(from)) as RadosIoCtx
   const target = (await io.client.openPool(to)) as RadosIoCtx
-  if (source.poolId === target.poolId) throw new UsageError('rados cppool copies to another pool')
+  if (source.poolId === target.poolId) throw new UsageError('rados cppool: the source and the target are the same pool')
   let copied = 0
   const place = (at: RadosIoCtx, namespace: string, key = ''): RadosIoCtx => at.withNamespace(namespace).withLocatorKey(key)
   await forEachLimit(source.list({ allNamespaces: true, signal: cli.signal }), CONCURRENCY, async ({ oid, namespace, locatorKey }) => {
@@ -67,7 +67,7 @@ async function copyPool(io: RadosIoCtx, [from = '', to = '']: Args, cli: CliIo):
 async function purge(io: RadosIoCtx, [pool = '']: Args, cli: CliIo, flags: Flags): Promise<void> {
   if (flags['yes-i-really-really-mean-it'] !== true) {
     throw new UsageError(
-      `WARNING: this will PERMANENTLY DESTROY all objects of pool ${pool} with no way back. To confirm, repeat it with --yes-i-really-really-mean-it`,
+      `WARNING: this will PERMANENTLY DESTROY all objects in pool ${pool}. To confirm, repeat the command with --yes-i-really-really-mean-it`,
     )
   }
   const target = ((await io.client.openPool(pool)) as RadosIoCtx).withFullTry()
@@ -83,7 +83,7 @@ async function purge(io: RadosIoCtx, [pool = '']: Args, cli: CliIo, flags: Flags
   cli.out(`successfully purged pool ${pool}\n`)
 }
 
-/** Of whole pools, which they name themselves: any pool's IoCtx will do. */
+/** These commands take their pools as arguments, so they can use the IoCtx of any pool. */
 export const poolVerbs: Readonly<Record<string, Verb>> = {
   cppool: { args: [2, 2], run: copyPool },
   purge: { args: [1, 1], run: purge },

@@ -1,4 +1,4 @@
-// `sepiola rados ...`: finds the verb, opens its pool and runs it. Answers are those of `rados`.
+// `sepiola rados ...`: finds the subcommand, opens its pool and runs it. The output matches that of `rados`.
 import { parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { findCommand, unknownCommand, wrongArguments } from '../common/tool.ts'
@@ -73,16 +73,17 @@ export async function runRados(argv: readonly string[], cli: CliIo, connect: Con
   }
   const table = values.striper ? striperVerbs : verbs
   const known = Object.hasOwn(table, verb) ? table[verb] : undefined
-  if (values.striper && !known) throw new UsageError(`rados --striper does ${Object.keys(striperVerbs).join(', ')}, not ${verb}`)
+  if (values.striper && !known)
+    throw new UsageError(`rados --striper does not support '${verb}'; it supports ${Object.keys(striperVerbs).join(', ')}`)
   if (!known && !['bench', 'cleanup'].includes(verb)) throw unknownCommand(radosTool, positionals)
   if (known && (args.length < known.args[0] || args.length > known.args[1])) {
     const found = findCommand(radosTool, positionals)
     if (!found) throw unknownCommand(radosTool, positionals)
-    throw wrongArguments(radosTool, found.name, args.length < known.args[0] ? 'an argument is missing' : 'too many arguments')
+    throw wrongArguments(radosTool, found.name, args.length < known.args[0] ? 'missing argument' : 'too many arguments')
   }
   const ofPg = verb === 'ls' ? PGID.exec(values.pgid ?? '')?.[1] : undefined
   const pool = Object.hasOwn(poolVerbs, verb) ? args[0] : (values.pool ?? (ofPg && Number(ofPg)))
-  if (pool === undefined) throw new UsageError(`rados ${verb} needs -p POOL`)
+  if (pool === undefined) throw new UsageError(`rados ${verb} requires -p POOL`)
   const bench =
     verb === 'bench'
       ? {
@@ -95,9 +96,9 @@ export async function runRados(argv: readonly string[], cli: CliIo, connect: Con
         }
       : undefined
   if (bench && bench.mode !== 'write' && bench.mode !== 'seq' && bench.mode !== 'rand')
-    throw new UsageError('rados bench takes SECONDS and write, seq or rand')
+    throw new UsageError('rados bench requires a mode: bench SECONDS write|seq|rand')
   const rados = await connect()
-  if (values.snap !== undefined && values.snapid !== undefined) throw new UsageError('rados takes -s or --snapid, not both')
+  if (values.snap !== undefined && values.snapid !== undefined) throw new UsageError('-s cannot be used with --snapid')
   const opened = await rados.openPool(pool, { namespace: values.namespace ?? '' })
   const snap =
     values.snap === undefined ? wholeNumber('--snapid', values.snapid, 0, 0, Number.MAX_SAFE_INTEGER) : opened.snapLookup(values.snap)

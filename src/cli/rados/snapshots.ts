@@ -1,4 +1,4 @@
-// `rados lssnap|mksnap|rmsnap|rollback|listsnaps`: a pool's own snapshots, and what an object has of them.
+// `rados lssnap|mksnap|rmsnap|rollback|listsnaps`: the commands for pool snapshots and an object's clones.
 import { type IoCtx, RadosError, type RadosIoCtx } from '../../librados/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
@@ -44,7 +44,7 @@ function listPoolSnaps(io: RadosIoCtx, cli: CliIo): void {
   cli.out(`${snaps.length} snaps\n`)
 }
 
-/** By name, or the id of a self-managed one. */
+/** Accepts the name of a pool snapshot or the ID of a self-managed snapshot. */
 async function rollback(io: RadosIoCtx, [oid = '', snap = '']: Args, cli: CliIo): Promise<void> {
   const isPools = io.snapList().some(({ name }) => name === snap)
   if (!isPools && !/^\d+$/.test(snap)) throw new RadosError('ENOENT', `pool ${io.poolName} has no snapshot '${snap}'`)

@@ -1,4 +1,4 @@
-// `rados --striper`: objects that are striped over many.
+// `rados --striper`: the commands for large objects that are striped across many RADOS objects.
 import { stamp } from '../../base/mod.ts'
 import { striped } from '../../librados/mod.ts'
 import { wholeNumber } from '../common/globals.ts'

@@ -1,4 +1,4 @@
-// A verb of `sepiola rados`: how many arguments it takes, and what it does with the pool that -p names.
+// Verb: a subcommand of `sepiola rados`, with its argument count and its handler.
 import type { RadosIoCtx } from '../../librados/mod.ts'
 import type { CliIo } from '../common/io.ts'
 

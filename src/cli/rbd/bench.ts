@@ -1,4 +1,4 @@
-// `rbd bench`: writes or reads of one size, some at a time; a line a second, and a summary.
+// `rbd bench`: runs concurrent reads or writes of a fixed size. It prints one line per second and a summary.
 import { releaseBuffer } from '../../base/mod.ts'
 import { Image } from '../../rbd/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
@@ -21,15 +21,15 @@ export async function bench(argv: readonly string[], io: CliIo, connect: Connect
   const spec = imageSpec(values, positionals[0], 'none')
   const type = values['io-type']
   if (type !== 'write' && type !== 'read' && type !== 'readwrite' && type !== 'rw')
-    throw new UsageError('rbd bench needs --io-type read, write or readwrite')
+    throw new UsageError('rbd bench requires --io-type read, write or readwrite')
   const pattern = values['io-pattern'] ?? 'seq'
   if (pattern !== 'seq' && pattern !== 'rand' && pattern !== 'full-seq')
-    throw new UsageError(`--io-pattern takes seq, rand or full-seq, not '${pattern}'`)
+    throw new UsageError(`invalid value '${pattern}' for --io-pattern: expected seq, rand or full-seq`)
   const size = parseSize('--io-size', values['io-size'] ?? '4K', 'B')
   const threads = wholeNumber('--io-threads', values['io-threads'], 16, 1, 1024)
   const total = parseSize('--io-total', values['io-total'] ?? '1G', 'B')
   const reads = type === 'read' ? 100 : type === 'write' ? 0 : wholeNumber('--rw-mix-read', values['rw-mix-read'], 50, 0, 100)
-  if (size === 0) throw new UsageError('--io-size must be above 0')
+  if (size === 0) throw new UsageError('--io-size must be greater than 0')
   const rados = await connect()
   const image = await Image.open(await openIo(rados, spec), spec.image, { readOnly: type === 'read' })
   try {
@@ -37,7 +37,7 @@ export async function bench(argv: readonly string[], io: CliIo, connect: Connect
     if (slots === 0) throw new UsageError(`image ${spec.image} is smaller than --io-size ${size}`)
     const { clock, random } = rados.env
     const data = random.bytes(size)
-    // Each lane goes through a part of its own; full-seq is one run through all.
+    // With seq, each lane covers its own part of the image. With full-seq, all lanes share one pass over the image.
     const perLane = Math.max(1, Math.floor(slots / threads))
     let issued = 0
     const next = (lane: number, turn: number): number => {

@@ -1,4 +1,4 @@
-// Images by name: create, ls, info, rm, resize, rename, copy.
+// The `rbd` commands for images: create, ls, info, rm, resize, rename and copy.
 import { type IoCtx, isCode, type Rados, RadosError } from '../../librados/mod.ts'
 import { Image, RBD } from '../../rbd/mod.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
@@ -13,7 +13,7 @@ export async function create(argv: readonly string[], _io: CliIo, connect: Conne
     { min: 0, max: 1, usage: usages.create },
   )
   const spec = imageSpec(values, positionals[0], 'none')
-  if (values.size === undefined) throw new UsageError('rbd create needs --size')
+  if (values.size === undefined) throw new UsageError('rbd create requires --size, such as --size 10G')
   const size = parseSize('--size', values.size, 'M')
   const options = createOptions(values)
   await RBD.create(await openIo(await connect(), spec), spec.image, size, options)
@@ -64,7 +64,7 @@ export async function list(argv: readonly string[], io: CliIo, connect: Connect)
     try {
       rows.push(...(await rowsOf(rados, pool, name)))
     } catch (error) {
-      // One that only Ceph's clients open must not hide the others.
+      // An image that only Ceph's clients can open must not hide the other images.
       if (!isCode(error, 'EOPNOTSUPP')) throw error
       io.err(`rbd: error opening ${name}: ${error.message}\n`)
     }
@@ -205,7 +205,7 @@ export async function resize(argv: readonly string[], io: CliIo, connect: Connec
   const flags = { size: { type: 'string', short: 's' }, 'allow-shrink': { type: 'boolean' } } as const
   const { values, positionals } = parse(argv, flags, { min: 0, max: 1, usage: usages.resize })
   const spec = imageSpec(values, positionals[0], 'none')
-  if (values.size === undefined) throw new UsageError('rbd resize needs --size')
+  if (values.size === undefined) throw new UsageError('rbd resize requires --size, such as --size 20G')
   const size = parseSize('--size', values.size, 'M')
   await withImage(await connect(), spec, async (image) => {
     if (size < image.size && !values['allow-shrink']) {
@@ -232,7 +232,8 @@ export async function rename(argv: readonly string[], _io: CliIo, connect: Conne
   const [from, to] = positionals.length === 2 ? positionals : [values.image, positionals[0]]
   const spec = imageSpec(values, from, 'none')
   const dest = destSpec(values, to, spec)
-  if (dest.pool !== spec.pool || dest.namespace !== spec.namespace) throw new UsageError('rbd rename stays within one pool and namespace')
+  if (dest.pool !== spec.pool || dest.namespace !== spec.namespace)
+    throw new UsageError('rbd rename cannot move an image to another pool or namespace')
   await RBD.rename(await openIo(await connect(), spec), spec.image, dest.image)
   return 0
 }

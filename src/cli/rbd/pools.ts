@@ -1,4 +1,4 @@
-// `rbd pool ...` and `rbd namespace ...`: init, stats, and a pool's namespaces.
+// `rbd pool init|stats` and `rbd namespace ...`.
 import { RadosError } from '../../librados/mod.ts'
 import { Image, RBD } from '../../rbd/mod.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
@@ -6,7 +6,7 @@ import { bytesText, json, table } from '../common/text.ts'
 import { openIo, parse, poolSpec } from './spec.ts'
 import { usages } from './usage.ts'
 
-/** Notes that the pool is RBD's: without it health warns, and `osd pool ls detail` cannot tell. */
+/** Enables the rbd application on the pool. A pool without an application causes a health warning. */
 export async function poolInit(argv: readonly string[], _io: CliIo, connect: Connect): Promise<number> {
   const { values, positionals } = parse(argv, { force: { type: 'boolean' } }, { min: 0, max: 1, usage: usages['pool init'] })
   const spec = poolSpec(values, positionals[0])
@@ -16,7 +16,7 @@ export async function poolInit(argv: readonly string[], _io: CliIo, connect: Con
   const { rc, outs } = await rados.monCommand({ prefix: 'osd pool application enable', pool: spec.pool, app: 'rbd', ...sure })
   if (rc === 0) return 0
   const other = /already has an enabled application/.test(outs)
-  throw RadosError.of(rc, other ? `pool '${spec.pool}' is used by another application; --force lets RBD use it, too` : outs)
+  throw RadosError.of(rc, other ? `pool '${spec.pool}' is used by another application; use --force to enable RBD on it as well` : outs)
 }
 
 export async function poolStats(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
@@ -46,7 +46,7 @@ export async function poolStats(argv: readonly string[], io: CliIo, connect: Con
 function namespaceOf(argv: readonly string[], usage: string): { pool: string; namespace: string } {
   const { values, positionals } = parse(argv, {}, { min: 0, max: 1, usage })
   const spec = poolSpec(values, positionals[0])
-  if (spec.namespace === '') throw new UsageError(`a namespace is missing (POOL/NAMESPACE); usage: ${usage}`)
+  if (spec.namespace === '') throw new UsageError(`missing namespace: expected POOL/NAMESPACE; usage: ${usage}`)
   return spec
 }
 

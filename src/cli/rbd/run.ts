@@ -1,4 +1,4 @@
-// `sepiola rbd ...`: answers as `rbd` does. Each verb is loaded when it is needed.
+// `sepiola rbd ...`: the dispatcher of the `rbd` commands. Each handler is loaded on demand. The output matches that of `rbd`.
 import type { CliIo, Connect } from '../common/io.ts'
 import { findCommand, unknownCommand } from '../common/tool.ts'
 import { rbdTool } from './help.ts'
@@ -67,7 +67,7 @@ const handlers: Readonly<Record<Verb, () => Promise<Handler>>> = {
   serve: async () => (await import('./serve.ts')).runServe,
 }
 
-/** Flags that may stand before the command, each with a value. */
+/** Flags that may precede the command. Each takes a value. */
 const LEADING = /^(?:-p|--pool|--namespace|--image|--snap)(=|$)/
 
 export async function runRbd(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {

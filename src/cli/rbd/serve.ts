@@ -22,12 +22,12 @@ const flags = {
 type Flags = ReturnType<typeof parseFlags<typeof flags>>['values']
 
 const NBD_PORT = 10_809
-/** Images that are told of at the start, where all are served. */
+/** The maximum number of images that --all lists at start-up. */
 const SHOWN_MAX = 100
 
 interface ExportSummary {
   readonly name: string
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number
   readonly read_only: boolean
 }
@@ -35,7 +35,7 @@ interface ExportSummary {
 export async function runServe(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   const { values, positionals } = parseFlags(argv, flags, { min: 0, max: 1000, usage: serveUsage })
   if (values.all === true ? positionals.length > 0 : positionals.length === 0)
-    throw new UsageError(`rbd serve takes images or --all; usage: ${serveUsage}`)
+    throw new UsageError(`rbd serve requires either image names or --all; usage: ${serveUsage}`)
   const specs = values.all ? undefined : specsOf(positionals)
   const listen = addressesOf(values)
   const tls = await tlsOf(values, io)
@@ -74,11 +74,11 @@ function specsOf(positionals: readonly string[]) {
   })
   const names = specs.map(imageSpecName)
   const twice = names.find((name, i) => names.indexOf(name) !== i)
-  if (twice !== undefined) throw new UsageError(`${twice} is named twice`)
+  if (twice !== undefined) throw new UsageError(`image ${twice} is specified more than once`)
   return specs
 }
 
-/** A socket alone unless a port or host is asked for too. */
+/** With --socket, listens on TCP only if a port or host is given too. */
 function addressesOf({ socket, host, port }: Flags): NbdAddress[] {
   const tcp = socket === undefined || host !== undefined || port !== undefined
   return [
@@ -89,12 +89,12 @@ function addressesOf({ socket, host, port }: Flags): NbdAddress[] {
 
 async function tlsOf(values: Flags, io: CliIo): Promise<NbdTls | undefined> {
   const { 'tls-cert': cert, 'tls-key': key, 'tls-ca': ca, 'tls-psk': psk, tls: mode = 'require' } = values
-  if (mode !== 'require' && mode !== 'allow') throw new UsageError(`--tls takes require or allow, not '${mode}'`)
-  if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key go together')
-  if (psk !== undefined && cert !== undefined) throw new UsageError('--tls-psk and --tls-cert exclude one another')
-  if (cert === undefined && ca !== undefined) throw new UsageError('--tls-ca needs --tls-cert and --tls-key')
+  if (mode !== 'require' && mode !== 'allow') throw new UsageError(`invalid value '${mode}' for --tls: expected require or allow`)
+  if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key must be used together')
+  if (psk !== undefined && cert !== undefined) throw new UsageError('--tls-psk cannot be used with --tls-cert')
+  if (cert === undefined && ca !== undefined) throw new UsageError('--tls-ca requires --tls-cert and --tls-key')
   if (psk === undefined && (cert === undefined || key === undefined)) {
-    if (values.tls !== undefined) throw new UsageError('--tls needs --tls-cert and --tls-key, or --tls-psk')
+    if (values.tls !== undefined) throw new UsageError('--tls requires --tls-cert and --tls-key, or --tls-psk')
     return undefined
   }
   const read = (path: string): Promise<Uint8Array> =>
@@ -107,7 +107,9 @@ async function tlsOf(values: Flags, io: CliIo): Promise<NbdTls | undefined> {
   return { mode, certificate: { cert: await readPem(cert as string), key: await readPem(key as string), ...clientCa } }
 }
 
-/** Images that are named are all opened once, and must open. Of all that there are the first are looked at; one that does not open keeps no other away. */
+/**
+ * Opens each image once. A named image must open. With --all, only the first SHOWN_MAX images are opened and a failure is only reported.
+ */
 async function probeExports(exports: ImageExports, all: boolean, io: CliIo): Promise<{ shown: ExportSummary[]; more: number }> {
   const names = (await exports.list()).map(({ name }) => name)
   const shown: ExportSummary[] = []
@@ -150,7 +152,9 @@ function print(shown: readonly ExportSummary[], more: number, addresses: readonl
   const [first] = shown
   const uri = first && (uris(first.name)[0] as string)
   const lines = [
-    values.all ? `serving all images over NBD: ${shown.length + more} now, later ones as they come` : `serving ${shown.length} over NBD`,
+    values.all
+      ? `serving all images over NBD (currently ${shown.length + more}); new images are served automatically`
+      : `serving ${shown.length} image${shown.length === 1 ? '' : 's'} over NBD`,
     '',
     ...shown.flatMap((one) => uris(one.name).map((at) => `  ${at}    ${size(one.size)}${one.read_only ? ', read-only' : ''}`)),
     ...(more > 0 ? [`  and ${more} more`] : []),
@@ -166,7 +170,7 @@ function print(shown: readonly ExportSummary[], more: number, addresses: readonl
     else lines.push(`  qemu-img convert ${quoted} copy.img`)
   }
   io.out(`${lines.join('\n')}\n`)
-  io.err('running; Ctrl-C stops')
+  io.err('running; press Ctrl-C to stop')
 }
 
 const loggerOf = (io: CliIo): Logger => {

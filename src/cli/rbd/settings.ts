@@ -1,4 +1,4 @@
-// Settings of an image and its users: image-meta, feature, lock, status, object-map.
+// The `rbd` commands for an image's settings and clients: image-meta, feature, lock, status, watch and object-map.
 import { commandWord } from '../../env/node/mod.ts'
 import { type IoCtx, isCode, RadosError } from '../../librados/mod.ts'
 import { Image } from '../../rbd/mod.ts'
@@ -10,7 +10,7 @@ import { featureList, imageSpec, openIo, parse, specText } from './spec.ts'
 import { usages } from './usage.ts'
 
 type Values = Parameters<typeof imageSpec>[0]
-/** The image is the first word unless --image names it. */
+/** The first argument is the image unless --image is given. */
 function imageAndWords(values: Values, positionals: readonly string[], words: number, usage: string) {
   const own = values.image !== undefined && positionals.length === words
   if (!own && positionals.length !== words + 1) throw new UsageError(`wrong number of arguments; usage: ${usage}`)
@@ -38,7 +38,8 @@ export async function metaGet(argv: readonly string[], io: CliIo, connect: Conne
   const image = await Image.open(await openIo(await connect(), spec), spec.image, { readOnly: true })
   const value = image.metadata.get(words[0] as string)
   await image.close()
-  if (value === undefined) throw new RadosError('ENOENT', `failed to get metadata ${words[0]} of image ${spec.image}: there is none`)
+  if (value === undefined)
+    throw new RadosError('ENOENT', `failed to get metadata ${words[0]} of image ${spec.image}: the key does not exist`)
   io.out(`${value}\n`)
   return 0
 }
@@ -62,7 +63,7 @@ const feature =
     const { values, positionals } = parse(argv, {}, { min: 1, max: 12, usage })
     const spec = imageSpec(values, values.image === undefined ? positionals[0] : undefined, 'none')
     const features = featureList(values.image === undefined ? positionals.slice(1) : positionals)
-    if (features.length === 0) throw new UsageError(`a feature is missing; usage: ${usage}`)
+    if (features.length === 0) throw new UsageError(`missing feature name; usage: ${usage}`)
     await withImage(await connect(), spec, (image) =>
       verb === 'disable'
         ? image.disableFeatures(features)
@@ -103,7 +104,7 @@ export async function lockList(argv: readonly string[], io: CliIo, connect: Conn
   }
   return 0
 }
-/** The object that an image's users lock and watch. */
+/** Returns the name of the header object, which the image's clients lock and watch. */
 async function headerOf(pool: IoCtx, name: string): Promise<string> {
   const image = await Image.open(pool, name, { readOnly: true })
   const { oid } = image.session
@@ -111,7 +112,7 @@ async function headerOf(pool: IoCtx, name: string): Promise<string> {
   return oid
 }
 
-/** Whoever wants to write finds the image locked by hand, and is refused. */
+/** Takes an advisory lock. Other clients cannot write to the image until the lock is removed. */
 export async function lockAdd(argv: readonly string[], _io: CliIo, connect: Connect): Promise<number> {
   const { values, positionals } = parse(argv, { shared: { type: 'string' } }, { min: 1, max: 2, usage: usages['lock add'] })
   const { spec, words } = imageAndWords(values, positionals, 1, usages['lock add'])
@@ -125,7 +126,7 @@ export async function lockAdd(argv: readonly string[], _io: CliIo, connect: Conn
     if (!isCode(error, 'EBUSY') && !isCode(error, 'EEXIST')) throw error
     throw new RadosError(
       'EBUSY',
-      `image ${spec.image} is locked already: 'sepiola rbd lock ls ${commandWord(specText(spec))}' shows by whom`,
+      `image ${spec.image} is already locked; 'sepiola rbd lock ls ${commandWord(specText(spec))}' shows the lock holder`,
       {
         cause: error,
       },
@@ -134,7 +135,7 @@ export async function lockAdd(argv: readonly string[], _io: CliIo, connect: Conn
   return 0
 }
 
-/** The owner is shut out before its lock is broken: it may still be writing. */
+/** Blocklists the owner before breaking its lock, because the owner may still be writing. */
 export async function lockRemove(argv: readonly string[], _io: CliIo, connect: Connect): Promise<number> {
   const { values, positionals } = parse(argv, {}, { min: 2, max: 3, usage: usages['lock rm'] })
   const { spec, words } = imageAndWords(values, positionals, 2, usages['lock rm'])
@@ -144,7 +145,7 @@ export async function lockRemove(argv: readonly string[], _io: CliIo, connect: C
   try {
     const { lockers } = await pool.lockInfo(image.session.oid, 'rbd_lock')
     const owner = lockers.find(({ client, cookie }) => cookie === words[0] && client === words[1])
-    if (!owner) throw new RadosError('ENOENT', `no lock '${words[0]}' of ${words[1]} on image ${spec.image}`)
+    if (!owner) throw new RadosError('ENOENT', `${words[1]} does not hold lock '${words[0]}' on image ${spec.image}`)
     await rados.blocklistAdd(owner.addr)
     await pool.breakLock(image.session.oid, 'rbd_lock', owner)
   } finally {
@@ -165,7 +166,7 @@ export async function status(argv: readonly string[], io: CliIo, connect: Connec
   return 0
 }
 
-/** Until Ctrl-C, or the watch is lost. */
+/** Runs until Ctrl-C is pressed or the watch is lost. */
 export async function watch(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   const { values, positionals } = parse(argv, {}, { min: 0, max: 1, usage: usages.watch })
   const spec = imageSpec(values, positionals[0], 'none')
@@ -196,7 +197,7 @@ export async function mapCheck(argv: readonly string[], io: CliIo, connect: Conn
   if (wrong > 0)
     throw new RadosError(
       'EIO',
-      `the object map left out ${wrong} objects and is invalid now: 'sepiola rbd object-map rebuild' makes it anew`,
+      `the object map is missing ${wrong} objects and has been marked invalid; repair it with 'sepiola rbd object-map rebuild'`,
     )
   return 0
 }

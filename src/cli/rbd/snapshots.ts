@@ -1,4 +1,4 @@
-// Snapshots and clones: snap ..., clone, flatten, children.
+// The `rbd` commands for snapshots and clones: snap ..., clone, flatten and children.
 import { RadosError } from '../../librados/mod.ts'
 import { Image, RBD } from '../../rbd/mod.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
@@ -9,7 +9,7 @@ import { usages } from './usage.ts'
 
 type Handler = (argv: readonly string[], io: CliIo, connect: Connect) => Promise<number>
 
-/** A command about one snapshot. */
+/** Builds the handler of a command that acts on one snapshot. */
 const onSnapshot =
   (
     usage: string,
@@ -90,7 +90,7 @@ export async function snapPurge(argv: readonly string[], io: CliIo, connect: Con
       if (open.length < snaps.length) {
         throw new RadosError(
           'EBUSY',
-          `protected snapshots stay: ${snaps.flatMap((snap) => (snap.protected ? [snap.name] : [])).join(', ')}`,
+          `cannot remove protected snapshots: ${snaps.flatMap((snap) => (snap.protected ? [snap.name] : [])).join(', ')}; use 'sepiola rbd snap unprotect' first`,
         )
       }
     }),
@@ -106,10 +106,10 @@ export async function snapRename(argv: readonly string[], _io: CliIo, connect: C
   )
   const spec = imageSpec(values, positionals[0], 'must')
   const text = positionals[1] ?? values['dest-snap']
-  if (text === undefined) throw new UsageError("the snapshot's new name is missing")
+  if (text === undefined) throw new UsageError('missing new snapshot name')
   const dest = text.includes('@') ? parseSpec(text, spec) : { ...spec, snap: text }
   if (dest.snap === undefined || dest.image !== spec.image || dest.pool !== spec.pool)
-    throw new UsageError('a snapshot is renamed within its image')
+    throw new UsageError('rbd snap rename cannot move a snapshot to another image')
   const to = dest.snap
   await withImage(await connect(), spec, (image) => image.renameSnapshot(spec.snap as string, to))
   return 0
@@ -122,7 +122,8 @@ export async function clone(argv: readonly string[], _io: CliIo, connect: Connec
   const dest = destSpec(values, positionals[1], { pool: undefined, namespace: undefined })
   const format = values['rbd-default-clone-format'] ?? 'auto'
   const cloneFormat = ([1, 2] as const).find((known) => String(known) === format)
-  if (!cloneFormat && format !== 'auto') throw new UsageError(`--rbd-default-clone-format takes 1, 2 or auto, not '${format}'`)
+  if (!cloneFormat && format !== 'auto')
+    throw new UsageError(`invalid value '${format}' for --rbd-default-clone-format: expected 1, 2 or auto`)
   const options = { ...createOptions(values), cloneFormat }
   const rados = await connect()
   await RBD.clone(await openIo(rados, spec), spec.image, spec.snap as string, await openIo(rados, dest), dest.image, options)

@@ -1,4 +1,4 @@
-// Image and snapshot specs, sizes and the flags that most commands take.
+// Parsing of image specs, snapshot specs, sizes and the common `rbd` flags.
 import { commandWord } from '../../env/node/mod.ts'
 import { type IoCtx, isCode, type Rados, RadosError } from '../../librados/mod.ts'
 import { type FeatureName, parseFeature } from '../../rbd/mod.ts'
@@ -38,13 +38,13 @@ export const createFlags = {
 export const parse = <S extends FlagSpec>(argv: readonly string[], flags: S, positionals: { min: number; max: number; usage: string }) =>
   parseFlags(argv, { ...commonFlags, ...flags }, positionals)
 
-/** [POOL/[NAMESPACE/]]IMAGE[@SNAP]. @throws UsageError. */
+/** Parses [POOL/[NAMESPACE/]]IMAGE[@SNAP]. @throws UsageError. */
 export function parseSpec(
   text: string,
   fallback: { pool?: string | undefined; namespace?: string | undefined; snap?: string | undefined } = {},
 ): Spec {
   const found = /^(?:([^/@]+)\/(?:([^/@]+)\/)?)?([^/@]+)(?:@([^/@]+))?$/.exec(text)
-  if (!found) throw new UsageError(`not an image spec: '${text}' ([POOL/[NAMESPACE/]]IMAGE[@SNAP])`)
+  if (!found) throw new UsageError(`invalid image spec '${text}': expected [POOL/[NAMESPACE/]]IMAGE[@SNAP]`)
   return {
     pool: found[1] ?? fallback.pool ?? DEFAULT_POOL,
     namespace: found[2] ?? fallback.namespace ?? '',
@@ -59,13 +59,13 @@ interface SpecValues {
   image?: string | undefined
   snap?: string | undefined
 }
-/** The image that a command is about: a positional, or --image with --pool and --snap. @throws UsageError. */
+/** Returns the image given by the positional argument, or by --image with --pool and --snap. @throws UsageError. */
 export function imageSpec(values: SpecValues, positional: string | undefined, snap: 'none' | 'maybe' | 'must'): Spec {
   const text = positional ?? values.image
-  if (text === undefined) throw new UsageError('an image is missing')
+  if (text === undefined) throw new UsageError('missing image name')
   const spec = parseSpec(text, values)
-  if (snap === 'none' && spec.snap !== undefined) throw new UsageError(`a snapshot is not taken here: '${text}'`)
-  if (snap === 'must' && spec.snap === undefined) throw new UsageError(`a snapshot is missing: '${text}' (IMAGE@SNAP)`)
+  if (snap === 'none' && spec.snap !== undefined) throw new UsageError(`this command does not accept a snapshot: '${text}'`)
+  if (snap === 'must' && spec.snap === undefined) throw new UsageError(`missing snapshot name in '${text}': expected IMAGE@SNAP`)
   return spec
 }
 interface DestValues {
@@ -73,19 +73,19 @@ interface DestValues {
   'dest-namespace'?: string | undefined
   dest?: string | undefined
 }
-/** Its pool is the source's unless it is told. */
+/** Returns the destination image. Its pool and namespace default to `fallback`. */
 export function destSpec(
   values: DestValues,
   positional: string | undefined,
   fallback: { pool?: string | undefined; namespace?: string | undefined },
 ): Spec {
   const text = positional ?? values.dest
-  if (text === undefined) throw new UsageError('a destination image is missing')
+  if (text === undefined) throw new UsageError('missing destination image name')
   return parseSpec(text, { pool: values['dest-pool'] ?? fallback.pool, namespace: values['dest-namespace'] ?? fallback.namespace })
 }
-/** POOL[/NAMESPACE]. */
+/** Parses POOL[/NAMESPACE]. */
 export function poolSpec(values: SpecValues, positional: string | undefined): { pool: string; namespace: string } {
-  // Beside --namespace, --pool is the name of a pool as it is, which may have a slash.
+  // Together with --namespace, --pool is taken literally and may contain a slash.
   if (positional === undefined && values.pool !== undefined && values.namespace !== undefined)
     return { pool: values.pool, namespace: values.namespace }
   const [pool = DEFAULT_POOL, namespace = values.namespace ?? ''] = (positional ?? values.pool ?? DEFAULT_POOL).split('/')
@@ -97,7 +97,7 @@ export const openIo = async (rados: Rados, { pool, namespace }: { pool: string; 
     return await rados.openPool(pool, { namespace })
   } catch (error) {
     if (!isCode(error, 'ENOENT')) throw error
-    throw new RadosError('ENOENT', `pool '${pool}' does not exist: make it with 'sepiola osd pool create ${commandWord(pool)}'`, {
+    throw new RadosError('ENOENT', `pool '${pool}' does not exist; create it with 'sepiola osd pool create ${commandWord(pool)}'`, {
       cause: error,
     })
   }
@@ -106,11 +106,11 @@ export const specText = ({ pool, namespace, image, snap }: Spec): string =>
   `${pool}/${namespace ? `${namespace}/` : ''}${image}${snap === undefined ? '' : `@${snap}`}`
 
 const FACTORS: Readonly<Record<string, number>> = { B: 1, K: 2 ** 10, M: 2 ** 20, G: 2 ** 30, T: 2 ** 40, P: 2 ** 50 }
-/** 10G, 4096B, 512 (in `unit`). @throws UsageError. */
+/** Parses a size such as 10G or 4096B. A bare number is in `unit`. @throws UsageError. */
 export function parseSize(flag: string, text: string, unit: 'B' | 'M'): number {
   const found = /^(\d+(?:\.\d+)?)\s*([BKMGTP])?(?:i?B)?$/i.exec(text)
   const bytes = found ? Number(found[1]) * (FACTORS[(found[2] ?? unit).toUpperCase()] as number) : Number.NaN
-  if (!Number.isSafeInteger(bytes)) throw new UsageError(`${flag} takes a size such as 512M, 10G or 4096B, not '${text}'`)
+  if (!Number.isSafeInteger(bytes)) throw new UsageError(`invalid value '${text}' for ${flag}: expected a size such as 512M, 10G or 4096B`)
   return bytes
 }
 
@@ -127,12 +127,13 @@ interface CreateValues {
 export function createOptions(values: CreateValues) {
   const number = (flag: 'order' | 'stripe-count'): number | undefined => {
     const text = values[flag]
-    if (text !== undefined && !/^\d+$/.test(text)) throw new UsageError(`--${flag} takes a number, not '${text}'`)
+    if (text !== undefined && !/^\d+$/.test(text)) throw new UsageError(`invalid value '${text}' for --${flag}: expected an integer`)
     return text === undefined ? undefined : Number(text)
   }
-  if (values['image-format'] !== undefined && values['image-format'] !== '2') throw new UsageError('only images of format 2 are made')
+  if (values['image-format'] !== undefined && values['image-format'] !== '2')
+    throw new UsageError('--image-format must be 2; other formats are not supported')
   const objectSize = values['object-size'] === undefined ? undefined : parseSize('--object-size', values['object-size'], 'B')
-  if (objectSize !== undefined && !Number.isInteger(Math.log2(objectSize))) throw new UsageError('--object-size takes a power of two')
+  if (objectSize !== undefined && !Number.isInteger(Math.log2(objectSize))) throw new UsageError('--object-size must be a power of two')
   const shared: readonly FeatureName[] = ['layering']
   return {
     order: objectSize === undefined ? number('order') : Math.log2(objectSize),

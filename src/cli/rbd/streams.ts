@@ -1,4 +1,4 @@
-// Streams of images: export, import, export-diff, import-diff, merge-diff; and the summaries diff and du.
+// The `rbd` commands that stream or summarise image data: export, import, export-diff, import-diff, merge-diff, diff and du.
 import { stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { RadosError } from '../../librados/mod.ts'
@@ -14,7 +14,7 @@ const formatFlags = { 'export-format': { type: 'string' }, path: { type: 'string
 function exportFormat(text: string | undefined): 1 | 2 {
   if (text === undefined || text === '1') return 1
   if (text === '2') return 2
-  throw new UsageError(`--export-format takes 1 or 2, not '${text}'`)
+  throw new UsageError(`invalid value '${text}' for --export-format: expected 1 or 2`)
 }
 export async function exportVerb(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   const { values, positionals } = parse(argv, formatFlags, { min: 0, max: 2, usage: usages.export })
@@ -29,7 +29,7 @@ export async function exportVerb(argv: readonly string[], io: CliIo, connect: Co
         if (format === 2) for await (const chunk of image.exportReadable(options)) await write(chunk)
         else if (!file) for await (const chunk of image.readable(options)) await write(chunk)
         else {
-          // Holes of the image stay holes of the file.
+          // Holes in the image become holes in the file.
           for await (const { offset, data } of image.sparse(options)) if (data) await writeFully(file, data, offset)
           await file.truncate(image.size)
         }
@@ -45,10 +45,10 @@ export async function importVerb(argv: readonly string[], io: CliIo, connect: Co
   const flags = { ...formatFlags, ...destFlags, ...createFlags, 'sparse-size': { type: 'string' } } as const
   const { values, positionals } = parse(argv, flags, { min: 0, max: 2, usage: usages.import })
   const path = positionals[0] ?? values.path
-  if (path === undefined) throw new UsageError(`rbd import needs a file, or - for standard input; usage: ${usages.import}`)
+  if (path === undefined) throw new UsageError(`rbd import requires a file name, or - for standard input; usage: ${usages.import}`)
   const format = exportFormat(values['export-format'])
   const name = positionals[1] ?? values.dest ?? values.image ?? (path === '-' ? undefined : basename(path))
-  if (name === undefined) throw new UsageError("rbd import of standard input needs the image's name")
+  if (name === undefined) throw new UsageError('rbd import requires an image name when it reads standard input')
   const spec = destSpec(values, name, values)
   const options = createOptions(values)
   const size =
@@ -72,7 +72,7 @@ export async function exportDiff(argv: readonly string[], io: CliIo, connect: Co
   const { values, positionals } = parse(argv, flags, { min: 0, max: 2, usage: usages['export-diff'] })
   const spec = imageSpec(values, positionals[0], 'maybe')
   const path = positionals[1] ?? values.path
-  if (path === undefined) throw new UsageError('rbd export-diff needs a file, or - for standard output')
+  if (path === undefined) throw new UsageError('rbd export-diff requires a file name, or - for standard output')
   const image = await Image.open(await openIo(await connect(), spec), spec.image, { snapshot: spec.snap, readOnly: true })
   try {
     await withProgress(io, 'Exporting image', values['no-progress'] === true, (onProgress) =>
@@ -94,7 +94,7 @@ export async function importDiff(argv: readonly string[], io: CliIo, connect: Co
     { min: 0, max: 2, usage: usages['import-diff'] },
   )
   const path = positionals[0] ?? values.path
-  if (path === undefined) throw new UsageError('rbd import-diff needs a file, or - for standard input')
+  if (path === undefined) throw new UsageError('rbd import-diff requires a file name, or - for standard input')
   const spec = imageSpec(values, positionals[1], 'none')
   const image = await Image.open(await openIo(await connect(), spec), spec.image)
   try {
@@ -110,7 +110,7 @@ export async function importDiff(argv: readonly string[], io: CliIo, connect: Co
 export async function mergeDiff(argv: readonly string[], io: CliIo): Promise<number> {
   const { values, positionals } = parse(argv, { path: { type: 'string' } }, { min: 2, max: 3, usage: usages['merge-diff'] })
   const [first = '', second = '', path = values.path] = positionals
-  if (path === undefined) throw new UsageError(`where the merged diff goes is missing; usage: ${usages['merge-diff']}`)
+  if (path === undefined) throw new UsageError(`missing output file for the merged diff; usage: ${usages['merge-diff']}`)
   if (first === '-' && second === '-') throw new UsageError('only one of the diffs can come from standard input')
   await intoFile(path, io, async (write) => {
     for await (const chunk of RBD.mergeDiffs(readAll(first, io), readAll(second, io))) {
@@ -158,7 +158,7 @@ export async function diskUsage(argv: readonly string[], io: CliIo, connect: Con
   const { values, positionals } = parse(argv, flags, { min: 0, max: 1, usage: usages.du })
   const named = positionals[0] ?? values.image
   const rados = await connect()
-  // A word without / and @ may be a pool, as for rbd: an image of the default pool goes first.
+  // The argument is always an image spec. Use --pool to report on a whole pool.
   const spec = named === undefined ? undefined : imageSpec(values, named, 'maybe')
   const pool = await openIo(rados, spec ?? poolSpec(values, undefined))
   const images = (await RBD.list(pool)).filter(({ name }) => !spec || name === spec.image)

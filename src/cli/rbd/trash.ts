@@ -1,11 +1,11 @@
-// The trash: mv, ls, restore, rm, purge.
+// The `rbd trash` commands: mv, ls, restore, rm and purge.
 import { RBD } from '../../rbd/mod.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { json, table, timeText, withProgress } from '../common/text.ts'
 import { imageSpec, openIo, parse, poolSpec } from './spec.ts'
 import { usages } from './usage.ts'
 
-/** now, "2 weeks", "36 hours", or a date. @throws UsageError. */
+/** Parses "now", a duration such as "2 weeks" or "36 hours", or a date. @throws UsageError. */
 function expiry(text: string | undefined, nowMs: number): number {
   if (text === undefined || text === 'now') return nowMs
   const found = /^\s*(\d+)\s*(second|sec|s|minute|min|m|hour|h|day|d|week|w|month|year)s?\s*$/.exec(text)
@@ -16,7 +16,7 @@ function expiry(text: string | undefined, nowMs: number): number {
     return nowMs + Number(found[1]) * unit * 1000
   }
   const at = Date.parse(text)
-  if (Number.isNaN(at)) throw new UsageError(`not a time: '${text}' (now, '2 weeks', or a date)`)
+  if (Number.isNaN(at)) throw new UsageError(`invalid time '${text}': expected 'now', a duration such as '2 weeks', or a date`)
   return at
 }
 
@@ -80,7 +80,7 @@ function idSpec(
   positional: string | undefined,
 ) {
   const text = positional ?? values['image-id']
-  if (text === undefined) throw new UsageError("the image's id is missing ('sepiola rbd trash ls' shows it)")
+  if (text === undefined) throw new UsageError("missing image ID; 'sepiola rbd trash ls' lists the IDs")
   const parts = text.split('/')
   const id = parts.pop() as string
   return { ...poolSpec(values, parts.length > 0 ? parts.join('/') : undefined), id }

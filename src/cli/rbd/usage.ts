@@ -4,7 +4,7 @@ const CREATE =
 export const serveUsage =
   'sepiola rbd serve POOL/IMAGE[@SNAP]...|--all [--port 10809] [--host 127.0.0.1] [--socket FILE] [--read-only] [--tls-cert FILE --tls-key FILE [--tls-ca FILE] | --tls-psk FILE] [--tls require|allow]'
 
-/** By command. IMAGE is [POOL/[NAMESPACE/]]IMAGE; -p POOL, --namespace, --image and --snap do as well. */
+/** The usage of each command. IMAGE is [POOL/[NAMESPACE/]]IMAGE. It can also be given with -p POOL, --namespace, --image and --snap. */
 export const usages = {
   create: `sepiola rbd create IMAGE --size 10G ${CREATE}`,
   ls: 'sepiola rbd ls [-l] [POOL]',

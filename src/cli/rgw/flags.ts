@@ -1,22 +1,23 @@
-// Reads a command's flags as its usage has them, and what else radosgw-admin takes.
+// The flag parser of the `radosgw-admin` commands. It derives each command's flags from its usage, and also accepts radosgw-admin's other
+// flags.
 import { SepiolaError } from '../../base/mod.ts'
 import { parseFlags, wholeNumber } from '../common/globals.ts'
 import { wrongArguments } from '../common/tool.ts'
 import { type Command, commandArgs, rgwTool } from './usage.ts'
 
 export interface ParsedFlags {
-  /** A flag's value; undefined when it was not given. */
+  /** Returns a flag's value, or undefined if the flag was not given. */
   get(flag: string): string | undefined
-  /** The value of a flag that the usage demands. */
+  /** Returns the value of a required flag. */
   must(flag: string): string
   has(flag: string): boolean
-  /** The values of a flag that may be given several times. */
+  /** Returns all values of a repeatable flag. */
   all(flag: string): readonly string[]
   number(flag: keyof typeof ranges): number | undefined
   readonly words: readonly string[]
 }
 
-/** Taken everywhere: what they ask for is so anyway. */
+/** Flags that every command accepts for compatibility. Most of them request what is already the default behaviour. */
 const ignoredFlags = {
   'gen-access-key': { type: 'boolean' },
   'gen-secret': { type: 'boolean' },
@@ -30,46 +31,45 @@ const ignoredFlags = {
   secret: { type: 'string' },
 } as const
 
-/** May be given several times. */
 const repeatableFlags: ReadonlySet<string> = new Set(['condition'])
 
 const ranges = { 'max-buckets': [0, 1_000_000], 'max-entries': [1, 1_000_000], 'max-concurrent-ios': [1, 1000] } as const
 
-const noZones = 'there is one zone, default'
-/** What radosgw-admin takes and this cannot do; by flag, why. An empty value asks for nothing. */
+const noZones = "not supported; the cluster has a single zone named 'default'"
+/** The message for each radosgw-admin flag that is not supported. */
 const unsupportedFlags: Readonly<Record<string, string>> = {
-  tenant: 'users and buckets have no tenants',
-  subuser: "only 'subuser' and 'key' take one",
-  caps: "'sepiola caps add' gives them",
-  'generate-key': "each user is made with a key; 'sepiola key rm' removes it",
-  'op-mask': "a user may read, write and delete; 'sepiola user suspend' takes it all away",
-  'temp-url-key': "a subuser sets it, by 'swift post -m Temp-URL-Key:KEY'",
-  'account-id': 'users belong to no accounts',
-  'object-version': 'this command is about an object as it is now',
-  'placement-id': 'there is one placement target, default-placement',
-  'default-placement': 'there is one placement target, default-placement',
-  'storage-class': 'each upload names its own, and lifecycle rules change it',
-  'rgw-realm': 'there are no realms',
+  tenant: 'tenants are not supported',
+  subuser: "this flag applies only to the 'subuser' and 'key' commands",
+  caps: "use 'sepiola caps add' to grant capabilities",
+  'generate-key': "every user is created with a key; use 'sepiola key rm' to remove it",
+  'op-mask': "operation masks are not supported; use 'sepiola user suspend' to block all of a user's requests",
+  'temp-url-key': "set this key as a subuser with 'swift post -m Temp-URL-Key:KEY'",
+  'account-id': 'accounts are not supported',
+  'object-version': 'this command applies only to the current version of an object',
+  'placement-id': 'the only placement target is default-placement',
+  'default-placement': 'the only placement target is default-placement',
+  'storage-class': 'set the storage class in each upload, or change it with lifecycle rules',
+  'rgw-realm': 'realms are not supported',
   'rgw-zonegroup': noZones,
   'rgw-zone': noZones,
 }
-/** Values of them that say no more than what is so. */
+/** Values of the unsupported flags that match the actual behaviour and are therefore accepted. */
 const defaultValues: ReadonlySet<string> = new Set(['', 'default', 'default-placement', 'STANDARD', 'null', 'true'])
 
 const FLAG = /--([a-z][\w-]*)(?: ([A-Z][A-Z-]*))?/g
 const optional = /\[[^[\]]*\]/g
-/** What is left of a usage without what is in brackets. */
+/** Removes the optional, bracketed parts from a usage line. */
 function requiredPart(way: string): string {
   const rest = way.replace(optional, '')
   return rest === way ? rest : requiredPart(rest)
 }
 const flagsOf = (text: string): string[] => [...text.matchAll(FLAG)].map(([, name]) => name as string)
 
-/** @throws UsageError; SepiolaError EOPNOTSUPP for what is not here. */
+/** @throws UsageError; SepiolaError EOPNOTSUPP for an unsupported flag. */
 export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
-  // As Ceph's programs: --bucket_id is --bucket-id.
+  // As in Ceph, --bucket_id is the same as --bucket-id.
   const plain = argv.map((arg) => arg.replace(/^--[\w-]+/, (flag) => flag.replaceAll('_', '-')))
-  // `metadata get` takes its key with or without the flag.
+  // `metadata get` accepts its key with or without the flag.
   const args = plain.filter((arg) => arg !== '--metadata-key').map((arg) => arg.replace(/^--metadata-key=/, ''))
   const ways = commandArgs(name)
   const options: Record<string, { type: 'string' | 'boolean'; multiple?: boolean }> = {
@@ -94,15 +94,16 @@ export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
     if (typeof value === 'string' && !defaultValues.has(value)) throw new SepiolaError('EOPNOTSUPP', `--${flag}: ${why}`)
   }
   const keyType = values['key-type'] ?? 's3'
-  if (keyType !== 's3' && keyType !== 'swift') throw wrongArguments(rgwTool, name, '--key-type is s3 or swift')
+  if (keyType !== 's3' && keyType !== 'swift') throw wrongArguments(rgwTool, name, '--key-type must be s3 or swift')
   if (keyType === 'swift' && (!values['subuser'] || values['access-key'] !== undefined))
-    throw wrongArguments(rgwTool, name, 'a Swift key has a --subuser and no --access-key')
-  if (values['system']) throw new SepiolaError('EOPNOTSUPP', '--system: there are no other zones whose gateways it would be for')
+    throw wrongArguments(rgwTool, name, 'a Swift key requires --subuser and cannot be used with --access-key')
+  if (values['system'])
+    throw new SepiolaError('EOPNOTSUPP', '--system: system users are not supported because the cluster has a single zone')
   if (values['secret'] !== undefined) values['secret-key'] ??= values['secret']
   const isGiven = (flag: string): boolean => values[flag] !== undefined && values[flag] !== ''
   const missing = ways.map((way) => flagsOf(requiredPart(way)).filter((flag) => !isGiven(flag)))
   const least = missing.sort((a, b) => a.length - b.length)[0] ?? []
-  if (least.length > 0) throw wrongArguments(rgwTool, name, `--${least[0]} is needed`)
+  if (least.length > 0) throw wrongArguments(rgwTool, name, `--${least[0]} is required`)
   const get = (flag: string): string | undefined => (typeof values[flag] === 'string' ? (values[flag] as string) : undefined)
   const numbers = new Map(
     Object.entries(ranges).flatMap(([flag, [from, to]]) =>

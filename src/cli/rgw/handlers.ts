@@ -1,4 +1,4 @@
-// The commands of `radosgw-admin`, each with the function that carries it out.
+// The handlers of the `radosgw-admin` commands.
 
 import { SepiolaError } from '../../base/mod.ts'
 import {
@@ -47,17 +47,17 @@ import type { ParsedFlags } from './flags.ts'
 import { identity } from './identity.ts'
 import type { Command } from './usage.ts'
 
-/** @returns what is printed; undefined: nothing. */
+/** @returns the value to print as JSON, or undefined to print nothing. */
 type Handler = (store: Store, given: ParsedFlags, io: CliIo) => Promise<unknown>
 
 const MAX_ENTRIES = 1000
 
-/** As a shell takes it. */
+/** Quotes a string for a POSIX shell. */
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`
 
 const shown = async (user: Promise<User>): Promise<object> => userJson(await user)
 
-/** Runs long work over objects with a line of progress on a terminal. */
+/** Runs a long operation over many objects, with a progress line on a terminal. */
 async function withObjectProgress<T>(given: ParsedFlags, io: CliIo, what: string, act: (work: BulkOptions) => Promise<T>): Promise<T> {
   const atOnce = given.number('max-concurrent-ios')
   const onProgress = io.interactive ? (done: number): void => void (done % 100 === 0 && io.progress(`${what}: ${done} objects`)) : undefined
@@ -107,7 +107,8 @@ const users = {
   'user enable': (store, given) => shown(store.users.modify(given.must('uid'), { suspended: false })),
   'user check': async (store, given, io) => {
     const wrong = await checkUser(store, given.must('uid'), given.has('fix'))
-    for (const { bucket, what } of wrong) io.err(`bucket '${bucket}' ${what}${given.has('fix') ? ': mended' : '; --fix mends the list'}`)
+    for (const { bucket, what } of wrong)
+      io.err(`bucket '${bucket}' ${what}${given.has('fix') ? ': fixed' : '; use --fix to repair the list'}`)
   },
   'user stats': (store, given) => userStats(store, given.must('uid')),
   'user rm': async (store, given, io) => {
@@ -116,7 +117,8 @@ const users = {
     if (given.has('purge-data')) {
       for (const name of owned)
         await withObjectProgress(given, io, `removing ${name}`, (work) => removeBucket(store, name, { ...work, purge: true }))
-    } else if (owned.length > 0) throw new SepiolaError('ENOTEMPTY', `user '${uid}' still has buckets: --purge-data removes them, too`)
+    } else if (owned.length > 0)
+      throw new SepiolaError('ENOTEMPTY', `cannot remove user '${uid}': it still owns buckets; use --purge-data to remove them too`)
     await store.users.rm(uid)
   },
 } satisfies Partial<Record<Command, Handler>>
@@ -126,7 +128,7 @@ const buckets = {
     const bucket = given.get('bucket')
     if (bucket === undefined) return bucketNames(store, given.get('uid'))
     const { objects, next } = await listBucket(store, bucket, given.get('marker') ?? '', given.number('max-entries') ?? MAX_ENTRIES)
-    if (next !== undefined) io.err(`there are more: --marker=${quoted(next)} goes on`)
+    if (next !== undefined) io.err(`the listing is truncated; continue with --marker=${quoted(next)}`)
     return objects
   },
   'bucket stats': async (store, given) => {
@@ -134,7 +136,7 @@ const buckets = {
     if (bucket !== undefined) return bucketStats(store, bucket)
     const all: object[] = []
     for (const name of await bucketNames(store, given.get('uid'))) {
-      // One may have gone since it was listed.
+      // A bucket may have been deleted since it was listed.
       if (await store.buckets.find(name)) all.push(await bucketStats(store, name))
     }
     return all
@@ -201,7 +203,7 @@ const objects = {
   'gc process': async (store, given, io) => {
     if (!given.has('include-all')) return void (await store.gc.process())
     const { left } = await collectEarly(store.context, store.gc)
-    if (left > 0) io.err(`${left} entries of uploads under way stay until their time has come`)
+    if (left > 0) io.err(`skipped ${left} entries that belong to uploads in progress; they are processed when they expire`)
   },
 } satisfies Partial<Record<Command, Handler>>
 

@@ -1,4 +1,4 @@
-// `radosgw-admin key|role|subuser|caps ...`: carries out the commands on identities.
+// The handlers of `radosgw-admin key|role|subuser|caps ...`, which manage identities.
 import { parseJsonFile, SepiolaError } from '../../base/mod.ts'
 import {
   attach,
@@ -30,7 +30,7 @@ function documentOf(given: ParsedFlags, flag: 'assume-role-policy-doc' | 'policy
   return text
 }
 const subuser = (given: ParsedFlags): { uid: string; name: string } => subuserNames(given.get('uid'), given.must('subuser'))
-/** A subuser's key is for Swift, as with radosgw-admin, unless its type or an access key says otherwise. */
+/** As in radosgw-admin, a subuser's key is a Swift key unless --key-type or an access key selects S3. */
 function keyOf(given: ParsedFlags): SubuserChange {
   const [accessKey, secretKey] = [given.get('access-key'), given.get('secret-key')]
   const type = given.get('key-type') ?? (accessKey !== undefined || given.has('gen-access-key') ? 's3' : 'swift')
@@ -51,7 +51,7 @@ export const identity = {
   'key rm': async (store, given) => {
     const key = given.get('access-key')
     if (key !== undefined) return userJson(await store.users.removeKey(given.get('uid') ?? (await store.users.holder(key)), key))
-    if (given.get('key-type') === 's3') throw new SepiolaError('EINVAL', 'an S3 key is named by --access-key')
+    if (given.get('key-type') === 's3') throw new SepiolaError('EINVAL', 'use --access-key to specify the S3 key to remove')
     const { uid, name } = subuser(given)
     return userJson(await removeSwiftKey(store, uid, name))
   },

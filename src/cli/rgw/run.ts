@@ -1,4 +1,4 @@
-// `sepiola radosgw-admin ...`, and `sepiola user|bucket|object|gc|... ...` without the program's name: answers as `radosgw-admin`, in JSON whatever the format asked for.
+// `sepiola radosgw-admin ...` and its short forms `sepiola user|bucket|object|gc ...`. As in `radosgw-admin`, the output is always JSON.
 import type { CliIo, Connect } from '../common/io.ts'
 import { findCommand, type Tool, unknownCommand, unsupportedCommand } from '../common/tool.ts'
 import { readFlags } from './flags.ts'

@@ -1,29 +1,29 @@
-// Commands that `radosgw-admin` has and Sepiola has not: what to do instead. By the words that they begin with.
-const oneZone = 'there is one zone, and nothing is copied to others'
-const noLogs = 'there is one zone, and so no log of changes for others'
-const s3Copies = "'aws s3 sync' or 'rclone sync' carries objects to another cluster"
-const noQuota = "nothing limits what a user or a bucket may store; 'sepiola osd pool set-quota' limits all together"
-const noRates = 'requests are not limited by user: the gateway answers 503 SlowDown when it has too many at once'
-const noUsage = "requests are not counted by user; 'sepiola user stats' and 'bucket stats' show what is stored"
-const accessLogs = "'aws s3api put-bucket-logging' has a bucket's requests written into another; the gateway's own log is DIR/log/rgw.a.log"
-const noScripts = 'the gateway runs no Lua scripts'
-const histories = "'sepiola bucket check --check-objects' compares the index with each object's versions"
-const shards = "a bucket's index keeps the shards it was made with; 'sepiola bucket limit check' shows how full they are"
-const index = "'sepiola bucket check --check-objects' compares index and objects, and --fix mends the index"
-const rewrite = "'aws s3 cp s3://B/K s3://B/K --metadata-directive REPLACE' writes an object anew"
-const leaks = "'sepiola bucket radoslist' names what objects have, 'sepiola rados -p default.rgw.buckets.data ls' what there is"
-const records = "records are changed by 'sepiola user modify', 'bucket link' and 'bucket rm'"
-const pools = "objects are in the pools that 'sepiola zone get' shows"
-const fixedZone = "there is one zone, as it is: 'sepiola zone get' shows its pools"
-const noRealms = "there are no realms, and so no periods: the cluster has one zone, which 'sepiola zone get' shows"
+// Alternatives for the `radosgw-admin` commands that Sepiola does not support, by command prefix.
+const oneZone = 'multisite replication is not supported'
+const noLogs = 'multisite replication is not supported, so the gateway keeps no replication logs'
+const s3Copies = "use 'aws s3 sync' or 'rclone sync' to copy objects to another cluster"
+const noQuota = "user and bucket quotas are not supported; use 'sepiola osd pool set-quota' to limit the total storage"
+const noRates = 'rate limits are not supported; an overloaded gateway responds with 503 SlowDown'
+const noUsage = "the usage log is not supported; 'sepiola user stats' and 'bucket stats' show the storage in use"
+const accessLogs = "not supported; use 'aws s3api put-bucket-logging' for access logs, or read the gateway's own log in DIR/log/rgw.a.log"
+const noScripts = 'the gateway does not support Lua scripts'
+const histories = "not supported; use 'sepiola bucket check --check-objects' to compare the index with each object's versions"
+const shards = "resharding is not supported; 'sepiola bucket limit check' shows how full the index shards are"
+const index = "not supported; use 'sepiola bucket check --check-objects' to check the index, and add --fix to repair it"
+const rewrite = "not supported; use 'aws s3 cp s3://B/K s3://B/K --metadata-directive REPLACE' to rewrite an object"
+const leaks = "not supported; to find orphans, compare 'sepiola bucket radoslist' with 'sepiola rados -p default.rgw.buckets.data ls'"
+const records = "not supported; change metadata with 'sepiola user modify', 'bucket link' and 'bucket rm'"
+const pools = "not supported; 'sepiola zone get' shows the gateway's pools"
+const fixedZone = "not supported: the cluster has a single, fixed zone; 'sepiola zone get' shows its pools"
+const noRealms = "realms and periods are not supported; 'sepiola zone get' shows the cluster's single zone"
 
-/** Some commands of a group of which others are here. */
+/** Builds the entries for the unsupported commands of a group that is partly supported. */
 const each = (group: string, verbs: string, sentence: string): Record<string, string> =>
   Object.fromEntries(verbs.split(' ').map((verb) => [`${group} ${verb}`, sentence]))
 
 export const instead: Readonly<Record<string, string>> = {
-  account: "users belong to no accounts: 'sepiola user ls' lists them all",
-  mfa: 'there is no second factor: requests are signed with keys',
+  account: "accounts are not supported; 'sepiola user ls' lists all users",
+  mfa: 'multi-factor authentication is not supported',
   quota: noQuota,
   'global quota': noQuota,
   ratelimit: noRates,
@@ -36,29 +36,34 @@ export const instead: Readonly<Record<string, string>> = {
   'bucket reshard': shards,
   'bucket set-min-shards': shards,
   'bucket rewrite': rewrite,
-  'bucket suspend': "buckets cannot be suspended, but their owners: 'sepiola user suspend'",
-  'bucket unsuspend': "buckets cannot be suspended, but their owners: 'sepiola user enable'",
+  'bucket suspend': "buckets cannot be suspended; use 'sepiola user suspend' to suspend the bucket's owner",
+  'bucket unsuspend': "buckets cannot be suspended; use 'sepiola user enable' to enable the bucket's owner",
   'bucket sync': `${oneZone}: ${s3Copies}`,
   reshard: shards,
   reshardlog: shards,
   bi: index,
   olh: histories,
   'object rewrite': rewrite,
-  'object unlink': "the index follows the objects: 'sepiola object rm' removes both, 'object reindex' mends an entry",
-  objects: 'objects have no date of expiry',
+  'object unlink':
+    "not supported; use 'sepiola object rm' to remove an object and its index entry, or 'object reindex' to repair the entry",
+  objects: 'not supported; use lifecycle rules to expire objects',
   orphans: leaks,
-  dedup: 'equal objects are each stored: nothing looks for them',
-  restore: "a restore is done at once: 'aws s3api head-object' shows until when it lasts",
+  dedup: 'deduplication is not supported',
+  restore: "not needed: restores complete immediately; 'aws s3api head-object' shows when a restored copy expires",
 
-  'lc reshard': "each bucket keeps its own rules: 'sepiola lc list' shows which have any",
-  'oidc-provider modify': "'sepiola oidc-provider rm' and 'create' name it anew",
-  ...each('topic', 'dump stats', "'sepiola rados -p default.rgw.log -N notifications listomapkeys queue.TOPIC' lists the events that wait"),
+  'lc reshard': "not needed: each bucket stores its own rules; 'sepiola lc list' lists the buckets that have rules",
+  'oidc-provider modify': "not supported; remove the provider with 'sepiola oidc-provider rm' and create it again",
+  ...each(
+    'topic',
+    'dump stats',
+    "not supported; 'sepiola rados -p default.rgw.log -N notifications listomapkeys queue.TOPIC' lists the queued events",
+  ),
   ...each(
     'notification',
     'get rm',
-    "'sepiola notification list' shows them, 'aws s3api put-bucket-notification-configuration' changes them",
+    "not supported; list notifications with 'sepiola notification list', and change them with 'aws s3api put-bucket-notification-configuration'",
   ),
-  subscription: "events are pushed to the endpoints of topics: 'sepiola topic list'",
+  subscription: "subscriptions are not supported; events are pushed to the topic endpoints that 'sepiola topic list' shows",
   script: noScripts,
   'script-package': noScripts,
 

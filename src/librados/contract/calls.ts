@@ -1,13 +1,13 @@
-// CallOptions, which every call takes, and RadosError, which it rejects with.
+// CallOptions, which every call accepts, and RadosError, with which calls reject.
 import { type ErrorCode, errorCodeOf, MAX_ERRNO, type OptionTypes, SepiolaError } from '../../base/mod.ts'
 
-/** A failed operation: `code` is librados' errno name, `retriable` says whether the same call may succeed later unchanged. */
+/** The error of a failed operation. `code` is the errno name, as in librados. `retriable` is true if the same call may succeed later. */
 export class RadosError extends SepiolaError {
   override readonly name: string = 'RadosError'
-  /** Of a `cmpExt` that did not hold (ECANCELED): where the first other byte is, from its offset on. */
+  /** For a failed `cmpExt` (ECANCELED), the position of the first differing byte, relative to the offset of the comparison. */
   declare readonly mismatchOffset?: number
 
-  /** From a negative errno off the wire. */
+  /** Creates an error from a negative errno in a reply. */
   static of(rval: number, message: string): RadosError {
     if (rval <= -MAX_ERRNO) return Object.assign(new RadosError('ECANCELED', message), { mismatchOffset: -MAX_ERRNO - rval })
     return new RadosError(errorCodeOf(rval), message)
@@ -16,23 +16,27 @@ export class RadosError extends SepiolaError {
 export type { ErrorCode }
 
 export interface CallOptions {
-  /** Gives the call up: it rejects with the signal's reason. A write that was already sent may still take effect. */
+  /** Aborts the call, which then rejects with the signal's reason. A write that has already been sent may still take effect. */
   signal?: AbortSignal | undefined
-  /** Rejects with ETIMEDOUT after this long; 0 = never. Default: option rados_osd_op_timeout_ms (monitor commands: rados_mon_op_timeout_ms). */
+  /**
+   * The timeout in milliseconds, after which the call rejects with ETIMEDOUT. 0 means no timeout. Default: the option
+   * rados_osd_op_timeout_ms, or rados_mon_op_timeout_ms for monitor commands.
+   */
   timeoutMs?: number | undefined
   /**
    * For a read: later writes to the object do not wait for its reply. If the read has to be sent again, for example because an OSD
    * restarts, it may see those writes.
    */
   unordered?: boolean | undefined
-  /** Hints about the whole operation. */
+  /** Flags that apply to the whole operation. */
   flags?: readonly OperationFlag[] | undefined
 }
 /** @internal */
 export const CALL_OPTIONS: OptionTypes<CallOptions> = { signal: 'signal', timeoutMs: 'number', flags: 'string[]', unordered: 'boolean' }
 /**
- * librados' LIBRADOS_OPERATION_*. `full_try` and `full_force` are both as `IoCtx.withFullTry`: an OSD without any room takes what frees some, forced or
- * not. Reads are served by the primary alone and there is no cache tier, so that the others are accepted and change nothing.
+ * The LIBRADOS_OPERATION_* flags of librados. `full_try` and `full_force` both behave like `IoCtx.withFullTry`: a completely full OSD
+ * accepts operations that free space with either flag. The other flags are accepted and ignored, because only the primary serves reads and
+ * there are no cache tiers.
  */
 export type OperationFlag =
   | 'balance_reads'
@@ -44,7 +48,10 @@ export type OperationFlag =
   | 'full_try'
   | 'full_force'
   | 'ignore_redirect'
-/** librados' LIBRADOS_OP_FLAG_* of one step: `excl` of create; `failok`: the operation goes on when it fails; the others are hints. */
+/**
+ * The LIBRADOS_OP_FLAG_* flags of one step. `excl` makes a create exclusive. `failok` continues the operation if the step fails. The others
+ * are hints.
+ */
 export type StepFlag =
   | 'excl'
   | 'failok'

@@ -1,4 +1,4 @@
-// Statistics of a cluster, its pools and this client, answers to commands, and the place of an object.
+// Types for statistics of the cluster, its pools and this client, for command results, and for object locations.
 import type { PgId } from '../../base/mod.ts'
 import type { CallOptions } from './calls.ts'
 
@@ -10,7 +10,7 @@ export interface CreatePoolOptions extends CallOptions {
   pgNum?: number
   size?: number
   minSize?: number
-  /** CRUSH rule by name. */
+  /** The name of the CRUSH rule. */
   rule?: string
   application?: string
 }
@@ -18,16 +18,16 @@ export interface PoolStats {
   readonly id: number
   readonly name: string
   readonly objects: number
-  /** Bytes of user data, and bytes with all copies. */
+  /** The bytes of user data. `usedBytes` also includes replication. */
   readonly storedBytes: number
   readonly usedBytes: number
   readonly maxAvailBytes: number
-  /** Of objects: that there should be, that there are too few of, and objects of which none is to be found. */
+  /** The expected number of replicas. `degraded` counts the missing replicas, and `unfound` the objects that have no available replica. */
   readonly copies: number
   readonly degraded: number
   readonly unfound: number
   readonly missingOnPrimary: number
-  /** Operations of clients, and their bytes, for as long as the OSDs remember. */
+  /** The number of client reads. This and the following counters cover the period that the OSDs remember. */
   readonly reads: number
   readonly readBytes: number
   readonly writes: number
@@ -41,14 +41,14 @@ export interface ClusterStats {
   readonly pools: PoolStats[]
 }
 export interface CommandResult {
-  /** 0 or a negative errno. */
+  /** 0 on success, or a negative errno. */
   readonly rc: number
-  /** What a human should read. */
+  /** The human-readable status or error message. */
   readonly outs: string
-  /** The answer, JSON where the command was asked for it. */
+  /** The command's output. It is JSON if the command requested that format. */
   readonly out: Uint8Array
 }
-/** What an OSD answers a command with: a sentence for people, and JSON. */
+/** A daemon's reply to a command: a human-readable message and JSON data. */
 export interface TellResult {
   readonly text: string
   readonly json: unknown
@@ -61,24 +61,35 @@ export interface ObjectLocation {
   readonly acting: readonly number[]
   readonly actingPrimary: number
 }
-/** What one OSD has of an object. */
+/** The state of an object's replica or shard on one OSD. */
 export interface ObjectCopy {
   readonly osd: number
   readonly role: 'primary' | 'replica' | 'stray'
-  /** ok: it is there; absent: it is not; missing: an older one or none, to be recovered; backfill: the PG's copy has not come so far; down; no answer; no pg. */
+  /**
+   * - ok: the replica exists.
+   * - absent: the object does not exist on this OSD.
+   * - missing: the replica is outdated or absent and awaits recovery.
+   * - backfill: backfill has not reached the object yet.
+   * - down: the OSD is down.
+   * - no answer: the OSD did not reply before the timeout.
+   * - no pg: the OSD does not have the PG.
+   */
   readonly state: 'ok' | 'absent' | 'missing' | 'backfill' | 'down' | 'no answer' | 'no pg'
-  /** "epoch'version" as it is there. */
+  /** The version of this replica, as "epoch'version". */
   readonly version?: string
-  /** Asked for a snapshot: the clone that stands for it, 0 the head. */
+  /** For a query at a snapshot, the ID of the clone that holds the snapshot's data, or 0 for the head. */
   readonly clone?: number
-  /** Of the version that it lacks. */
+  /** The version that a missing replica needs. */
   readonly need?: string
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size?: number
   readonly mtime?: Date
-  /** Asked for a `byte` of the copy or shard: where the OSD's block file has it. Absent for a hole, and for a store in memory. */
+  /**
+   * For a query with `byte`, the offset of that byte of the replica or shard in the OSD's block file. Absent for a hole or an in-memory
+   * store.
+   */
   readonly diskOffset?: number
-  /** The PG's, as its primary has it. */
+  /** The state of the PG. Only the primary reports it. */
   readonly pgState?: string
 }
 export interface ObjectPlacement extends ObjectLocation {
@@ -88,11 +99,11 @@ export interface ObjectPlacement extends ObjectLocation {
   readonly snap: number
   /** Ceph's 32-bit object hash. */
   readonly hash: number
-  /** Of every OSD in acting, then of those in up alone. */
+  /** One entry for each OSD in the acting set, followed by the OSDs that are only in the up set. */
   readonly copies: ObjectCopy[]
 }
 
-/** What the client itself has done and holds. */
+/** The statistics of this client. */
 export interface RadosCounters {
   readonly epoch: number
   readonly opsInFlight: number
@@ -100,18 +111,20 @@ export interface RadosCounters {
   readonly opsSent: number
   readonly opsResent: number
   readonly opsCompleted: number
-  /** Operations on objects that have been submitted. */
+  /** The number of object reads that have been submitted. `writes` counts the writes. */
   readonly reads: number
   readonly writes: number
   readonly osdSessions: number
 }
 
-/** Holds changes back or remembers what it has read, as a mounted file system does: a state of the cluster is taken and restored with its help. */
+/**
+ * A client component that buffers writes or caches reads, such as a mounted file system. It takes part in cluster snapshots and restores.
+ */
 export interface ClientCache {
-  /** Resolves when the cluster has all changes. */
+  /** Resolves when all buffered changes have been written to the cluster. */
   flush(): Promise<void>
-  /** The state has been taken. */
+  /** Called after the snapshot has been taken. */
   resume?(): Promise<void>
-  /** The cluster has been put back to a state: nothing holds any more that is remembered. */
+  /** Called after the cluster has been restored. All cached state must be discarded. */
   drop(): void
 }

@@ -1,4 +1,4 @@
-// IoCtx: a pool, or a namespace in it, and the operations on its objects that gateways and file systems are built on.
+// IoCtx: a handle for a pool or a namespace, with the object operations that gateways and file systems are built on.
 
 import type { Env } from '../../env/mod.ts'
 import type { CallOptions } from './calls.ts'
@@ -26,139 +26,178 @@ import type { ReadOp, WriteOp } from './operations.ts'
 export interface ListedObject {
   readonly oid: string
   readonly namespace: string
-  /** What it is placed by in place of its name. */
+  /** The key that determines the object's placement instead of its name. */
   readonly locatorKey?: string
 }
 export interface ListOptions extends CallOptions {
-  /** Objects of all namespaces, not of this IoCtx' alone. */
+  /** Whether to list the objects of all namespaces instead of only this IoCtx's namespace. */
   allNamespaces?: boolean | undefined
-  /** Resume where a page ended. */
+  /** The cursor at which to start, as returned with an earlier page. */
   cursor?: string | undefined
-  /** Go on up to this cursor. */
+  /** The cursor at which to stop. */
   end?: string | undefined
-  /** Objects asked for at a time; default 1000. */
+  /** The number of objects to request at a time. Default: 1000. */
   pageSize?: number | undefined
 }
 export interface ListPage {
   readonly objects: ListedObject[]
-  /** Undefined: the end. Opaque text otherwise; it stays valid when the pool's pg_num changes. */
+  /** An opaque cursor for the next page, or undefined at the end. It stays valid when the pool's pg_num changes. */
   readonly cursor: string | undefined
 }
 
-/** The connection that an IoCtx came from, as what is built on pools needs it. */
+/** The part of a connection that libraries built on an IoCtx need. */
 export interface RadosClient {
   readonly env: Env
-  /** This instance's address as watchers, lockers and the blocklist name it. */
+  /** This instance's address, as used for watchers and lockers and in the blocklist. */
   readonly addr: string
   listPools(): PoolSummary[]
-  /** By its name, or its id. @throws RadosError ENOENT. */
+  /** Opens a pool by name or ID. @throws RadosError ENOENT if the pool does not exist. */
   openPool(pool: string | number, options?: { namespace?: string }): Promise<IoCtx>
-  /** Shuts an instance out of all OSDs, for an hour or so many seconds; resolves once this client follows the map that says so. */
+  /** Blocklists a client instance on all OSDs for `seconds` (default: 3600). Resolves when this client has the map with that entry. */
   blocklistAdd(addr: string, seconds?: number): Promise<unknown>
-  /** Resolves once this client follows the newest map that the monitors have. */
+  /** Resolves when this client has the monitors' latest OSD map. */
   waitForLatestOsdMap(): Promise<unknown>
-  /** Says what a call has been waiting for. */
+  /** Reports what a call is waiting for. */
   tellWait?(what: string): void
   /** @internal Open images and mounts. */
   readonly caches?: Set<ClientCache>
-  /** @internal Keeps the program alive while a call waits for something other than an answer. */
+  /** @internal Keeps the process alive while a call waits for something other than a reply. */
   readonly awaited?: { during<T>(wait: Promise<T>): Promise<T> }
 }
 
-/** A pool (and namespace in it). Object operations on one object from one IoCtx take effect in the order they were called. */
+/** A handle for a pool and a namespace in it. Operations on one object through one IoCtx take effect in the order of the calls. */
 export interface IoCtx {
   readonly client: RadosClient
   readonly poolId: number
   readonly poolName: string
   readonly namespace: string
-  /** What objects are placed by in place of their names; '' or absent: their names. */
+  /** The key that determines object placement. If it is empty or absent, objects are placed by name. */
   readonly locatorKey?: string
-  /** The same pool, another namespace. Costs nothing. */
+  /** Returns a handle for another namespace of the same pool. No request is sent. */
   withNamespace(namespace: string): IoCtx
-  /** The snapshot that reads see; 0: the head. */
+  /** The snapshot that reads see, or 0 for the head. */
   readonly snap: number
-  /** What writes carry. */
+  /** The snapshot context that is sent with writes. */
   readonly snapContext: SnapContext
-  /** The same pool as it was at a self-managed snapshot: reads alone, writes are refused with EROFS. Costs nothing. */
+  /** Returns a read-only handle for a snapshot. Writes through it fail with EROFS. No request is sent. */
   withSnap(snap: number): IoCtx
-  /** The same pool with writes under this context: the first write to an object after a snapshot keeps what it was. @throws RadosError EINVAL unless snaps descend from at most seq. */
+  /**
+   * Returns a handle whose writes use this snapshot context. The first write to an object after a snapshot preserves the old content in a
+   * clone.
+   * @throws RadosError EINVAL unless `snaps` is in descending order and no ID exceeds `seq`.
+   */
   withSnapContext(context: SnapContext): IoCtx
-  /** The same pool with writes that are tried although it is full or its quota is used up (rados_set_pool_full_try): for what frees space in the end. */
+  /**
+   * Returns a handle whose writes are attempted even if the pool is full or over quota (rados_set_pool_full_try). Use it for writes that
+   * lead to freeing space.
+   */
   withFullTry(): IoCtx
 
-  /** @throws RadosError ENOENT. */
+  /** Reads an object, or a range of it. @throws RadosError ENOENT if the object does not exist. */
   read(oid: string, options?: ReadRange & CallOptions): Promise<Uint8Array>
-  /** @throws RadosError ENOENT. */
+  /** Returns an object's size, modification time and version. @throws RadosError ENOENT if the object does not exist. */
   stat(oid: string, options?: CallOptions): Promise<ObjectStat>
+  /** Writes data at an offset (default: 0), creating the object if necessary. */
   write(oid: string, data: Payload, offset?: number, options?: CallOptions): Promise<WriteResult>
+  /** Replaces the object's data. Its xattrs and omap are kept. */
   writeFull(oid: string, data: Payload, options?: CallOptions): Promise<WriteResult>
+  /** Appends data to the object. */
   append(oid: string, data: Payload, options?: CallOptions): Promise<WriteResult>
+  /** Truncates the object, or extends it with zeros. */
   truncate(oid: string, size: number, options?: CallOptions): Promise<WriteResult>
+  /** Sets a range of the object to zeros. */
   zero(oid: string, offset: number, length: number, options?: CallOptions): Promise<WriteResult>
-  /** @throws RadosError ENOENT. */
+  /** Removes an object. @throws RadosError ENOENT if the object does not exist. */
   remove(oid: string, options?: CallOptions): Promise<WriteResult>
 
-  /** @throws RadosError ENOENT, ENODATA. */
+  /** Returns the value of an xattr. @throws RadosError ENOENT if the object does not exist, ENODATA if the xattr does not exist. */
   getXattr(oid: string, name: string, options?: CallOptions): Promise<Uint8Array>
+  /** Returns all xattrs of the object. */
   getXattrs(oid: string, options?: CallOptions): Promise<Map<string, Uint8Array>>
+  /** Sets an xattr. A string is encoded as UTF-8. */
   setXattr(oid: string, name: string, value: Uint8Array | string, options?: CallOptions): Promise<WriteResult>
+  /** Removes an xattr. */
   rmXattr(oid: string, name: string, options?: CallOptions): Promise<WriteResult>
 
+  /** Returns one page of omap entries in key order. */
   omapGet(oid: string, options?: OmapRange & CallOptions): Promise<OmapPage>
+  /** Returns the values of the given omap keys. Keys that do not exist are omitted. */
   omapGetByKeys(oid: string, keys: Iterable<string>, options?: CallOptions): Promise<Map<string, Uint8Array>>
-  /** Up to 65,536 entries are one operation; more are written by several, one after another. So are keys that are removed or asked for. */
+  /**
+   * Sets omap entries. Up to 65,536 entries are written atomically. A longer list is split into consecutive operations, as it is in
+   * `omapRmKeys` and `omapGetByKeys`.
+   */
   omapSet(oid: string, entries: Iterable<readonly [string, Uint8Array | string]>, options?: CallOptions): Promise<WriteResult>
+  /** Removes omap keys. */
   omapRmKeys(oid: string, keys: Iterable<string>, options?: CallOptions): Promise<WriteResult>
+  /** Removes the omap keys with from <= key < to. */
   omapRmRange(oid: string, from: string, to: string, options?: CallOptions): Promise<WriteResult>
+  /** Removes all omap entries and the omap header. */
   omapClear(oid: string, options?: CallOptions): Promise<WriteResult>
+  /** Returns the omap header. */
   omapGetHeader(oid: string, options?: CallOptions): Promise<Uint8Array>
+  /** Sets the omap header. */
   omapSetHeader(oid: string, value: Uint8Array, options?: CallOptions): Promise<WriteResult>
-  /** All entries in key order, page by page; not one consistent snapshot. */
+  /** Iterates over all omap entries in key order. It reads page by page, so the result is not a consistent snapshot. */
   omapEntries(
     oid: string,
     options?: { after?: string; prefix?: string; pageSize?: number } & CallOptions,
   ): AsyncIterable<[string, Uint8Array]>
 
+  /** Reads a range of the object without its holes. */
   sparseRead(oid: string, options?: ReadRange & CallOptions): Promise<SparseData>
+  /** Rolls the object back to a snapshot. */
   rollback(oid: string, snap: number, options?: CallOptions): Promise<WriteResult>
-  /** @throws RadosError ENOENT when neither head nor clone is there. */
+  /** Lists an object's clones. @throws RadosError ENOENT if the object has neither a head nor a clone. */
   listSnaps(oid: string, options?: CallOptions): Promise<SnapSet>
-  /** A new snapshot id, above every earlier one of the pool. Which objects it covers is up to the contexts that writes carry. */
+  /**
+   * Allocates a snapshot ID that is higher than all earlier IDs of the pool. The snapshot contexts of later writes determine which objects
+   * it covers.
+   */
   createSelfManagedSnap(options?: CallOptions): Promise<number>
-  /** Its clones are trimmed behind this call. */
+  /** Removes a self-managed snapshot. Its clones are trimmed in the background. */
   removeSelfManagedSnap(snap: number, options?: CallOptions): Promise<void>
 
-  /** Hears of notifies on an object; it must exist. Survives map changes and lost sessions. */
+  /**
+   * Watches an existing object for notifications. The watch survives map changes and lost sessions. `timeoutMs` is the watch timeout
+   * (default: 30 seconds).
+   */
   watch(oid: string, handlers: WatchHandlers, options?: { timeoutMs?: number } & CallOptions): Promise<Watch>
-  /** Resolves once every watcher has acknowledged or `timeoutMs` (default 10 s) has passed. */
+  /** Notifies an object's watchers. Resolves when all of them have acknowledged, or after `timeoutMs` (default: 10 seconds). */
   notify(oid: string, payload?: Uint8Array, options?: CallOptions): Promise<NotifyResult>
+  /** Lists the clients that watch the object. */
   listWatchers(oid: string, options?: CallOptions): Promise<Watcher[]>
 
   /**
-   * Advisory locks (object class lock). A lock that was broken after its holder had been fenced (Rados.blocklistAdd, then breakLock) is safe:
-   * once this resolves, nothing of that holder takes effect after any operation of ours.
-   * @throws RadosError EBUSY held by another, EEXIST held by us and not to be renewed, ENOENT not held and renew is 'must'.
+   * Acquires an exclusive advisory lock (object class `lock`). Taking over a lock is safe if its holder was blocklisted first
+   * (`Rados.blocklistAdd`, then `breakLock`): once this call resolves, no operation of the old holder takes effect after an operation of
+   * this client.
+   * @throws RadosError EBUSY if another client holds the lock, EEXIST if this client holds it and `renew` is not set, ENOENT if `renew` is
+   * 'must' and this client does not hold it.
    */
   lockExclusive(oid: string, name: string, options?: LockOptions & CallOptions): Promise<void>
+  /** Acquires a shared advisory lock. It fails with the same errors as `lockExclusive`. */
   lockShared(oid: string, name: string, options?: LockOptions & CallOptions): Promise<void>
-  /** @throws RadosError ENOENT when we do not hold it. */
+  /** Releases a lock. @throws RadosError ENOENT if this client does not hold it. */
   unlock(oid: string, name: string, cookie?: string, options?: CallOptions): Promise<void>
-  /** Takes another's lock away. @throws RadosError ENOENT. */
+  /** Breaks another client's lock. @throws RadosError ENOENT if that client does not hold it. */
   breakLock(oid: string, name: string, locker: { client: string; addr: string; cookie: string }, options?: CallOptions): Promise<void>
+  /** Returns the type and holders of a lock. */
   lockInfo(oid: string, name: string, options?: CallOptions): Promise<LockInfo>
 
   /**
-   * Calls an object class method: its output when it only reads. One that may write gives nothing out, as in Ceph: an answer to a write that was
-   * sent again comes from the PG log, which keeps no output.
+   * Calls an object class method. A read-only method returns its output. As in Ceph, a method that may write returns no output, because the
+   * reply to a resent write comes from the PG log, which does not store output.
    */
   exec(oid: string, cls: string, method: string, input?: Uint8Array, options?: CallOptions): Promise<Uint8Array>
 
-  /** One atomic write of several steps. */
+  /** Performs several write steps on one object atomically. */
   operate(oid: string, build: (op: WriteOp) => unknown, options?: CallOptions & WriteOptions): Promise<WriteResult>
-  /** One consistent read of several steps: the results, in order. The first step that fails rejects the call. */
+  /** Performs several read steps on one consistent state of an object, and returns their results in order. Rejects if a step fails. */
   operateRead<R extends readonly unknown[]>(oid: string, build: (op: ReadOp<[]>) => ReadOp<R>, options?: CallOptions): Promise<R>
 
-  /** Every object, in hash order; objects that come or go meanwhile may or may not be listed. */
+  /** Iterates over all objects in hash order. Objects that are created or removed during the listing may or may not appear. */
   list(options?: ListOptions): AsyncIterable<ListedObject>
+  /** Returns one page of objects and the cursor for the next page. */
   listPage(options?: ListOptions): Promise<ListPage>
 }

@@ -2,7 +2,7 @@
 import type { Chunks, ResultFields } from '../../base/mod.ts'
 import type { RadosError } from './calls.ts'
 
-/** Payloads are not copied: do not change them until the call has settled. A list of chunks is written back to back. */
+/** Data to write. It is not copied, so do not modify it until the call has settled. A list of chunks is written as their concatenation. */
 export type Payload = Uint8Array | Chunks
 export type OmapEntry = readonly [key: string, value: Uint8Array]
 export type Comparison = 'eq' | 'ne' | 'gt' | 'gte' | 'lt' | 'lte'
@@ -10,15 +10,15 @@ export type Comparison = 'eq' | 'ne' | 'gt' | 'gte' | 'lt' | 'lte'
 export interface ObjectStat {
   readonly size: number
   readonly mtime: Date
-  /** The object's user version: changes with every write, for `assertVersion`. */
+  /** The object's user version, which changes with every write. Use it with `assertVersion`. */
   readonly version: number
-  /** What its writers said that they expect (`setAllocHint`), if they did. */
+  /** The hint that was set with `setAllocHint`, if any. */
   readonly allocHint?: AllocHint
 }
 /** @internal */
 export const STAT_FIELDS: ResultFields<ObjectStat> = { size: true, mtime: true, version: true, allocHint: false }
 export interface AllocHint {
-  /** Bytes. */
+  /** The expected object size in bytes. */
   readonly expectedObjectSize: number
   readonly expectedWriteSize: number
   /** Ceph's LIBRADOS_ALLOC_HINT_FLAG_*. */
@@ -26,20 +26,20 @@ export interface AllocHint {
 }
 export type ChecksumType = 'xxhash32' | 'xxhash64' | 'crc32c'
 export interface ChecksumOptions extends ReadRange {
-  /** Bytes that one checksum is over; absent: all. The length must be a multiple of it. */
+  /** The number of bytes that each checksum covers. The length must be a multiple of it. Default: the whole range. */
   chunkSize?: number | undefined
-  /** What each begins with: the seed of an xxHash, the CRC so far (Ceph's, not inverted). Default: -1 for crc32c, 0 otherwise. */
+  /** The initial value: the xxHash seed, or the running CRC (not inverted, as in Ceph). Default: -1 for crc32c, otherwise 0. */
   init?: number | bigint | undefined
 }
-/** Where a copy comes from: its version if it must have that one. */
+/** Conditions on the source of a copy. */
 export interface CopyOptions {
-  /** ERANGE when it is newer, EOVERFLOW when it is older. */
+  /** The version that the source must have. The copy fails with ERANGE if the source is newer and with EOVERFLOW if it is older. */
   version?: number | undefined
 }
 export interface OmapPage {
-  /** In key order (UTF-8 bytes). */
+  /** The entries in key order (by UTF-8 bytes). */
   readonly entries: [key: string, value: Uint8Array][]
-  /** There are more keys after the last one here. */
+  /** Whether more keys follow the last entry. */
   readonly more: boolean
 }
 export interface OmapKeys {
@@ -47,20 +47,20 @@ export interface OmapKeys {
   readonly more: boolean
 }
 export interface OmapRange {
-  /** Keys strictly after this one. */
+  /** Return only keys after this key. */
   after?: string | undefined
-  /** At most so many; 0 or absent: the server's bound. A page may be shorter: only `more` says whether it is the last. */
+  /** The maximum number of entries. 0 or absent means the server's limit. A page may be shorter, so use `more` to detect the last page. */
   max?: number | undefined
   prefix?: string | undefined
 }
 export interface ReadRange {
-  /** Bytes; default 0. */
+  /** The offset in bytes. Default: 0. */
   offset?: number | undefined
-  /** Bytes; absent: to the end. A read past the end is short. */
+  /** The length in bytes. Default: to the end of the object. A read past the end returns fewer bytes. */
   length?: number | undefined
 }
 export interface WriteOptions {
-  /** The object's modification time afterwards, also when nothing else of it changes; default: now by the OSD's clock. */
+  /** The modification time to set, even if nothing else changes. Default: the current time on the OSD. */
   mtime?: Date | undefined
 }
 export interface WriteResult {
@@ -68,41 +68,47 @@ export interface WriteResult {
   readonly version: number
 }
 
-/** The snapshots that exist when a write happens (Ceph's SnapContext): `seq` the newest ever, `snaps` those that still exist, newest first. */
+/**
+ * The snapshots that exist at the time of a write (Ceph's SnapContext). `seq` is the newest snapshot ID ever allocated. `snaps` lists the
+ * existing snapshots, newest first.
+ */
 export interface SnapContext {
   readonly seq: number
   readonly snaps: readonly number[]
 }
 export const NO_SNAPS: SnapContext = { seq: 0, snaps: [] }
-/** Ranges of bytes. */
+/** A range of bytes. */
 export interface Extent {
   readonly offset: number
   readonly length: number
 }
-/** A clone stands for the snapshots of `snaps` (newest first), and keeps the name of the newest that it was made for, also when that is removed. */
+/**
+ * A clone, which holds an object's content for the snapshots in `snaps` (newest first). Its ID is that of the newest snapshot it was
+ * created for, even after that snapshot is removed.
+ */
 export interface SnapClone {
   readonly id: number
   readonly snaps: readonly number[]
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number
-  /** What it shares with the next newer clone, or with the head. */
+  /** The ranges that it shares with the next newer clone, or with the head. */
   readonly overlap: readonly Extent[]
 }
-/** An object's snapshots, clones oldest first (librados' snap_set_t). */
+/** An object's clones, oldest first (librados' snap_set_t). */
 export interface SnapSet {
   readonly seq: number
   readonly clones: readonly SnapClone[]
   readonly headExists: boolean
 }
-/** Data where there is any: holes are left out and read as zeros. */
+/** The result of a sparse read. Holes, which read as zeros, are omitted. */
 export interface SparseData {
   readonly extents: readonly Extent[]
-  /** The extents' bytes back to back. */
+  /** The concatenated bytes of the extents. */
   readonly data: Uint8Array
 }
 
 export interface Watcher {
-  /** Who watches: its instance address, as the blocklist takes it. */
+  /** The watcher's instance address, in the form that the blocklist accepts. */
   readonly addr: string
   readonly client: string
   readonly cookie: number
@@ -116,34 +122,41 @@ export interface NotifyAnswer {
 }
 export interface NotifyResult {
   readonly acks: readonly NotifyAnswer[]
-  /** Watchers that did not acknowledge in time. */
+  /** The watchers that did not acknowledge before the timeout. */
   readonly timeouts: readonly NotifyAnswer[]
 }
 export interface WatchHandlers {
-  /** A notify came. What it returns, or resolves with, is acknowledged with; a throw acknowledges with nothing. */
+  /**
+   * Called for each notification. The returned or resolved value is the payload of the acknowledgement. If it throws, the payload is empty.
+   */
   onNotify(payload: Uint8Array, notifier: { readonly addr: string; readonly client: string }): unknown
-  /** The watch is lost (the object was removed, the timeout passed unheard, this client is blocklisted): notifies may have been missed. */
+  /**
+   * Called when the watch is lost because the object was removed, the watch timed out, or this client was blocklisted. Notifications may
+   * have been missed.
+   */
   onError?(error: RadosError): void
 }
-/** Disposing of it unwatches. */
+/** An active watch. Disposing of it removes the watch. */
 export interface Watch extends AsyncDisposable {
   readonly oid: string
   readonly cookie: number
-  /** Milliseconds since the OSD last confirmed it. @throws RadosError once it is lost. */
+  /** Returns the milliseconds since the OSD last confirmed the watch. @throws RadosError if the watch has been lost. */
   check(): number
-  /** Unwatches. */
+  /** Removes the watch. */
   close(): Promise<void>
 }
 
 export interface LockOptions {
-  /** Who within this client; a lock is held by (client, cookie). */
+  /** Distinguishes holders within this client. A lock is held by a pair of client and cookie. */
   cookie?: string
-  /** Shared lockers must name the same tag. */
+  /** The tag of a shared lock. All holders must use the same tag. */
   tag?: string
   description?: string
-  /** Milliseconds; absent: until it is unlocked or broken. */
+  /** The time in milliseconds after which the lock expires. Default: it lasts until it is released or broken. */
   durationMs?: number
-  /** Renew when we hold it already (else EEXIST); 'must': ENOENT unless we do. */
+  /**
+   * If true, renews the lock if this client already holds it, instead of failing with EEXIST. 'must' also fails with ENOENT if it does not.
+   */
   renew?: boolean | 'must'
 }
 export interface Locker {
@@ -151,7 +164,7 @@ export interface Locker {
   readonly addr: string
   readonly cookie: string
   readonly description: string
-  /** 0: never. */
+  /** The expiry time in milliseconds since the epoch, or 0 if the lock does not expire. */
   readonly expiresMs: number
 }
 export interface LockInfo {

@@ -1,6 +1,5 @@
-// Compound operations: steps on one object that take effect together, or read it as it was at one moment.
+// Compound operations: several steps on one object that are applied atomically, or that read one consistent state.
 import type { RadosError, StepFlag } from './calls.ts'
-import type { IoCtx } from './ioctx.ts'
 import type {
   AllocHint,
   ChecksumOptions,
@@ -17,86 +16,122 @@ import type {
   Watcher,
 } from './objects.ts'
 
-/** Guards: when one does not hold nothing of the operation happens and the whole call rejects with the code named. */
+/** Guards. If a guard fails, no step takes effect and the call rejects with the guard's error code. */
 export interface Guards<Self> {
-  /** ENOENT otherwise. */
+  /** Fails with ENOENT unless the object exists. */
   assertExists(): Self
-  /** ERANGE when the object has a newer version, EOVERFLOW when it has an older one, as librados; EINVAL for 0. */
+  /** Fails with ERANGE if the object's version is newer and with EOVERFLOW if it is older, as in librados. Version 0 fails with EINVAL. */
   assertVersion(version: number): Self
-  /** ECANCELED unless `stored OP value`; an absent xattr counts as empty. Strings compare as UTF-8 bytes. */
-  /** A number or bigint compares as u64 with what is stored as decimal text, absent 0 (librados' CMPXATTR_MODE_U64); EINVAL when it is no such text. */
+  /** Fails with ECANCELED unless `stored OP value` is true. An absent xattr counts as empty. Strings are compared as UTF-8 bytes. */
+  /**
+   * A number or bigint is compared as a u64 with the stored decimal text, or with 0 if the xattr is absent (CMPXATTR_MODE_U64). Other text
+   * fails with EINVAL.
+   */
   cmpXattr(name: string, comparison: Comparison, value: Uint8Array | string | number | bigint): Self
-  /** ECANCELED unless `stored OP value`; an absent key counts as empty. */
+  /** Fails with ECANCELED unless `stored OP value` is true. An absent key counts as empty. */
   omapCmp(key: string, comparison: Comparison, value: Uint8Array | string): Self
-  /** ECANCELED, with `mismatchOffset`, unless the bytes at `offset` are these; beyond the end counts as zeros (librados' cmpext). */
+  /**
+   * Fails with ECANCELED and `mismatchOffset` unless the bytes at `offset` equal `data`. Bytes past the end count as zeros (librados'
+   * cmpext).
+   */
   cmpExt(data: Uint8Array, offset: number): Self
 }
 
-/** Steps of one atomic write: all take effect, in order, or none. */
+/** The location of the source of a copy. Every IoCtx is a CopySource. */
+export interface CopySource {
+  readonly poolId: number
+  readonly namespace: string
+  readonly locatorKey?: string
+  readonly snap: number
+}
+
+/** The builder of an atomic write. Either all steps take effect, in order, or none does. */
 export interface WriteOp extends Guards<WriteOp> {
-  /** Of the step before (librados' set_op_flags). */
+  /** Sets flags on the previous step (librados' set_op_flags). */
   flags(...flags: StepFlag[]): WriteOp
-  /** exclusive: EEXIST when the object is there. Every write creates the object anyway. */
+  /** Creates the object. With `exclusive`, fails with EEXIST if it already exists. Other writes create the object implicitly. */
   create(options?: { exclusive?: boolean }): WriteOp
-  /** Default offset 0. Writing past the end leaves zeros between. */
+  /** Writes data at an offset (default: 0). Writing past the end fills the gap with zeros. */
   write(data: Payload, offset?: number): WriteOp
-  /** Replaces the whole content (xattrs and omap stay). */
+  /** Replaces the object's data. Its xattrs and omap are kept. */
   writeFull(data: Payload): WriteOp
+  /** Appends data to the object. */
   append(data: Payload): WriteOp
+  /** Truncates the object, or extends it with zeros. */
   truncate(size: number): WriteOp
+  /** Sets a range of the object to zeros. */
   zero(offset: number, length: number): WriteOp
-  /** ENOENT when there is nothing to remove. */
+  /** Removes the object. Fails with ENOENT if it does not exist. */
   remove(): WriteOp
+  /** Sets an xattr. A string is encoded as UTF-8. */
   setXattr(name: string, value: Uint8Array | string): WriteOp
+  /** Removes an xattr. */
   rmXattr(name: string): WriteOp
-  /** One operation names at most 262,144 omap keys (E2BIG). */
+  /** Sets omap entries. An operation with more than 262,144 omap keys fails with E2BIG. */
   omapSet(entries: Iterable<readonly [string, Uint8Array | string]>): WriteOp
+  /** Removes omap keys. */
   omapRmKeys(keys: Iterable<string>): WriteOp
   /** Removes keys with from <= key < to. */
   omapRmRange(from: string, to: string): WriteOp
+  /** Removes all omap entries and the omap header. */
   omapClear(): WriteOp
+  /** Sets the omap header. */
   omapSetHeader(value: Uint8Array): WriteOp
-  /** `data` again and again over `length` bytes, a multiple of its own. */
+  /** Writes `data` repeatedly to fill `length` bytes, which must be a multiple of its size. */
   writeSame(data: Uint8Array, offset: number, length: number): WriteOp
-  /** The object becomes what it was at the snapshot; removed when it was not there. */
+  /** Rolls the object back to a snapshot. If the object did not exist at that snapshot, it is removed. */
   rollback(snap: number): WriteOp
   /**
-   * The object becomes a copy of another one, which OSDs fetch from one another: bytes, xattrs and omap. Alone of its kind in an operation.
-   * `io` says where the source is: pool, namespace, locator key, snapshot.
+   * Replaces the object with a copy of another object's data, xattrs and omap. The OSDs transfer the data directly. An operation can have
+   * only one such step.
+   * `io` provides the source's pool, namespace, locator key and snapshot.
    */
-  copyFrom(io: IoCtx, oid: string, options?: CopyOptions): WriteOp
-  /** Kept with the object and shown by `stat`. */
+  copyFrom(io: CopySource, oid: string, options?: CopyOptions): WriteOp
+  /** Sets an allocation hint, which is stored with the object and returned by `stat`. */
   setAllocHint(hint: AllocHint): WriteOp
-  /** Calls a method of an object class; nothing of its output comes back. */
+  /** Calls an object class method. Its output is discarded. */
   exec(cls: string, method: string, input?: Uint8Array): WriteOp
 }
 
-/** In place of the last step's result there may be why it failed. */
+/** A result list whose last element may be the RadosError of a failed step. */
 export type LastMayFail<R extends readonly unknown[]> = R extends readonly [...infer Before, infer Last]
   ? [...Before, Last | RadosError]
   : R
 
-/** Steps of one consistent read. R grows by each step's result, in order. E2BIG when they are more than 144 MiB together (nine tenths of ms_max_frame_bytes). */
+/**
+ * The builder of a consistent read. Each step appends the type of its result to R. The read fails with E2BIG if the results exceed 144 MiB
+ * in total (90% of ms_max_frame_bytes).
+ */
 export interface ReadOp<R extends readonly unknown[]> extends Guards<ReadOp<R>> {
-  /** Of the step before (librados' set_op_flags). With `failok`, its RadosError stands in the place of its result when it fails. */
+  /** Sets flags on the previous step (librados' set_op_flags). With `failok`, a step that fails returns its RadosError as its result. */
   flags<F extends StepFlag>(...flags: F[]): ReadOp<'failok' extends F ? LastMayFail<R> : R>
+  /** Returns the object's size, modification time and version. */
   stat(): ReadOp<[...R, ObjectStat]>
-  /** length absent: to the end. */
+  /** Reads data. Without `length`, reads to the end of the object. */
   read(offset?: number, length?: number): ReadOp<[...R, Uint8Array]>
-  /** ENODATA when it is absent. */
+  /** Reads an xattr. Fails with ENODATA if it does not exist. */
   getXattr(name: string): ReadOp<[...R, Uint8Array]>
+  /** Returns all xattrs of the object. */
   getXattrs(): ReadOp<[...R, Map<string, Uint8Array>]>
+  /** Returns one page of omap entries in key order. */
   omapGet(range?: OmapRange): ReadOp<[...R, OmapPage]>
-  /** Keys alone, where their values are large. */
+  /** Reads omap keys without their values. */
   omapGetKeys(range?: OmapRange): ReadOp<[...R, OmapKeys]>
-  /** Absent keys are left out. */
+  /** Reads the given omap keys. Keys that do not exist are omitted. */
   omapGetByKeys(keys: Iterable<string>): ReadOp<[...R, Map<string, Uint8Array>]>
+  /** Returns the omap header. */
   omapGetHeader(): ReadOp<[...R, Uint8Array]>
+  /** Reads a range of the object without its holes. */
   sparseRead(offset?: number, length?: number): ReadOp<[...R, SparseData]>
-  /** Computed where the object is. EINVAL unless the length is a multiple of the chunks', EOVERFLOW past the end, E2BIG for more than 65,536 of them. */
+  /**
+   * Computes checksums on the OSD. Fails with EINVAL unless the length is a multiple of the chunk size, with EOVERFLOW past the end of the
+   * object, and with E2BIG for more than 65,536 chunks.
+   */
   checksum(type: ChecksumType, options?: ChecksumOptions): ReadOp<[...R, bigint[]]>
-  /** On the head alone. */
+  /** Lists the object's clones. It is valid only on the head. */
   listSnaps(): ReadOp<[...R, SnapSet]>
+  /** Lists the clients that watch the object. */
   listWatchers(): ReadOp<[...R, Watcher[]]>
+  /** Calls a read-only object class method and returns its output. */
   exec(cls: string, method: string, input?: Uint8Array): ReadOp<[...R, Uint8Array]>
 }

@@ -1,4 +1,4 @@
-// Follows the cluster log, as the monitors send it.
+// ClusterLog: the subscription to the cluster log, which the monitors send.
 import type { MessageBody } from '../../../proto/mod.ts'
 import type { MonClientApi } from '../../msg/mod.ts'
 
@@ -21,7 +21,7 @@ export class ClusterLog {
     this.#monitors = monitors
   }
 
-  /** Until the signal aborts or the connection is closed. */
+  /** Yields log lines until the signal aborts or the connection closes. */
   async *watch(signal?: AbortSignal): AsyncIterable<LogLine> {
     const queue: LogLine[] = []
     let wake: (() => void) | undefined

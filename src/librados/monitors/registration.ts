@@ -1,10 +1,10 @@
-// Registers a program that serves others over librados (rados_service_register): the monitors know it for as long as it sends beacons.
+// Service registration (rados_service_register). The monitors list a registered client for as long as it sends beacons.
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { MonClientApi } from '../../msg/mod.ts'
 import { RadosError } from '../types.ts'
 
 const BEACON_MS = 5000
-/** Changes of counters are gathered for so long. */
+/** The delay during which counter changes are batched. */
 const COUNTERS_MS = 500
 const SLOT = 'service'
 type StringMap = Readonly<Record<string, string>>
@@ -26,10 +26,10 @@ export class Registration {
   }
 
   register(service: string, daemon: string, metadata: StringMap): void {
-    if (service === '' || daemon === '') throw new RadosError('EINVAL', 'a service and its daemon have names')
+    if (service === '' || daemon === '') throw new RadosError('EINVAL', 'the service name and the daemon name must not be empty')
     if (['osd', 'mds', 'client', 'mon', 'mgr'].includes(service))
-      throw new RadosError('EINVAL', `'${service}' is a service of the cluster itself`)
-    if (this.#beacon) throw new RadosError('EEXIST', `this client is ${this.#beacon.service}.${this.#beacon.daemon} already`)
+      throw new RadosError('EINVAL', `the service name '${service}' is reserved for the cluster's own daemons`)
+    if (this.#beacon) throw new RadosError('EEXIST', `this client is already registered as ${this.#beacon.service}.${this.#beacon.daemon}`)
     this.#beacon = { service, daemon, startMs: this.#env.clock.now(), metadata, status: {} }
     this.#forgetExit = this.#env.processes?.onExit(() => this.end())
     this.#timer = this.#env.timers.every(BEACON_MS, () => this.#sendBeacon())
@@ -47,7 +47,7 @@ export class Registration {
       this.#sendBeacon()
     })
   }
-  /** With the connection: its id is the monitors' to give, and another after a long silence. */
+  /** Reads the global ID for each beacon, because the monitors assign a new one after a long disconnection. */
   #sendBeacon(stopping = false): void {
     if (!this.#beacon) return
     const body = { ...this.#beacon, gid: this.#monitors.globalId, addr: this.#addr, stopping, counters: this.#counters }

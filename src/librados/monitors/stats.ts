@@ -1,4 +1,4 @@
-// Statistics of the cluster and its pools: `ceph df` of the monitors in librados' fields.
+// Cluster and pool statistics: converts the monitors' `df` output to the fields of librados.
 import type { ClusterStats, PoolStats } from '../types.ts'
 
 interface Df {
@@ -32,7 +32,7 @@ interface PgDump {
   }
 }
 
-/** From the answers to `df detail` and `pg dump pools`. */
+/** Builds the statistics from the output of `df detail` and `pg dump pools`. */
 export function clusterStats(df: unknown, dump: unknown): ClusterStats {
   const { stats: all, pools: listed } = df as Df
   const sums = new Map((dump as PgDump).pg_map.pool_stats.map(({ poolid, stat_sum }) => [poolid, stat_sum]))

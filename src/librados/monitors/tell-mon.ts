@@ -1,4 +1,4 @@
-// Sends a command to one monitor itself (`ceph tell mon.X`), whichever this client is connected to.
+// `ceph tell mon.X`: sends a command to a specific monitor, regardless of the monitor that this client is connected to.
 import type { pb } from '../../../proto/mod.ts'
 import { entity, errorCodeOf, fromUtf8, type Options, parseMonHosts, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -16,9 +16,9 @@ interface MonDump {
 }
 
 export const noMonitor = (name: string, names: readonly string[]): RadosError =>
-  new RadosError('ENOENT', `there is no mon.${name}: there is ${names.map((one) => `mon.${one}`).join(', ')}`)
+  new RadosError('ENOENT', `mon.${name} does not exist; the monitors are ${names.map((one) => `mon.${one}`).join(', ')}`)
 
-/** @throws RadosError ENOENT (no such monitor), or as the monitor answered. */
+/** @throws RadosError ENOENT (no such monitor), or the error that the monitor returned. */
 export async function tellMon(connection: Connection, name: string, command: object, call: CallOptions): Promise<TellResult> {
   const { env, monitors, options } = connection
   const { out } = await monitors.command({ prefix: 'mon dump', format: 'json' }, undefined, call)

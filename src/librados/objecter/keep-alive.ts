@@ -1,15 +1,15 @@
-// Keeps a program from ending while it waits for a call: while a cluster starts anew, nothing is left of a connection but timers, and a program with
-// nothing else to do would end, its writes undone and without a word.
+// KeepAlive: keeps the process running while a call is pending. During a cluster restart, a connection has only unreferenced timers.
+// Without this, an otherwise idle process would exit silently with its writes unfinished.
 
-/** Keeps its program alive while anybody holds it. */
+/** A reference count that keeps the process alive while it is held. */
 export interface Anchor {
   hold(): void
   release(): void
-  /** Hears of each call, also of one that begins while it is held. What it throws refuses the call. */
+  /** Called at the start of every call, even if the anchor is already held. If it throws, the call is rejected. */
   onCall?(): void
 }
 
-/** Those that hold the program now. */
+/** The instances that currently hold their anchor. */
 const holding = new Set<KeepAlive>()
 
 export class KeepAlive {
@@ -17,12 +17,12 @@ export class KeepAlive {
   readonly #fsid: () => string
   #count = 0
 
-  /** `anchor` undefined: something else keeps the program alive. */
+  /** If `anchor` is undefined, something else must keep the process alive. */
   constructor(anchor: Anchor | undefined, fsid: () => string) {
     this.#anchor = anchor
     this.#fsid = fsid
   }
-  /** A program has stopped a cluster itself: whatever it still waits for there will not come. */
+  /** Releases the connections to a cluster that this process has stopped. Their pending calls will never complete. */
   static letGoOf(fsid: string): void {
     for (const awaited of holding) if (awaited.#fsid() === fsid) awaited.letGo()
   }
@@ -45,7 +45,7 @@ export class KeepAlive {
       this.end()
     }
   }
-  /** Its anchor is gone, and has no need to be released. */
+  /** Stops tracking this instance without releasing its anchor, which no longer exists. */
   forget(): void {
     holding.delete(this)
   }

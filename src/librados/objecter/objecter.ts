@@ -1,109 +1,62 @@
-// The Objecter (Ceph's name): sends each operation to the OSD that the map names, follows the map, and sends again, under the same
-// request id, whatever a map change or a lost session left unanswered. The PG log makes the repetition harmless.
+// The Objecter, as in Ceph, sends each operation to the OSD that the map selects. After a map change or a lost session, it resends
+// unanswered operations with the same request ID. The PG log detects duplicates.
 //
-// Order: operations of one object leave in the order they were submitted, and are sent again in that order. While one of them waits to be
-// placed, those behind it wait too. A write also waits for the replies to earlier reads (read-order.ts).
+// Operations on one object are sent, and resent, in the order of submission. While one of them has no target OSD, the later ones wait too.
+// A write also waits for the replies to earlier reads (read-order.ts).
 
 import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
-import { type Chunks, ChurnMap, chunksLength, type EntityName, errno, type Logger, type Options, type PgId } from '../../base/mod.ts'
+import { ChurnMap, chunksLength, type EntityName, errno, type Logger, type Options, type PgId } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { ANY_HOST, type OSDMap, objectHash, pgAtPlace } from '../../maps/mod.ts'
 import type { Message, Messenger, Session } from '../../msg/mod.ts'
-import { type CallOptions, type RadosCounters, RadosError, type SnapContext } from '../types.ts'
+import { type CallOptions, type RadosCounters, RadosError } from '../types.ts'
 import type { KeepAlive } from './keep-alive.ts'
-import type { WireOp } from './ops.ts'
 import { ObjectOp, OsdQuery, osdInstanceKey, type PendingRequest, type Placement, Placements } from './pending.ts'
 import { ReadOrder } from './read-order.ts'
+import type { ObjectTarget, OpReply, OpRequest, PgListRequest } from './requests.ts'
 import { type OpTracing, traceOp } from './trace.ts'
 import { Watches } from './watches.ts'
 
-/** More than so many operations or payload bytes at a time wait their turn (Ceph's objecter_inflight_ops and _op_bytes). */
+/** The limits on operations and payload bytes in flight. Further operations are queued (Ceph's objecter_inflight_ops and _op_bytes). */
 export const OPS_IN_FLIGHT_MAX = 1024
 export const BYTES_IN_FLIGHT_MAX = 100 << 20
 const RECONNECT_DELAY_MS = 20
-/** Closing waits so long for OSDs to take note of it. */
+/** The maximum time that closing waits for OSDs to acknowledge the removal of watches. */
 const LEAVE_MS = 500
 const closedError = (): RadosError => new RadosError('ESHUTDOWN', 'the connection has been closed', { retriable: false })
-
-export interface ObjectTarget {
-  readonly pool: number
-  readonly name: string
-  readonly namespace: string
-  /** 0: the head. */
-  readonly snap: number
-  /** What is hashed in place of the name; absent or '': the name. */
-  readonly key?: string
-}
-export interface OpRequest extends Omit<CallOptions, 'flags' | 'unordered'> {
-  readonly target: ObjectTarget
-  readonly snapContext: SnapContext
-  readonly ops: readonly WireOp[]
-  readonly data: Chunks
-  readonly flags: number
-  /** Of a write: the object's modification time; absent or 0: the OSD's time. */
-  readonly mtimeMs?: number
-  /** Of a read: it must not see writes that are submitted after it. */
-  readonly isOrderedRead?: boolean
-  /** Waits neither for a free slot nor for earlier reads, because other operations depend on it. */
-  readonly urgent?: boolean
-  /** Somebody waits for it: the program does not end before it is settled. */
-  readonly awaited?: boolean
-}
-export interface OpReply {
-  readonly result: number
-  readonly userVersion: number
-  /** The map that the OSD had. */
-  readonly epoch: number
-  readonly results: MessageBody<'OsdOpReply'>['results']
-  readonly data: Uint8Array[]
-  /** Where the answer came from. */
-  readonly session: Session | undefined
-  readonly placement: string | undefined
-  /** How often it was sent. */
-  readonly attempts: number
-}
-export interface PgListRequest extends CallOptions {
-  readonly pool: number
-  /** Where in the order of bit-reversed hashes: the PG that has it is asked. */
-  readonly place: number
-  readonly cursor: Uint8Array
-  readonly max: number
-  readonly namespace: string
-  readonly allNamespaces: boolean
-}
 
 export interface ObjecterContext {
   readonly env: Env
   readonly messenger: Messenger
   readonly options: Options
   readonly log: Logger
-  /** Unique for this client's life: with a counter it names a request for ever. */
+  /** The client name. Together with `incarnation` and a counter, it forms a unique request ID. */
   readonly client: string
   readonly incarnation: number
   readonly awaited?: KeepAlive
   readonly tracing?: OpTracing
-  /** Asks the monitors for the map after this epoch, now. */
+  /** Requests the maps after this epoch from the monitors immediately. */
   readonly wantMap: (epoch: number) => void
 }
 
 export class Objecter {
   readonly #context: ObjecterContext
   #map: OSDMap | undefined
-  /** Of that map. */
+  /** The placements under `#map`. */
   #placements: Placements | undefined
   #lastTid = 0
   #closed: RadosError | undefined
-  /** The map says that this instance is fenced off. */
+  /** Set while the map blocklists this instance. */
   #fenced: RadosError | undefined
   /** In tid order, which is submission order. */
   readonly #pending = new ChurnMap<number, PendingRequest>()
-  /** Objects with an operation that could not be placed: what comes after it must not overtake it. */
+  /** Objects that have an operation without a target OSD. Later operations on them must not overtake it. */
   readonly #stalled = new Set<string>()
   readonly #readOrder = new ReadOrder()
-  /** By OSD life. One that has closed stays until its reset has been told, so that nothing new overtakes what it lost. */
+  /** Sessions by OSD instance. A closed session stays until its reset is reported, so that new operations cannot overtake the lost ones. */
   readonly #sessions = new Map<string, Session>()
   readonly #waiting: { readonly bytes: number; readonly op?: PendingRequest; readonly admit: () => void }[] = []
-  /** Until all are placed nobody's turn comes: it would overtake those that are yet to be. */
+  /** True while all pending operations are being placed. No queued operation is admitted then, because it could overtake them. */
   #placingAll = false
   #opsInFlight = 0
   #bytesInFlight = 0
@@ -115,7 +68,7 @@ export class Objecter {
   #reads = 0
   #writes = 0
 
-  /** Writes, by tid, that somebody waits to see settled. */
+  /** Pending `flush` calls, each with the tids of the writes that it waits for. */
   readonly #flushes = new Set<{ readonly left: Set<number>; readonly resolve: () => void }>()
 
   readonly watches: Watches
@@ -125,7 +78,7 @@ export class Objecter {
     this.watches = new Watches({
       env: context.env,
       submit: (request) => this.submit(request),
-      // A watch that has been forgotten ends with a cluster that keeps no program alive.
+      // A watch must not keep the process alive if the cluster itself runs in the background.
       awaited: context.env.isBackground ? undefined : context.awaited,
       placementOf: ({ pool, name, namespace, key }) =>
         this.#placements?.ofHash(pool, this.#placements.map.objectHash(name, namespace, key))?.key,
@@ -148,7 +101,7 @@ export class Objecter {
     }
   }
 
-  /** A newer map: everything unanswered is placed anew. */
+  /** Switches to a newer map and recomputes the target of every pending operation. */
   useMap(map: OSDMap): void {
     const before = this.#map
     this.#map = map
@@ -166,12 +119,12 @@ export class Objecter {
     this.watches.onMap(this.#fenced)
   }
 
-  /** This client's life: the nonce of its instance address. */
+  /** The nonce of this client's instance address. */
   get incarnation(): number {
     return this.#context.incarnation
   }
 
-  /** The first map with at least this epoch. */
+  /** Resolves with the first map that has at least this epoch. */
   mapAtLeast(epoch: number, signal?: AbortSignal): Promise<OSDMap> {
     if (this.#map && this.#map.epoch >= epoch) return Promise.resolve(this.#map)
     if (this.#closed) return Promise.reject(this.#closed)
@@ -191,7 +144,10 @@ export class Objecter {
     return arrival
   }
 
-  /** @throws RadosError from the OSD's answer never: it is in `result`. ENOENT (pool gone), ETIMEDOUT, ESHUTDOWN; or the signal's reason. */
+  /**
+   * Submits an operation. An error from the OSD is returned in `result`.
+   * @throws RadosError ENOENT (the pool does not exist), ETIMEDOUT or ESHUTDOWN; or the signal's reason.
+   */
   submit(request: OpRequest): Promise<OpReply> {
     return new Promise((resolve, reject) => {
       const { client, incarnation, tracing } = this.#context
@@ -213,9 +169,9 @@ export class Objecter {
     })
   }
 
-  /** Resolves once every write to a pool that has been submitted is settled. */
+  /** Resolves when all writes submitted to the pool so far have settled. */
   async flush(pool: number): Promise<void> {
-    // Behind all that wait for their turn.
+    // First wait until all queued operations have been admitted.
     await new Promise<void>((resolve) => {
       if (this.#waiting.length === 0) resolve()
       else this.#waiting.push({ bytes: 0, admit: resolve })
@@ -225,7 +181,7 @@ export class Objecter {
     await new Promise<void>((resolve) => this.#flushes.add({ left: new Set(writes.map(({ tid }) => tid)), resolve }))
   }
 
-  /** A page of a PG's objects. */
+  /** Lists one page of a PG's objects. */
   async list(request: PgListRequest): Promise<MessageBody<'PgListReply'>> {
     const { pool, place, cursor, max, namespace, allNamespaces } = request
     const question = new OsdQuery(
@@ -237,7 +193,7 @@ export class Objecter {
     return message.body as MessageBody<'PgListReply'>
   }
 
-  /** What one OSD has of an object. Waits while it is down: give a time. */
+  /** Queries one OSD for its replica of an object. It waits while the OSD is down, so pass a timeout. */
   async copy(osd: number, target: ObjectTarget, options: CallOptions, byte?: number): Promise<MessageBody<'CopyReply'>> {
     const { pool, name, namespace, snap, key = '' } = target
     const hash = objectHash(name, namespace, key)
@@ -255,12 +211,12 @@ export class Objecter {
     return message.body as MessageBody<'CopyReply'>
   }
 
-  /** The objects of the operations in flight, the oldest first. */
+  /** Returns the targets of the operations in flight, oldest first. */
   unanswered(): ObjectTarget[] {
     return [...this.#pending.values()].flatMap((op) => (op instanceof ObjectOp ? [op.target] : []))
   }
 
-  /** A command to an OSD, or to whichever is a PG's primary. @throws RadosError ENOENT (no such OSD), ETIMEDOUT. */
+  /** Sends a command to an OSD or to a PG's current primary. @throws RadosError ENOENT, ETIMEDOUT. */
   command(to: { readonly osd: number } | { readonly pg: PgId }, cmd: string, options: CallOptions): Promise<Message> {
     const question = new OsdQuery(
       { pool: 'pg' in to ? to.pg.pool : undefined, flags: 0 },
@@ -270,7 +226,7 @@ export class Objecter {
     return this.#query(question, options)
   }
 
-  /** Begins it now, or when there is room. @throws what it fails with at once. */
+  /** Starts the operation, or queues it if the in-flight limits are reached. @throws if the operation fails immediately. */
   #accept(
     op: PendingRequest,
     { signal, timeoutMs, urgent, awaited = false }: Omit<CallOptions, 'flags'> & Pick<OpRequest, 'urgent' | 'awaited'>,
@@ -278,7 +234,7 @@ export class Objecter {
     this.#mustServe()
     signal?.throwIfAborted()
     const limitMs = timeoutMs ?? this.#context.options.get('rados_osd_op_timeout_ms')
-    if (!(limitMs >= 0)) throw new RangeError(`not a timeout in ms: ${limitMs}`)
+    if (!(limitMs >= 0)) throw new RangeError(`invalid timeout ${limitMs}: expected a non-negative number of milliseconds`)
     if (signal || limitMs > 0) this.#limit(op, signal, limitMs)
     op.awaited = awaited
     if (awaited) this.#context.awaited?.begin()
@@ -299,10 +255,10 @@ export class Objecter {
     if (op instanceof ObjectOp && !op.isUrgent) this.#readOrder.begin(op)
     this.#place(op)
   }
-  /** It fails when the signal aborts or its time is over, in flight or still waiting for its turn. */
+  /** Fails the operation when the signal aborts or the timeout expires, whether it is in flight or queued. */
   #limit(op: PendingRequest, signal: AbortSignal | undefined, limitMs: number): void {
     const onAbort = (): void => this.#fail(op, signal?.reason)
-    const late = (): void => this.#fail(op, new RadosError('ETIMEDOUT', `no answer within ${limitMs} ms`))
+    const late = (): void => this.#fail(op, new RadosError('ETIMEDOUT', `timed out after ${limitMs} ms waiting for a reply from the OSD`))
     const timer = limitMs > 0 ? this.#context.env.timers.after(limitMs, late) : undefined
     signal?.addEventListener('abort', onAbort, { once: true })
     op.settled = () => {
@@ -313,7 +269,7 @@ export class Objecter {
   #fail(op: PendingRequest, reason: unknown): void {
     if (this.#settle(op)) op.reject(reason)
   }
-  /** It is over. @returns false when it was before. */
+  /** Removes a finished operation. @returns false if it had already settled. */
   #settle(op: PendingRequest): boolean {
     if (!this.#pending.delete(op.tid)) {
       const at = this.#waiting.findIndex((waiter) => waiter.op === op)
@@ -354,7 +310,7 @@ export class Objecter {
     const refusal = this.#closed ?? this.#fenced
     if (refusal) throw refusal
   }
-  /** One operation larger than the bound goes alone. */
+  /** An operation that exceeds the byte limit is admitted when nothing else is in flight. */
   #fits(bytes: number): boolean {
     return this.#opsInFlight === 0 || (this.#opsInFlight < OPS_IN_FLIGHT_MAX && this.#bytesInFlight + bytes <= BYTES_IN_FLIGHT_MAX)
   }
@@ -365,7 +321,7 @@ export class Objecter {
 
   #placeAll(): void {
     this.#stalled.clear()
-    // All or none: what is sent again alone would overtake what was sent behind it.
+    // Resend all operations or none. Resending only some would reorder them.
     const again = this.#context.env.rare('objecter.sent again')
     this.#placingAll = true
     for (const op of [...this.#pending.values()]) this.#place(op, again)
@@ -373,7 +329,7 @@ export class Objecter {
     this.#admitNext()
   }
 
-  /** Sends the operation if it is not where the newest map wants it. */
+  /** Sends the operation unless it has already been sent to its target under the current map. */
   #place(op: PendingRequest, again = false): void {
     const placements = this.#placements
     if (!placements || op.isHeld) return
@@ -387,7 +343,7 @@ export class Objecter {
     if (placement && op.session && !op.session.closed && op.placement?.key === placement.key && !(again && op.object !== undefined)) return
     const session = placement && this.#sessionAt(map, placement)
     if (!session) {
-      this.#stall(op) // the map that brings a primary, or lifts the pause, places it
+      this.#stall(op) // a later map with a primary, or without the pause flag, places it
       return
     }
     if (op.attempt > 0) this.#resends++
@@ -420,7 +376,7 @@ export class Objecter {
     this.#sessions.set(key, session)
     return session
   }
-  /** Sessions to OSDs that the map no longer has up there. All others were to those that the map before had. */
+  /** Closes the sessions to OSD instances that were up in the previous map and no longer are. */
   #closeOldSessions(before: OSDMap, map: OSDMap): void {
     for (const id of map.osdsChangedSince(before)) {
       const [was, is] = [before.addrOf(id), map.isUp(id) ? map.addrOf(id) : undefined]
@@ -434,7 +390,8 @@ export class Objecter {
   onMessage(message: Message): void {
     if (message.type === 'OsdOpReply') {
       const { reqid, attempt, retarget, epoch } = message.body
-      // Only the last attempt's answer holds: where an earlier one failed, and so is in no log, the last may yet take effect.
+      // Accept only the reply to the latest attempt. An earlier attempt that failed is not in the PG log, so the latest may still take
+      // effect.
       if (this.#pending.get(reqid?.tid ?? 0)?.attempt === attempt + 1) this.#answered(reqid?.tid ?? 0, retarget, epoch, message)
     } else if (message.type === 'PgListReply') {
       const { tid, retarget, epoch } = message.body
@@ -451,18 +408,19 @@ export class Objecter {
     if (!op) return
     if (!retarget) {
       const { result } = message.body as { result: number }
-      // Fenced off by a map that has yet to come.
+      // This client is blocklisted by a map that it has not received yet.
       if (result === -errno.ESHUTDOWN && epoch > (this.#map?.epoch ?? 0)) this.#context.wantMap(this.#map?.epoch ?? 0)
       if (this.#settle(op)) op.answer(message)
       return
     }
-    // The OSD knows better. With a newer map than ours we follow it; otherwise it has yet to catch up, and we ask again shortly.
+    // The OSD is not the right target by its own map. If its map is newer, fetch that map. Otherwise the OSD has to catch up, so retry
+    // shortly.
     this.#stall(op)
     if (epoch > (this.#map?.epoch ?? 0)) this.#context.wantMap(this.#map?.epoch ?? 0)
     else this.#retrySoon()
   }
 
-  /** A session ended: what it left unanswered goes out again, by the newest map. */
+  /** Resends the unanswered operations of a session that has ended, using the newest map. */
   onReset(session: Session): void {
     for (const [key, known] of this.#sessions) if (known === session) this.#sessions.delete(key)
     let lost = false
@@ -483,7 +441,7 @@ export class Objecter {
     })
   }
 
-  /** Ends the watches at their OSDs, as far as those answer soon; then closes. */
+  /** Removes the watches from their OSDs, waiting at most LEAVE_MS, and then closes. */
   async leave(): Promise<void> {
     await this.watches.leave(closedError(), LEAVE_MS)
     this.close()

@@ -7,8 +7,8 @@ import type {
   ChecksumType,
   Comparison,
   CopyOptions,
+  CopySource,
   Extent,
-  IoCtx,
   LastMayFail,
   ObjectStat,
   OmapKeys,
@@ -27,20 +27,23 @@ import { STAT_FIELDS } from '../types.ts'
 export type WireOp = Partial<pb.Op> & { code: number }
 export type WireResult = pb.OpResult
 
-/** @throws TypeError for what is no payload: it would fail where nobody waits for it. */
+/** @throws TypeError for an invalid payload, which would otherwise fail later, where the caller cannot see the error. */
 export function asChunks(data: Payload): Chunks {
   if (isBytes(data)) return [data]
   if (Array.isArray(data) && data.every((chunk) => isBytes(chunk))) return data
-  throw new TypeError('data must be a Uint8Array or a list of them')
+  throw new TypeError('data must be a Uint8Array or an array of Uint8Arrays')
 }
 function asBytes(value: Uint8Array | string): Uint8Array {
   if (typeof value === 'string') return utf8(value)
   if (isBytes(value)) return value
   throw new TypeError('a value must be a Uint8Array or a string')
 }
-/** @throws TypeError for what is no list: a string would be one of its characters, an object an empty one. */
+/**
+ * @throws TypeError unless the value is an iterable object. A string would be split into characters, and a plain object would look empty.
+ */
 export function asList<T>(list: Iterable<T>): T[] {
-  if (typeof list !== 'object' || list === null || !(Symbol.iterator in list)) throw new TypeError('keys and entries come as a list')
+  if (typeof list !== 'object' || list === null || !(Symbol.iterator in list))
+    throw new TypeError('keys and entries must be an array or another iterable object')
   return [...list]
 }
 const asPairs = (entries: Iterable<readonly [string, Uint8Array | string]>): pb.KeyValue[] =>
@@ -49,14 +52,14 @@ const asMap = (pairs: readonly pb.KeyValue.$Properties[] | null | undefined): Ma
   new Map((pairs ?? []).map(({ key, value }) => [key ?? '', value ?? EMPTY_BYTES]))
 
 export function byteCount(what: string, value: number): number {
-  if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`${what} must be a whole number of bytes, not ${value}`)
+  if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`${what} must be a non-negative integer, not ${value}`)
   return value
 }
 
 function asU64(value: number | bigint, bytes: 4 | 8 = 8): Uint8Array {
   const number = BigInt(value)
   const wrapped = BigInt.asUintN(bytes * 8, number)
-  if (number !== wrapped && number !== -1n) throw new RangeError(`not an unsigned number of ${bytes * 8} bits: ${value}`)
+  if (number !== wrapped && number !== -1n) throw new RangeError(`invalid value ${value}: expected an unsigned ${bytes * 8}-bit integer`)
   const out = new Uint8Array(8)
   new DataView(out.buffer).setBigUint64(0, wrapped, true)
   return out.subarray(0, bytes)
@@ -76,7 +79,7 @@ const stepFlags: Readonly<Record<StepFlag, number>> = {
   fadvise_nocache: 64,
 }
 
-/** Steps gathered so far; guards are common to reads and writes. */
+/** The steps collected so far, and the guards that reads and writes have in common. */
 class Steps {
   readonly ops: WireOp[] = []
   readonly data: Uint8Array[] = []
@@ -108,7 +111,7 @@ class Steps {
   }
   protected flagLast(flags: readonly StepFlag[]): this {
     const last = this.ops.at(-1)
-    if (!last) throw new RangeError('flags are of the step before: there is none')
+    if (!last) throw new RangeError('flags() applies to the previous step, so it cannot be the first call of an operation')
     for (const flag of flags) {
       if (!Object.hasOwn(stepFlags, flag)) throw new TypeError(unknownName('step flag', String(flag), Object.keys(stepFlags)))
       last.opFlags = (last.opFlags ?? 0) | stepFlags[flag]
@@ -171,7 +174,7 @@ export class WriteSteps extends Steps implements WriteOp {
   writeSame(data: Uint8Array, offset: number, length: number): this {
     return this.addData({ code: OpCode.writeSame, offset: byteCount('offset', offset), length: byteCount('length', length) }, data)
   }
-  copyFrom(io: IoCtx, oid: string, options: CopyOptions = {}): this {
+  copyFrom(io: CopySource, oid: string, options: CopyOptions = {}): this {
     checkOptions(options, { version: 'number' }, 'option', STAT_FIELDS)
     const { version = 0 } = options
     const src = { name: oid, namespace: io.namespace, key: io.locatorKey ?? '', snap: io.snap }
@@ -233,7 +236,7 @@ const decodeWatchers = ({ value }: WireResult): Watcher[] =>
     timeoutMs: timeoutMs ?? 0,
   }))
 
-/** On the wire length 0 reads to the end, so that an empty read asks for a byte, to be dropped. */
+/** On the wire, length 0 means "to the end". An empty read therefore requests one byte, which is discarded. */
 export const readStep = (offset = 0, length?: number): WireOp => ({
   code: OpCode.read,
   offset: byteCount('offset', offset),
@@ -241,10 +244,10 @@ export const readStep = (offset = 0, length?: number): WireOp => ({
 })
 
 export class ReadSteps<R extends readonly unknown[] = []> extends Steps implements ReadOp<R> {
-  /** One for each step that yields a result, beside the step's index. */
+  /** A decoder for each step that returns a result, with the step's index. */
   readonly decoders: { readonly step: number; readonly decode: Decode }[] = []
 
-  // Each step widens R, which is a fact about types only: the object stays the same.
+  // Each step widens R. Only the type changes; the object stays the same.
   #yielding<T>(op: WireOp, decode: (result: WireResult, data: Uint8Array) => T, payload?: Payload): ReadSteps<[...R, T]> {
     this.decoders.push({ step: this.ops.length, decode })
     if (payload === undefined) this.add(op)
@@ -312,7 +315,7 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
   }
 }
 
-/** The part of the reply's data segment that belongs to each step. */
+/** Splits the reply's data segment into the part for each step. */
 export function splitData(results: readonly pb.OpResult.$Properties[], data: Uint8Array): Uint8Array[] {
   let at = 0
   return results.map(({ dataLen }) => {

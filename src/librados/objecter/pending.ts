@@ -1,25 +1,25 @@
-// Pending requests of the Objecter: operations on objects and questions to OSDs, each with the place to which the newest map sends it.
+// The Objecter's pending requests: object operations and OSD queries, each with its target under the newest map.
 import type { MessageBody } from '../../../proto/mod.ts'
 import type { PgId } from '../../base/mod.ts'
 import { pgIdString } from '../../base/mod.ts'
 import { type MapAddr, type OSDMap, pgKey } from '../../maps/mod.ts'
 import type { Message, Session } from '../../msg/mod.ts'
-import type { OpReply, OpRequest } from './objecter.ts'
 import { splitData } from './ops.ts'
+import type { OpReply, OpRequest } from './requests.ts'
 
-/** Where an operation went: a new interval or another OSD life makes another key, and the operation goes out again. */
+/** The target of a request. A new interval or OSD instance changes the key, which causes a resend. */
 export interface Placement {
-  /** Absent for what is asked of an OSD itself. */
+  /** Absent for a request that is addressed to an OSD rather than a PG. */
   readonly pg?: PgId
   readonly osd: number
   readonly key: string
-  /** The one that operations there took last. */
+  /** The session that was last used for this target. */
   session: Session | undefined
 }
 
 export const osdInstanceKey = (id: number, { host, port, nonce }: MapAddr): string => `${id}@${host}:${port}/${nonce}`
 
-/** Where one map puts things; what has been asked once is known. */
+/** A cache of the placements under one map. */
 export class Placements {
   readonly map: OSDMap
   readonly #byPg = new Map<number, Placement | undefined>()
@@ -53,20 +53,20 @@ export class Placements {
 }
 
 export abstract class PendingRequest {
-  /** Given when its turn has come. */
+  /** Assigned when the request is admitted. */
   tid = 0
   attempt = 0
   placement: Placement | undefined
   session: Session | undefined
-  /** Undefined: of no pool. */
+  /** Undefined if the request does not belong to a pool. */
   readonly pool: number | undefined
   readonly flags: number
   readonly bytes: number
   awaited = false
-  /** It waits for an earlier read of its object, and has not been sent. */
+  /** True while the request is unsent because it waits for an earlier read of its object. */
   isHeld = false
   reject: (reason: unknown) => void = () => {}
-  /** Takes back what would have ended it early. */
+  /** Cancels the request's timeout and abort listener. */
   settled: (() => void) | undefined
 
   constructor(pool: number | undefined, flags: number, bytes: number) {
@@ -74,7 +74,7 @@ export abstract class PendingRequest {
     this.flags = flags
     this.bytes = bytes
   }
-  /** Names the object, for order; a question has none. */
+  /** The key that orders operations on one object. Queries have none. */
   abstract readonly object: string | undefined
   abstract place(placements: Placements): Placement | undefined
   abstract send(session: Session, placement: Placement, epoch: number, attempt: number): void
@@ -145,7 +145,7 @@ export class ObjectOp extends PendingRequest {
   }
 }
 
-/** Anything else that an OSD is asked. */
+/** A request to an OSD other than an object operation. */
 export class OsdQuery extends PendingRequest {
   readonly object = undefined
   readonly place: (placements: Placements) => Placement | undefined

@@ -6,7 +6,7 @@ import { ChurnMap } from '../../base/mod.ts'
 import type { ObjectOp } from './pending.ts'
 
 interface Lane {
-  /** Ordered reads that are on their way. */
+  /** The number of ordered reads in flight. */
   reads: number
   /** In the order of submission. The first is a write. */
   held: ObjectOp[] | undefined

@@ -1,13 +1,13 @@
-// Traces an operation from when it is submitted until it is settled, however often it is sent.
+// Tracing of an operation from submission until it settles, across all resends.
 import { OpFlag } from '../../../proto/mod.ts'
 import { pgIdString, SepiolaError } from '../../base/mod.ts'
 import { beginOp, type Tracer, UNSAMPLED } from '../../trace/mod.ts'
-import type { OpRequest } from './objecter.ts'
 import type { ObjectOp } from './pending.ts'
+import type { OpRequest } from './requests.ts'
 
 export interface OpTracing {
   readonly tracer: Tracer
-  /** The tracer is that of a server, whose operations are parts of its requests and begin no traces. */
+  /** True if the tracer belongs to a server. Its operations are then spans within request traces and never start a trace. */
   readonly isOfServer: boolean
 }
 

@@ -1,6 +1,6 @@
-// Watches of this client (Ceph's linger operations): each is registered with the primary of its object under a cookie, confirmed at intervals,
-// and confirmed again after everything that may have moved it: another primary, another life of it, a lost session. When an OSD no longer
-// knows it, it is lost for good, and its owner is told: notifies may have been missed.
+// This client's watches (Ceph's linger operations). Each watch is registered with its object's primary under a cookie and is confirmed
+// periodically. It is also reconfirmed after a primary change, an OSD restart or a lost session. If the OSD no longer has the watch, it is
+// lost permanently, and its owner is informed that notifications may have been missed.
 
 import { type MessageBody, OpCode, OpFlag, pb, WatchOp } from '../../../proto/mod.ts'
 import { assert, type Chunks, EMPTY_BYTES, errno, errorText, isBytes, misspelledKey, unknownName, utf8 } from '../../base/mod.ts'
@@ -8,28 +8,29 @@ import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { Message, Session } from '../../msg/mod.ts'
 import { type CallOptions, type NotifyAnswer, type NotifyResult, RadosError, type Watch, type WatchHandlers } from '../types.ts'
 import type { KeepAlive } from './keep-alive.ts'
-import type { ObjectTarget, OpReply, OpRequest } from './objecter.ts'
+import type { ObjectTarget, OpReply, OpRequest } from './requests.ts'
 
 const WATCH_TIMEOUT_MS = 30_000
 const WATCH_TIMEOUT_MS_MIN = 100
 const NOTIFY_TIMEOUT_MS = 10_000
-/** A watch is confirmed so often within its timeout. */
+/** The number of times that a watch is confirmed within its timeout. */
 const PINGS_PER_TIMEOUT = 3
-/** Notifies whose answers a watch remembers, in case they come again. */
+/** The number of acknowledgements that a watch keeps for redelivered notifications. */
 const REMEMBERED_NOTIFIES = 64
 
-/** What watches need of the objecter. */
+/** The part of the Objecter that watches use. */
 export interface LingerHost {
   readonly env: Env
   submit(request: OpRequest): Promise<OpReply>
-  /** Whoever watches waits for what comes: the program goes on. */
+  /** Keeps the process alive while a watch is active. */
   readonly awaited?: Pick<KeepAlive, 'begin' | 'end'> | undefined
-  /** Where the newest map wants an object's operations; undefined: nowhere now. */
+  /** Returns the key of an object's current target, or undefined if it has none. */
   placementOf(target: ObjectTarget): string | undefined
 }
 
 function milliseconds(value: number, min: number): number {
-  if (!Number.isSafeInteger(value) || value < min || value > 0x7fff_ffff) throw new RangeError(`not a timeout in ms: ${value}`)
+  if (!Number.isSafeInteger(value) || value < min || value > 0x7fff_ffff)
+    throw new RangeError(`invalid timeout ${value}: expected an integer number of milliseconds from ${min} to 2147483647`)
   return value
 }
 const asPayload = (answer: unknown): Uint8Array => (isBytes(answer) ? answer : typeof answer === 'string' ? utf8(answer) : EMPTY_BYTES)
@@ -43,16 +44,16 @@ class LingeringWatch implements Watch {
   state: 'registering' | 'live' | 'lost' | 'closed' = 'registering'
   error: RadosError | undefined
   confirmedMs = 0
-  /** Where it was confirmed last, and over which session. */
+  /** The target and session of the last confirmation. */
   placement: string | undefined
   session: Session | undefined
-  /** An OSD said that it has ended, and why: a negative errno. */
+  /** The negative errno with which an OSD reported that the watch has ended. */
   disconnectCode: number | undefined
   confirming = false
   again = false
   timer: TimerHandle | undefined
   readonly abort = new AbortController()
-  /** By notify id, the answer: one that comes again is answered again, and not heard again. */
+  /** Acknowledgements by notify ID. A redelivered notification is acknowledged again without calling the handler. */
   readonly answers = new Map<number, Promise<Uint8Array>>()
   readonly #registry: Watches
 
@@ -80,7 +81,7 @@ export class Watches {
   readonly #host: LingerHost
   readonly #byCookie = new Map<number, LingeringWatch>()
   #lastCookie = 0
-  /** Notifies that handlers have been given and have not yet done with. */
+  /** The notifications that handlers are still processing. */
   readonly #deliveries = new Set<Promise<unknown>>()
 
   constructor(host: LingerHost) {
@@ -100,7 +101,7 @@ export class Watches {
   async watch(target: ObjectTarget, handlers: WatchHandlers, timeoutMs = WATCH_TIMEOUT_MS, signal?: AbortSignal): Promise<Watch> {
     checkHandlers(handlers)
     const watch = new LingeringWatch(this, target, ++this.#lastCookie, handlers, milliseconds(timeoutMs, WATCH_TIMEOUT_MS_MIN))
-    // Known before it is asked for: the first notify may overtake the answer.
+    // Record the watch before sending the request, because the first notification may arrive before the reply.
     this.#byCookie.set(watch.cookie, watch)
     this.#host.awaited?.begin()
     try {
@@ -112,12 +113,12 @@ export class Watches {
       watch.state = 'live'
       this.#confirmed(watch, sentMs, reply)
       this.#schedulePing(watch)
-      // An answer to a repetition may come from the log of a primary that has not heard of our session.
+      // The reply to a resent request may come from the PG log of a primary that does not know this session.
       if (reply.attempts > 1 || watch.disconnectCode !== undefined) this.#confirm(watch)
       return watch
     } catch (error) {
       if (watch.state === 'registering' || watch.state === 'live') this.#forget(watch, 'closed')
-      // Registered or not, nobody waits for it any more.
+      // The watch may have been registered despite the error, so try to remove it.
       const op = { code: OpCode.watch, watchOp: WatchOp.unwatch, cookie: watch.cookie }
       if (!(error instanceof RadosError) || error.code === 'ETIMEDOUT') this.#submit(target, op, { flags: OpFlag.write }).catch(() => {})
       throw error
@@ -132,7 +133,7 @@ export class Watches {
     if (result < 0 && result !== -errno.ENOENT) throw RadosError.of(result, `unwatch ${watch.oid}: ${errorText(result)}`)
   }
 
-  /** @throws RadosError ENOENT, E2BIG (payload), EBUSY (too many notifies), ETIMEDOUT (no answer of the OSD). */
+  /** @throws RadosError ENOENT, E2BIG (payload too large), EBUSY (too many notifications), ETIMEDOUT (no reply from the OSD). */
   async notify(
     target: ObjectTarget,
     data: Chunks,
@@ -152,17 +153,17 @@ export class Watches {
     return { acks: acks.map(read), timeouts: timeouts.map(read) }
   }
 
-  /** Resolves once handlers are done with every notify that has come so far (rados_watch_flush). */
+  /** Resolves when the handlers have processed all notifications received so far (rados_watch_flush). */
   async flush(): Promise<void> {
     await Promise.all(this.#deliveries)
   }
 
-  // --- what happens to watches ---
+  // --- events ---
   onMessage({ body, data }: Message & { type: 'WatchNotify' }): void {
     const watch = this.#byCookie.get(body.cookie)
     if (!watch) return
     if (body.disconnected) {
-      // It may be an earlier primary that says so, or be about an earlier attempt: the present one knows.
+      // The message may come from an earlier primary or concern an earlier attempt. Confirm with the current primary.
       watch.disconnectCode = body.result || -errno.ENOTCONN
       if (watch.state === 'live') this.#confirm(watch)
       return
@@ -178,7 +179,7 @@ export class Watches {
   onReset(session: Session): void {
     for (const watch of [...this.#byCookie.values()]) if (watch.state === 'live' && watch.session === session) this.#confirm(watch)
   }
-  /** The connection is about to close: takes leave, so that nobody waits for watches that no one serves; not for long. */
+  /** Removes all watches before the connection closes, so that notifiers do not wait for them. Waits at most `withinMs`. */
   async leave(error: RadosError, withinMs: number): Promise<void> {
     if (this.#byCookie.size === 0) return
     const left = [...this.#byCookie.values()].map((watch) => {
@@ -230,7 +231,7 @@ export class Watches {
     if (reply.session?.closed || this.#moved(watch)) this.#confirm(watch)
   }
 
-  /** Reconnects, as often as is asked for meanwhile. */
+  /** Reconfirms the watch, and repeats that if another confirmation is requested in the meantime. */
   #confirm(watch: LingeringWatch, watchOp: number = WatchOp.reconnect): void {
     watch.again = true
     if (watch.confirming) return
@@ -244,7 +245,7 @@ export class Watches {
         if (watch.state !== 'live') return
         if (reply.result < 0) {
           const rval = reply.result === -errno.ENOTCONN ? (watch.disconnectCode ?? reply.result) : reply.result
-          this.#lose(watch, RadosError.of(rval, `the watch of ${watch.oid} has ended: ${errorText(rval)}`))
+          this.#lose(watch, RadosError.of(rval, `the watch on ${watch.oid} was lost: ${errorText(rval)}`))
         } else {
           watch.disconnectCode = undefined
           this.#confirmed(watch, sentMs, reply)
@@ -276,7 +277,7 @@ export class Watches {
     try {
       watch.handlers.onError?.(error)
     } catch {
-      // its owner's own affair
+      // Errors in the caller's handler are ignored.
     }
   }
   #forget(watch: LingeringWatch, state: 'lost' | 'closed'): void {
@@ -295,5 +296,5 @@ function checkHandlers(handlers: WatchHandlers): void {
   for (const [key, value] of Object.entries(handlers ?? {})) {
     if (typeof value === 'function' && misspelledKey(key, missing)) throw new TypeError(unknownName('watch handler', key, missing))
   }
-  if (missing.includes('onNotify')) throw new TypeError('a watch needs an onNotify function')
+  if (missing.includes('onNotify')) throw new TypeError('a watch requires an onNotify function')
 }

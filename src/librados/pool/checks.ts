@@ -1,19 +1,18 @@
-// Checks of what callers hand in, before anything is sent: names, keys, flags, snapshots and times that no OSD would take.
+// Client-side validation of names, keys, flags, snapshot contexts and times, before anything is sent to an OSD.
 import { isName, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, unknownName } from '../../base/mod.ts'
 import { asList, type WireOp } from '../objecter/ops.ts'
 import { type OperationFlag, RadosError, type SnapContext } from '../types.ts'
 
-/** Bounds of the public interface; the OSD checks them too. */
+/** The maximum length of an object name in bytes. The OSD enforces these limits too. */
 export const OBJECT_NAME_BYTES_MAX = 2048
 export const XATTR_NAME_BYTES_MAX = 256
 const OMAP_KEYS_PER_PART = 8192
-/** So many a plain call still takes in one operation. */
+/** The maximum number of keys that a simple omap call sends in a single operation. */
 const OMAP_KEYS_UNSPLIT_MAX = 65_536
 
-/** @throws RadosError EINVAL for a string that no bytes stand for. */
+/** @throws RadosError EINVAL if the string cannot be encoded as bytes without loss. */
 export function checkBytes(what: string, name: string): void {
-  if (!isName(name))
-    throw new RadosError('EINVAL', `${what} is not well-formed Unicode, nor escaped bytes: it would be kept as another one`)
+  if (!isName(name)) throw new RadosError('EINVAL', `${what} is not valid Unicode or escaped bytes, so it cannot be stored unchanged`)
 }
 
 export function checkName(what: string, name: string, maxBytes: number): void {
@@ -26,7 +25,8 @@ export function checkName(what: string, name: string, maxBytes: number): void {
 
 export function checkSnapContext({ seq, snaps }: SnapContext): void {
   const descending = snaps.every((snap, i) => Number.isSafeInteger(snap) && snap > 0 && snap < (snaps[i - 1] ?? seq + 1))
-  if (!Number.isSafeInteger(seq) || seq < 0 || !descending) throw new RadosError('EINVAL', 'snapshots must descend from at most seq')
+  if (!Number.isSafeInteger(seq) || seq < 0 || !descending)
+    throw new RadosError('EINVAL', 'invalid snapshot context: snaps must be in descending order, and no ID may exceed seq')
 }
 
 export function checkOps(ops: readonly WireOp[]): void {
@@ -34,19 +34,22 @@ export function checkOps(ops: readonly WireOp[]): void {
   for (const { name, keys, pairs, after, until, prefix, src } of ops) {
     omapKeys += (keys?.length ?? 0) + (pairs?.length ?? 0)
     if (omapKeys > OMAP_KEYS_PER_OPERATION_MAX) {
-      throw new RadosError('E2BIG', `one operation names at most ${OMAP_KEYS_PER_OPERATION_MAX} omap keys: more take several`)
+      throw new RadosError(
+        'E2BIG',
+        `an operation can have at most ${OMAP_KEYS_PER_OPERATION_MAX} omap keys; split it into several operations`,
+      )
     }
     if (name) checkName('the xattr name', name, XATTR_NAME_BYTES_MAX)
     if (src?.name) checkName('the object name', src.name, OBJECT_NAME_BYTES_MAX)
     if (after) checkBytes('the omap key', after)
     if (until) checkBytes('the omap key', until)
-    if (prefix) checkBytes('the prefix of omap keys', prefix)
+    if (prefix) checkBytes('the omap key prefix', prefix)
     for (const key of keys ?? []) checkName('the omap key', key, OBJECT_NAME_BYTES_MAX)
     for (const { key } of pairs ?? []) checkName('the omap key', key ?? '', OBJECT_NAME_BYTES_MAX)
   }
 }
 
-/** What is too much for one operation, in parts that keep no OSD from others for long. */
+/** Splits a list that is too long for one operation into parts, each small enough not to block an OSD for long. */
 export function partsOf<T>(list: Iterable<T>): T[][] {
   const all = asList(list)
   if (all.length <= OMAP_KEYS_UNSPLIT_MAX) return [all]
@@ -72,17 +75,18 @@ export function checkFlags(flags: readonly OperationFlag[] | undefined): void {
     if (!operationFlags.has(flag)) throw new TypeError(unknownName('operation flag', String(flag), [...operationFlags]))
 }
 
-/** @throws TypeError for a builder that has yet to go on: its later steps would be lost. */
+/** @throws TypeError if the builder function returned a promise, because its later steps would be lost. */
 export function assertSynchronous(built: unknown): void {
-  // Not `instanceof`: Jest's tests have a Promise of their own.
+  // `instanceof` would fail under Jest, whose tests have their own Promise class.
   if (Object.prototype.toString.call(built) === '[object Promise]') {
     Promise.resolve(built).catch(() => {})
-    throw new TypeError('the steps of an operation are gathered at once: the function must not be async')
+    throw new TypeError('the function that builds an operation must not be async')
   }
 }
 
 export function timeOf(mtime: Date | undefined): number {
   const ms = mtime?.getTime() ?? 0
-  if (!Number.isSafeInteger(ms) || ms < 0) throw new RangeError(`not a modification time: ${mtime}`)
+  if (!Number.isSafeInteger(ms) || ms < 0)
+    throw new RangeError(`invalid modification time ${mtime}: expected a valid Date in 1970 or later`)
   return ms
 }

@@ -1,5 +1,6 @@
-// All objects of a pool as one stream of bytes (`rados export`), and back (`rados import`): data without its holes, xattrs, omap, locator keys,
-// modification times. Format: FORMATS.md. Each object is as it was at one moment; the pool as a whole only at a snapshot.
+// Export and import of all objects of a pool as one byte stream (`rados export`, `rados import`). The stream contains sparse data, xattrs,
+// omap, locator keys and modification times; proto/FORMATS.md has the format. Each object is consistent. The pool as a whole is consistent
+// only when exported from a snapshot.
 import { pb } from '../../../proto/mod.ts'
 import { type Chunks, checkOptions, chunksLength, utf8, xxh64 } from '../../base/mod.ts'
 import {
@@ -17,20 +18,20 @@ import { type ByteStream, PIECE_BYTES, StreamReader } from './stream-reader.ts'
 
 const BANNER = 'sepiola rados export v1\n'
 const Kind = { begin: 1, more: 2, end: 3, done: 4 } as const
-/** An object that changes faster than it is read is given up. */
+/** The maximum number of attempts to export an object that keeps changing. */
 const TRIES_MAX = 10
 const FRAME_BYTES_MAX = 256 << 20
-/** So much of an object is written at a time. */
+/** The amount of an object's data that one import operation writes. */
 const BATCH_BYTES = 8 << 20
 const BATCH_STEPS = 900
-/** Frames have at most 1,000: an operation takes them. */
+/** A frame has at most 1,000 keys, so a batch always fits into one operation. */
 const BATCH_OMAP_KEYS = 60_000
 
 type Fields = Omit<pb.DumpFrame.$Properties, 'kind'>
 
 class FrameWriter {
   #frames = 0
-  /** bytes, data bytes, XXH64 of all that follows with the frame's number as its seed; the record; the data. */
+  /** Encodes a frame: record length, data length, XXH64 of the rest (seeded with the frame number), record, data. */
   frame(kind: number, fields: Fields, data: Chunks = []): Uint8Array {
     const record = pb.DumpFrame.encode({ kind, ...fields })
     const bytes = chunksLength(data)
@@ -58,7 +59,10 @@ const dataOf = ({ extents, data }: SparseData): { extents: number[]; data: Chunk
   data: data.length === 0 ? [] : [data],
 })
 
-/** Every object of the pool, of all namespaces, at the IoCtx' snapshot if it has one. @throws RadosError EAGAIN for an object that never holds still. */
+/**
+ * Exports the objects of all namespaces of a pool as a byte stream. If the IoCtx has a snapshot, the export reads from it.
+ * @throws RadosError EAGAIN if an object changes during every attempt to read it.
+ */
 export async function* exportObjects(io: RadosIoCtx, options: CallOptions = {}): AsyncGenerator<Uint8Array, void> {
   checkOptions(options, CALL_OPTIONS)
   const { signal } = options
@@ -73,8 +77,13 @@ export async function* exportObjects(io: RadosIoCtx, options: CallOptions = {}):
       } catch (error) {
         const changed = isCode(error, 'ERANGE', 'EOVERFLOW')
         if (changed && tries < TRIES_MAX) continue
-        if (changed) throw new RadosError('EAGAIN', `${io.poolName}/${listed.oid} changes all the time`, { cause: error })
-        // Removed since it was listed, or not there at the snapshot.
+        if (changed)
+          throw new RadosError(
+            'EAGAIN',
+            `cannot export ${io.poolName}/${listed.oid}: it keeps changing; retry, or export from a snapshot`,
+            { cause: error },
+          )
+        // ENOENT means that the object was removed after the listing, or does not exist in the snapshot.
         if (!isCode(error, 'ENOENT')) throw error
       }
       break
@@ -114,17 +123,19 @@ async function* exportObject(
 }
 
 export interface ImportOptions extends CallOptions {
-  /** What exists is left as it is; else it is replaced. */
+  /** Whether to skip objects that already exist. By default they are replaced. */
   noOverwrite?: boolean | undefined
-  /** Reads and checks the whole stream, and writes nothing. */
+  /** Whether to read and verify the whole stream without writing anything. */
   dryRun?: boolean | undefined
-  /** Each object, once it is there, or would be. */
+  /** Called for each object after it has been imported or skipped, also in a dry run. */
   onObject?: ((object: ListedObject, done: 'imported' | 'skipped') => void) | undefined
 }
 
 /**
- * Writes the objects of an export to a pool. One of up to 8 MiB and 60,000 omap keys replaces what was there at once, a larger one piece by piece.
- * @returns how many. @throws RadosError EINVAL for what is no export, or a damaged or incomplete one: what came before that is imported.
+ * Imports an export stream into a pool. An object of up to 8 MiB and 60,000 omap keys is replaced atomically. A larger one is written in
+ * several operations.
+ * @returns the number of objects in the stream.
+ * @throws RadosError EINVAL if the stream is not an export, or is damaged or truncated. The objects before that point remain imported.
  */
 export async function importObjects(io: RadosIoCtx, source: ByteStream, options: ImportOptions = {}): Promise<number> {
   checkOptions(options, { ...CALL_OPTIONS, noOverwrite: 'boolean', dryRun: 'boolean', onObject: 'function' })
@@ -138,11 +149,11 @@ export async function importObjects(io: RadosIoCtx, source: ByteStream, options:
       const { record, data } = await readFrame(reader, frames)
       if (record.kind === Kind.done || record.kind === Kind.begin) await object?.abandon()
       if (record.kind === Kind.done) {
-        if (record.objects !== objects) reader.malformed(`it has ${objects} objects of ${record.objects}`)
+        if (record.objects !== objects) reader.malformed(`expected ${record.objects} objects, but found ${objects}`)
         return objects
       }
       if (record.kind === Kind.begin) object = new ObjectWriter(io, record, options)
-      const current = object ?? reader.malformed('a part of no object')
+      const current = object ?? reader.malformed('a frame does not belong to any object')
       await current.add(record, data)
       if (record.kind !== Kind.end) continue
       await current.end(record)
@@ -158,13 +169,13 @@ async function readFrame(reader: StreamReader, number: number): Promise<{ record
   const recordBytes = await reader.u32()
   const dataBytes = await reader.u32()
   const sum = await reader.take(8)
-  if (recordBytes + dataBytes > FRAME_BYTES_MAX) reader.malformed('a frame that is too long')
+  if (recordBytes + dataBytes > FRAME_BYTES_MAX) reader.malformed('a frame is too long')
   const bytes = await reader.take(recordBytes + dataBytes)
-  if (new DataView(sum.buffer, sum.byteOffset).getBigUint64(0, true) !== xxh64(bytes, BigInt(number))) reader.malformed('a wrong checksum')
+  if (new DataView(sum.buffer, sum.byteOffset).getBigUint64(0, true) !== xxh64(bytes, BigInt(number))) reader.malformed('checksum mismatch')
   return { record: pb.DumpFrame.decode(bytes.subarray(0, recordBytes)), data: bytes.subarray(recordBytes) }
 }
 
-/** Gathers an object's parts and writes them in batches, the first of which takes away what was there. */
+/** Collects the parts of an object and writes them in batches. The first batch replaces the existing object. */
 class ObjectWriter {
   readonly #io: RadosIoCtx
   readonly #listed: ListedObject
@@ -204,7 +215,7 @@ class ObjectWriter {
     this.#options.onObject?.(this.#listed, this.#skipped ? 'skipped' : 'imported')
   }
 
-  /** It changed or went away while it was exported: what has been written of it is not its content. */
+  /** Removes a partly written object that changed or was deleted during the export. */
   async abandon(): Promise<void> {
     if (this.#begun && !this.#skipped && !this.#options.dryRun) await absent(this.#io.remove(this.#listed.oid))
   }

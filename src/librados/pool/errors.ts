@@ -1,11 +1,11 @@
-// Tests on errors: their code, and calls for which a missing object is an answer.
+// Error helpers: tests for error codes, and a wrapper for calls in which a missing object is an expected result.
 import { nameProblem } from '../../base/mod.ts'
 import { type ErrorCode, RadosError } from '../types.ts'
 
 export const isCode = (error: unknown, ...codes: ErrorCode[]): error is RadosError =>
   error instanceof RadosError && codes.includes(error.code)
 
-/** The value, or undefined where there is none (or another code that means so). */
+/** Returns the call's result, or undefined if it fails with ENOENT or one of `codes`. */
 export async function absent<T>(call: Promise<T>, ...codes: ErrorCode[]): Promise<T | undefined> {
   try {
     return await call
@@ -15,7 +15,7 @@ export async function absent<T>(call: Promise<T>, ...codes: ErrorCode[]): Promis
   }
 }
 
-/** @throws RadosError EINVAL for a name or key that is no text. */
+/** @throws RadosError EINVAL if a name or key is not valid text. */
 export function checkText(what: string, text: string): void {
   const problem = nameProblem(what, text)
   if (problem !== undefined) throw new RadosError('EINVAL', problem)

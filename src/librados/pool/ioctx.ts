@@ -1,9 +1,10 @@
-// IoCtx: the operations on the objects of one pool and namespace that gateways are built on. The rest of librados is in rados-ioctx.ts.
+// The implementation of IoCtx: the object operations of one pool and namespace. rados-ioctx.ts adds the rest of librados.
 import { OpFlag } from '../../../proto/mod.ts'
 import type { Options } from '../../base/mod.ts'
 import { checkOptions, EMPTY_BYTES, errorText, type OptionTypes, type ResultFields } from '../../base/mod.ts'
-import type { Objecter, ObjectTarget, OpReply } from '../objecter/objecter.ts'
+import type { Objecter } from '../objecter/objecter.ts'
 import { asChunks, ReadSteps, readStep, type WireOp, WriteSteps } from '../objecter/ops.ts'
+import type { ObjectTarget, OpReply } from '../objecter/requests.ts'
 import {
   CALL_OPTIONS,
   type CallOptions,
@@ -70,7 +71,7 @@ const LIST_OPTIONS: OptionTypes<ListOptions> = {
 }
 const PAGE_FIELDS: ResultFields<ListPage> = { objects: true, cursor: true }
 
-/** What reads see and writes carry. */
+/** The settings of an IoCtx that scope its reads and writes. */
 export interface IoScope {
   readonly snap?: number
   readonly snapContext?: SnapContext
@@ -78,9 +79,9 @@ export interface IoScope {
   readonly background?: boolean
   readonly locatorKey?: string
 }
-export type IoCtxParts = [client: PoolClient, objecter: Objecter, options: Options, pool: OpenedPool, namespace: string, seen?: IoScope]
+export type IoCtxParts = [client: PoolClient, objecter: Objecter, options: Options, pool: OpenedPool, namespace: string, scope?: IoScope]
 
-/** A connection as an IoCtx needs it: beside what users see, its way to the monitors. */
+/** The part of a connection that an IoCtx uses: RadosClient plus monitor commands. */
 export interface PoolClient extends RadosClient {
   stats(call?: CallOptions): Promise<ClusterStats>
   monCommand(args: Readonly<Record<string, unknown>>, data?: Uint8Array, call?: CallOptions): Promise<CommandResult>
@@ -129,7 +130,7 @@ export class PoolIoCtx implements IoCtx {
     return new (this.constructor as new (...parts: IoCtxParts) => this)(...parts)
   }
   protected with(change: IoScope & { namespace?: string }): this {
-    const { namespace, ...seen } = {
+    const { namespace, ...scope } = {
       namespace: this.namespace,
       snap: this.snap,
       snapContext: this.snapContext,
@@ -138,13 +139,13 @@ export class PoolIoCtx implements IoCtx {
       locatorKey: this.locatorKey,
       ...change,
     }
-    return this.make(this.client, this.objecter, this.#options, this.#pool, namespace, seen)
+    return this.make(this.client, this.objecter, this.#options, this.#pool, namespace, scope)
   }
-  /** @throws RadosError ENOENT if a restore has removed the pool: its id may be another pool's. */
+  /** @throws RadosError ENOENT if a restore has removed the pool. Its ID may now belong to another pool. */
   #assertPoolKept(): void {
     if (this.#pool.isMissing) throw new RadosError('ENOENT', `pool ${this.poolName} does not exist`)
   }
-  /** Of the object that the last operation here read or wrote. */
+  /** The version of the object that the last operation of this IoCtx read or wrote. */
   get lastVersion(): number {
     return this.#lastVersion
   }
@@ -152,7 +153,8 @@ export class PoolIoCtx implements IoCtx {
     return this.with({ namespace })
   }
   withSnap(snap: number): this {
-    if (!Number.isSafeInteger(snap) || snap < 0) throw new RadosError('EINVAL', `not a snapshot: ${snap}`)
+    if (!Number.isSafeInteger(snap) || snap < 0)
+      throw new RadosError('EINVAL', `invalid snapshot ID ${snap}: expected a non-negative integer`)
     return this.with({ snap })
   }
   withSnapContext(snapContext: SnapContext): this {
@@ -189,22 +191,22 @@ export class PoolIoCtx implements IoCtx {
     const { results, data } = this.#checked(oid, await this.#submit(oid, steps, OpFlag.read, options))
     return steps.decoders.map(({ step, decode }) => {
       const result = results[step]
-      if (!result) throw new RadosError('EIO', `osd answered ${results.length} steps of ${steps.ops.length}`)
+      if (!result) throw new RadosError('EIO', `the OSD returned ${results.length} results for ${steps.ops.length} steps`)
       if ((result.rval ?? 0) < 0)
         return RadosError.of(result.rval ?? 0, `${this.poolName}/${oid}: ${errorText(result.rval ?? 0)} (step ${step + 1})`)
       return decode(result as Parameters<typeof decode>[0], data[step] ?? EMPTY_BYTES)
     })
   }
 
-  /** @throws what is wrong with the request, at once. */
+  /** @throws synchronously if the request is invalid. */
   #submit(oid: string, steps: { ops: WireOp[]; data: Uint8Array[] }, flags: number, options: CallOptions & WriteOptions): Promise<OpReply> {
     checkName('the object name', oid, OBJECT_NAME_BYTES_MAX)
-    if (oid === '') throw new RadosError('EINVAL', 'an object has a name')
-    if (steps.ops.length === 0) throw new RadosError('EINVAL', 'an operation has at least one step')
+    if (oid === '') throw new RadosError('EINVAL', 'the object name must not be empty')
+    if (steps.ops.length === 0) throw new RadosError('EINVAL', 'an operation must have at least one step')
     checkOps(steps.ops)
     this.#assertPoolKept()
     const writes = (flags & OpFlag.write) !== 0
-    if (writes && this.snap !== 0) throw new RadosError('EROFS', 'a snapshot is not written to')
+    if (writes && this.snap !== 0) throw new RadosError('EROFS', 'cannot write to a snapshot: snapshots are read-only')
     const target = { pool: this.poolId, name: oid, namespace: this.namespace, snap: this.snap, key: this.locatorKey }
     const snapContext = writes ? this.snapContext : NO_SNAPS
     checkFlags(options.flags)
@@ -222,7 +224,7 @@ export class PoolIoCtx implements IoCtx {
       mtimeMs: timeOf(options.mtime),
     })
   }
-  /** @throws RadosError that the OSD answered with. */
+  /** @throws RadosError if the OSD returned an error. */
   #checked(oid: string, reply: OpReply): OpReply {
     if (reply.userVersion > 0) this.#lastVersion = reply.userVersion
     if (reply.result < 0) {
@@ -232,7 +234,7 @@ export class PoolIoCtx implements IoCtx {
     return reply
   }
 
-  /** Without the builder: what is asked most costs least. */
+  /** Bypasses the builder because this is the most frequent call. */
   async read(oid: string, options: ReadRange & CallOptions = {}): Promise<Uint8Array> {
     checkOptions(options, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
     const { offset, length } = options
@@ -240,7 +242,7 @@ export class PoolIoCtx implements IoCtx {
       oid,
       await this.#submit(oid, { ops: [readStep(offset, length)], data: [] }, OpFlag.read, options),
     )
-    if (results.length !== 1) throw new RadosError('EIO', `osd answered ${results.length} steps of 1`)
+    if (results.length !== 1) throw new RadosError('EIO', `the OSD returned ${results.length} results for 1 step`)
     return length === 0 ? EMPTY_BYTES : (data[0] as Uint8Array)
   }
   async stat(oid: string, options: CallOptions = {}): Promise<ObjectStat> {
@@ -360,10 +362,10 @@ export class PoolIoCtx implements IoCtx {
     return watchers
   }
 
-  // Of these the OSDs know nothing yet.
+  // Watches and notifications always address the head object.
   #head(oid: string): ObjectTarget {
     checkName('the object name', oid, OBJECT_NAME_BYTES_MAX)
-    if (oid === '') throw new RadosError('EINVAL', 'an object has a name')
+    if (oid === '') throw new RadosError('EINVAL', 'the object name must not be empty')
     this.#assertPoolKept()
     return { pool: this.poolId, name: oid, namespace: this.namespace, snap: 0, key: this.locatorKey }
   }
@@ -382,7 +384,7 @@ export class PoolIoCtx implements IoCtx {
   protected async poolCommand(args: Readonly<Record<string, unknown>> & { prefix: string }, options: CallOptions): Promise<Uint8Array> {
     const { rc, outs, out } = await this.client.monCommand({ ...args, pool: this.poolName, format: 'json' }, undefined, options)
     if (rc < 0) throw RadosError.of(rc, outs || `${args.prefix} failed`)
-    // What this client writes from now on goes to OSDs that know of it.
+    // With the latest map, this client's later writes are processed only by OSDs that know of the change.
     await this.client.waitForLatestOsdMap()
     return out
   }
@@ -391,15 +393,15 @@ export class PoolIoCtx implements IoCtx {
     return (JSON.parse(new TextDecoder().decode(out)) as { snapid: number }).snapid
   }
   async removeSelfManagedSnap(snap: number, options: CallOptions = {}): Promise<void> {
-    if (!Number.isSafeInteger(snap) || snap < 1) throw new RadosError('EINVAL', `not a snapshot: ${snap}`)
+    if (!Number.isSafeInteger(snap) || snap < 1) throw new RadosError('EINVAL', `invalid snapshot ID ${snap}: expected a positive integer`)
     await this.poolCommand({ prefix: 'osd pool selfmanaged-snap rm', snapid: snap }, options)
   }
 
   async #lock(type: 'exclusive' | 'shared', oid: string, name: string, options: LockOptions & CallOptions): Promise<void> {
     const steps = new WriteSteps().exec('lock', 'lock', lockInput(type, name, options))
     const { epoch } = this.#checked(oid, await this.#submit(oid, steps, OpFlag.write, options))
-    // Whoever took the lock away from an earlier holder had that one fenced first, and the OSD has that map: with it here, whatever we do
-    // under the lock comes after the last that the earlier holder did.
+    // A client that broke an earlier holder's lock blocklisted that holder first, and the OSD has that map. Once this client has it too,
+    // everything it does under the lock is ordered after the earlier holder's last operation.
     await this.objecter.mapAtLeast(epoch, options.signal)
   }
   async lockExclusive(oid: string, name: string, options: LockOptions & CallOptions = {}): Promise<void> {
@@ -443,7 +445,7 @@ export class PoolIoCtx implements IoCtx {
     }
   }
 
-  /** Cursors: listing.ts. */
+  /** listing.ts describes the cursors. */
   async listPage(list: ListOptions = {}): Promise<ListPage> {
     checkOptions(list, LIST_OPTIONS, 'option', PAGE_FIELDS)
     const { allNamespaces = false, cursor = LIST_BEGIN, end = LIST_END, pageSize = 1000, ...options } = list

@@ -1,8 +1,8 @@
-// Cursors: positions in the listing of a pool. Objects are listed in the order of their bit-reversed hashes, which every PG holds a range of, whatever
-// pg_num is: a cursor that names a place in this order outlives the splitting and merging of PGs.
+// Listing cursors. Objects are listed in the order of their bit-reversed hashes. Each PG holds a contiguous range of that order for any
+// pg_num, so a cursor stays valid when PGs split or merge.
 //
-// As text: eight hex digits, the reversed hash from which to go on (100000000 is the end), and, where a page ended among objects, a colon and
-// the OSD's own cursor in base64url.
+// A cursor is the reversed hash at which to continue, as eight hex digits (100000000 marks the end). If a page ended inside a PG, a colon
+// and the OSD's own cursor in base64url follow.
 import { fromUtf8, utf8 } from '../../base/mod.ts'
 import { modMask, type Pool, stableMod } from '../../maps/mod.ts'
 import { type ListRange, RadosError } from '../types.ts'
@@ -18,10 +18,10 @@ export function reverseBits(hash: number): number {
   return reversed >>> 0
 }
 
-/** The range of positions that a PG holds. */
+/** Returns the range of positions that a PG holds. */
 export function positionsOf({ pgNum }: Pick<Pool, 'pgNum'>, seed: number): { start: number; end: number } {
   const mask = modMask(pgNum)
-  // The seeds from which those beyond pg_num are folded back take in their hashes too.
+  // A PG whose sibling seed is beyond pg_num also holds that sibling's hashes.
   const half = (mask >>> 1) + 1
   const isWhole = mask > 0 && seed < half && seed + half >= pgNum
   const bits = mask === 0 ? 0 : 32 - Math.clz32(mask) - (isWhole ? 1 : 0)
@@ -31,26 +31,26 @@ export function positionsOf({ pgNum }: Pick<Pool, 'pgNum'>, seed: number): { sta
 
 export interface Cursor {
   readonly position: number
-  /** The OSD's, within a PG. */
+  /** The OSD's own cursor within a PG. */
   readonly within: Uint8Array | undefined
 }
 /** @throws RadosError EINVAL. */
 export function parseCursor(text: string): Cursor {
   const parsed = /^([0-9a-f]{8}|100000000)(?::([A-Za-z0-9_-]+))?$/.exec(text)
-  if (!parsed) throw new RadosError('EINVAL', `not a cursor of a listing: ${JSON.stringify(text)}`)
+  if (!parsed) throw new RadosError('EINVAL', `invalid listing cursor ${JSON.stringify(text)}`)
   const position = Number.parseInt(parsed[1] as string, 16)
   return { position, within: parsed[2] === undefined ? undefined : Uint8Array.from(Buffer.from(parsed[2], 'base64url')) }
 }
 
-/** What the primary of the PG at a cursor's position is to be asked, whichever PG that is by then. */
+/** Returns the cursor to send to the primary of whichever PG holds the position. */
 export function cursorOf({ position, within }: Cursor): Uint8Array {
   return within ?? (position === 0 ? new Uint8Array(0) : utf8(JSON.stringify([reverseBits(position), '', '', 0])))
 }
-/** Where the PG ends that has a position. */
+/** Returns the end position of the PG that holds a position. */
 export function endOf(position: number, pgNum: number): number {
   return positionsOf({ pgNum }, stableMod(reverseBits(position), pgNum, modMask(pgNum))).end
 }
-/** Where a page ended. @throws RadosError EIO for what no OSD says. */
+/** Converts the OSD's cursor at the end of a page to a listing cursor. @throws RadosError EIO if it is malformed. */
 export function cursorAfter(within: Uint8Array): string {
   try {
     const [hash] = JSON.parse(fromUtf8(within)) as unknown[]
@@ -58,13 +58,14 @@ export function cursorAfter(within: Uint8Array): string {
   } catch {
     // falls through
   }
-  throw new RadosError('EIO', 'an OSD sent a cursor that cannot be read')
+  throw new RadosError('EIO', 'an OSD returned a malformed listing cursor')
 }
 export const cursorAt = textOf
 
-/** Part n of m of a range, hash by hash. @throws RadosError EINVAL, RangeError. */
+/** Returns part n of m of a range, split evenly by hash. @throws RadosError EINVAL, RangeError. */
 export function sliceOf({ start, end }: ListRange, n: number, m: number): ListRange {
-  if (!Number.isSafeInteger(m) || m < 1 || !Number.isSafeInteger(n) || n < 0 || n >= m) throw new RangeError(`not a part: ${n} of ${m}`)
+  if (!Number.isSafeInteger(m) || m < 1 || !Number.isSafeInteger(n) || n < 0 || n >= m)
+    throw new RangeError(`invalid slice ${n} of ${m}: expected integers with 0 <= n < m`)
   const first = parseCursor(start).position
   const width = Math.max(0, parseCursor(end).position - first)
   const at = (part: number): string => textOf(first + Math.floor((width * part) / m))

@@ -1,4 +1,4 @@
-// Encodes advisory locks: input of the object class `lock`, and its answers.
+// Encoding of the requests and replies of the object class `lock`, which implements advisory locks.
 import { ObjectLock, ObjectLockFlag, pb } from '../../../proto/mod.ts'
 import { type LockInfo, type LockOptions, RadosError } from '../types.ts'
 import { checkBytes } from './checks.ts'
@@ -7,10 +7,11 @@ const typeNames: readonly LockInfo['type'][] = ['none', 'exclusive', 'shared']
 
 export function lockInput(type: Exclude<keyof typeof ObjectLock, 'none'>, name: string, options: LockOptions): Uint8Array {
   const { cookie = '', tag = '', description = '', durationMs = 0, renew = false } = options
-  if (!Number.isSafeInteger(durationMs) || durationMs < 0) throw new RangeError(`a duration is a whole number of ms, not ${durationMs}`)
+  if (!Number.isSafeInteger(durationMs) || durationMs < 0)
+    throw new RangeError(`invalid lock duration ${durationMs}: expected a non-negative integer number of milliseconds`)
   for (const text of [name, cookie, tag, description]) checkBytes("a lock's name, cookie, tag or description", text)
   if (typeof renew === 'string' && renew !== 'must')
-    throw new RadosError('EINVAL', `option 'renew' is true, false or 'must', not '${renew}'`)
+    throw new RadosError('EINVAL', `invalid value '${renew}' for option 'renew': expected true, false or 'must'`)
   const flags = renew === 'must' ? ObjectLockFlag.mustRenew : renew ? ObjectLockFlag.mayRenew : 0
   return pb.LockLockOp.encode({ name, type: ObjectLock[type], cookie, tag, description, durationMs, flags })
 }

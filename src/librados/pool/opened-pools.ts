@@ -1,5 +1,5 @@
-// The pools that a connection has opened. After a restore, the cluster gives out pool ids again that it has used before, and an IoCtx from before
-// the restore must not reach the new pool that has its id.
+// The pools that a connection has opened. After a restore, the cluster reuses pool IDs. An IoCtx from before the restore must not reach a
+// new pool that has its ID.
 import type { OSDMap } from '../../maps/mod.ts'
 
 export interface OpenedPool {

@@ -1,4 +1,5 @@
-// RadosIoCtx: the operations of librados that applications use and gateways do not, such as pool snapshots, listings in parts and statistics.
+// The implementation of RadosIoCtx: the librados operations that only applications use, such as pool snapshots, sliced listings and
+// statistics.
 
 import { applicationMetadata, checkOptions, fromUtf8 } from '../../base/mod.ts'
 import {
@@ -24,7 +25,7 @@ import { PoolIoCtx } from './ioctx.ts'
 import { cursorAt, LIST_BEGIN, LIST_END, positionsOf, sliceOf } from './listing.ts'
 
 export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
-  /** Of this IoCtx and of all that were derived from it. */
+  /** The watches of this IoCtx and of all that were derived from it. */
   #watches = new Set<Watch>()
 
   protected override make(...parts: ConstructorParameters<typeof PoolIoCtx>): this {
@@ -51,17 +52,17 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
   async copyFrom(oid: string, source: IoCtx, sourceOid: string, options: CopyOptions & CallOptions = {}): Promise<WriteResult> {
     checkOptions(options, { ...CALL_OPTIONS, version: 'number' }, 'option', STAT_FIELDS)
     const { version, ...call } = options
-    // The result of a stat also gives the copy its mtime.
+    // If the options are the result of a stat, the copy also gets that mtime.
     return this.operate(oid, (op) => op.copyFrom(source, sourceOid, { version }), 'mtime' in options ? options : call)
   }
   setAllocHint(oid: string, hint: AllocHint, options: CallOptions = {}): Promise<WriteResult> {
     return this.operate(oid, (op) => op.setAllocHint(hint), options)
   }
 
-  // --- the pool's own snapshots ---
+  // --- pool snapshots ---
   async snapCreate(name: string, options: CallOptions = {}): Promise<number> {
     const { snapid, created } = JSON.parse(fromUtf8(await this.poolCommand({ prefix: 'osd pool mksnap', snap: name }, options)))
-    if (!created) throw new RadosError('EEXIST', `pool ${this.poolName} has a snapshot '${name}'`)
+    if (!created) throw new RadosError('EEXIST', `snapshot '${name}' already exists in pool ${this.poolName}`)
     return snapid
   }
   async snapRemove(name: string, options: CallOptions = {}): Promise<void> {
@@ -86,7 +87,7 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
     return found
   }
 
-  // --- what applications note of the pool ---
+  // --- application metadata ---
   async applicationEnable(app: string, options: CallOptions = {}): Promise<void> {
     await this.poolCommand({ prefix: 'osd pool application enable', app }, options)
   }

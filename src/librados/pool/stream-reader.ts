@@ -1,19 +1,19 @@
-// Reads a stream of bytes that was written elsewhere: an image's, a pool's.
+// StreamReader: a parser for untrusted byte streams, such as image and pool exports.
 import { RadosError } from '../types.ts'
 
-/** A name or value longer than that is not one. */
+/** The maximum length of a name or value in a stream. */
 export const STRING_BYTES_MAX = 1 << 20
-/** Data is handled in pieces of this size. */
+/** The chunk size in which data is processed. */
 export const PIECE_BYTES = 4 << 20
 
 export type ByteStream = AsyncIterable<Uint8Array>
 
-/** Reads a stream bit by bit, holding no more than a chunk of it. */
+/** Reads a stream incrementally and holds at most one chunk of it in memory. */
 export class StreamReader {
   readonly #source: AsyncIterator<Uint8Array>
   readonly #what: string
   #chunk: Uint8Array = new Uint8Array(0)
-  /** Bytes taken. */
+  /** The number of bytes consumed. */
   position = 0
 
   constructor(source: ByteStream, what: string) {
@@ -31,7 +31,7 @@ export class StreamReader {
     }
     return true
   }
-  /** What is at hand, at most `max` bytes; undefined at the end. */
+  /** Returns up to `max` bytes of the current chunk, or undefined at the end of the stream. */
   async some(max: number): Promise<Uint8Array | undefined> {
     if (!(await this.#more())) return undefined
     const piece = this.#chunk.subarray(0, max)
@@ -46,7 +46,7 @@ export class StreamReader {
     let all = new Uint8Array(Math.min(length, PIECE_BYTES))
     let at = 0
     for (let piece = first; ; piece = await this.some(length - at)) {
-      if (!piece) this.malformed('it ends in the middle')
+      if (!piece) this.malformed('unexpected end of data')
       if (at + piece.byteLength > all.length) {
         const larger = new Uint8Array(Math.min(length, 2 * (at + piece.byteLength)))
         larger.set(all)
@@ -71,17 +71,17 @@ export class StreamReader {
   }
   async string(): Promise<string> {
     const length = await this.u32()
-    if (length > STRING_BYTES_MAX) this.malformed(`a name of ${length} bytes`)
+    if (length > STRING_BYTES_MAX) this.malformed(`a name is too long (${length} bytes)`)
     return new TextDecoder().decode(await this.take(length))
   }
   async skip(length: number): Promise<void> {
     for (let left = length; left > 0; ) {
       const piece = await this.some(left)
-      if (!piece) this.malformed('it ends in the middle')
+      if (!piece) this.malformed('unexpected end of data')
       left -= piece.byteLength
     }
   }
-  /** `length` bytes in pieces, to be consumed before anything else is read. */
+  /** Yields `length` bytes in chunks. The caller must consume them all before reading anything else. */
   async *pieces(length: number): AsyncGenerator<Uint8Array> {
     for (let left = length; left > 0; ) {
       const piece = await this.take(Math.min(left, PIECE_BYTES))
@@ -98,7 +98,7 @@ export class StreamReader {
     }
     return text
   }
-  /** Ends the source; what is left of it is not wanted. */
+  /** Closes the source and discards its remaining data. */
   async close(): Promise<void> {
     await this.#source.return?.()
   }

@@ -1,8 +1,9 @@
-// Large objects over many RADOS objects (libradosstriper's role), in its layout: object n of NAME is NAME.%016x, its first one holds the layout
-// and the size as decimal xattrs, and the lock `striper.lock`, shared by reads and writes, exclusive to truncation and removal.
+// Striped objects: large objects that span many RADOS objects, in the format of libradosstriper. Object n of NAME is NAME.%016x. The first
+// object holds the layout and the size as decimal xattrs, and the lock `striper.lock`. Reads and writes take the lock in shared mode;
+// truncation and removal take it exclusively.
 //
-// Growing writes set the size first, so that nobody's growth is lost; what is not written yet reads as zeros. A truncation removes data first and
-// sets the size last, so that data that was cut off never shows again.
+// A write that extends the object sets the size first, so that no concurrent extension is lost. Unwritten ranges read as zeros. A
+// truncation removes data first and sets the size last, so that truncated data never reappears.
 import { ReadableStream as NodeReadableStream, WritableStream as NodeWritableStream } from 'node:stream/web'
 import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, joinChunks, releaseBuffer } from '../../base/mod.ts'
 import { asChunks, byteCount } from '../objecter/ops.ts'
@@ -14,7 +15,7 @@ import { mapExtent, objectBytes, objectCount, type Striping } from './striper.ts
 const LAYOUT = 'striper.layout.'
 const SIZE = 'striper.size'
 const LOCK = 'striper.lock'
-/** A lock whose holder died ends by itself; no single call takes so long. */
+/** The lock expires after this time in case its holder dies. No single call takes that long. */
 const LOCK_MS = 600_000
 const LOCK_TRIES_MAX = 2000
 const LOCK_RETRY_MS = 20
@@ -22,9 +23,9 @@ const CONCURRENCY = 16
 const STREAM_PIECE_BYTES = 8 << 20
 
 export interface StripedStat {
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number
-  /** Of the first object: when the size, or its part of the data, changed last. */
+  /** The modification time of the first object, which changes with the size and with that object's data. */
   readonly mtime: Date
   readonly striping: Striping
 }
@@ -33,27 +34,30 @@ interface StripedHeader {
   readonly striping: Striping
 }
 
-/** libradosstriper's own layout for what is made without another. */
+/** The default layout, which matches that of libradosstriper. */
 export const STRIPER_DEFAULTS: Striping = { objectSize: 4 << 20, stripeUnit: 4 << 20, stripeCount: 1 }
 
 const objectName = (name: string, n: number): string => `${name}.${n.toString(16).padStart(16, '0')}`
 
-/** The xattr as a number. @throws RadosError EIO. */
+/** Parses an xattr as a number. @throws RadosError EIO. */
 function numberIn(xattrs: ReadonlyMap<string, Uint8Array>, name: string, what: string): number {
   const text = xattrs.get(name)
   const value = text && /^\d+$/.test(fromUtf8(text)) ? Number(fromUtf8(text)) : Number.NaN
-  if (!Number.isSafeInteger(value)) throw new RadosError('EIO', `${what} is no striped object: xattr ${name} is missing or wrong`)
+  if (!Number.isSafeInteger(value)) throw new RadosError('EIO', `${what} is not a striped object: xattr ${name} is missing or invalid`)
   return value
 }
-/** Layout, size and lock are kept beside a user's own xattrs. */
+/** The striper stores its layout, size and lock among the user's xattrs. */
 const isStripers = (key: string): boolean => key.startsWith('striper.') || key.startsWith('lock.striper.')
 function mustBeOwn(key: string): void {
-  if (isStripers(key)) throw new RadosError('EINVAL', `xattr ${key} belongs to the striper`)
+  if (isStripers(key)) throw new RadosError('EINVAL', `xattr ${key} is reserved for the striper`)
 }
 const isStriping = ({ objectSize, stripeUnit, stripeCount }: Striping): boolean =>
   [objectSize, stripeUnit, stripeCount].every((n) => Number.isSafeInteger(n) && n > 0) && objectSize % stripeUnit === 0
 
-/** @throws RadosError EINVAL for a layout that is none: whole positive numbers, the stripe unit a divisor of the object size. */
+/**
+ * Returns an interface to the striped objects of a pool. `striping` sets the layout of new objects.
+ * @throws RadosError EINVAL unless all values are positive integers and the stripe unit divides the object size.
+ */
 export function striped(io: IoCtx, striping: Partial<Striping> = {}): StripedObjects {
   checkOptions(striping, { objectSize: 'number', stripeUnit: 'number', stripeCount: 'number' })
   return new StripedObjects(io, { ...STRIPER_DEFAULTS, ...striping })
@@ -61,13 +65,17 @@ export function striped(io: IoCtx, striping: Partial<Striping> = {}): StripedObj
 
 export class StripedObjects {
   readonly io: IoCtx
-  /** Of objects made here; one that is there keeps its own. */
+  /** The layout of new objects. An existing object keeps its own layout. */
   readonly striping: Striping
   #lastCookie = 0
   readonly #cookiePrefix: string
 
   constructor(io: IoCtx, striping: Striping) {
-    if (!isStriping(striping)) throw new RadosError('EINVAL', `not a layout: ${JSON.stringify(striping)}`)
+    if (!isStriping(striping))
+      throw new RadosError(
+        'EINVAL',
+        `invalid striping layout ${JSON.stringify(striping)}: all values must be positive integers, and stripeUnit must divide objectSize`,
+      )
     this.io = io
     this.striping = striping
     this.#cookiePrefix = Buffer.from(io.client.env.random.bytes(8)).toString('hex')
@@ -82,7 +90,7 @@ export class StripedObjects {
       stripeUnit: number(`${LAYOUT}stripe_unit`),
       stripeCount: number(`${LAYOUT}stripe_count`),
     }
-    if (!isStriping(striping)) throw new RadosError('EIO', `${this.io.poolName}/${name} has a layout that is none`)
+    if (!isStriping(striping)) throw new RadosError('EIO', `${this.io.poolName}/${name} has an invalid striping layout`)
     return { size: number(SIZE), striping }
   }
   async #create(name: string, options: CallOptions): Promise<void> {
@@ -103,7 +111,7 @@ export class StripedObjects {
       if (!isCode(error, 'EEXIST')) throw error
     }
   }
-  /** @throws RadosError ENOENT, EBUSY when the lock is not to be had for long. */
+  /** Runs `act` while holding the striper lock. @throws RadosError ENOENT, or EBUSY if the lock stays unavailable. */
   async #locked<T>(name: string, type: 'shared' | 'exclusive', options: CallOptions, act: () => Promise<T>, removes = false): Promise<T> {
     const first = objectName(name, 0)
     const cookie = `${this.#cookiePrefix}.${++this.#lastCookie}`
@@ -126,7 +134,7 @@ export class StripedObjects {
       done = true
       return result
     } finally {
-      // Not under the caller's signal: whatever ends the call, the lock goes.
+      // Ignore the caller's signal here. The lock must be released however the call ends.
       const unlocking = this.io.operate(first, (op) => op.assertExists().exec('lock', 'unlock', unlockInput(LOCK, cookie)))
       if (!(done && removes)) await absent(unlocking, 'ESHUTDOWN')
       else await absent(unlocking)
@@ -134,12 +142,12 @@ export class StripedObjects {
   }
 
   // --- operations ---
-  /** @throws RadosError ENOENT; EIO for what is no striped object. */
+  /** Returns the size, modification time and layout. @throws RadosError ENOENT, or EIO if the object is not a striped object. */
   async stat(name: string, options: CallOptions = {}): Promise<StripedStat> {
     const [opened, { mtime }] = await Promise.all([this.#open(name, options), this.io.stat(objectName(name, 0), options)])
     return { ...opened, mtime }
   }
-  /** A read past the end is short. @throws RadosError ENOENT. */
+  /** Reads a striped object or a range of it. A read past the end returns fewer bytes. @throws RadosError ENOENT. */
   async read(name: string, given: ReadRange & CallOptions = {}): Promise<Uint8Array> {
     checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
     const { offset = 0, length, ...options } = given
@@ -162,7 +170,7 @@ export class StripedObjects {
       return out
     })
   }
-  /** Makes the object if it is not there. Writing past the end leaves zeros between. */
+  /** Writes at an offset, creating the object if necessary. Writing past the end fills the gap with zeros. */
   async write(name: string, data: Payload, offset = 0, options: CallOptions = {}): Promise<void> {
     const bytes = joinChunks(asChunks(data))
     byteCount('offset', offset)
@@ -173,13 +181,13 @@ export class StripedObjects {
       await this.#put(name, striping, bytes, offset, options)
     })
   }
-  /** The whole content. */
+  /** Replaces the object's content. */
   async writeFull(name: string, data: Payload, options: CallOptions = {}): Promise<void> {
     const bytes = joinChunks(asChunks(data))
     await this.write(name, bytes, 0, options)
     await this.truncate(name, bytes.length, options)
   }
-  /** Behind what is there, and behind what others append at the same time. @returns where it was put. */
+  /** Appends data. Concurrent appends do not overlap. @returns the offset at which the data was written. */
   async append(name: string, data: Payload, options: CallOptions = {}): Promise<number> {
     const bytes = joinChunks(asChunks(data))
     await this.#create(name, options)
@@ -214,9 +222,9 @@ export class StripedObjects {
       )
     })
   }
-  /** Shorter, or longer with zeros. @throws RadosError ENOENT. */
+  /** Truncates the object, or extends it with zeros. @throws RadosError ENOENT. */
   async truncate(name: string, size: number, options: CallOptions = {}): Promise<void> {
-    if (!Number.isSafeInteger(size) || size < 0) throw new RangeError(`not a size: ${size}`)
+    if (!Number.isSafeInteger(size) || size < 0) throw new RangeError(`invalid size ${size}: expected a non-negative integer`)
     await this.#locked(name, 'exclusive', options, async () => {
       const { size: before, striping } = await this.#open(name, options)
       if (size === before) return
@@ -234,7 +242,7 @@ export class StripedObjects {
       await absent(left === 0 && n > 0 ? this.io.remove(object, options) : this.io.truncate(object, left, options))
     })
   }
-  /** @throws RadosError ENOENT. */
+  /** Removes a striped object and all its RADOS objects. @throws RadosError ENOENT. */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
     await this.#locked(
       name,
@@ -251,13 +259,13 @@ export class StripedObjects {
       true,
     )
   }
-  /** Names of the striped objects of the pool and namespace. */
+  /** Lists the names of the striped objects in the pool and namespace. */
   async *list(options: CallOptions = {}): AsyncGenerator<string> {
     checkOptions(options, CALL_OPTIONS)
     for await (const { oid } of this.io.list(options)) if (oid.endsWith('.0000000000000000')) yield oid.slice(0, -17)
   }
 
-  // --- xattrs of one's own ---
+  // --- user xattrs ---
   getXattr(name: string, key: string, options: CallOptions = {}): Promise<Uint8Array> {
     return this.io.getXattr(objectName(name, 0), key, options)
   }
@@ -275,7 +283,7 @@ export class StripedObjects {
   }
 
   // --- web streams ---
-  /** From `offset` on, `length` bytes or to the end as it is when that is reached; a piece is read when it is wanted. */
+  /** Returns a stream of `length` bytes from `offset`, or of all bytes to the end of the object. Chunks are read on demand. */
   readable(name: string, given: ReadRange & CallOptions = {}): ReadableStream<Uint8Array> {
     checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
     const { offset = 0, length, ...options } = given
@@ -291,7 +299,10 @@ export class StripedObjects {
       },
     })
   }
-  /** What is written replaces the object from `offset` on: its end is where the stream ended. An aborted stream leaves what it wrote. */
+  /**
+   * Returns a stream that overwrites the object from `offset`. Closing it truncates the object at the last byte written. Aborting it keeps
+   * the data already written.
+   */
   writable(name: string, given: { offset?: number } & CallOptions = {}): WritableStream<Uint8Array> {
     checkOptions(given, { ...CALL_OPTIONS, offset: 'number' })
     const { offset = 0, ...options } = given
@@ -309,7 +320,7 @@ export class StripedObjects {
     return new NodeWritableStream<Uint8Array>({
       write: async (chunk) => {
         const data = joinChunks(asChunks(chunk))
-        // Whoever wrote it may use it again as soon as this resolves.
+        // Copy a buffered chunk, because the writer may reuse it as soon as this resolves.
         waiting.push(bytes + data.length >= STREAM_PIECE_BYTES ? data : Uint8Array.from(data))
         bytes += data.length
         if (bytes >= STREAM_PIECE_BYTES) await flush()

@@ -1,23 +1,24 @@
-// Maps the bytes of an image or a file to objects (Ceph's file striper): stripe units go round `stripeCount` objects until each is full, then on to the
-// next set of objects. Without striping an object holds consecutive bytes. Within one object, order is the image's or file's order.
+// The mapping from the bytes of an image or file to objects (Ceph's file striper). Stripe units are distributed round-robin over
+// `stripeCount` objects until those are full, and then over the next set. Without striping, each object holds consecutive bytes. Within an
+// object, bytes keep their order.
 export interface Striping {
-  /** Bytes; powers of two. */
+  /** The object size in bytes. It is a multiple of `stripeUnit`. */
   readonly objectSize: number
   readonly stripeUnit: number
   readonly stripeCount: number
 }
 
-/** A run of bytes within one object, and where it lies in the request. */
+/** A contiguous byte range within one object, and its position in the request. */
 export interface Piece {
-  /** In the object. */
+  /** The offset in the object. */
   readonly offset: number
   readonly length: number
-  /** From the beginning of the request. */
+  /** The offset from the start of the request. */
   readonly at: number
 }
 export interface ObjectExtents {
   readonly objectNo: number
-  /** By offset. */
+  /** Sorted by offset. */
   readonly pieces: Piece[]
 }
 
@@ -40,7 +41,7 @@ export function mapExtent({ objectSize, stripeUnit, stripeCount }: Striping, off
   return [...byObject].map(([objectNo, pieces]) => ({ objectNo, pieces }))
 }
 
-/** Where bytes of an object lie in the image or file: `at` counts from the beginning of the object's range. */
+/** Maps a range of an object to ranges of the image or file. `at` is relative to the start of the object's range. */
 export function objectToFile(
   { objectSize, stripeUnit, stripeCount }: Striping,
   objectNo: number,
@@ -64,7 +65,7 @@ export function objectToFile(
   return extents
 }
 
-/** How many bytes of an object an image or file of this size uses: always a prefix of it. */
+/** Returns how many bytes of an object an image or file of this size uses. They are always a prefix of the object. */
 export function objectBytes({ objectSize, stripeUnit, stripeCount }: Striping, objectNo: number, size: number): number {
   const period = objectSize * stripeCount
   const left = size - Math.floor(objectNo / stripeCount) * period
@@ -76,13 +77,13 @@ export function objectBytes({ objectSize, stripeUnit, stripeCount }: Striping, o
   return whole * stripeUnit + Math.min(stripeUnit, Math.max(0, rest))
 }
 
-/** How many objects an image or file of this size uses, holes included. */
+/** Returns the number of objects that an image or file of this size spans, including holes. */
 export function objectCount({ objectSize, stripeUnit, stripeCount }: Striping, size: number): number {
   const period = objectSize * stripeCount
   const rest = size % period
   return Math.floor(size / period) * stripeCount + Math.min(stripeCount, Math.ceil(rest / stripeUnit))
 }
 
-/** The first object that an image or file of this size does not use whole. */
+/** Returns the number of the first object that an image or file of this size does not fill. */
 export const firstPartialObject = ({ objectSize, stripeCount }: Striping, size: number): number =>
   Math.floor(size / (objectSize * stripeCount)) * stripeCount

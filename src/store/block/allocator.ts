@@ -1,6 +1,6 @@
-// The allocator of the block file: a bitmap of free blocks in memory, rebuilt from the block maps at mount, so that nothing can leak for long. Space is
-// taken behind the highest block ever used while little is free below it, which keeps objects contiguous and the file short. On a file system that
-// is low on space, the file grows only when its free blocks do not suffice.
+// The block allocator: an in-memory bitmap that is rebuilt from the block maps at mount, so that no block leaks across a restart. While
+// little is free below the high-water mark, it allocates at that mark, which keeps objects contiguous. When the file system is low on
+// space, the file grows only if its free blocks do not suffice.
 import { assert } from '../../base/mod.ts'
 import { firstDataBlock } from './layout.ts'
 
@@ -12,27 +12,27 @@ export interface Run {
 export const numbersOf = (runs: readonly Run[]): number[] =>
   runs.flatMap(({ start, count }) => Array.from({ length: count }, (_, i) => start + i))
 
-/** Blocks per summary counter: full ones are skipped in one step. */
+/** The number of blocks per summary counter. A search skips a full group in one step. */
 const groupBlocks = 1024
-/** A write of so many blocks makes the file grow by itself: to write zeros first would cost more than it saves. */
+/** A write of at least this many blocks extends the file directly. Writing zeros first would cost more than it saves. */
 export const largeBlocks = 128
 
 export class Allocator {
   readonly totalBlocks: number
   readonly #log: Run
-  /** The file has been written up to here. */
+  /** The number of blocks of the file that have been written. */
   written = 0
-  /** The file system is low on space: free blocks of the file are taken before it grows, however scattered they are. */
+  /** True if the file system is low on space. Free blocks in the file are then used before it grows, however fragmented they are. */
   prefersHoles = false
   #used: Uint32Array<ArrayBuffer>
   #groupFree: Uint16Array<ArrayBuffer>
   #free: number
-  #highWater = firstDataBlock // everything from here on is free
+  #highWater = firstDataBlock // all blocks from here on are free
   #cursor = firstDataBlock
 
-  /** @param log blocks that are never free. */
+  /** @param log the blocks of the write-ahead log, which are never free. */
   constructor(totalBlocks: number, log: Run = { start: 0, count: 0 }) {
-    assert(totalBlocks > firstDataBlock, 'a store has room for data')
+    assert(totalBlocks > firstDataBlock, 'a store has space for data')
     this.totalBlocks = totalBlocks
     this.#used = new Uint32Array(0)
     this.#groupFree = new Uint16Array(0)
@@ -44,19 +44,19 @@ export class Allocator {
   get freeBlocks(): number {
     return this.#free
   }
-  /** Blocks from here on were never used. */
+  /** The high-water mark. No block at or above it has ever been used. */
   get highWater(): number {
     return this.#highWater
   }
 
-  /** Free blocks that the file system has given already. */
+  /** The number of free blocks for which the file system has already allocated space. */
   get readyBlocks(): number {
     return this.#free - Math.max(0, this.totalBlocks - Math.max(this.written, this.#highWater))
   }
   get #freeBelow(): number {
     return this.#free - (this.totalBlocks - this.#highWater)
   }
-  /** Whether `count` blocks are better taken behind the high water than from between others. */
+  /** Returns true if `count` blocks should be allocated at the high-water mark rather than from gaps. */
   prefersEnd(count: number): boolean {
     return this.#freeBelow < (this.prefersHoles ? count : Math.max(count * 4, (this.#highWater - this.#log.count) >>> 2))
   }
@@ -66,8 +66,8 @@ export class Allocator {
     return end <= this.totalBlocks && mayGrow && this.prefersEnd(count)
   }
   /**
-   * The high water after `allocate(count)`; 0 if it stays where it is. The file system must be asked for this space before the allocation: the
-   * high water never falls, and blocks below it count as part of the file even if they are freed without having been written.
+   * Returns the high-water mark after `allocate(count)`, or 0 if it would not move. The space must be requested from the file system before
+   * the allocation. The mark never falls, so blocks below it count as part of the file even if they are freed without having been written.
    */
   endAfter(count: number): number {
     if (this.#takesEnd(count)) return this.#highWater + count
@@ -82,7 +82,7 @@ export class Allocator {
     return block >= firstDataBlock && block < this.totalBlocks && (block < start || block >= start + count)
   }
 
-  /** `count` blocks in as few runs as can be found; undefined, and nothing taken, when there are not so many. */
+  /** Allocates `count` blocks in as few runs as possible. Returns undefined and allocates nothing if too few are free. */
   allocate(count: number): Run[] | undefined {
     if (count > this.#free) return undefined
     const runs: Run[] = []
@@ -106,9 +106,9 @@ export class Allocator {
     this.#free += count
   }
 
-  /** @returns false when the block was in use before. */
+  /** @returns false if the block was already in use. */
   markUsed(block: number): boolean {
-    assert(this.isValid(block), 'a block lies within the file')
+    assert(this.isValid(block), 'a block is within the file')
     if (this.isUsed(block)) return false
     this.#grow(block + 1)
     this.#mark(block)
@@ -130,7 +130,7 @@ export class Allocator {
     return count
   }
 
-  /** Takes free blocks of [from, to) in order until `left` is 0. @returns what is still wanted. */
+  /** Allocates up to `left` free blocks from [from, to) in order. @returns the number of blocks still needed. */
   #scan(runs: Run[], from: number, to: number, left: number): number {
     let block = from
     let wanted = left

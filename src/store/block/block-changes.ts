@@ -1,6 +1,6 @@
-// The data blocks of one execution: those that it takes, frees and shares. A write becomes a span (span.ts), which is then mapped; of a record
-// that is done again the spans are there already. Works on the execution's own copies of onodes; of the state only the allocator is changed,
-// and given back by `abort`.
+// BlockChanges: the data blocks that one execution allocates, frees and shares. A write becomes a span (span.ts), which is then mapped. A
+// replayed record already has its spans. It works on the execution's own onode copies. The only shared state that it changes before
+// `accept` is the allocator, and `abort` reverts that.
 import { assert, type Chunks, type MaybePromise, SepiolaError, whenReady } from '../../base/mod.ts'
 import { numbersOf, type Run } from './allocator.ts'
 import { blocksOf, splitBlocks } from './checksum.ts'
@@ -15,7 +15,7 @@ interface DirectWrite {
   readonly runs: readonly Run[]
   readonly whole: Chunks
 }
-/** A mapped part of an object's data, by its distance from where reading began. */
+/** A mapped part of an object's data. `at` is relative to the start of the read. */
 export interface Part {
   readonly at: number
   readonly bytes: Uint8Array
@@ -26,24 +26,24 @@ const noRuns: readonly Run[] = []
 
 export class BlockChanges {
   readonly #state: StoreState
-  /** Makes the space of earlier transactions' freed blocks usable. */
+  /** Makes the blocks that earlier transactions have freed available again. */
   readonly #reclaim: (() => Promise<void>) | undefined
   readonly #nameOf: (onode: Onode) => string
-  /** Made by the ops that have been run. */
+  /** The spans of the ops that have run so far. */
   readonly spans: Span[] = []
-  /** Which op is being run. */
+  /** The index of the current op. */
   op = 0
   loggedBlocks = 0
   readonly #deferred = new Map<number, DeferredBlock>()
-  /** To be written when this is accepted. */
+  /** The direct writes to start when the execution is accepted. */
   readonly #placed: DirectWrite[] = []
   readonly #allocated: Run[] = []
   readonly #freed: number[] = []
   #taken = 0
-  // Most transactions need none of these: they are made when something goes in.
+  // Most transactions need none of these, so they are created lazily.
   #dirty: Map<number, Set<number>> | undefined // onode id -> shards
   #refs: Map<number, number> | undefined
-  /** Blocks that this transaction changes in part and that were damaged. */
+  /** The damaged blocks that this transaction partly overwrites. */
   #damaged: Set<number> | undefined
 
   constructor(state: StoreState, reclaim: (() => Promise<void>) | undefined, nameOf: (onode: Onode) => string) {
@@ -52,7 +52,7 @@ export class BlockChanges {
     this.#nameOf = nameOf
   }
 
-  /** Shards of this onode, beside the first, whose records must be written anew. */
+  /** Returns the onode's shards, other than the first, whose records must be rewritten. */
   dirtyShards(onode: Onode): Iterable<number> {
     return this.#dirty?.get(onode.id) ?? noShards
   }
@@ -61,7 +61,7 @@ export class BlockChanges {
     for (const { start, count } of this.#allocated) this.#state.allocator.free(start, count)
   }
 
-  /** Takes the changes over into the state, and starts writing what is placed. @returns when that has ended. */
+  /** Applies the changes to the state and starts the direct writes. @returns a promise for those writes, if there are any. */
   accept(): Promise<unknown> | undefined {
     const state = this.#state
     const { blocks, freed } = state.open
@@ -82,11 +82,11 @@ export class BlockChanges {
     state.totals.blocks += this.#taken - this.#freed.length
     if (this.#placed.length === 0) return undefined
     const written = Promise.all(this.#placed.map(({ runs, whole }) => state.writeRuns(runs, whole)))
-    written.catch(() => {}) // whoever commits this looks at it
+    written.catch(() => {}) // the commit handles the error
     return written
   }
 
-  /** Puts a record that is too large for the log into blocks of its own, which are free again with the next checkpoint. */
+  /** Writes a record that is too large for the log to its own blocks. The next checkpoint frees them. */
   async spill(record: Uint8Array): Promise<Span> {
     const whole = padded([record], record.length)
     const runs = await this.#allocate(Math.ceil(record.length / blockBytes))
@@ -98,7 +98,7 @@ export class BlockChanges {
     return placedSpan(0, 0, record.length, whole, runs)
   }
 
-  /** The copy of an onode maps the same blocks as the original. */
+  /** Adds a reference to each block of a cloned onode. */
   share(copy: Onode): void {
     for (let block = 0; block < copy.mapped; block++) {
       const number = copy.map[block] as number
@@ -107,12 +107,12 @@ export class BlockChanges {
       this.#touch(copy, block)
     }
   }
-  /** The onode goes. */
+  /** Releases all blocks of an onode that is being removed. */
   dropAll(onode: Onode): void {
     for (let block = 0; block < onode.mapped; block++) this.#drop(onode.map[block] as number)
   }
 
-  /** The mapped parts of [offset, offset+length). */
+  /** Reads the mapped parts of [offset, offset+length). */
   async readParts(onode: Onode, offset: number, length: number): Promise<Part[]> {
     const parts: Part[] = []
     for (let at = offset; at < offset + length; ) {
@@ -126,7 +126,7 @@ export class BlockChanges {
     }
     return parts
   }
-  /** Replaces [offset, offset+length) by parts and holes. */
+  /** Replaces [offset, offset+length) with the given parts and the holes between them. */
   async writeParts(onode: Onode, offset: number, length: number, parts: readonly Part[]): Promise<void> {
     await this.zero(onode, offset, length)
     for (let i = 0; i < parts.length; ) {
@@ -151,7 +151,7 @@ export class BlockChanges {
   #drop(block: number): void {
     if (block === 0) return
     const refs = this.#refsOf(block) - 1
-    assert(refs >= 0, 'a block has users to lose')
+    assert(refs >= 0, 'a released block has a reference')
     if (refs > 0 || this.#refs?.has(block)) this.#setRefs(block, refs)
     if (refs === 0) this.#freed.push(block)
   }
@@ -177,12 +177,12 @@ export class BlockChanges {
     const { allocator, file } = this.#state
     return count <= allocator.freeBlocks && file.hasGrantedSpace(count)
   }
-  /** In this order: the file system's spare space, blocks that a checkpoint frees, the file system's headroom. */
+  /** Tries three sources in order: the file system's spare space, blocks that a checkpoint frees, and the file system's headroom. */
   async #allocateLater(count: number): Promise<readonly Run[]> {
     const { allocator, file } = this.#state
     for (const mayUseHeadroom of [false, true]) {
       if (mayUseHeadroom) await this.#reclaim?.()
-      // A loop, because staged data may take blocks meanwhile.
+      // Loop, because staged writes may take the blocks in the meantime.
       while (count <= allocator.freeBlocks && (await file.requestSpace(count, mayUseHeadroom))) {
         if (this.#canTake(count)) return this.#take(count)
       }
@@ -207,7 +207,7 @@ export class BlockChanges {
     return this.#writeWhole(onode, offset / blockBytes, Math.ceil(length / blockBytes), padded(data, length), end, undefined, staged)
   }
 
-  /** Keeps parts of the first or the last block. */
+  /** Handles a write that covers its first or last block only partly (read-modify-write). */
   async #writeParted(onode: Onode, offset: number, data: Chunks, length: number, staged?: StagedBlocks): Promise<void> {
     const end = offset + length
     const first = Math.floor(offset / blockBytes)
@@ -227,12 +227,12 @@ export class BlockChanges {
       const lastBlock = !keeps ? zeros : count === 1 && firstBlock ? firstBlock : await this.#oldBlock(onode, first + count - 1, damaged)
       span.push(lastBlock.subarray(blockBytes - tail))
     }
-    // What was staged fits only where it would be written as it is.
+    // Staged blocks are usable only for a write that needs no old data.
     staged?.release()
     await this.#writeWhole(onode, first, count, span, end, damaged.size > 0 ? [...damaged].map((block) => block - first) : undefined)
   }
 
-  /** Whole blocks: through the log where they are few, else to free ones. */
+  /** Writes whole blocks. A small write goes through the log, and a large one goes directly to free blocks. */
   #writeWhole(
     onode: Onode,
     first: number,
@@ -264,7 +264,7 @@ export class BlockChanges {
     })
   }
 
-  /** Of a record that is in the log already, and has had its room kept. */
+  /** Maps a span of a record that is already logged. Its space was reserved when it was logged. */
   redo(onode: Onode, span: Span): void {
     const fresh = span.blocks ? this.#freshFor(onode, span.first, span.blocks.length) : 0
     const runs = fresh === 0 ? noRuns : this.#state.allocator.allocate(fresh)
@@ -272,7 +272,7 @@ export class BlockChanges {
     this.#mapSpan(onode, span, runs)
   }
 
-  /** Logged blocks go over the old ones where those are this object's alone. @returns how many do not. */
+  /** Returns the number of logged blocks that need a new location. A block that only this object uses is overwritten in place. */
   #freshFor(onode: Onode, first: number, count: number): number {
     let fresh = 0
     for (let i = 0; i < count; i++) if (!this.#isOwn(onode, first + i)) fresh++
@@ -283,7 +283,7 @@ export class BlockChanges {
     return number !== 0 && this.#refsOf(number) === 1
   }
 
-  /** @param fresh for the logged blocks that need a place. */
+  /** @param fresh the new locations for the logged blocks that need one. */
   #mapSpan(onode: Onode, { first, end, sums, runs: placed, blocks, damaged }: Span, fresh: readonly Run[]): void {
     const runs = placed ?? fresh
     reserveMap(onode, first + sums.length)
@@ -310,7 +310,10 @@ export class BlockChanges {
     if (damaged) for (const i of damaged) this.#keepDamaged(onode, first + i)
   }
 
-  /** A block of which a part is kept. When it is damaged, `damaged` has it: the transaction goes on, and the block stays so. */
+  /**
+   * Reads a block that a write covers only partly. A damaged block is added to `damaged`. The transaction continues, and the block stays
+   * damaged.
+   */
   async #oldBlock(onode: Onode, block: number, damaged: Set<number>): Promise<Uint8Array> {
     try {
       return await this.#readBlock(onode, block)
@@ -320,14 +323,14 @@ export class BlockChanges {
       return zeros
     }
   }
-  /** What was kept of it is not what was written there: no read may take it for that until all of it is written anew. */
+  /** Inverts the checksum of a partly overwritten damaged block, so that reads fail until the whole block is rewritten. */
   #keepDamaged(onode: Onode, block: number): void {
     this.#damaged ??= new Set()
     this.#damaged.add(onode.map[block] as number)
     onode.checksums[block] = ~(onode.checksums[block] as number) >>> 0
   }
 
-  /** One block of the object as this transaction sees it; a hole is zeros. */
+  /** Reads one block of the object as this transaction sees it. A hole reads as zeros. */
   async #readBlock(onode: Onode, block: number): Promise<Uint8Array> {
     const number = block < onode.mapped ? (onode.map[block] as number) : 0
     if (number === 0) return zeros
@@ -354,7 +357,7 @@ export class BlockChanges {
     while (onode.mapped > 0 && onode.map[onode.mapped - 1] === 0) onode.mapped--
   }
 
-  /** `zero` and `truncate` again, without the blocks that they change in part: the record has spans for those. */
+  /** Replays `zero` without the partly changed blocks, for which the record has spans. `redoTruncate` does the same for `truncate`. */
   redoZero(onode: Onode, offset: number, length: number): void {
     if (length === 0) return
     this.#punch(onode, Math.ceil(offset / blockBytes), Math.floor((offset + length) / blockBytes))
@@ -365,7 +368,7 @@ export class BlockChanges {
     onode.size = size
   }
 
-  /** Zeros a part of one block, if it is mapped. */
+  /** Zeros part of one block, if the block is mapped. */
   async #zeroPart(onode: Onode, from: number, to: number): Promise<void> {
     const block = Math.floor(from / blockBytes)
     if (from >= to || block >= onode.mapped || onode.map[block] === 0) return

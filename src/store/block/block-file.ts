@@ -1,5 +1,5 @@
-// The block file, which holds data and log: one sync covers both. It grows by written zeros, ahead of need and never by holes, for a sync of
-// blocks that the file system has yet to find a place for commits its journal too, which takes as long again.
+// The block file holds both the data and the log, so one sync covers both. It is extended ahead of need by writing zeros, never by holes.
+// Syncing blocks that the file system has not allocated yet also commits its journal, which doubles the latency.
 import { type Chunks, ChurnSet, SepiolaError } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../../env/mod.ts'
 import { isOutOfSpace, LOW_SPACE_BYTES } from '../space-reserve.ts'
@@ -10,13 +10,13 @@ interface Write extends Run {
   readonly done: Promise<void>
 }
 
-/** Levels of the file system's free space; free-space.ts explains them. */
+/** Thresholds of the file system's free space. free-space.ts explains them. */
 export const headroomBytes = 16 << 20
 export const largeFloorBytes = 6 << 20
 export const smallFloorBytes = 1 << 20
 /** The file grows by at most this much before the file system's free space is read again. */
 const growthStepBytes = 64 << 20
-/** Zeros are written and synced in pieces, so that no commit waits for many. */
+/** Zeros are written and synced in pieces of this many blocks, so that a commit never waits for many of them. */
 const pieceBlocks = 512
 
 const zeroBlocks = new Uint8Array(16 * blockBytes)
@@ -31,9 +31,9 @@ export class BlockFile {
   readonly #allocator: Allocator
   readonly #freeBytes: () => Promise<number>
   readonly #writes = new ChurnSet<Write>()
-  /** Written, or being written, up to here. */
+  /** The end of the blocks that have been written or are being written. */
   #end: number
-  /** The same for what is not zeros. */
+  /** Like `#end`, but without the preallocated zeros. */
   #dataEnd: number
   #wanted = 0
   #filling: Promise<void> | undefined
@@ -43,7 +43,7 @@ export class BlockFile {
   #failure: unknown
   #isStopped = false
 
-  /** @param directory where the file lies. */
+  /** @param directory the directory that contains the file. */
   constructor(file: DiskFile, bytes: number, allocator: Allocator, disk: Disk, directory: string) {
     this.#file = file
     this.#allocator = allocator
@@ -51,14 +51,14 @@ export class BlockFile {
     this.#end = this.#dataEnd = this.#grantedUpTo = allocator.written = Math.floor(bytes / blockBytes)
   }
 
-  /** What is being written there is waited for. */
+  /** Reads blocks after any writes to them that are in flight. */
   read(start: number, count: number): Promise<Uint8Array> {
     const before = this.#under(start, count)
     const read = (): Promise<Uint8Array> => this.#file.read(start * blockBytes, count * blockBytes)
     return before ? before.then(read) : read()
   }
 
-  /** Writes to the same blocks take effect in the order of the calls. `isBulk`: as the disk's. */
+  /** Writes blocks. Writes to the same blocks take effect in call order. `isBulk` is passed to `DiskFile.write`. */
   write(start: number, count: number, chunks: Chunks, isBulk = false): Promise<void> {
     if (this.#isStopped) return Promise.reject(new SepiolaError('ESHUTDOWN', 'the block file is closed'))
     const gap = start > this.#end ? this.#write(this.#end, start - this.#end, zerosOf(start - this.#end)) : undefined
@@ -78,7 +78,7 @@ export class BlockFile {
     done.then(written, () => this.#writes.delete(write))
     return done
   }
-  /** Resolves when the writes to these blocks have ended, well or not: whoever began one looks at that. */
+  /** Resolves when the writes in flight to these blocks have settled. The callers of those writes handle their errors. */
   #under(start: number, count: number): Promise<unknown> | undefined {
     let under: Promise<void>[] | undefined
     for (const write of this.#writes)
@@ -87,8 +87,8 @@ export class BlockFile {
   }
 
   /**
-   * Covers the writes that have ended. One at a time, and none after one has failed: the system tells of a lost write once, and a sync beside
-   * that one or after it would succeed.
+   * Syncs all completed writes. Syncs run one at a time, and none runs after a failure. The kernel reports a lost write only once, so a
+   * concurrent or later sync would wrongly succeed.
    */
   sync(): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
@@ -117,7 +117,7 @@ export class BlockFile {
   hasGrantedSpace(count: number): boolean {
     return this.#allocator.endAfter(count) <= this.#grantedUpTo
   }
-  /** Asks the file system for the space that an allocation of `count` blocks needs. @returns whether `surelyHasRoom` has become true. */
+  /** Checks the file system for the space that an allocation of `count` blocks needs. @returns whether `hasGrantedSpace` is now true. */
   async requestSpace(count: number, mayUseHeadroom = false): Promise<boolean> {
     const freeBytes = await this.#readFreeSpace()
     const floorBytes = count < largeBlocks ? smallFloorBytes : largeFloorBytes
@@ -128,7 +128,7 @@ export class BlockFile {
     this.#allocator.prefersHoles = freeBytes < LOW_SPACE_BYTES
     return freeBytes
   }
-  /** Lets the file grow to the block `end` if that leaves `floorBytes` free, and further if there is plenty. */
+  /** Allows the file to grow to block `end` if that leaves `floorBytes` free, and further if there is plenty of space. */
   #grant(end: number, freeBytes: number, floorBytes: number): boolean {
     if (end <= this.#grantedUpTo) return true
     const leftBytes = freeBytes - Math.max(0, end - this.#allocator.written) * blockBytes
@@ -136,7 +136,7 @@ export class BlockFile {
     this.#grantedUpTo = end + stepBlocks(leftBytes)
     return true
   }
-  /** Takes a new reading of the file system's free space into account: other programs may have used what was there before. */
+  /** Applies a new reading of the file system's free space. Other programs may have used space that was granted earlier. */
   setFreeSpace(freeBytes: number): void {
     const allocator = this.#allocator
     allocator.prefersHoles = freeBytes < LOW_SPACE_BYTES
@@ -146,7 +146,7 @@ export class BlockFile {
     this.keepAhead(allocator.highWater, allocator.highWater)
   }
 
-  /** Once the file ends before `low`, lets it grow to `high` in the background. */
+  /** If the file ends before block `low`, extends it with zeros to block `high` in the background. */
   keepAhead(low: number, high: number): void {
     if (this.#end >= Math.min(low, this.#allocator.totalBlocks) || this.#wanted < 0) return
     this.#wanted = Math.max(this.#wanted, Math.min(high, this.#allocator.totalBlocks))
@@ -164,13 +164,13 @@ export class BlockFile {
         await this.sync()
       }
     } catch (error) {
-      // Without zeros ahead it is slower, and no less safe.
+      // Without preallocated zeros, writes are slower but just as safe.
       if (isOutOfSpace(error)) this.#grantedUpTo = this.#end = Math.max(this.#allocator.written, this.#dataEnd)
       else this.#failure ??= error
     }
   }
 
-  /** Resolves when nothing is written any more, also after a failure: the same process may open the file again. */
+  /** Resolves when all writes have stopped, even after a failure, so that the same process can reopen the file. */
   async stop(): Promise<void> {
     this.#wanted = -1
     await this.#filling
@@ -179,6 +179,6 @@ export class BlockFile {
   }
 }
 
-/** Several stores may each take a step on the same reading of the free space. */
+/** A step is only a fraction of the free space, because several stores may act on the same reading. */
 const stepBlocks = (freeBytes: number): number =>
   Math.floor(Math.max(0, Math.min(growthStepBytes, (freeBytes - headroomBytes) / 8)) / blockBytes)

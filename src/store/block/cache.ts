@@ -1,5 +1,5 @@
-// Onodes in memory: for one key the newest state. One that has changed is kept until its records are made, once for all its changes before a
-// checkpoint; any other may be dropped at any time.
+// OnodeCache: the newest state of each onode in memory. A changed onode is kept until its records are encoded, which happens once per
+// checkpoint however often it changed. Any other onode may be evicted at any time.
 import { SepiolaError } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { KeyFilter } from './key-filter.ts'
@@ -9,10 +9,10 @@ import { encodeOnode, encodeShard, loadShards, type Onode, onodeWeight } from '.
 import { printable } from './seal.ts'
 
 export interface Slot {
-  /** null: there is no such object, or `damage` says why it cannot be read. */
+  /** null if the object does not exist or cannot be read. In the second case, `damage` is the reason. */
   readonly onode: Onode | null
   readonly damage: SepiolaError | undefined
-  /** Since the last sweep: it gets a second chance. */
+  /** Whether the slot was used since the last sweep, which gives it a second chance. */
   used: boolean
   readonly weight: number
 }
@@ -20,14 +20,14 @@ export interface Slot {
 const noShards: readonly number[] = []
 const absent: Slot = { onode: null, damage: undefined, used: true, weight: 0 }
 const slotWeight = 256
-/** What a sweep leaves of the room there is: sweeping for every new slot would cost each of them a search. */
+/** The fraction of the capacity that remains in use after a sweep. Sweeping for every new slot would cost a search each time. */
 const SWEEP_TO = 0.9
 
 export function loadOnode(view: KvView, key: BinaryKey): Onode | null {
   const record = view.get(key)
   if (!record) return null
   return loadShards(
-    // Attributes are views of it, and are handed out as plain arrays wherever it lay.
+    // Attributes are views of this buffer. Wrap it so that they are plain Uint8Arrays whatever its source.
     new Uint8Array(record.buffer, record.byteOffset, record.length),
     (shard) => view.get(shard),
     () => `object ${objectName(key)}`,
@@ -43,11 +43,11 @@ export class OnodeCache {
   readonly #view: KvView
   readonly #maxBytes: number
   readonly #slots = new Map<BinaryKey, Slot>()
-  /** All that the KV store has, or is to have. */
+  /** The keys of all onodes that are in the KV store or will be written to it. */
   readonly #existingKeys = new KeyFilter()
-  /** Changed, and without records yet. Replaced, never cleared: src/base/collections/churn-map.ts says why. */
+  /** Changed onodes whose records have not been encoded yet. The map is replaced, never cleared; src/base/collections/churn-map.ts explains why. */
   #changed = new Map<BinaryKey, Onode | null>()
-  /** By onode id, the shards beside the first that have changed. */
+  /** The changed shards other than the first, by onode ID. */
   #changedShards = new Map<number, Set<number>>()
   #bytes = 0
   /** Whether the records of some object are known to be damaged. */
@@ -65,16 +65,16 @@ export class OnodeCache {
     return this.#slots.size
   }
 
-  /** Told of each onode in the KV store before the first is asked for, and of each new one. */
+  /** Records that an onode exists. It must be called for every stored onode before the first lookup, and for every new onode. */
   noteExists(key: BinaryKey): void {
     this.#existingKeys.add(key)
   }
-  /** Told when one that could be read is removed. */
+  /** Records that a readable onode has been removed. */
   noteRemoved(key: BinaryKey): void {
     this.#existingKeys.remove(key)
   }
 
-  /** The object's state, read if need be. One that cannot be read is tried again the next time. */
+  /** Returns an object's state, loading it if necessary. A failed load is not cached. */
   slot(key: BinaryKey): Slot {
     if (!this.#existingKeys.mayHave(key)) return absent
     const found = this.#slots.get(key)
@@ -93,14 +93,16 @@ export class OnodeCache {
     }
   }
 
-  /** @returns the bytes of memory that this holds from now on. */
+  /** Stores a changed onode. @returns the additional bytes of memory that are held until the checkpoint. */
   change(key: BinaryKey, onode: Onode | null): number {
     const before = this.#changed.size
     this.#changed.set(key, onode)
     const { weight } = this.#put(key, onode)
     return this.#changed.size > before ? weight : 0
   }
-  /** For an object that is not expected to be used again soon, and has no shards: its record alone is kept. @returns as `change`. */
+  /**
+   * Like `change`, but keeps only the encoded record. Use it for an object that has no extra shards and is unlikely to be used again soon.
+   */
   changeCold(key: BinaryKey, onode: Onode): number {
     const record = encodeOnode(onode)
     this.#bytes -= this.#slots.get(key)?.weight ?? 0
@@ -118,7 +120,7 @@ export class OnodeCache {
     return this.#changedShards.get(id) ?? noShards
   }
 
-  /** Makes the records of all that has changed, in the view. Whoever reads ranges of onodes' keys there does this first. */
+  /** Encodes all changed onodes into the view. Call this before reading a range of onode keys from the view. */
   makeRecords(): void {
     this.#changed.forEach((onode, key) => {
       this.#view.put(key, onode ? encodeOnode(onode) : undefined)

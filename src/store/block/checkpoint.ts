@@ -1,6 +1,7 @@
-// A checkpoint takes the store from one state to the next in one step. Until then all changes are in memory and in the log. It writes the
-// logged blocks to their places and syncs them, then puts all changed records and its own number into the KV store in one synced batch.
-// So the KV store is always exactly at a checkpoint. Only then may the log up to there, and the blocks freed up to there, be used again.
+// Checkpoints. A checkpoint moves the on-disk state forward atomically. Until then, changes exist only in memory and in the log. It writes
+// the logged blocks to their final locations and syncs them. It then writes all changed records and its own sequence number to the KV store
+// in one synced batch, so the KV store is always exactly at a checkpoint. Only then may the log and the freed blocks up to that point be
+// reused.
 import { pb } from '../../../proto/mod.ts'
 import type { Env, Kv, KvOp, TimerHandle } from '../../env/mod.ts'
 import { numbersOf } from './allocator.ts'
@@ -11,13 +12,13 @@ import type { Cut, Log } from './log.ts'
 import { seal } from './seal.ts'
 import { encodeTotals, type StoreState } from './state.ts'
 
-/** Freed blocks waiting for a checkpoint: beyond this many, one is made for their sake. */
+/** More freed blocks than this trigger a checkpoint, which makes them reusable. */
 const maxFreedBlocks = 16_384
 const maxRunBlocks = 1024
-/** What is done in one turn of the event loop. */
+/** The amount of work per turn of the event loop. */
 const runsInTurn = 64
 const recordsInTurn = 4096
-/** With so many times `applyBytes` in memory, transactions wait for the checkpoint. */
+/** When the changes in memory exceed this multiple of `applyBytes`, transactions wait for the checkpoint. */
 const overflowAt = 4
 
 export function kvOp(key: BinaryKey, value: Uint8Array | undefined): KvOp {
@@ -30,12 +31,12 @@ export function rangesOfCheckpoint({ ranges }: pb.StoreCheckpoint): KeyRange[] {
   const keys = ranges.map(fromKeyBytes)
   return keys.flatMap((gte, i) => (i % 2 === 0 ? [{ gte, lt: keys[i + 1] as BinaryKey }] : []))
 }
-/** Unsynced: the checkpoint names them until the next one, whose sync covers this. */
+/** Deletes key ranges without a sync. The checkpoint record lists them until the next checkpoint, whose sync covers the deletion. */
 export async function deleteRanges(kv: Kv, ranges: readonly KeyRange[]): Promise<void> {
   for (const { gte, lt } of ranges) await kv.deleteRange({ gte: keyBytes(gte), lt: keyBytes(lt) })
 }
 
-/** Blocks that follow one another in the file go out in one write. */
+/** Groups blocks that are adjacent in the file, so that each group takes one write. */
 export function blockRuns(blocks: BlocksByNumber): { start: number; chunks: Uint8Array[] }[] {
   const runs: { start: number; chunks: Uint8Array[] }[] = []
   for (const number of Uint32Array.from(blocks.keys()).sort()) {
@@ -48,8 +49,9 @@ export function blockRuns(blocks: BlocksByNumber): { start: number; chunks: Uint
 }
 
 /**
- * Makes the state in memory, as it is at the call, the store's state at the cut. One at a time.
- * @param from the checkpoint before. @param turn lets others have the event loop.
+ * Writes the current in-memory state as the checkpoint at `cut`. Only one call may run at a time.
+ * @param from the sequence number of the previous checkpoint.
+ * @param turn yields to the event loop.
  */
 export async function writeCheckpoint(state: StoreState, from: number, cut: Cut, turn: () => Promise<void>): Promise<void> {
   const { file, view, allocator } = state
@@ -57,10 +59,10 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   view.put(statsKey, encodeTotals(state.totals))
   const records = view.take()
   const { blocks, freed, ranges } = state.closeGeneration()
-  // Blocks are written over in place: not before the log has why.
+  // Blocks are overwritten in place, so their log records must be durable first.
   await cut.durable
   const isOverwritten = blocks.size > 0 && numbersOf(cut.placed).some((block) => blocks.has(block))
-  // Or a replay would take the last frame for one whose data never came.
+  // Mark the last frame as complete first. Otherwise a replay would see the overwritten data and treat the frame as torn.
   if (isOverwritten) await view.kv.batch([checkpointOp({ seq: from, whole: cut.seq })], { sync: true })
   const runs = blockRuns(blocks)
   for (let i = 0; i < runs.length; i += runsInTurn) {
@@ -83,7 +85,7 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   state.checkpoints++
 }
 
-/** When checkpoints are made. */
+/** Schedules checkpoints. */
 export class Checkpoints {
   readonly #state: StoreState
   readonly #log: Log
@@ -93,10 +95,10 @@ export class Checkpoints {
   #seq: number
   #timer: TimerHandle | undefined
   #running: Promise<void> | undefined
-  /** Begins when the one that runs has ended. */
+  /** The checkpoint that starts when the running one has finished. */
   #next: Promise<void> | undefined
 
-  /** @param applyAll works out all that is logged. @param before returns what a checkpoint has to wait for. */
+  /** @param applyAll applies all logged transactions. @param before returns a promise that the checkpoint must wait for, if any. */
   constructor(
     state: StoreState,
     log: Log,
@@ -113,12 +115,12 @@ export class Checkpoints {
     this.#applyAll = applyAll
   }
 
-  /** Whether transactions are to wait for `make`. */
+  /** Whether transactions must wait for `make`. */
   get isOverdue(): boolean {
     return this.#state.open.bytes > overflowAt * this.#state.tunables.applyBytes
   }
 
-  /** A record has been added to the log. */
+  /** Called after a record has been added to the log. */
   changed(): void {
     if (this.#next) return
     const { open, tunables } = this.#state
@@ -128,7 +130,7 @@ export class Checkpoints {
     else this.#timer ??= this.#env.timers.after(Math.min(tunables.applyDelayMs, tunables.checkpointIdleMs), () => void this.make())
   }
 
-  /** Resolves when all that is in the log now is checkpointed, or the store has failed. */
+  /** Resolves when everything currently in the log has been checkpointed, or when the store has failed. */
   make(): Promise<void> {
     this.#next ??= (this.#running ?? Promise.resolve()).then(() => {
       this.#next = undefined

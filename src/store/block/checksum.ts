@@ -1,10 +1,13 @@
-// The checksum of one data block, over data that lies in chunks.
+// Checksums of data blocks, and helpers that split chunk lists into blocks.
 import { assert, type Chunks, joinChunks, PIECE_BYTES, pieceSums, sliceChunks, xxh32 } from '../../base/mod.ts'
 import { blockBytes } from './layout.ts'
 
 export const blockChecksum = (block: Uint8Array): number => xxh32(block)
 
-/** Of each block of chunks whose length is a whole number of blocks; by what is noted of them where there is something. */
+/**
+ * Returns the checksum of each block of chunks that total a whole number of blocks. It reuses sums that were already computed for the
+ * chunks.
+ */
 export function blockChecksums(chunks: Chunks): Uint32Array {
   assert(PIECE_BYTES === blockBytes, 'blocks are summed as the messenger sums pieces')
   return pieceSums(chunks)
@@ -38,6 +41,6 @@ export function splitBlocks(chunks: Chunks): Uint8Array[] {
   return blocks
 }
 
-/** `count` blocks of a chunk list from block `first` on, as views. */
+/** Returns views of `count` blocks of a chunk list, starting at block `first`. */
 export const blocksOf = (chunks: Chunks, first: number, count: number): Uint8Array[] =>
   sliceChunks(chunks, first * blockBytes, count * blockBytes)

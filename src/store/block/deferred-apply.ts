@@ -1,5 +1,5 @@
-// Transactions that are logged and not worked out yet. One that cannot fail and needs no old data is plain: it goes to the log as it is, and is
-// worked out later with many others, which costs a fraction. Whoever looks at the state first has done what waits for that part of it.
+// Deferred apply. A transaction that cannot fail and reads no old data is called plain. It is logged immediately and applied later in a
+// batch, which is much cheaper. A reader first applies the pending transactions that affect the state it reads.
 import { type Chunks, chunksLength, type SepiolaError } from '../../base/mod.ts'
 import type { CollectionId, ObjectKey, StoreOp } from '../types.ts'
 import type { Run } from './allocator.ts'
@@ -12,10 +12,10 @@ import type { StoreState } from './state.ts'
 
 type Write = StoreOp & { op: 'write' }
 
-/** A plain transaction with the room that it needs. */
+/** A plain transaction whose space has been reserved. */
 export interface PlainTransaction extends LogRecord {
   readonly cid: CollectionId
-  /** Blocks that go through the log: as many free ones are kept for it. */
+  /** The number of blocks that go through the log. The same number of free blocks is reserved. */
   readonly logged: number
   readonly placed: number
   readonly written: Promise<unknown> | undefined
@@ -23,31 +23,31 @@ export interface PlainTransaction extends LogRecord {
 
 interface Queue {
   readonly records: PlainTransaction[]
-  /** Of the objects that they change. */
+  /** The hashes of the objects that the records change. */
   readonly hashes: Set<number>
 }
 
-/** Records that wait keep their data in memory: of placed data no more than this. */
+/** Pending records keep their data in memory. This limits the number of directly written blocks that they hold. */
 const maxPlacedBlocks = 1024
 
 export class DeferredApply {
   readonly #state: StoreState
   readonly #fail: (error: unknown) => SepiolaError
-  /** Replaced, never cleared: src/base/collections/churn-map.ts says why. */
+  /** The map is replaced, never cleared; src/base/collections/churn-map.ts explains why. */
   #queues = new Map<CollectionId, Queue>()
   #records = 0
   #placed = 0
   #reserved = 0
-  /** Some could not be worked out: the state is not what was acknowledged. */
+  /** Set if a record could not be applied. The in-memory state then lacks acknowledged changes. */
   #lost: SepiolaError | undefined
 
-  /** @param fail ends the store. */
+  /** @param fail fails the store. */
   constructor(state: StoreState, fail: (error: unknown) => SepiolaError) {
     this.#state = state
     this.#fail = fail
   }
 
-  /** Takes the room for a transaction and begins to write its large data. undefined, and nothing is done: it is not plain, or room is short. */
+  /** Reserves space for a transaction and starts its direct write. Returns undefined if the transaction is not plain or space is short. */
   prepare(ops: readonly AnyOp[]): PlainTransaction | undefined {
     const state = this.#state
     const cid = this.#collectionIfPlain(ops)
@@ -72,7 +72,7 @@ export class DeferredApply {
     return { cid, ops, spans: [placedSpan(index, first, end, whole, placed.runs)], logged: 0, placed: count, written: placed.written }
   }
 
-  /** Its one collection, if all its ops are of kinds that never fail or wait, and one at most is a write. */
+  /** Returns the transaction's single collection if no op can fail or wait and at most one op is a write. */
   #collectionIfPlain(ops: readonly AnyOp[]): CollectionId | undefined {
     let cid: CollectionId | undefined
     let writes = 0
@@ -101,11 +101,11 @@ export class DeferredApply {
       cid ??= op.cid
       if (op.cid !== cid) return undefined
     }
-    // A change of an object whose record is damaged must be refused.
+    // A change to an object with a damaged record must be rejected, so no transaction is plain once damage is known.
     return cid !== undefined && this.#state.collections.has(cid) && !this.#state.cache.hasSeenDamage ? cid : undefined
   }
 
-  /** Whether nothing of the object lies behind the write in its last block. */
+  /** Returns true if the write's last block holds no existing data after the end of the write. */
   #needsNoOldData(ops: readonly AnyOp[], index: number, end: number): boolean {
     if (end % blockBytes === 0) return true
     const { cid, oid } = ops[index] as Write
@@ -125,7 +125,9 @@ export class DeferredApply {
     return runs && { runs, written: this.#state.writeRuns(runs, whole) }
   }
 
-  /** Blocks for data that is written at once: none of those that are kept for what waits. undefined: there are none without waiting. */
+  /**
+   * Allocates blocks for a direct write without using those reserved for pending records. Returns undefined if that would require waiting.
+   */
   allocate(count: number): Run[] | undefined {
     const state = this.#state
     if (state.allocator.readyBlocks - this.#reserved < count) this.#applyAll()
@@ -136,7 +138,7 @@ export class DeferredApply {
     return runs
   }
 
-  /** It is in the log now. */
+  /** Queues a record that has been added to the log. */
   add(record: PlainTransaction): void {
     let queue = this.#queues.get(record.cid)
     if (!queue) {
@@ -148,12 +150,12 @@ export class DeferredApply {
     this.#records++
     this.#placed += record.placed
   }
-  /** Works out a slice, if there is one. */
+  /** Applies the pending records if there are enough for a batch. */
   applyIfMany(): void {
     if (this.#records >= this.#state.tunables.sliceRecords || this.#placed > maxPlacedBlocks) this.#applyAll()
   }
 
-  /** Before an object is looked at. @throws SepiolaError EIO. */
+  /** Applies the pending records that may affect an object. Call it before reading the object. @throws SepiolaError EIO. */
   applyFor(cid: CollectionId, oid: ObjectKey): void {
     const queue = this.#queues.get(cid)
     if (queue?.hashes.has(oid.hash | 0)) {
@@ -162,7 +164,7 @@ export class DeferredApply {
     }
     if (this.#lost) throw this.#lost
   }
-  /** Before anything else is. @throws SepiolaError EIO. */
+  /** Applies all pending records. Call it before reading any other state. @throws SepiolaError EIO. */
   applyAll(): void {
     this.#applyAll()
     if (this.#lost) throw this.#lost
@@ -174,7 +176,7 @@ export class DeferredApply {
     this.#apply(queues)
   }
 
-  /** Collection by collection: what is done to one does not depend on another. */
+  /** Applies the records collection by collection. Collections are independent of each other. */
   #apply(queues: readonly Queue[]): void {
     const execution = new Execution(this.#state)
     try {
@@ -188,7 +190,7 @@ export class DeferredApply {
       }
       execution.accept()
     } catch (error) {
-      // A record on the disk has gone bad. The log has all that was acknowledged, for the next start.
+      // A stored record has become damaged. The log still has all acknowledged changes for the next start.
       this.#lost ??= this.#fail(error)
     }
   }

@@ -1,12 +1,13 @@
-// Blocks that are in the log and not yet in their places. They wait for the checkpoint as copies, in memory that is used again after it. Their
-// callers' buffers would grow old meanwhile, and only a collection of the whole heap frees those: one every few seconds under small writes.
+// DeferredBlocks: logged blocks that have not been written to their final locations. They wait for the checkpoint as copies in reusable
+// pages. Keeping the callers' buffers would promote those to V8's old generation, which causes a full garbage collection every few seconds
+// under small writes.
 import { blockBytes } from './layout.ts'
 
 export interface DeferredBlock {
   readonly bytes: Uint8Array
   readonly checksum: number
 }
-/** By the number of the block. */
+/** Deferred blocks by block number. */
 export interface BlocksByNumber {
   get(number: number): DeferredBlock | undefined
   keys(): Iterable<number>
@@ -19,15 +20,15 @@ class Page {
   readonly checksums = new Uint32Array(pageBlocks)
 }
 
-/** Those of one generation. */
+/** The deferred blocks of one generation. */
 export class DeferredBlocks implements BlocksByNumber {
-  /** Block number -> its place in the pages. */
+  /** Maps a block number to its index in the pages. */
   readonly #places = new Map<number, number>()
   readonly #pages: Page[] = []
   readonly #spare: Page[]
   #taken = 0
 
-  /** @param before the generation whose spare memory it shares. */
+  /** @param before the previous generation, whose spare pages are shared. */
   constructor(before?: DeferredBlocks) {
     this.#spare = before ? before.#spare : []
   }
@@ -41,7 +42,7 @@ export class DeferredBlocks implements BlocksByNumber {
   keys(): Iterable<number> {
     return this.#places.keys()
   }
-  /** Its bytes hold until the next `set` or `release`. */
+  /** The returned bytes are valid until the next `set` or `release`. */
   get(number: number): DeferredBlock | undefined {
     const place = this.#places.get(number)
     if (place === undefined) return undefined
@@ -65,7 +66,7 @@ export class DeferredBlocks implements BlocksByNumber {
     this.#places.delete(number)
   }
 
-  /** All are in their places. What stays spare follows the load: no more than twice what this generation took. */
+  /** Recycles the pages after the checkpoint. At most twice as many pages as this generation used are kept as spares. */
   release(): void {
     this.#spare.length = Math.min(this.#spare.length, this.#pages.length)
     for (const page of this.#pages.splice(0)) this.#spare.push(page)

@@ -1,5 +1,6 @@
-// Works transactions out against the state in memory: a new one (`run`), or any number that are in the log already (`redo`). Works on copies,
-// then either all of it is taken over at once (`accept`) or nothing (`abort`). Only the allocator is changed before, and given back.
+// Execution applies transactions to the in-memory state: either a new transaction (`run`) or any number of logged ones (`redo`). It works
+// on copies, and then commits all changes (`accept`) or none (`abort`). Only the allocator changes before `accept`, and `abort` reverts
+// that.
 
 import { assert, chunksLength, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import { describeObject } from '../order.ts'
@@ -28,13 +29,13 @@ import { StagedBlocks } from './staged.ts'
 import type { StoreState } from './state.ts'
 
 interface WorkingObject {
-  /** Why the object cannot be read. */
+  /** The reason why the object cannot be read. */
   readonly damage: SepiolaError | undefined
-  /** It was there before, and could be read. */
+  /** Whether the object existed and was readable before this execution. */
   readonly wasThere: boolean
   onode: Onode | null
   changed: boolean
-  /** It has been made or replaced here, and its attributes may be views of its callers' memory. */
+  /** Whether this execution created or replaced the object. If so, its attributes may be views of the callers' memory. */
   isNew: boolean
 }
 interface RecentLookup {
@@ -44,9 +45,9 @@ interface RecentLookup {
 }
 const noSpans: readonly Span[] = []
 const purgeSlice = 64
-/** What a change takes in memory beside its key and value. */
+/** The memory overhead of a change, in addition to its key and value. */
 const changeBytes = 128
-/** A copy of its own for the cache: a caller's bytes are often a view of a whole receive buffer, which would be kept alive with them. */
+/** Copies bytes for the cache. A caller's bytes are often a view of a whole receive buffer, which the cache would keep alive. */
 const owned = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes)
 
 function usable(work: WorkingObject, evenDamaged: boolean): WorkingObject {
@@ -57,31 +58,31 @@ function usable(work: WorkingObject, evenDamaged: boolean): WorkingObject {
 export class Execution {
   readonly #state: StoreState
   readonly #works = new Map<BinaryKey, WorkingObject>()
-  /** Ops about one object follow one another, and those of a PG's own object come between. */
+  /** The two most recent lookups. Ops on one object are usually consecutive, interleaved with ops on the PG's metadata object. */
   #last: RecentLookup | undefined
   #beforeLast: RecentLookup | undefined
-  /** Made when the first changes. */
+  /** The changed collections. Created lazily. */
   #collections: Map<CollectionId, Collection | null> | undefined
-  /** Of all records but the onodes'. */
+  /** The changes to all records other than onodes. */
   readonly #changes = new Map<BinaryKey, Uint8Array | undefined>()
   readonly blocks: BlockChanges
   readonly #omaps: OmapChanges
   #objects = 0
-  /** Ranges to purge once this is accepted: no collection has them any more. */
+  /** The ranges that no longer belong to a collection. They are purged after the execution is accepted. */
   readonly #garbage: PartRange[] = []
-  /** A purge has taken the last slice of its range. */
+  /** True if a purge has removed the last slice of its range. */
   purged = false
-  /** Once accepted: it has left garbage, or omaps in layers. */
+  /** After `accept`, true if the execution has left garbage or layered omaps for background cleanup. */
   needsCleanup = false
 
-  /** @param reclaim makes the space of earlier transactions' freed blocks usable; false when there was none. */
+  /** @param reclaim makes the blocks that earlier transactions have freed available again. */
   constructor(state: StoreState, reclaim?: () => Promise<void>) {
     this.#state = state
     this.blocks = new BlockChanges(state, reclaim, (onode) => this.#name(onode))
     this.#omaps = new OmapChanges(state, this.#changes)
   }
 
-  /** @throws SepiolaError when the transaction cannot be applied: then call `abort`. */
+  /** Runs a new transaction. @throws SepiolaError if it cannot be applied. The caller must then call `abort`. */
   run(ops: readonly AnyOp[]): MaybePromise<void> {
     for (let i = 0; i < ops.length; i++) {
       this.blocks.op = i
@@ -103,17 +104,17 @@ export class Execution {
     let bytes = this.blocks.loggedBlocks * blockBytes
     for (const [key, value] of this.#changes) bytes += key.length + (value?.length ?? 0)
     if (bytes > maxTransactionBytes)
-      throw new SepiolaError('E2BIG', `the transaction's metadata takes ${bytes} bytes of ${maxTransactionBytes}`)
+      throw new SepiolaError('E2BIG', `the transaction's metadata takes ${bytes} bytes; the limit is ${maxTransactionBytes}`)
   }
 
-  /** One whose ops wait for nothing, with one span at most (deferred-apply.ts). */
+  /** Applies a plain transaction, which has only synchronous ops and at most one span (deferred-apply.ts). */
   redoPlain({ ops, spans }: LogRecord): void {
     for (let i = 0; i < ops.length; i++) {
       const op = ops[i] as AnyOp
       void this.#redo(op, op.op === 'write' ? spans : noSpans)
     }
   }
-  /** @param onError told of an op that cannot be done; the others are. */
+  /** Replays a record. @param onError called for each op that fails. The other ops are still applied. */
   async redo({ ops, spans }: LogRecord, onError: (error: unknown) => void): Promise<void> {
     const byOp = Map.groupBy(spans, ({ op }) => op)
     for (const [i, op] of ops.entries()) {
@@ -124,7 +125,7 @@ export class Execution {
       }
     }
   }
-  /** An op about data is done by its spans, without a look at any data. */
+  /** A data op is replayed from its spans, without reading any data. */
   #redo(op: AnyOp, spans: readonly Span[]): Promise<void> | void {
     if (op.op !== 'write' && op.op !== 'zero' && op.op !== 'truncate' && op.op !== 'cloneRange') return this.#apply(op)
     const length = op.op === 'cloneRange' ? this.#clonedLength(op) : 0
@@ -139,7 +140,7 @@ export class Execution {
     this.blocks.abort()
   }
 
-  /** @returns when the blocks that it places have been written. */
+  /** Commits the changes to the state. @returns a promise for the direct writes, if there are any. */
   accept(): Promise<unknown> | undefined {
     const state = this.#state
     const { open } = state
@@ -155,7 +156,7 @@ export class Execution {
       if (onode && !wasThere) state.cache.noteExists(key)
       else if (!onode && wasThere) state.cache.noteRemoved(key)
       if (onode && isNew) {
-        // Most new objects are not touched again for long: kept as objects, each would cost the collector more than it costs to write.
+        // Most new objects are not used again soon. Keeping them decoded would cost more in garbage collection than encoding them now.
         if (onode.map.length <= shardBlocks && onode.omapId === 0) {
           open.bytes += state.cache.changeCold(key, onode)
           return
@@ -181,7 +182,7 @@ export class Execution {
     this.#changes.set(key, value)
   }
 
-  /** @returns what is to be waited for. */
+  /** @returns a promise if the op completes asynchronously. */
   #apply(op: AnyOp): Promise<void> | void {
     if (op.op === 'setMeta') return this.#put(metaKey(op.key), Buffer.from(op.value))
     if (op.op === 'purge') return this.#purge(op.range)
@@ -268,7 +269,7 @@ export class Execution {
     return found
   }
   #createCollection(cid: CollectionId): void {
-    if (this.#findCollection(cid)) throw new SepiolaError('EEXIST', `collection ${cid} exists`)
+    if (this.#findCollection(cid)) throw new SepiolaError('EEXIST', `collection ${cid} already exists`)
     this.#putCollection({ cid, parts: wholePart(this.#state.newId()) })
   }
   #changeCollection(cid: CollectionId, collection: Collection | null): void {
@@ -292,7 +293,7 @@ export class Execution {
     }
   }
   #splitCollection({ cid, parts }: Collection, { to: other, bits, seed }: StoreOp & { op: 'splitCollection' }): void {
-    if (this.#findCollection(other)) throw new SepiolaError('EEXIST', `collection ${other} exists`)
+    if (this.#findCollection(other)) throw new SepiolaError('EEXIST', `collection ${other} already exists`)
     const { from, to } = placesOf(bits, seed)
     this.#putCollection({ cid: other, parts: replaced(wholePart(this.#state.newId()), from, to, within(parts, from, to)) })
     this.#putCollection({ cid, parts: replaced(parts, from, to, [{ id: this.#state.newId(), from, to }]) })
@@ -338,7 +339,7 @@ export class Execution {
     }
     return usable(found.work, evenDamaged)
   }
-  /** The object to change, if it is there. */
+  /** Returns a writable copy of the object, or undefined if it does not exist. */
   #existing(cid: CollectionId, oid: ObjectKey): Onode | undefined {
     const work = this.#work(cid, oid)
     return work.onode ? this.#change(work) : undefined
@@ -352,7 +353,7 @@ export class Execution {
     return this.#change(work)
   }
   #change(work: WorkingObject): Onode {
-    assert(work.onode, 'an object is there to be changed')
+    assert(work.onode, 'an object that is changed exists')
     if (!work.changed) {
       work.onode = copyOnode(work.onode)
       work.changed = true
@@ -424,7 +425,7 @@ export class Execution {
   async #cloneRange(op: StoreOp & { op: 'cloneRange' }): Promise<void> {
     const source = this.#source(op.cid, op.oid).onode
     const length = this.#clonedLength(op)
-    // Read before the target changes: it may be the same object.
+    // Read before changing the target, which may be the same object.
     const parts = await this.blocks.readParts(source, op.offset, length)
     await this.blocks.writeParts(this.#ensure(op.cid, op.to), op.toOffset, length, parts)
   }
@@ -444,7 +445,7 @@ export class Execution {
     const { onode } = this.#work(cid, oid)
     return onode !== null && (onode.omapId !== 0 || onode.omapLayers.length > 0)
   }
-  /** The object, with an omap to put keys into. One that has it already is not changed: its record stays as it is. */
+  /** Returns the object with a writable omap. If it already has one, its onode is not marked as changed. */
   #withOmap(cid: CollectionId, oid: ObjectKey): Onode {
     const { onode } = this.#work(cid, oid)
     if (onode?.omapId) return onode

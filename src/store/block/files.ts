@@ -1,4 +1,4 @@
-// Opens the files of a block store, and reads the records that say which store it is and where it stands.
+// Opens the files of a block store and reads its identity, totals and checkpoint records.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
@@ -19,10 +19,10 @@ export interface StoreFiles {
   close(): Promise<void>
 }
 
-/** Locks the directory and opens what is in it. @throws SepiolaError ENOENT, EINVAL (no store of ours), EIO (damaged), EBUSY (in use). */
+/** Locks the directory and opens its files. @throws SepiolaError ENOENT, EINVAL (not a Sepiola store), EIO (damaged), EBUSY (in use). */
 export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, options?: KvOpenOptions): Promise<StoreFiles> {
   const { disk } = env
-  if (!(await disk.stat(`${path}/${files.block}`))) throw new SepiolaError('ENOENT', `there is no block store in ${path}`)
+  if (!(await disk.stat(`${path}/${files.block}`))) throw new SepiolaError('ENOENT', `no block store found in ${path}`)
   const undo: (() => Promise<void>)[] = []
   const close = async (): Promise<void> => {
     for (let step = undo.pop(); step; step = undo.pop()) await step()
@@ -36,15 +36,16 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
     let lost = ''
     const kv = await env.kv.open(`${path}/${files.kv}`, options ?? { onDamage: (what) => (lost = what) })
     undo.push(() => kv.close())
-    const way = `'sepiola objectstore fsck ${shellWord(path)} --repair' lets it go on with what is left and what other OSDs have`
+    const way = `run 'sepiola objectstore fsck ${shellWord(path)} --repair' to accept the loss; the OSD then recovers the missing data from other OSDs`
     if (lost) throw new SepiolaError('EIO', `${lost}: ${way}`)
     const uuid = await readSealed(kv, uuidKey)
-    if (!Buffer.from(uuid).equals(superblock.uuid)) throw new SepiolaError('EIO', 'block file and KV store belong to different stores')
+    if (!Buffer.from(uuid).equals(superblock.uuid))
+      throw new SepiolaError('EIO', 'the block file and the KV store belong to different stores')
     return { path, superblock, damagedCopies: damaged, blockFile, kv, close }
   } catch (error) {
     await close()
     const what = `opening the store in ${path}`
-    // The ordered store in it has said so itself.
+    // The KV store's errors already have this prefix.
     if (!(error instanceof SepiolaError) || error.message.startsWith(what)) throw error
     throw new SepiolaError(error.code, `${what}: ${error.message}`, { cause: error })
   }

@@ -1,11 +1,11 @@
-// One frame of the log: a header, a body, and blocks. Header and body have checksums here; the blocks' are in the body. Grammar in
-// proto/FORMATS.md.
+// The encoding of a log frame: a header, a body and data blocks. The header holds the checksums of itself and the body. The body holds the
+// checksums of the blocks. proto/FORMATS.md has the grammar.
 import { type Chunks, SepiolaError, xxh32, xxh64 } from '../../base/mod.ts'
 import { blockBytes } from './layout.ts'
 import { zeroBlock } from './span.ts'
 
 export const frameHeaderBytes = 48
-/** Before each record of a body. */
+/** The size of the length prefix of each record in a body. */
 export const lengthBytes = 4
 const magic = 0x31474c53 // "SLG1"
 export const frameVersion = 3
@@ -16,10 +16,10 @@ export interface Frame {
   readonly blocks: Uint8Array
 }
 
-/** Frames take whole blocks, so that writing one never touches the sector of a durable one. */
+/** A frame occupies whole blocks, so that writing it never touches a sector of a durable frame. */
 export const frameBlocks = (bodyBytes: number, blocks: number): number => Math.ceil((frameHeaderBytes + bodyBytes) / blockBytes) + blocks
 
-/** As chunks to write. */
+/** Encodes a frame as chunks to write. */
 export function encodeFrame(uuid: Uint8Array, seq: number, records: Chunks, blocks: Chunks): Chunks {
   let bodyBytes = 0
   for (const record of records) bodyBytes += lengthBytes + record.length
@@ -56,8 +56,8 @@ export function recordsOf({ body }: Frame): Uint8Array[] {
 }
 
 /**
- * The frames of this store in a part of a log whose header and body are whole, and whose number is above `after`.
- * @throws SepiolaError EIO for one of another version: to take it for free space would lose what was acknowledged.
+ * Finds this store's frames in a part of the log that have an intact header and body and a sequence number above `after`.
+ * @throws SepiolaError EIO for a frame of another version. Treating it as free space would lose acknowledged writes.
  */
 export function findFrames(part: Uint8Array, uuid: Uint8Array, after: number, version = frameVersion): Frame[] {
   const bytes = Buffer.from(part.buffer, part.byteOffset, part.byteLength)
@@ -69,7 +69,7 @@ export function findFrames(part: Uint8Array, uuid: Uint8Array, after: number, ve
     if (bytes.readUInt16LE(at + 6) !== version) {
       throw new SepiolaError(
         'EIO',
-        'the log holds transactions of another version of this program: start that once more, and end it in order',
+        'the log contains transactions from another version of Sepiola; start that version again and stop it cleanly first',
       )
     }
     const bodyBytes = bytes.readUInt32LE(at + 24)
@@ -84,11 +84,14 @@ export function findFrames(part: Uint8Array, uuid: Uint8Array, after: number, ve
 }
 
 export interface Sequence<T> {
-  /** The frames behind the checkpoint, in order, without a gap. */
+  /** The consecutive frames after the checkpoint, in order. */
   readonly frames: T[]
-  /** A later frame is there but this one is not. A frame is begun only when the one before is durable: so it was damaged, not torn. */
+  /**
+   * The number of a missing frame that has a successor. A frame is written only after the previous one is durable, so this frame is
+   * damaged, not torn.
+   */
   readonly missing: number | undefined
-  /** The highest number found, the checkpoint's included. */
+  /** The highest sequence number found, or that of the checkpoint if it is higher. */
   readonly lastSeq: number
 }
 export function sequenceOf<T extends { readonly seq: number }>(found: readonly T[], checkpoint: number): Sequence<T> {
@@ -101,4 +104,4 @@ export function sequenceOf<T extends { readonly seq: number }>(found: readonly T
 }
 
 export const damagedLog = ({ missing, lastSeq }: Sequence<unknown>): string =>
-  `frame ${missing} cannot be read, though frame ${lastSeq} can`
+  `frame ${missing} is unreadable, but the later frame ${lastSeq} is intact`

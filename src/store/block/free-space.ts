@@ -1,8 +1,9 @@
-// The free space of a block store, whose file system also serves its LevelDB, other stores and other programs. Free space of the file system:
-//   more than the headroom     is reported as available
-//   down to largeFloorBytes    takes large writes that were admitted before the space ran out
-//   down to smallFloorBytes    takes small writes: maps, and the records that deletions write
-// Below that only LevelDB writes, and the reserve file (../space-reserve.ts) releases space for it.
+// Free space accounting for a block store, which shares its file system with its LevelDB, other stores and other programs. The file
+// system's free space is used as follows:
+//   above the headroom         reported as available
+//   down to largeFloorBytes    large writes that were admitted before the space ran out
+//   down to smallFloorBytes    small writes: maps, and the records that deletions write
+// Below that, only LevelDB writes, and the reserve file (../space-reserve.ts) releases space for it.
 import type { Env } from '../../env/mod.ts'
 import { OSD_RESERVE_BYTES, SpaceReserve } from '../space-reserve.ts'
 import type { StoreSpace } from '../types.ts'
@@ -11,12 +12,15 @@ import { afterPrefix, keyBytes, omapPrefix } from './keys.ts'
 import { blockBytes } from './layout.ts'
 import type { StoreState } from './state.ts'
 
-/** So much of what was written last may be in no file of the KV store yet (LevelDB's write buffer). */
+/** The amount of recently written data that may be only in LevelDB's write buffer. */
 const kvMemoryBytes = 4 << 20
-/** A compaction writes its output before it removes its input, and in a small LevelDB that can be everything. At most this much is kept for it. */
+/**
+ * The maximum space reserved for a compaction. It writes its output before it deletes its input, which in a small LevelDB can be
+ * everything.
+ */
 const compactionBytesMax = 64 << 20
 const allKeys = { gte: new Uint8Array(0), lt: new Uint8Array([0xff]) }
-/** Compactions on request take at most a third of the time. */
+/** Manual compactions take at most a third of the time. */
 const compactionPause = { factor: 2, minMs: 1000 }
 
 type FreeSpaceEnv = Pick<Env, 'disk' | 'random' | 'clock'>
@@ -45,7 +49,7 @@ export class FreeSpace {
     return OSD_RESERVE_BYTES + Math.min(56, Math.floor(this.#fileBytes / 2 ** 28)) * 2 ** 20
   }
 
-  /** Called before each checkpoint. @returns what the checkpoint has to wait for. */
+  /** Called before each checkpoint. @returns a promise that the checkpoint must wait for, if any. */
   beforeCheckpoint(): Promise<unknown> | undefined {
     return this.#state.allocator.prefersHoles ? this.#reserve.adjust(this.#reserveBytes, this.#state.open.bytes) : undefined
   }
@@ -53,7 +57,7 @@ export class FreeSpace {
   async measure(): Promise<StoreSpace> {
     const state = this.#state
     const { superblock, allocator, totals, file } = state
-    // A write that ends during the measurement is counted twice, never not at all.
+    // A write that completes during the measurement may be counted twice, but is never missed.
     const writtenBefore = allocator.written
     const { freeBytes: freeNow, fileSystem } = await this.#reserve.adjust(this.#reserveBytes)
     const omapBytes = await this.#omapBytes()
@@ -63,17 +67,18 @@ export class FreeSpace {
     const freeBytes = freeNow - Math.max(0, allocator.highWater - writtenBefore) * blockBytes
     const dataBytes = totals.blocks * blockBytes
     const usedBytes = dataBytes + omapBytes + superblock.logBytes
-    // Blocks freed in the file are taken again although the file system gets nothing back.
+    // Freed blocks in the file can be reused, although they are not returned to the file system.
     const inFile = (allocator.readyBlocks + state.freedBlocks) * blockBytes
     const inStore = (allocator.freeBlocks + state.freedBlocks) * blockBytes
     const free = Math.max(0, freeBytes - headroom)
     const sizeBytes = superblock.sizeBytes + superblock.logBytes
     const availBytes = hasMetadataSpace ? Math.max(0, Math.min(inStore, free + inFile, sizeBytes - usedBytes)) : 0
     const cleanupBytes = Math.min(inStore, inFile + Math.max(0, freeBytes - smallFloorBytes))
-    // What its file system has no room for is not its own, whatever size it was made for: with others there, it shrinks as they grow.
+    // The reported capacity is limited by the file system's free space, whatever the configured size. It shrinks as other users of the file
+    // system grow.
     const totalBytes = Math.min(sizeBytes, usedBytes + availBytes)
     const shared = fileSystem === undefined ? {} : { shared: { fileSystem, freeBytes: free, claimBytes: Math.max(0, availBytes - inFile) } }
-    // Garbage from before a restart counts only with ample space: a compaction that fails for lack of space restarts the OSD.
+    // Compact garbage from before a restart only with ample space, because a compaction that runs out of space restarts the OSD.
     if (!this.#isMeasured && freeNow >= headroomBytes) this.#compactedAt = -1
     this.#isMeasured = true
     const holdsMuchOmap = availBytes < totalBytes / 8 && omapBytes > totalBytes / 50
@@ -81,26 +86,29 @@ export class FreeSpace {
     return { totalBytes, usedBytes, availBytes, cleanupBytes, dataBytes, omapBytes, metaBytes: superblock.logBytes, ...shared }
   }
 
-  /** With less free space, freed blocks are not offered either: every write needs metadata. The reserve covers a small LevelDB's compactions. */
+  /**
+   * Returns the free space below which even freed blocks are not offered, because every write needs metadata. The reserve covers the
+   * compactions of a small LevelDB.
+   */
   async #metadataFloor(): Promise<number> {
     const kvBytes = await this.#state.view.kv.approximateSize(allKeys)
     return smallFloorBytes + Math.min(compactionBytesMax, Math.max(0, kvBytes / 2 - smallFloorBytes))
   }
 
-  /** As the KV store estimates it (Ceph's way too): to look up the size of what each write replaces would cost every write. */
+  /** Uses the KV store's estimate, as Ceph does. Exact accounting would need a lookup of the old value for every write. */
   async #omapBytes(): Promise<number> {
     const { view, omapWrittenBytes } = this.#state
     const inFiles = await view.kv.approximateSize({ gte: keyBytes(omapPrefix), lt: keyBytes(afterPrefix(omapPrefix)) })
     return inFiles + Math.min(omapWrittenBytes, kvMemoryBytes)
   }
 
-  /** LevelDB drops deleted records only when new writes push them along, and a full store gets no new writes. */
+  /** LevelDB drops deleted records only in compactions, which new writes trigger. A full store gets no new writes, so it requests one. */
   #compactSoon(): void {
     const { clock } = this.#env
     if (this.#compactedAt === this.#state.checkpoints || this.#compacting || clock.monotonic() < this.#nextCompactionMs) return
     const startMs = clock.monotonic()
     this.#compacting = this.#compact()
-      .catch((error) => this.#state.log.warn({ error: String(error) }, 'the metadata could not be compacted'))
+      .catch((error) => this.#state.log.warn({ error: String(error) }, 'failed to compact the metadata'))
       .finally(() => {
         const nowMs = clock.monotonic()
         this.#nextCompactionMs = nowMs + Math.max(compactionPause.minMs, compactionPause.factor * (nowMs - startMs))

@@ -1,4 +1,4 @@
-// The log's part of the offline check: lays what the log holds over the KV store in memory, as a mount would; a repair makes a checkpoint of it.
+// The log phase of fsck. It overlays the log's contents on the KV store in memory, as a mount would. A repair also writes a checkpoint.
 import { SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Disk } from '../../env/mod.ts'
 import { rangesOfCheckpoint } from './checkpoint.ts'
@@ -17,11 +17,11 @@ import { applyOldLog, oldLogName, readOldLog } from './upgrade/old-log.ts'
 export interface LogOverlay {
   readonly view: KvView
   readonly blocks: BlocksByNumber
-  /** Of keys that count as gone. */
+  /** The key ranges that count as deleted. */
   readonly ranges: readonly KeyRange[]
-  /** That the next mount replays. */
+  /** The number of frames that the next mount will replay. */
   readonly frames: number
-  /** What was acknowledged and cannot be done again. */
+  /** Descriptions of acknowledged changes that cannot be replayed. */
   readonly lost: readonly string[]
 }
 
@@ -34,13 +34,13 @@ export const emptyOverlay = ({ kv }: StoreFiles): LogOverlay => ({
 })
 const gapIn = (log: Sequence<unknown>): string[] => (log.missing === undefined ? [] : [damagedLog(log)])
 
-/** What follows a gap is given up: it would be done on a state that never was. @throws SepiolaError EIO. */
+/** Frames after a gap are discarded, because they would be applied to a state that never existed. @throws SepiolaError EIO. */
 export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean): Promise<LogOverlay> {
   if (files.superblock.logStart === 0) return overlayOldLog(disk, files, repair)
   const checkpoint = await readCheckpoint(files.kv)
   const { state } = await loadState(disk, files, defaultTunables, silentLogger)
   const log = await readLog(state, checkpoint)
-  const lost = [...gapIn(log), ...(await replay(state, log.frames)).map((why) => `a logged change cannot be done: ${why}`)]
+  const lost = [...gapIn(log), ...(await replay(state, log.frames)).map((why) => `cannot replay a logged change: ${why}`)]
   if (repair) {
     await checkpointReplayed(state, checkpoint, log)
     return { ...emptyOverlay(files), lost }
@@ -56,7 +56,7 @@ async function overlayOldLog(disk: Disk, files: StoreFiles, repair: boolean): Pr
   const nothing = emptyOverlay(files)
   if (!(await disk.stat(`${files.path}/${oldLogName}`))) {
     if (oldLogDone) return nothing
-    throw new SepiolaError('EIO', 'the log is gone')
+    throw new SepiolaError('EIO', 'the log file is missing')
   }
   const log = await readOldLog(disk, files, seq, repair ? 'rw' : 'r')
   const lost = gapIn(log)

@@ -1,5 +1,5 @@
-// The offline check: reads everything a block store holds and tells every damage it finds, changing nothing unless asked to repair.
-// What the log holds and the KV does not is laid over it in memory, as a mount would apply it.
+// fsck: the offline check of a block store. It reads everything and reports all damage, and changes nothing unless asked to repair. Changes
+// that are only in the log are overlaid in memory, as a mount would apply them.
 
 import { pb } from '../../../proto/mod.ts'
 import { checkOptions, type Logger, SepiolaError, silentLogger, xxh32 } from '../../base/mod.ts'
@@ -37,17 +37,17 @@ import { encodeSuperblock, logRun, totalBlocks } from './superblock.ts'
 export type FsckKind =
   | 'superblock' // a copy is damaged, or the files do not belong together
   | 'log' // acknowledged frames cannot be read
-  | 'record' // a metadata record is damaged or of no known kind
-  | 'onode' // an object's record contradicts itself or others
-  | 'extent' // a block map leads outside the store, or to a block that is another's
+  | 'record' // a metadata record is damaged or of an unknown kind
+  | 'onode' // an object's record is inconsistent with itself or with other records
+  | 'extent' // a block map points outside the store, or to another object's block
   | 'data' // data does not match its checksum
-  | 'collection' // an object without a collection, or two with one id
-  | 'orphan' // omap keys or block maps of no object
-  | 'totals' // the records do not add up to the recorded totals: something is lost, or leaked
+  | 'collection' // an object has no collection, or two collections have the same ID
+  | 'orphan' // omap keys or block maps belong to no object
+  | 'totals' // the records do not add up to the stored totals, so something was lost or leaked
 
 export interface FsckError {
   readonly kind: FsckKind
-  /** Collection, namespace and name of the object, where it is one object's. */
+  /** The collection, namespace and name of the affected object, if the error concerns one object. */
   readonly object?: string
   readonly detail: string
   readonly repaired: boolean
@@ -56,12 +56,12 @@ export interface FsckReport {
   readonly errors: FsckError[]
   readonly collections: number
   readonly objects: number
-  /** Sum of the objects' sizes. */
+  /** The sum of the objects' sizes. */
   readonly bytes: number
-  /** Blocks in use, a shared one counted once. */
+  /** The number of blocks in use. A shared block is counted once. */
   readonly blocks: number
   readonly omapKeys: number
-  /** Log frames that the next mount replays. */
+  /** The number of log frames that the next mount will replay. */
   readonly logFrames: number
 }
 
@@ -69,9 +69,9 @@ const maxErrors = 10_000
 const readBlocksMax = 256
 
 /**
- * Checks the store in the directory `path`, which nobody may have open.
- * `repair` puts right what can be put right from what is there: the superblock's copy, the log, orphans, totals. A damaged object stays
- * as it is: its other replicas have it.
+ * Checks the store in the directory `path`. The store must not be open.
+ * `repair` fixes a damaged superblock copy, the log, orphans and totals. It leaves damaged objects unchanged; they are repaired from other
+ * replicas.
  * @throws SepiolaError ENOENT (no store), EBUSY (in use).
  */
 export async function fsckBlockStore(
@@ -104,13 +104,13 @@ class Fsck {
   #overlay: LogOverlay
   readonly #allocator: Allocator
   readonly #errors: FsckError[] = []
-  /** By part, who has which range of it; '' = nobody any more. */
+  /** The collection that owns each range, by part ID. An empty name means a removed collection. */
   readonly #parts = new Map<number, (PartRange & { readonly cid: string })[]>()
   #collections = 0
-  /** Onode id -> how many shards it says it has, and its name. */
+  /** The declared shard count and the name of each onode, by ID. */
   readonly #onodes = new Map<number, { shards: number; name: string }>()
   readonly #omaps = new Map<number, string>()
-  /** Layers of omaps, and an object that has each. */
+  /** The name of one object that uses each omap layer, by layer ID. */
   readonly #layers = new Map<number, string>()
   readonly #sharedBlocks = new Set<number>()
   #objects = 0
@@ -134,7 +134,7 @@ class Fsck {
     this.#log.warn({ kind, object, detail, repaired }, 'fsck')
   }
 
-  /** @param lost what the KV store has lost. */
+  /** @param lost descriptions of the data that the KV store has lost. */
   async run(disk: Disk, lost: readonly string[]): Promise<FsckReport> {
     for (const detail of lost) this.#error('log', detail, undefined, this.#repair)
     await this.#superblocks()
@@ -174,7 +174,7 @@ class Fsck {
     for (const detail of this.#overlay.lost) this.#error('log', detail, undefined, this.#repair)
   }
 
-  /** Records under a prefix with their values; a damaged value is reported and left out. */
+  /** Yields the records under a prefix. A damaged value is reported and yielded as undefined. */
   async *#under(prefix: BinaryKey, name: (key: BinaryKey) => string | undefined): AsyncGenerator<[BinaryKey, Uint8Array | undefined]> {
     for await (const { key, value: read } of this.#overlay.view.under(prefix)) {
       if (this.#overlay.ranges.some(({ gte, lt }) => key >= gte && key < lt)) continue
@@ -188,7 +188,7 @@ class Fsck {
     }
   }
 
-  /** Everything that is not an object's. */
+  /** Checks all records that do not belong to an object. */
   async #records(): Promise<void> {
     const known = new Set([onodePrefix, shardPrefix, omapPrefix, tombstonePrefix])
     const single = new Set<BinaryKey>([uuidKey, statsKey, checkpointKey])
@@ -219,12 +219,12 @@ class Fsck {
   #claim(cid: string, range: PartRange): void {
     const claims = this.#parts.get(range.id) ?? []
     const other = claims.find((claim) => claim.from < range.to && range.from < claim.to)
-    if (other) this.#error('collection', `collections ${cid || '(removed)'} and ${other.cid || '(removed)'} have one id`)
+    if (other) this.#error('collection', `collections ${cid || '(removed)'} and ${other.cid || '(removed)'} have the same id`)
     claims.push({ ...range, cid })
     this.#parts.set(range.id, claims)
     this.#maxId = Math.max(this.#maxId, range.id)
   }
-  /** The collection of an object's key; '' for a removed one. */
+  /** Returns the collection of an object key, or '' if the collection was removed. */
   #owner({ collection, oid }: { collection: number; oid: ObjectKey }): string | undefined {
     const place = reverseBits(oid.hash)
     return this.#parts.get(collection)?.find(({ from, to }) => place >= from && place < to)?.cid
@@ -242,7 +242,7 @@ class Fsck {
       this.#objects++
       const name = this.#name(key)
       const parsed = parseOnodeKey(key)
-      if (!parsed) this.#error('onode', `the key ${printable(key)} is not an object's`)
+      if (!parsed) this.#error('onode', `the key ${printable(key)} is not a valid object key`)
       else if (this.#owner(parsed) === undefined) this.#error('collection', `collection ${parsed.collection} does not exist`, name)
       const onode = value && (await this.#loadOnode(value, name))
       if (!onode) continue
@@ -324,18 +324,18 @@ class Fsck {
       this.#error('data', `offset ${(first + i) * blockBytes}: checksum mismatch in block ${start + i}`, name)
     }
   }
-  /** Behind the end of an object its last block holds zeros, or a later write that extends it would show what was there. */
+  /** The last block must be zero past the end of the object. Otherwise a write that extends the object would expose old data. */
   async #checkTail(onode: Onode, name: string): Promise<void> {
     const last = Math.floor(onode.size / blockBytes)
     const block = last < onode.mapped ? (onode.map[last] as number) : 0
     if (block === 0 || !this.#allocator.isValid(block)) return
     const bytes = this.#overlay.blocks.get(block)?.bytes ?? (await this.#files.blockFile.read(block * blockBytes, blockBytes))
     if (xxh32(bytes) === onode.checksums[last] && bytes.subarray(onode.size % blockBytes).some((byte) => byte !== 0)) {
-      this.#error('data', 'the last block is not zero behind the end of the object', name)
+      this.#error('data', 'the last block is not zero past the end of the object', name)
     }
   }
 
-  /** Blocks that several onodes map: they must be of one share group, and agree on the checksum. */
+  /** Checks the blocks that several onodes map. The onodes must be in the same share group and agree on the checksum. */
   async #sharing(): Promise<void> {
     const users = new Map<number, { key: BinaryKey; group: number; checksum: number; name: string }>()
     for await (const { key, value } of this.#overlay.view.under(onodePrefix)) {
@@ -344,7 +344,7 @@ class Fsck {
       try {
         onode = this.#wholeOnode(value(), name)
       } catch {
-        continue // reported before
+        continue // already reported
       }
       for (let i = 0; i < onode.mapped; i++) {
         const block = onode.map[i] as number
@@ -353,7 +353,7 @@ class Fsck {
         const other = users.get(block)
         if (!other) users.set(block, mine)
         else if (other.key === key || mine.group === 0 || mine.group !== other.group || mine.checksum !== other.checksum) {
-          this.#error('extent', `offset ${i * blockBytes}: block ${block} is also ${other.name}'s`, name)
+          this.#error('extent', `offset ${i * blockBytes}: block ${block} is also used by ${other.name}`, name)
         }
       }
     }
@@ -372,7 +372,7 @@ class Fsck {
   async #omapRecords(): Promise<void> {
     for (const [id, name] of this.#layers) {
       const owner = this.#omaps.get(id)
-      if (owner) this.#error('onode', `writes to what is a layer of the omap of ${name}`, owner)
+      if (owner) this.#error('onode', `its writable omap is also a read-only layer of the omap of ${name}`, owner)
     }
     let orphan = -1
     for (const prefix of [omapPrefix, tombstonePrefix]) {
@@ -407,7 +407,7 @@ class Fsck {
     }
     const found = { objects: this.#objects, blocks: this.#blocks }
     if (recorded && (recorded.objects !== found.objects || recorded.blocks !== found.blocks)) {
-      const detail = `${recorded.objects} objects and ${recorded.blocks} blocks are recorded, ${found.objects} and ${found.blocks} were found`
+      const detail = `the totals record ${recorded.objects} objects and ${recorded.blocks} blocks, but ${found.objects} objects and ${found.blocks} blocks were found`
       this.#error('totals', detail, undefined, this.#repair)
     } else if (recorded && recorded.nextId <= this.#maxId) {
       this.#error('totals', `the next id is ${recorded.nextId}, but ${this.#maxId} is in use`, undefined, this.#repair)

@@ -1,11 +1,11 @@
-// A filter of onode keys: it says which keys are certainly not there. To ask LevelDB for an object that is not there, as each write of a new one would,
-// takes as much CPU as encoding its metadata. It holds a hash of each key, as often as there are keys with it, in one table: 5 to 11 bytes for each.
+// KeyFilter identifies onode keys that definitely do not exist. Every write of a new object would otherwise need a LevelDB lookup, which
+// takes as much CPU as encoding its metadata. The filter is a multiset of key hashes in one table, and uses 5 to 11 bytes per key.
 import type { BinaryKey } from './keys.ts'
 
 const FIRST_SLOTS = 1 << 10
 const FILLED_MAX = 0.75
 
-/** FNV-1a, mixed once more for its low bits; never 0, which is an empty slot. */
+/** FNV-1a with an extra mixing step for the low bits. Never returns 0, which marks an empty slot. */
 function hashOf(key: BinaryKey): number {
   let hash = 0x811c9dc5
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)
@@ -13,7 +13,7 @@ function hashOf(key: BinaryKey): number {
 }
 
 export class KeyFilter {
-  /** A hash stands in its own slot, or behind it with no empty one between. */
+  /** An open-addressing table with linear probing. */
   #slots = new Int32Array(FIRST_SLOTS)
   #size = 0
 
@@ -32,7 +32,7 @@ export class KeyFilter {
     slots[at] = hash
   }
 
-  /** Only of a key that has been added: else another's hash may go. */
+  /** The key must have been added. Otherwise this could remove the hash of another key. */
   remove(key: BinaryKey): void {
     const slots = this.#slots
     const mask = slots.length - 1
@@ -41,7 +41,7 @@ export class KeyFilter {
     this.#size--
     for (let at = (gap + 1) & mask; slots[at] !== 0; at = (at + 1) & mask) {
       const hash = slots[at] as number
-      // It moves up unless its own slot lies behind the gap.
+      // Move the entry into the gap unless its home slot comes after the gap.
       if (((at - hash) & mask) < ((at - gap) & mask)) continue
       slots[gap] = hash
       gap = at
@@ -49,7 +49,7 @@ export class KeyFilter {
     slots[gap] = 0
   }
 
-  /** false: the key is not there. */
+  /** Returns false if the key definitely does not exist. */
   mayHave(key: BinaryKey): boolean {
     return this.#find(hashOf(key)) >= 0
   }

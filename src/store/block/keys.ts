@@ -1,5 +1,5 @@
-// Keys of the KV store. Inside the process a key is a binary string (one character per byte): cheap to hash, and compared by JavaScript
-// in byte order. Grammar in proto/FORMATS.md.
+// The keys of the KV store. In memory a key is a binary string with one character per byte, which is cheap to hash and compares in byte
+// order. proto/FORMATS.md has the grammar.
 
 import { decodeName, textOrBytes } from '../../base/mod.ts'
 import { reverseBits } from '../order.ts'
@@ -12,7 +12,7 @@ const ascii = /^[\x00-\x7f]*$/
 const zero = /\0/g
 const escapedZero = /\0\xff/g
 
-/** The bytes of a name as a binary string. */
+/** Returns the bytes of a name as a binary string. */
 export const binary = (text: string): BinaryKey => (ascii.test(text) ? text : fromKeyBytes(Buffer.from(textOrBytes(text))))
 export const unbinary = (key: BinaryKey): string => (ascii.test(key) ? key : decodeName(keyBytes(key)))
 export const keyBytes = (key: BinaryKey): Uint8Array => Buffer.from(key, 'latin1')
@@ -24,7 +24,7 @@ export const compareKeys = (a: BinaryKey, b: BinaryKey): number => (a === b ? 0 
 const char = String.fromCharCode
 export const u32 = (n: number): BinaryKey => char((n >>> 24) & 255, (n >>> 16) & 255, (n >>> 8) & 255, n & 255)
 export const u64 = (n: number): BinaryKey => u32(Math.floor(n / 2 ** 32)) + u32(n >>> 0)
-/** A prefix of one character and a u64, made in one piece: joined ones would have to be copied together when they are first compared. */
+/** Builds a one-character prefix and a u64 as one flat string. V8 would have to flatten a concatenated string at its first comparison. */
 function numbered(prefix: BinaryKey, n: number): BinaryKey {
   if (n >= 2 ** 32) return prefix + u64(n)
   return char(prefix.charCodeAt(0), 0, 0, 0, 0, n >>> 24, (n >>> 16) & 255, (n >>> 8) & 255, n & 255)
@@ -33,7 +33,7 @@ const readU32 = (key: BinaryKey, at: number): number =>
   ((key.charCodeAt(at) << 24) | (key.charCodeAt(at + 1) << 16) | (key.charCodeAt(at + 2) << 8) | key.charCodeAt(at + 3)) >>> 0
 export const readU64 = (key: BinaryKey, at: number): number => readU32(key, at) * 2 ** 32 + readU32(key, at + 4)
 
-/** The first key after every key that starts with `prefix`. */
+/** Returns the first key after all keys that start with `prefix`. */
 export function afterPrefix(prefix: BinaryKey): BinaryKey {
   let end = prefix.length
   while (end > 0 && prefix.charCodeAt(end - 1) === 255) end--
@@ -47,11 +47,11 @@ export const metaPrefix: BinaryKey = 'M'
 export const metaKey = (name: string): BinaryKey => metaPrefix + binary(name)
 export const collectionPrefix: BinaryKey = 'C'
 export const collectionKey = (cid: string): BinaryKey => collectionPrefix + binary(cid)
-/** What no collection has any more, a part or a range of one, and is still to be taken away. */
+/** The prefix of records for parts, or ranges of parts, that belong to no collection and still have to be purged. */
 export const garbagePrefix: BinaryKey = 'G'
 export const garbageKey = ({ id, from, to }: { id: number; from: number; to: number }): BinaryKey =>
   garbagePrefix + u64(id) + (from === 0 && to === 2 ** 32 ? '' : u32(from) + u32(to - 1))
-/** @returns undefined when the key is not one that `garbageKey` makes. */
+/** @returns undefined if the key is not a valid garbage key. */
 export function parseGarbageKey(key: BinaryKey): { id: number; from: number; to: number } | undefined {
   if (key.length !== 9 && key.length !== 17) return undefined
   const id = readU64(key, 1)
@@ -65,16 +65,17 @@ export const shardKey = (onode: number, shard: number): BinaryKey => shardsOf(on
 export const omapPrefix: BinaryKey = 'P'
 export const omapOf = (omap: number): BinaryKey => numbered(omapPrefix, omap)
 export const omapKey = (omap: number, key: string): BinaryKey => omapOf(omap) + binary(key)
-/** Keys that a layer of an omap hides of those beneath it (omap-layers.ts). */
+/** The prefix of tombstones, with which an omap layer hides keys of the layers below it (omap-layers.ts). */
 export const tombstonePrefix: BinaryKey = 'Q'
 export const tombstonesOf = (omap: number): BinaryKey => tombstonePrefix + u64(omap)
 export const tombstoneKey = (omap: number, key: BinaryKey): BinaryKey => tombstonesOf(omap) + key
-/** The omap's own part of either. */
+/** Strips the prefix and omap ID from an omap key or a tombstone key. */
 export const omapKeyOf = (key: BinaryKey): BinaryKey => key.slice(9)
-/** The end of a range of keys under a prefix; '' = all of them. */
+/** Returns the end of a key range under a prefix. An empty `lt` means the end of the prefix. */
 export const endOf = (prefix: BinaryKey, lt: BinaryKey): BinaryKey => (lt === '' ? afterPrefix(prefix) : prefix + lt)
 
-// A NUL inside a text becomes 00 FF and a text ends with 00 00, so that byte order of the whole is order by text, then by the next field.
+// A NUL in a string is encoded as 00 FF, and the string ends with 00 00. Keys therefore sort by this string first and then by the next
+// field.
 const ordered = (text: string): BinaryKey => {
   if (text === '') return '\0\0'
   const bytes = binary(text)
@@ -89,7 +90,7 @@ export const onodeKey = (collection: number, oid: ObjectKey): BinaryKey =>
   ordered(oid.name) +
   (oid.snap === 0 ? headSnap : u64(oid.snap))
 
-/** @returns undefined when the key is not one that `onodeKey` makes. */
+/** @returns undefined if the key is not a valid onode key. */
 export function parseOnodeKey(key: BinaryKey): { collection: number; oid: ObjectKey } | undefined {
   if (key.length < 13 || !key.startsWith(onodePrefix)) return undefined
   const texts: string[] = []

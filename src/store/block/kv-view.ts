@@ -1,12 +1,12 @@
-// The KV store as queued transactions have made it: what has changed since the last checkpoint lies over it in memory. Values are sealed
-// (seal.ts) in the KV store alone.
+// KvView: the KV store with an in-memory overlay of the changes since the last checkpoint. Values carry a checksum (seal.ts) only in the KV
+// store itself.
 import { toLongLived } from '../../base/mod.ts'
 import type { Kv } from '../../env/mod.ts'
 import { SortedMap } from '../sorted-map.ts'
 import { afterPrefix, type BinaryKey, compareKeys, fromKeyBytes, keyBytes } from './keys.ts'
 import { type SealedValue, unseal } from './seal.ts'
 
-/** undefined: the key goes. */
+/** Changes by key. An undefined value deletes the key. */
 export type KvChanges = ReadonlyMap<BinaryKey, Uint8Array | undefined>
 export interface KeyRange {
   readonly gte: BinaryKey
@@ -15,7 +15,7 @@ export interface KeyRange {
 export interface PendingChange {
   readonly key: BinaryKey
   readonly value: Uint8Array | undefined
-  /** How many checkpoints had begun before. */
+  /** The number of checkpoints that had started before this change. */
   readonly generation: number
 }
 
@@ -27,14 +27,14 @@ interface KeyQuery {
 }
 interface MergedEntry {
   readonly key: BinaryKey
-  /** As it lies over the KV store, or as it is there. */
+  /** The value from the overlay. A value from the KV store is in `sealed` instead. */
   readonly plain?: Uint8Array
   readonly sealed?: SealedValue
 }
 /** @throws SepiolaError EIO for a damaged value. */
 const openedValue = ({ key, plain, sealed }: MergedEntry): Uint8Array => plain ?? unseal(key, sealed as SealedValue)
 
-/** So many keys are read one by one. */
+/** Up to this many keys are read individually instead of in a batch. */
 const FEW = 16
 
 export class KvView {
@@ -51,14 +51,14 @@ export class KvView {
     this.#pending.set(key, { key, value: value && toLongLived(value), generation: this.#generation })
   }
 
-  /** All that lies over the KV store now, in order, for a checkpoint. One at a time. */
+  /** Returns the whole overlay in key order for a checkpoint. `stored` must be called before the next `take`. */
   take(): PendingChange[] {
     const taken: PendingChange[] = []
     this.#pending.each((pending) => taken.push(pending))
     this.#generation++
     return taken
   }
-  /** The KV store has what was taken; what has been changed again since stays. */
+  /** Drops the changes that `take` returned, now that the KV store has them. Keys that have changed again stay in the overlay. */
   stored(): void {
     this.#pending.keep(({ generation }) => generation === this.#generation)
   }
@@ -87,14 +87,15 @@ export class KvView {
   }
 
   /**
-   * Up to `max` entries of [from, lt) in order, as of the call; `exclusive` leaves out `from` itself.
-   * @param own the caller's changes on top. @throws SepiolaError EIO for a damaged value.
+   * Returns up to `max` entries of [from, lt) in order, as of the time of the call. `exclusive` omits `from` itself.
+   * @param own the caller's uncommitted changes, which take precedence.
+   * @throws SepiolaError EIO for a damaged value.
    */
   async range(query: KeyQuery, own?: KvChanges): Promise<{ entries: [BinaryKey, Uint8Array][]; more: boolean }> {
     const { found, more } = await this.#merge(query, own)
     return { entries: found.map((one) => [one.key, openedValue(one)]), more }
   }
-  /** The same without looking at the values: damaged ones count. */
+  /** Like `range`, but returns only keys, including those with damaged values. */
   async rangeKeys(query: KeyQuery, own?: KvChanges): Promise<{ keys: BinaryKey[]; more: boolean }> {
     const { found, more } = await this.#merge(query, own)
     return { keys: found.map(({ key }) => key), more }
@@ -106,7 +107,7 @@ export class KvView {
     const over = this.#over(query, want, own)
     const gone = over.reduce((n, { plain }) => n + (plain ? 0 : 1), 0)
     const bounds = { [exclusive ? 'gt' : 'gte']: keyBytes(from), lt: keyBytes(lt) }
-    // The iterator takes its snapshot in the first call of next(): before anything else can be applied.
+    // The iterator takes its snapshot in the first call of next(), which must happen before any other change is applied.
     const stored = this.kv.iterate({ ...bounds, limit: want + gone })[Symbol.asyncIterator]()
     let next = stored.next()
     const found: MergedEntry[] = []
@@ -131,7 +132,7 @@ export class KvView {
     return { found: found.slice(0, max), more: found.length > max }
   }
 
-  /** What lies over the KV store in the range, far enough for `want` entries to come of it. No value: a removed key. */
+  /** Returns the overlay's entries in the range, up to `want` live ones. An entry without a value is a deleted key. */
   #over(query: { from: BinaryKey; exclusive?: boolean; lt: BinaryKey }, want: number, own?: KvChanges): MergedEntry[] {
     const { from, exclusive = false, lt } = query
     const mine: MergedEntry[] = []
@@ -157,7 +158,7 @@ export class KvView {
     return over
   }
 
-  /** Everything under a prefix, page by page; each page is a view of its own moment. `value` throws SepiolaError EIO for a damaged one. */
+  /** Yields all entries under a prefix. Each page is consistent on its own. `value` throws SepiolaError EIO for a damaged value. */
   async *under(prefix: BinaryKey): AsyncGenerator<{ key: BinaryKey; value: () => Uint8Array }> {
     const lt = prefix === '' ? '\xff' : afterPrefix(prefix)
     for (let from = prefix, exclusive = false; ; exclusive = true) {

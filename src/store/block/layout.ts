@@ -1,9 +1,9 @@
-// The layout of a block store: file names, block positions, and bounds. See proto/FORMATS.md, "Object store".
+// The layout of a block store: file names, block positions and limits. See proto/FORMATS.md, "Object store".
 export const blockBytes = 4096
 export const shardBlocks = 128
-/** Block 0 and 1 hold the superblock; data starts here. Block number 0 in a block map means a hole. */
+/** The first data block. Blocks 0 and 1 hold the superblock. In a block map, block number 0 means a hole. */
 export const firstDataBlock = 16
-/** Where a new store has its log. What an idle OSD keeps fits before it, so that little of the log has to be written at first. */
+/** The first log block of a new store. An idle OSD's data fits before it, so little of the log has to be written at first. */
 export const firstLogBlock = 256
 export const superblockVersion = 2
 export const onodeVersion = 2
@@ -11,7 +11,7 @@ export const collectionVersion = 2
 export const files = { block: 'block', kv: 'db', lock: 'lock' } as const
 
 export const defaultLogBytes = 16 << 20
-/** Where a store that is made now has its log, in bytes of the block file: for whoever damages data on purpose. */
+/** Returns the byte range of the log in the block file of a newly created store. Fault injection uses it when it corrupts data. */
 export const logPlace = (logBytes = defaultLogBytes): { from: number; to: number } => ({
   from: firstLogBlock * blockBytes,
   to: firstLogBlock * blockBytes + logBytes,
@@ -19,34 +19,34 @@ export const logPlace = (logBytes = defaultLogBytes): { from: number; to: number
 export const minLogBytes = 128 << 10
 export const maxLogBytes = 1 << 30
 export const minStoreBytes = 1 << 20
-/** Block numbers are 32 bits; block maps hold them plus nothing else. */
+/** Block numbers must fit into 32 bits. */
 export const maxStoreBytes = 2 ** 31 * blockBytes
 
 export interface StoreTunables {
-  /** A write op up to this size goes through the log; a larger one is written to free blocks at once. */
+  /** A write op up to this size goes through the log. A larger one is written directly to free blocks. */
   readonly deferredMaxBytes: number
-  /** The same per transaction: what comes on top is written to free blocks. */
+  /** The maximum data of one transaction that goes through the log. The rest is written directly to free blocks. */
   readonly deferredMaxTransactionBytes: number
-  /** A transaction whose metadata and small writes take more is refused. */
+  /** The maximum size of a transaction's metadata and small writes. A larger transaction is rejected. */
   readonly maxTransactionBytes: number
-  /** Payload bytes queued and not yet durable; transactions beyond wait in order. */
+  /** The maximum payload bytes that are queued but not yet durable. Further transactions wait in order. */
   readonly maxPendingBytes: number
-  /** Transactions gathered into one log frame end here, unless one alone is larger. */
+  /** The size at which a log frame stops accepting more transactions. */
   readonly maxGroupBytes: number
-  /** Logged transactions that wait to be worked out together. */
+  /** The number of logged transactions that are applied together in one batch. */
   readonly sliceRecords: number
-  /** Changes that lie over the KV store in memory: beyond, a checkpoint takes them there at once. */
+  /** The size of in-memory changes that triggers a checkpoint immediately. */
   readonly applyBytes: number
-  /** A checkpoint begins at the latest when the first change is as old as the smaller of these. So an idle store needs no replay. */
+  /** A checkpoint starts at most min(applyDelayMs, checkpointIdleMs) after the first change, so an idle store needs no replay. */
   readonly applyDelayMs: number
   readonly checkpointIdleMs: number
-  /** An omap with more keys is shared with a clone, and parted from it behind. */
+  /** An omap with more keys than this is shared with a clone, and is copied later in the background. */
   readonly omapCopiedKeys: number
-  /** Of a range with more keys, what is not in it is carried over behind. */
+  /** When a range with more keys than this is removed, the remaining keys are instead copied to a new omap in the background. */
   readonly omapRemovedKeys: number
-  /** Keys that are carried over at a time. */
+  /** The number of keys that the background copy handles at a time. */
   readonly omapSliceKeys: number
-  /** Onodes kept in memory, weighed by their block maps. */
+  /** The size of the onode cache in bytes, including block maps. */
   readonly cacheBytes: number
 }
 export const defaultTunables: StoreTunables = {
@@ -62,6 +62,6 @@ export const defaultTunables: StoreTunables = {
   omapCopiedKeys: 1024,
   omapRemovedKeys: 32_768,
   omapSliceKeys: 256,
-  // With 8 MiB, writes over 20,000 small objects were a fifth slower than with 16.
+  // With 8 MiB, overwrites of 20,000 small objects are about 20% slower than with 16 MiB.
   cacheBytes: 12 << 20,
 }

@@ -1,4 +1,4 @@
-// Builds in memory what follows from the records at a checkpoint: collections, the map of free blocks, who shares what. Writes nothing.
+// Loads the in-memory state from the records at a checkpoint: collections, the free block map and reference counts. It writes nothing.
 import { type Logger, SepiolaError } from '../../base/mod.ts'
 import type { Disk, Kv } from '../../env/mod.ts'
 import { Damage } from '../damage.ts'
@@ -27,17 +27,17 @@ import { StoreState } from './state.ts'
 import { logRun, totalBlocks } from './superblock.ts'
 
 interface ScanResult {
-  /** Records of objects. */
+  /** The number of damaged object records. */
   readonly damaged: number
   readonly objects: number
   readonly blocks: number
-  /** Parts of collections that there are objects of. */
+  /** The IDs of the collection parts that contain objects. */
   readonly parts: Set<number>
 }
 export interface LoadResult extends Omit<ScanResult, 'parts'> {
   readonly state: StoreState
   readonly damagedCollections: readonly string[]
-  /** Parts with objects that no collection's record names. */
+  /** The parts that contain objects but belong to no collection record. */
   readonly lostParts: readonly number[]
 }
 
@@ -46,7 +46,10 @@ async function* records(kv: Kv, prefix: BinaryKey): AsyncGenerator<[BinaryKey, U
     yield [fromKeyBytes(key), value]
 }
 
-/** Marks what every block map uses, and tells which parts of collections there are objects of. A damaged record is told and passed over: its object cannot be read, others can. */
+/**
+ * Marks the blocks of every block map as used, and collects the parts that contain objects. A damaged record is logged and skipped, so only
+ * its own object becomes unreadable.
+ */
 async function rebuildSpace(state: StoreState): Promise<ScanResult> {
   const {
     allocator,

@@ -1,6 +1,6 @@
-// The write-ahead log: makes records durable, in order. Whatever is added while a sync runs goes together into the next frame, which costs one
-// write and one sync; that sync covers the blocks that its records have placed, too. A frame is begun only when the one before is durable.
-// Frames fill one half of the log, then the other, which by then must be checkpointed.
+// The write-ahead log makes records durable in order. Records that arrive during a sync form the next frame, which costs one write and one
+// sync. That sync also covers the blocks that those records wrote directly. A frame is written only after the previous one is durable.
+// Frames fill one half of the log and then the other, which must have been checkpointed by then.
 import { assert, isError, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Run } from './allocator.ts'
@@ -9,13 +9,13 @@ import { blockBytes } from './layout.ts'
 import type { Span } from './span.ts'
 import type { StoreState } from './state.ts'
 
-/** Told once: without an error when the record is durable. */
+/** Called once, without an error if the record is durable. */
 export type SettleCallback = (error?: Error) => void
 
 export interface Entry {
   readonly bytes: Uint8Array
   readonly spans: readonly Span[]
-  /** Of its placed blocks; undefined when there is nothing to wait for. */
+  /** The promise for the record's direct writes, if it has any. */
   readonly written: Promise<unknown> | undefined
   readonly settled: SettleCallback
 }
@@ -40,15 +40,15 @@ class Group {
   }
 }
 
-/** The log's end at some moment. */
+/** The end of the log at some moment. */
 export interface Cut {
   readonly seq: number
-  /** The blocks that this frame has placed. */
+  /** The blocks that the last frame wrote directly. */
   readonly placed: readonly Run[]
   readonly durable: Promise<void>
 }
 
-/** Less of the log than this is written ahead only in a new store. */
+/** The number of log blocks that must be preallocated ahead of the write position. Only a new store has fewer. */
 const aheadBlocks = 64
 
 export class Log {
@@ -58,22 +58,22 @@ export class Log {
   readonly #start: number
   readonly #halfBlocks: number
   readonly #groupBlocks: number
-  /** Oldest first; the first may be being written. */
+  /** The frames that are not durable yet, oldest first. The first may be in flight. */
   readonly #groups: Group[] = []
-  /** The last of them, while it takes more. */
+  /** The last frame, while it still accepts records. */
   #open: Group | undefined
   #lastPlaced: readonly Run[] = []
   #seq: number
   #half = 0
-  /** Where the last frame ends. */
+  /** The block at which the last frame ends. */
   #at: number
-  /** The last frame in the other half. */
+  /** The sequence number of the last frame in the other half. */
   #otherSeq = 0
   #checkpointed: number
   #writing = false
   #failure: SepiolaError | undefined
 
-  /** @param seq of the checkpoint: no frame is needed any more. */
+  /** @param seq the sequence number of the checkpoint, which must cover all existing frames. */
   constructor(state: StoreState, env: Pick<Env, 'timers' | 'rare'>, seq: number, onFailure: (error: SepiolaError) => void) {
     this.#state = state
     this.#env = env
@@ -87,11 +87,10 @@ export class Log {
   get failure(): SepiolaError | undefined {
     return this.#failure
   }
-  /** Whether there are frames that no checkpoint has made needless. */
+  /** Whether the log has frames that no checkpoint covers yet. */
   get isNeeded(): boolean {
     return this.#seq > this.#checkpointed
   }
-  /** Whether the other half waits for a checkpoint. */
   get otherHalfNeedsCheckpoint(): boolean {
     return this.#otherSeq > this.#checkpointed
   }
@@ -99,7 +98,7 @@ export class Log {
     this.#checkpointed = seq
   }
 
-  /** Whether a record of so many bytes, with so many logged blocks, can be added now. If not, it can after a checkpoint. */
+  /** Returns true if a record of this size and with this many logged blocks fits now. Otherwise it fits after a checkpoint. */
   hasSpace(bytes: number, blocks: number): boolean {
     const count = frameBlocks(lengthBytes + bytes, blocks)
     assert(count <= this.#halfBlocks, 'a record fits into half the log')
@@ -112,7 +111,7 @@ export class Log {
     return true
   }
 
-  /** In the turn in which `hasRoom` has said yes. */
+  /** Adds a record. It must be called in the same turn in which `hasSpace` returned true. */
   add({ bytes, spans, written, settled }: Entry): void {
     const group = this.#open ?? this.#begin()
     group.records.push(bytes)
@@ -134,14 +133,17 @@ export class Log {
     if (!this.#writing) this.#writeSoon()
     return group
   }
-  /** In the turn after the next: a sync may hold the event loop, and what this turn has to send leaves first. What comes meanwhile joins the frame. */
+  /**
+   * Writes two turns later, so that this turn's messages are sent before a sync can block the event loop. Records that arrive until then
+   * join the frame.
+   */
   #writeSoon(): void {
     this.#writing = true
     this.#env.timers.soon(this.#afterSends)
   }
   readonly #afterSends = (): void => this.#env.timers.soon(() => void this.#write())
 
-  /** Ends the last frame: what is added from now on is behind the cut. */
+  /** Closes the last frame. Records that are added later come after the cut. */
   cut(): Cut {
     this.#open = undefined
     const durable = new Promise<void>((resolve, reject) => {
@@ -175,7 +177,7 @@ export class Log {
     file.keepAhead(Math.min(end, start + count + aheadBlocks), end)
   }
 
-  /** Everything fails from here on; what is not durable yet is told so. */
+  /** Fails the log permanently and rejects all records that are not durable yet. */
   fail(cause: unknown): SepiolaError {
     if (this.#failure) return this.#failure
     const message = isError(cause) ? cause.message : String(cause)

@@ -1,4 +1,4 @@
-// Makes an empty block store. The superblock is written last: a directory without one holds no store, whatever else lies there.
+// mkfs: creates an empty block store. The superblock is written last, so a directory without one never counts as a store.
 
 import { pb } from '../../../proto/mod.ts'
 import { checkOptions, SepiolaError } from '../../base/mod.ts'
@@ -10,20 +10,20 @@ import { encodeTotals } from './state.ts'
 import { encodeSuperblock, superblockCopies } from './superblock.ts'
 
 export interface MkfsOptions {
-  /** What the block file may grow to, beside the log. Default: what the file system has free now. */
+  /** The maximum size of the block file in bytes, excluding the log. Default: the file system's current free space. */
   readonly sizeBytes?: number
-  /** Of the write-ahead log. */
+  /** The size of the write-ahead log in bytes. Default: 16 MiB. */
   readonly logBytes?: number
 }
 
-/** Of the log so much is written at first; the rest when the store is used (block-file.ts). */
+/** The part of the log that mkfs writes. The rest is written when the store is used (block-file.ts). */
 const firstLogBytes = 1 << 20
 
 const roundDown = (bytes: number, unit: number): number => Math.floor(bytes / unit) * unit
 
 /**
- * Makes a block store in the directory `path`, which is created if need be.
- * @throws SepiolaError EEXIST when a store or a foreign `db` folder is there, EINVAL for impossible sizes, ENOSPC, EBUSY.
+ * Creates a block store in the directory `path`, creating the directory if necessary.
+ * @throws SepiolaError EEXIST if it contains a store or an unrelated `db` directory, EINVAL for invalid sizes, ENOSPC, EBUSY.
  */
 export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, path: string, options: MkfsOptions = {}): Promise<void> {
   checkOptions(options, { sizeBytes: 'number', logBytes: 'number' })
@@ -33,20 +33,20 @@ export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, p
   if (logBytes < minLogBytes || logBytes > maxLogBytes || logBytes % (2 * blockBytes) !== 0) {
     throw new SepiolaError(
       'EINVAL',
-      `a log of ${logBytes} bytes: between ${minLogBytes} and ${maxLogBytes}, a multiple of ${2 * blockBytes}`,
+      `invalid log size ${logBytes}: expected a multiple of ${2 * blockBytes} from ${minLogBytes} to ${maxLogBytes} bytes`,
     )
   }
   const { freeBytes } = await disk.space(path)
   const sizeBytes = roundDown(Math.min(options.sizeBytes ?? freeBytes - logBytes, maxStoreBytes), blockBytes)
   if (sizeBytes < minStoreBytes) {
     if (options.sizeBytes !== undefined)
-      throw new SepiolaError('EINVAL', `a block store needs ${minStoreBytes} bytes: ${sizeBytes} bytes were asked for`)
+      throw new SepiolaError('EINVAL', `invalid store size ${sizeBytes}: a block store needs at least ${minStoreBytes} bytes`)
     const text = `a block store needs ${minStoreBytes + logBytes} bytes, but only ${freeBytes} are free on the file system of ${path}`
     throw new SepiolaError('ENOSPC', text)
   }
   const lock = await disk.lock(`${path}/${files.lock}`)
   try {
-    if (await disk.stat(`${path}/${files.block}`)) throw new SepiolaError('EEXIST', `there is a store in ${path}`)
+    if (await disk.stat(`${path}/${files.block}`)) throw new SepiolaError('EEXIST', `a store already exists in ${path}`)
     await clearUnfinishedKv(env, `${path}/${files.kv}`)
     const uuid = env.random.bytes(16)
     await makeKv(env, `${path}/${files.kv}`, uuid)
@@ -57,7 +57,7 @@ export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, p
   }
 }
 
-/** Removes the ordered store of a mkfs that did not finish, and nothing else. @throws SepiolaError EEXIST. */
+/** Removes the KV store of an unfinished mkfs, and nothing else. @throws SepiolaError EEXIST. */
 async function clearUnfinishedKv({ disk, kv }: Pick<Env, 'disk' | 'kv'>, path: string): Promise<void> {
   if (!(await disk.stat(path))) return
   const refused = (what: string): SepiolaError =>
@@ -69,7 +69,7 @@ async function clearUnfinishedKv({ disk, kv }: Pick<Env, 'disk' | 'kv'>, path: s
   for (const name of await disk.list(path)) if (KV_FILE.test(name)) await disk.unlink(`${path}/${name}`)
 }
 
-/** Whether the store has records that `makeKv` does not write. A store that was cut off while it was being created may not open at all. */
+/** Returns true if the KV store has records that `makeKv` does not write. A KV store whose creation was interrupted may fail to open. */
 async function holdsOtherRecords(provider: KvProvider, path: string): Promise<boolean> {
   const kv = await provider.open(path, { onDamage: () => {} }).catch((error: SepiolaError) => {
     if (error.code !== 'EIO') throw error

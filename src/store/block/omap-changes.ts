@@ -1,4 +1,5 @@
-// The changes of one transaction to omaps. Works on its own copies of onodes and writes into its changes; `accept` takes over which layers are in use.
+// OmapChanges: the omap changes of one execution. It works on the execution's onode copies and change set. `accept` commits the reference
+// counts of layers.
 import { allocateBytes, SepiolaError } from '../../base/mod.ts'
 import { afterPrefix, type BinaryKey, binary, endOf, omapOf, tombstoneKey, tombstonesOf } from './keys.ts'
 import type { KeyRange } from './kv-view.ts'
@@ -6,14 +7,14 @@ import { firstBeneath, hasKey, isWhole, type Layer, layeredPage, layeredValue, r
 import type { Onode } from './onode.ts'
 import type { StoreState } from './state.ts'
 
-/** An omap in more layers is not shared once more, but copied. */
+/** An omap with this many layers is copied instead of being shared again. */
 const LAYERS_MAX = 8
-/** So many bytes are copied with their object, or carried up in one slice, unless one value alone has more. */
+/** The maximum bytes that are copied with a clone or copied up in one slice, unless a single value is larger. */
 const COPIED_BYTES_MAX = 1 << 20
 const COPY_PAGE = 128
 const REMOVE_PAGE = 1024
 
-/** A value that is added to gets room for so many more additions of that size. */
+/** The buffer of an appended value has spare capacity for this many more appends of the same size. */
 const APPEND_SPARE_FACTOR = 4
 
 const EMPTY = new Uint8Array(0)
@@ -21,11 +22,11 @@ const EMPTY = new Uint8Array(0)
 export class OmapChanges {
   readonly #state: StoreState
   readonly #changes: Map<BinaryKey, Uint8Array | undefined>
-  /** Ranges of keys to be deleted, none of which is used again. */
+  /** The key ranges to delete. No key in them is ever reused. */
   readonly ranges: KeyRange[] = []
-  /** How many objects have a layer, where this transaction changes that. */
+  /** The reference counts of the layers that this execution changes. */
   #users: Map<number, number> | undefined
-  /** The value that was added to last, at the start of a buffer with room for more. */
+  /** The value that was appended to last, at the start of a buffer with spare capacity. */
   #grown: { value: Uint8Array; readonly bytes: Uint8Array } | undefined
   #writtenBytes = 0
   #loggedBytes = 0
@@ -47,7 +48,7 @@ export class OmapChanges {
   #usersOf(id: number): number {
     return this.#users?.get(id) ?? this.#state.omapUsers.get(id) ?? 0
   }
-  /** One that nobody has any more goes. */
+  /** Changes a layer's reference count, and deletes the layer when the count reaches zero. */
   #use({ id }: Layer, change: 1 | -1): void {
     const users = this.#usersOf(id) + change
     this.#users ??= new Map()
@@ -66,12 +67,12 @@ export class OmapChanges {
     this.#writtenBytes += key.length + value.length
   }
 
-  /** The object goes, or all that its omap has. */
+  /** Releases an object's omap when the object is removed or its omap is cleared. */
   drop(onode: Onode): void {
     if (onode.omapId) this.#delete(onode.omapId, onode.omapLayers.length > 0)
     for (const layer of onode.omapLayers) this.#use(layer, -1)
   }
-  /** Gives an object keys of its own to write to: those that it had, where nobody else has them by now. */
+  /** Gives an object a writable omap. It reuses the top layer if no other object shares it. */
   begin(onode: Onode): void {
     const [top] = onode.omapLayers
     if (!top || !isWhole(top) || this.#usersOf(top.id) !== 1) {
@@ -98,15 +99,15 @@ export class OmapChanges {
     const at = omapOf(onode.omapId) + key
     const before = this.#changes.get(at) ?? layeredValue(this.#state.view, onode, key, this.#changes) ?? EMPTY
     const length = before.length + more.length
-    let room = this.#grown
-    if (room?.value !== before || length > room.bytes.length) {
-      room = { value: before, bytes: allocateBytes(length + APPEND_SPARE_FACTOR * more.length) }
-      room.bytes.set(before)
+    let buffer = this.#grown
+    if (buffer?.value !== before || length > buffer.bytes.length) {
+      buffer = { value: before, bytes: allocateBytes(length + APPEND_SPARE_FACTOR * more.length) }
+      buffer.bytes.set(before)
     }
-    room.bytes.set(more, before.length)
-    room.value = room.bytes.subarray(0, length)
-    this.#grown = room
-    this.#changes.set(at, room.value)
+    buffer.bytes.set(more, before.length)
+    buffer.value = buffer.bytes.subarray(0, length)
+    this.#grown = buffer
+    this.#changes.set(at, buffer.value)
     this.#writtenBytes += more.length
     if (onode.omapLayers.length > 0) this.#changes.set(tombstoneKey(onode.omapId, key), undefined)
   }
@@ -118,7 +119,7 @@ export class OmapChanges {
     }
   }
 
-  /** Takes up to `omapRemovedKeys` out one by one. */
+  /** Removes a key range. Up to `omapRemovedKeys` keys are deleted individually. */
   async removeRange(onode: Onode, gte: BinaryKey, lt: BinaryKey): Promise<void> {
     this.#without(onode, gte, lt)
     if (onode.omapId === 0) return
@@ -134,7 +135,7 @@ export class OmapChanges {
     }
     for (const key of removed) this.#changes.set(key, undefined)
   }
-  /** What else there is becomes a layer, from which it is carried up. */
+  /** Removes a large range by turning the remaining keys into a layer, which is later copied up. */
   #cutOut(onode: Onode, gte: BinaryKey, lt: BinaryKey): void {
     this.#share(onode)
     this.#without(onode, gte, lt)
@@ -151,7 +152,7 @@ export class OmapChanges {
     onode.omapLayers = left
     if (left.length === 0 && onode.omapId !== 0) this.#ranges(tombstonesOf(onode.omapId))
   }
-  /** The object's own keys are not changed from here on. */
+  /** Freezes the object's writable omap as a layer. */
   #share(onode: Onode): void {
     if (onode.omapId === 0) return
     const layer = { id: onode.omapId, ranges: WHOLE }
@@ -160,7 +161,7 @@ export class OmapChanges {
     this.#use(layer, 1)
   }
 
-  /** Gives the copy of an object what the object has: copied where that is little, else shared. */
+  /** Gives a clone the object's omap. A small omap is copied, and a large one is shared. */
   async clone(onode: Onode, copy: Onode): Promise<void> {
     copy.omapId = 0
     copy.omapLayers = []
@@ -188,13 +189,13 @@ export class OmapChanges {
     for (const [key, value] of pairs) this.#put(omapOf(copy.omapId) + key, value)
     this.#loggedBytes += bytes
   }
-  /** Ends what cannot fit into the log before it fills the memory. */
+  /** Aborts a copy that cannot fit into one transaction before it exhausts memory. */
   #bounded(bytes: number): void {
     const { maxTransactionBytes } = this.#state.tunables
     if (this.#loggedBytes + bytes > maxTransactionBytes) throw new SepiolaError('E2BIG', 'the omap is too large for one transaction')
   }
 
-  /** Carries the next keys of an object's layers up to its own. Who reads it sees no difference. */
+  /** Copies the next slice of keys from an object's layers into its writable omap. The visible content does not change. */
   async carryUp(onode: Onode): Promise<void> {
     const beneath = firstBeneath(onode.omapLayers)
     if (!beneath) return

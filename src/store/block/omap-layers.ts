@@ -1,23 +1,23 @@
-// An omap in layers. Objects that were cloned from one another share the keys that they had, which nobody changes any more: a layer. What an object
-// writes since lies over them, with a note for each key of a layer that it has no more; and the layers' keys are carried up to its own, a slice at a
-// time, until it has no layers. Of keys that several layers have the uppermost counts. Keys here are those of the omap, as binary strings.
+// Layered omaps. Cloned objects share their existing keys as an immutable layer. Each object's later writes go to its own omap on top, with
+// a tombstone for each layer key that it deletes. A background task copies the layers' keys up, one slice at a time, until no layers
+// remain. If several layers have a key, the uppermost takes precedence. Keys in this file are omap keys as binary strings.
 
 import { type BinaryKey, compareKeys, endOf, omapKeyOf, omapOf, tombstoneKey, tombstonesOf } from './keys.ts'
 import type { KvChanges, KvView } from './kv-view.ts'
 
 export interface Layer {
   readonly id: number
-  /** What the object has of it: from, to, from, to, ... in order; '' as the last `to`: no end. */
+  /** The key ranges that the object uses from this layer, as sorted from, to, from, to, ... A final '' means no upper bound. */
   readonly ranges: readonly BinaryKey[]
 }
 export const WHOLE: readonly BinaryKey[] = ['', '']
 export const isWhole = ({ ranges }: Layer): boolean => ranges.length === 2 && ranges[0] === '' && ranges[1] === ''
 
-/** What an object's keys are in. */
+/** The omaps that hold an object's keys. */
 export interface LayeredOmap {
-  /** Of its own; 0: none. */
+  /** The ID of the object's own writable omap, or 0 if it has none. */
   readonly omapId: number
-  /** Beneath its own, the upper first. */
+  /** The layers below the writable omap, uppermost first. */
   readonly omapLayers: readonly Layer[]
 }
 
@@ -30,13 +30,13 @@ function* pairsOf(ranges: readonly BinaryKey[]): Generator<[from: BinaryKey, to:
 export const hasKey = ({ ranges }: Layer, key: BinaryKey): boolean =>
   [...pairsOf(ranges)].some(([from, to]) => key >= from && isBefore(key, to))
 
-/** The ranges without [gte, lt); lt '' = to the end. */
+/** Subtracts [gte, lt) from the ranges. An empty `lt` means no upper bound. */
 export function rangesWithout(ranges: readonly BinaryKey[], gte: BinaryKey, lt: BinaryKey): readonly BinaryKey[] {
   if (!isBefore(gte, lt)) return ranges
   const left: BinaryKey[] = []
   for (const [from, to] of pairsOf(ranges)) {
     const before = firstEnd(gte, to)
-    // Nothing is before ''.
+    // No key sorts before ''.
     if (gte !== '' && from < before) left.push(from, before)
     const after = from > lt ? from : lt
     if (lt !== '' && isBefore(after, to)) left.push(after, to)
@@ -44,7 +44,7 @@ export function rangesWithout(ranges: readonly BinaryKey[], gte: BinaryKey, lt: 
   return left
 }
 
-/** Where the first key may be that is not the object's own, and where that range ends. */
+/** Returns the first key range that any of the layers covers. */
 export function firstBeneath(layers: readonly Layer[]): readonly [from: BinaryKey, to: BinaryKey] | undefined {
   let first: readonly [BinaryKey, BinaryKey] | undefined
   for (const { ranges } of layers)
@@ -59,20 +59,22 @@ interface Entry {
 }
 export interface LayeredPage {
   readonly entries: Entry[]
-  /** More may follow from here on. */
+  /** The key at which to continue, or undefined at the end. */
   readonly next: BinaryKey | undefined
 }
 interface Query {
   readonly from: BinaryKey
   readonly exclusive?: boolean
-  /** '' = to the end. */
+  /** '' means no upper bound. */
   readonly lt: BinaryKey
   readonly max: number
 }
-/** Ranges that one page looks at. */
 const RANGES_PER_PAGE_MAX = 32
 
-/** Up to `max` entries in order, as of the call. There may be none, and more to follow. @throws SepiolaError EIO for a damaged value. */
+/**
+ * Returns up to `max` entries in order, as of the time of the call. A page may be empty even if more follow.
+ * @throws SepiolaError EIO for a damaged value.
+ */
 export async function layeredPage(
   view: KvView,
   { omapId, omapLayers }: LayeredOmap,
@@ -84,12 +86,12 @@ export async function layeredPage(
   const looks = layers
     .flatMap(({ id, ranges }, depth) => rangesWithin(ranges, from, lt).map(([start, end]) => ({ id, depth, start, end })))
     .sort((a, b) => compareKeys(a.start, b.start))
-  // What is known goes up to here.
+  // The result is complete only up to this key.
   let next = looks[RANGES_PER_PAGE_MAX]?.start
   const upTo = (key: BinaryKey): void => {
     if (next === undefined || key < next) next = key
   }
-  // All in one turn: what is found is of one moment.
+  // Start all reads in one turn, so that they see the same state.
   const pages = looks.slice(0, RANGES_PER_PAGE_MAX).map(async ({ id, depth, start, end }) => {
     const part = (prefix: BinaryKey) => ({
       from: prefix + start,
@@ -108,7 +110,7 @@ export async function layeredPage(
   const found = new Map<BinaryKey, Entry | undefined>()
   for (const { depth, entries, gone } of (await Promise.all(pages)).sort((a, b) => a.depth - b.depth)) {
     const isOwn = depth === 0 && omapId !== 0
-    // A key that is there counts before a note that it is gone, which may be of what is no more beneath.
+    // Within a layer, a value takes precedence over a tombstone, which may refer to a layer that has since been dropped.
     for (const [at, value] of entries) {
       const key = omapKeyOf(at)
       if (!found.has(key)) found.set(key, { key, value, isOwn })
@@ -131,16 +133,16 @@ function rangesWithin(ranges: readonly BinaryKey[], from: BinaryKey, lt: BinaryK
   return within
 }
 
-/** The values of some keys; undefined for those that are not there. @throws SepiolaError EIO for a damaged value. */
+/** Returns the value of each key, or undefined for a key that does not exist. @throws SepiolaError EIO for a damaged value. */
 export async function layeredValues(
   view: KvView,
   { omapId, omapLayers }: LayeredOmap,
   keys: readonly BinaryKey[],
 ): Promise<(Uint8Array | undefined)[]> {
   const layers = omapId === 0 ? omapLayers : [{ id: omapId, ranges: WHOLE }, ...omapLayers]
-  const asked: BinaryKey[] = []
-  for (const key of keys) for (const { id } of layers) asked.push(omapOf(id) + key, tombstoneKey(id, key))
-  const found = await view.getMany(asked)
+  const lookups: BinaryKey[] = []
+  for (const key of keys) for (const { id } of layers) lookups.push(omapOf(id) + key, tombstoneKey(id, key))
+  const found = await view.getMany(lookups)
   return keys.map((key, i) => {
     for (const [depth, layer] of layers.entries()) {
       if (!hasKey(layer, key)) continue
@@ -152,7 +154,7 @@ export async function layeredValues(
   })
 }
 
-/** One value, at once. @param own the caller's changes on top. */
+/** Reads one value synchronously. @param own the caller's uncommitted changes, which take precedence. */
 export function layeredValue(view: KvView, { omapId, omapLayers }: LayeredOmap, key: BinaryKey, own: KvChanges): Uint8Array | undefined {
   const get = (at: BinaryKey): Uint8Array | undefined => (own.has(at) ? own.get(at) : view.get(at))
   if (omapLayers.length === 0) return get(omapOf(omapId) + key)

@@ -1,4 +1,4 @@
-// Reads of an object's omap, in layers or not.
+// Omap reads, for both plain and layered omaps.
 import type { MaybePromise } from '../../base/mod.ts'
 import { omapBounds } from '../order.ts'
 import type { OmapRange } from '../types.ts'
@@ -23,7 +23,7 @@ export async function omapValues(view: KvView, onode: Onode | undefined, keys: r
   return found
 }
 
-/** @param find the object as it is at the time. */
+/** @param find returns the object's current onode. */
 export async function omapPairs(
   view: KvView,
   find: () => MaybePromise<Onode | undefined>,

@@ -1,5 +1,5 @@
-// An onode: one object's metadata with its block map, in memory and as records. An onode in use is never changed: a transaction works
-// on a copy and puts it in place when it is accepted, so that a reader may keep the one it began with.
+// Onode: an object's metadata and block map, in memory and as records. A published onode is immutable. A transaction changes a copy and
+// publishes it when it is accepted, so a reader can keep using the onode that it started with.
 
 import { pb } from '../../../proto/mod.ts'
 import { assert, EMPTY_BYTES, SepiolaError } from '../../base/mod.ts'
@@ -8,7 +8,7 @@ import { type BinaryKey, fromKeyBytes, keyBytes, shardKey } from './keys.ts'
 import { blockBytes, onodeVersion, shardBlocks } from './layout.ts'
 import type { Layer } from './omap-layers.ts'
 
-/** A few in a plain array: a typed one takes 200 bytes beside its content, and long to make. */
+/** Short lists use a plain array, because a typed array has 200 bytes of overhead and is slow to allocate. */
 type Numbers = number[] | Uint32Array
 const FEW = 32
 
@@ -17,16 +17,16 @@ export interface Onode {
   size: number
   attrs: ReadonlyMap<string, Uint8Array>
   omapId: number
-  /** Beneath its own keys: what it shares with clones, or has yet to carry up. */
+  /** The layers below the object's own omap: keys that it shares with clones or has not copied up yet. */
   omapLayers: readonly Layer[]
   omapHeader: Uint8Array | undefined
   shareGroup: number
-  /** The block of the file that holds each block of the object; 0 = a hole. Longer than the object: capacity. */
+  /** The file block for each block of the object, or 0 for a hole. The array may have spare capacity. */
   map: Numbers
   checksums: Numbers
-  /** Every block from here on is a hole. */
+  /** All blocks from this index on are holes. */
   mapped: number
-  /** Blocks that are no holes. */
+  /** The number of blocks that are not holes. */
   blocks: number
 }
 
@@ -67,7 +67,7 @@ function grown(numbers: Numbers, capacity: number): Numbers {
   return more
 }
 
-/** Makes room in the block map for `blocks` blocks. */
+/** Grows the block map to a capacity of at least `blocks`. */
 export function reserveMap(onode: Onode, blocks: number): void {
   if (blocks <= onode.map.length) return
   const capacity = blocks <= 4 ? blocks : Math.max(blocks, onode.map.length * 2)
@@ -75,10 +75,10 @@ export function reserveMap(onode: Onode, blocks: number): void {
   onode.checksums = grown(onode.checksums, capacity)
 }
 
-/** Bytes that an onode takes in memory, roughly. */
+/** Returns the approximate memory usage of an onode in bytes. */
 export const onodeWeight = (onode: Onode | null | undefined): number => 512 + (onode ? onode.map.length * 8 + onode.attrs.size * 256 : 0)
 
-/** The parts of [offset, offset + length) that are no holes. */
+/** Returns the parts of [offset, offset + length) that are not holes. */
 export function mappedRanges(onode: Onode, offset: number, length: number): { offset: number; length: number }[] {
   const end = Math.min(onode.size, offset + length, onode.mapped * blockBytes)
   const out: { offset: number; length: number }[] = []
@@ -143,7 +143,7 @@ function decodeExtents(extents: pb.StoreExtents.$Properties | null | undefined, 
   if (sum !== sums.length) bad()
 }
 
-/** The onode's own record, its first shard included. */
+/** Encodes the onode's own record, which includes its first shard. */
 export function encodeOnode(onode: Onode): Uint8Array {
   const attrs: pb.StoreAttr.$Properties[] = []
   onode.attrs.forEach((value, name) => {
@@ -151,7 +151,7 @@ export function encodeOnode(onode: Onode): Uint8Array {
   })
   const isLayered = onode.omapLayers.length > 0
   return pb.StoreOnode.encode({
-    // One without layers is written as it always was.
+    // An onode without layers uses version 1, which older releases can read.
     version: isLayered ? onodeVersion : 1,
     compat: isLayered ? onodeVersion : 1,
     id: onode.id,
@@ -167,14 +167,17 @@ export function encodeOnode(onode: Onode): Uint8Array {
   })
 }
 
-/** The record of a shard from 1 on; undefined when it maps nothing. */
+/** Encodes a shard other than the first. Returns undefined if it maps no blocks. */
 export function encodeShard(onode: Onode, shard: number): Uint8Array | undefined {
   assert(shard > 0, 'the first shard is in the onode')
   const extents = encodeExtents(onode, shard)
   return extents.runs?.length ? pb.StoreExtents.encode(extents) : undefined
 }
 
-/** The onode with its first shard; `decodeShard` adds the others, below `shards`. Then `blocks` must be right. @throws SepiolaError EIO. */
+/**
+ * Decodes an onode and its first shard. `decodeShard` adds the other shards, after which the block count must equal `blocks`.
+ * @throws SepiolaError EIO.
+ */
 export function decodeOnode(record: Uint8Array, what: () => string): { onode: Onode; shards: number; blocks: number } {
   const decoded = decodeRecord(() => pb.StoreOnode.decode(record), what)
   if (decoded.compat > onodeVersion) throw new SepiolaError('EIO', `${what()} was written by a newer version (${decoded.version})`)
@@ -203,7 +206,7 @@ export function decodeShard(onode: Onode, shard: number, record: Uint8Array, wha
   )
 }
 
-/** All of an object: its record and those of its further shards, which `read` gets. @throws SepiolaError EIO. */
+/** Decodes an onode and all its shards, which it fetches with `read`. @throws SepiolaError EIO. */
 export function loadShards(record: Uint8Array, read: (key: BinaryKey) => Uint8Array | undefined, what: () => string): Onode {
   const { onode, shards, blocks } = decodeOnode(record, what)
   for (let i = 1; i < shards; i++) {

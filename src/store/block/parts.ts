@@ -1,6 +1,6 @@
-// The parts of a collection, by which its objects have their keys: an ordered list, each with a key prefix of its own from a bit-reversed hash on up to
-// the next part. So a split or a merge gives ranges from one list to another and touches no object's record. No two collections ever map the same place
-// of a part, and a place that was given up is never mapped again (a fresh part covers the hole): what is left there is garbage.
+// Collection parts. A collection is an ordered list of parts. Each part has its own key prefix and covers the bit-reversed hashes up to the
+// next part. A split or merge therefore moves ranges between lists without touching any object record. No two collections map the same
+// range of a part. A range that was given up is never mapped again (a new part covers the gap), so whatever remains in it is garbage.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { reverseBits } from '../order.ts'
@@ -9,12 +9,12 @@ import { collectionVersion } from './layout.ts'
 import { decodeRecord } from './onode.ts'
 
 export interface Part {
-  /** First bit-reversed hash. The first part of a list is from 0. */
+  /** The first bit-reversed hash of the part. The first part of a list starts at 0. */
   readonly from: number
   readonly id: number
 }
 export interface PartRange extends Part {
-  /** Exclusive: up to 2**32. */
+  /** The exclusive end, at most 2**32. */
   readonly to: number
 }
 export interface Collection {
@@ -43,32 +43,32 @@ function partAt(parts: readonly Part[], place: number): Part {
 export const keyIn = ({ parts }: Collection, oid: Parameters<typeof onodeKey>[1]): BinaryKey =>
   onodeKey(parts.length === 1 ? (parts[0] as Part).id : partAt(parts, reverseBits(oid.hash)).id, oid)
 
-/** The keys of a range of a part: [gte, lt). */
+/** Returns the key range [gte, lt) of a range of a part. */
 export function keysOf({ id, from, to }: PartRange): { gte: BinaryKey; lt: BinaryKey } {
   const prefix = onodesOf(id)
   return { gte: from === 0 ? prefix : prefix + u32(from), lt: to === HASHES ? afterPrefix(prefix) : prefix + u32(to) }
 }
 
-/** What lies within [from, to). */
+/** Returns the ranges of the parts that fall within [from, to). */
 export function within(parts: readonly Part[], from: number, to: number): PartRange[] {
   return rangesOf(parts)
     .filter((range) => range.from < to && range.to > from)
     .map((range) => ({ id: range.id, from: Math.max(from, range.from), to: Math.min(to, range.to) }))
 }
 
-/** The list with [from, to) replaced by ranges that cover just that. */
+/** Returns the list with [from, to) replaced by `by`, which must cover exactly that range. */
 export function replaced(parts: readonly Part[], from: number, to: number, by: readonly PartRange[]): Part[] {
   const all = [...within(parts, 0, from), ...by, ...within(parts, to, HASHES)]
   return all.filter((range, i) => i === 0 || (all[i - 1] as PartRange).id !== range.id).map((range) => ({ from: range.from, id: range.id }))
 }
 
-/** The bit-reversed hashes whose low `bits` bits are those of `seed`: [from, to). */
+/** Returns the range [from, to) of bit-reversed hashes for the hashes whose low `bits` bits equal `seed`. */
 export function placesOf(bits: number, seed: number): { from: number; to: number } {
   const from = bits === 0 ? 0 : reverseBits(seed)
   return { from, to: from + 2 ** (32 - bits) }
 }
 
-/** A collection in one part is written as it always was. */
+/** A collection with a single part uses compat 1, which older releases can read. */
 export function encodeCollection({ parts }: Collection): Uint8Array {
   const id = (parts[0] as Part).id
   if (parts.length === 1) return pb.StoreCollection.encode({ version: collectionVersion, compat: 1, id })

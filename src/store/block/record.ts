@@ -1,4 +1,5 @@
-// A transaction as the log has it: its ops, the first of them as they travelled, and the spans that stand for their data.
+// Log records. A record holds a transaction's ops and the spans that replace their data. Its leading ops may be stored as the wire bytes of
+// the replication message.
 import { pb } from '../../../proto/mod.ts'
 import { keyFromPb, stepFromPb, stepToPb } from '../changes.ts'
 import type { CollectionId, ObjectKey, StoreOp, WireBytes } from '../types.ts'
@@ -7,19 +8,19 @@ import type { BinaryKey } from './keys.ts'
 import type { PartRange } from './parts.ts'
 import type { Span } from './span.ts'
 
-/** What the store itself queues beside the contract's ops. */
+/** The ops that the store queues itself, in addition to those of the ObjectStore interface. */
 export type InternalOp = { readonly op: 'setMeta'; readonly key: string; readonly value: string } | CleanupOp
 type CleanupOp =
-  /** Takes a slice of the objects of a range that no collection has any more away. */
+  /** Removes a slice of the objects in a range that belongs to no collection. */
   | { readonly op: 'purge'; readonly range: PartRange }
-  /** Carries a slice of an omap's layers up, of the object with this key. */
+  /** Copies up a slice of the omap layers of the object with this key. */
   | { readonly op: 'carryUp'; readonly key: BinaryKey }
 export type AnyOp = StoreOp | InternalOp
 
 export interface LogRecord {
-  /** Of a record that was read, writes have no data. */
+  /** In a decoded record, write ops have no data. */
   readonly ops: readonly AnyOp[]
-  /** In the order of their ops. */
+  /** The spans, in the order of their ops. */
   readonly spans: readonly Span[]
 }
 
@@ -33,7 +34,9 @@ const codes = {
   setMeta: 38,
 } as const
 
-/** Tidying changes nothing that can be read, and goes by numbers that a replay gives out anew: it is not logged, but begun again. */
+/**
+ * Cleanup ops change nothing visible, and refer to IDs that a replay reassigns. They are therefore not logged, but restarted after a mount.
+ */
 export const isCleanupOp = (op: AnyOp): op is CleanupOp => op.op === 'purge' || op.op === 'carryUp'
 
 function opToPb(op: Exclude<AnyOp, CleanupOp>): pb.StoreChange {
@@ -88,7 +91,7 @@ function spanToPb({ op, first, end, sums, runs, damaged }: Span): pb.StoreSpan {
   return span
 }
 
-/** @param take the next so many blocks of its frame. */
+/** @param take returns the next `count` blocks of the frame. */
 export function spanFromPb(stored: pb.StoreSpan.$Properties, take: (count: number) => Uint8Array[]): Span {
   const { op, first, end, sums, runs: numbers, damaged } = new pb.StoreSpan(stored)
   const runs: Run[] = []
@@ -97,22 +100,22 @@ export function spanFromPb(stored: pb.StoreSpan.$Properties, take: (count: numbe
   return { op, first, end, sums, runs: isPlaced ? runs : undefined, blocks: isPlaced ? undefined : take(sums.length), damaged }
 }
 
-export function encodeRecord({ ops, spans }: LogRecord, travelled?: WireBytes): Uint8Array {
+export function encodeRecord({ ops, spans }: LogRecord, wireBytes?: WireBytes): Uint8Array {
   const record = new pb.StoreRecord()
-  if (travelled) {
-    record.cid = travelled.cid
-    record.oid = travelled.oid
-    record.travelled = travelled.header
+  if (wireBytes) {
+    record.cid = wireBytes.cid
+    record.oid = wireBytes.oid
+    record.travelled = wireBytes.header
   }
   const changes: pb.StoreChange[] = []
   let oid: ObjectKey | undefined
-  for (let i = travelled?.ops ?? 0; i < ops.length; i++) {
+  for (let i = wireBytes?.ops ?? 0; i < ops.length; i++) {
     const op = ops[i] as AnyOp
     if (isCleanupOp(op)) continue
     const change = opToPb(op)
     changes.push(change)
     if (op.op === 'setMeta') continue
-    if (i === 0 && !travelled) record.cid = op.cid
+    if (i === 0 && !wireBytes) record.cid = op.cid
     else if (op.cid !== record.cid) change.cid = op.cid
     if ('oid' in op && op.oid !== oid) change.oid = oid = op.oid
   }
@@ -121,13 +124,13 @@ export function encodeRecord({ ops, spans }: LogRecord, travelled?: WireBytes): 
   return pb.StoreRecord.encode(record)
 }
 
-/** What stands in the log for a record that lies in these blocks. */
+/** Encodes the stub that the log holds for a record that was spilled to these blocks. */
 export const encodeSpilled = (span: Span): Uint8Array => pb.StoreRecord.encode({ spilled: spanToPb(span) })
 
-/** @param take the next so many blocks of its frame. */
+/** @param take returns the next `count` blocks of the frame. */
 export function recordFromPb(record: pb.StoreRecord, take: (count: number) => Uint8Array[]): LogRecord {
-  const { changes: travelled } = pb.StoreTravelled.decode(record.travelled)
-  const ops = travelled.map((change) => opFromPb(change, record.cid, keyFromPb(change.oid ?? record.oid)))
+  const { changes: wireChanges } = pb.StoreTravelled.decode(record.travelled)
+  const ops = wireChanges.map((change) => opFromPb(change, record.cid, keyFromPb(change.oid ?? record.oid)))
   let oid = keyFromPb({})
   for (const change of record.changes) {
     if (change.oid) oid = keyFromPb(change.oid)

@@ -1,5 +1,5 @@
-// Reads the log behind the checkpoint, and does its transactions again, in memory, on the state at that checkpoint. No old data is read for
-// that: a checkpoint that did not end may have written over it.
+// Log replay. It reads the frames after the checkpoint and applies their transactions in memory. It reads no old data, because an
+// interrupted checkpoint may have overwritten that data.
 import { pb } from '../../../proto/mod.ts'
 import { hashPieces, joinChunks, SepiolaError } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
@@ -16,16 +16,16 @@ import type { StoreState } from './state.ts'
 export interface ReadFrame {
   readonly seq: number
   readonly records: readonly LogRecord[]
-  /** The blocks that its records have placed, and those that some of them lie in. */
+  /** The blocks that the frame's records wrote directly. `spilled` has the blocks that hold oversized records. */
   readonly placed: readonly Run[]
   readonly spilled: readonly Run[]
-  /** How many of its logged blocks do not match their sums. */
+  /** The number of logged blocks that do not match their checksums. */
   readonly damaged: number
 }
 
 const checkedBlocksMax = 1024
 
-/** Calls `each` with the pieces of a placed span. @returns false at the first that does not match its sums. */
+/** Reads a directly written span and passes each piece to `each`. @returns false at the first checksum mismatch. */
 async function readPlaced(file: BlockFile, { runs = [], sums }: Span, each?: (bytes: Uint8Array) => void): Promise<boolean> {
   let at = 0
   for (const { start, count } of runs) {
@@ -40,7 +40,7 @@ async function readPlaced(file: BlockFile, { runs = [], sums }: Span, each?: (by
   return true
 }
 
-/** undefined: one of its records lay in blocks of its own, and is damaged there. */
+/** Decodes a frame. Returns undefined if one of its spilled records is damaged. */
 async function readFrame(file: BlockFile, frame: Frame): Promise<ReadFrame | undefined> {
   const blocks = splitBlocks([frame.blocks])
   const take = (count: number): Uint8Array[] => blocks.splice(0, count)
@@ -75,9 +75,10 @@ async function hasAllData(file: BlockFile, { records, damaged }: ReadFrame): Pro
 }
 
 /**
- * One sync covers a frame and its data, so the last frame may be there without all of it: then it is void, and only its number is used up.
- * Any other was durable: what is wrong with its data is damage, which reads of those blocks tell.
- * @throws SepiolaError EIO for transactions that another version has left there.
+ * Reads the frames after the checkpoint. One sync covers a frame and its data, so the last frame may lack some of its data. It is then
+ * discarded, and only its sequence number is consumed. All earlier frames were durable, so a mismatch in their data is damage, which later
+ * reads report.
+ * @throws SepiolaError EIO if the log has transactions of another version.
  */
 export async function readLog({ file, superblock }: StoreState, checkpoint: pb.StoreCheckpoint): Promise<Sequence<ReadFrame>> {
   const half = superblock.logBytes / blockBytes / 2
@@ -97,10 +98,11 @@ export async function readLog({ file, superblock }: StoreState, checkpoint: pb.S
   return { frames, missing, lastSeq }
 }
 
-/** @returns what could not be done again, for a record that it needs is damaged or gone. @throws SepiolaError EIO, ENOSPC. */
+/** @returns the errors of the ops that could not be replayed because a record is damaged or missing. @throws SepiolaError EIO, ENOSPC. */
 export async function replay(state: StoreState, frames: readonly ReadFrame[]): Promise<string[]> {
   const { allocator } = state
-  // Placed blocks are taken first, so that no logged one is put there. One is in use already only where a checkpoint that had freed it is lost.
+  // Claim the directly written blocks first, so that no logged block is allocated there. Such a block is already in use only if the
+  // checkpoint that freed it was lost.
   const inUse = new Set<number>()
   for (const block of frames.flatMap(({ placed }) => numbersOf(placed))) if (!allocator.markUsed(block)) inUse.add(block)
   for (const block of frames.flatMap(({ spilled }) => numbersOf(spilled))) if (allocator.markUsed(block)) state.open.freed.push(block)

@@ -1,11 +1,12 @@
-// Seals values of the KV store: each ends with a checksum over key and value. LevelDB does not verify its own on every read.
+// Checksums for KV store values. Each value ends with a checksum of its key and content, because LevelDB does not verify its own checksums
+// on every read.
 import { allocateBytes, xxh32 } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type BinaryKey, keyBytes } from './keys.ts'
 
 export type SealedValue = Uint8Array
 
-/** @param key as it is in the KV store. */
+/** Appends the checksum to a value. @param key the key as stored in the KV store. */
 export function seal(key: Uint8Array, value: Uint8Array): SealedValue {
   const sealed = allocateBytes(value.length + 4)
   sealed.set(value)
@@ -14,7 +15,7 @@ export function seal(key: Uint8Array, value: Uint8Array): SealedValue {
   return sealed
 }
 
-/** @throws Damage when the value is not what was written under this key. */
+/** Verifies and strips the checksum. @throws Damage if the value is not what was written under this key. */
 export function unseal(key: BinaryKey, sealed: Uint8Array, bytes = keyBytes(key)): Uint8Array {
   const length = sealed.length - 4
   const value = sealed.subarray(0, Math.max(0, length))
@@ -24,7 +25,7 @@ export function unseal(key: BinaryKey, sealed: Uint8Array, bytes = keyBytes(key)
   return value
 }
 
-/** A key for messages: printable ASCII as it is, the rest in hex. */
+/** Formats a key for messages, escaping all bytes other than printable ASCII. */
 export function printable(key: BinaryKey): string {
   return key.replace(/[^\x20-\x7e]/g, (c) => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`)
 }

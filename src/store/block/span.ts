@@ -1,29 +1,29 @@
-// A span: whole blocks of an object as one op has left them. The log has spans in place of writes, so that a replay needs no old data: the
-// block file may be newer than the KV store.
+// Span: whole blocks of an object in the state in which one op left them. The log stores spans instead of writes so that a replay needs no
+// old data, because the block file may be newer than the KV store.
 import type { Chunks } from '../../base/mod.ts'
 import type { Run } from './allocator.ts'
 import { blockChecksum, blockChecksums, splitBlocks } from './checksum.ts'
 import { blockBytes } from './layout.ts'
 
 export interface Span {
-  /** Which op of its transaction. */
+  /** The index of the op in its transaction. */
   readonly op: number
   readonly first: number
-  /** The object has at least this size with it. */
+  /** The minimum size of the object after the op. */
   readonly end: number
-  /** Of each block. */
+  /** The checksum of each block. */
   readonly sums: ArrayLike<number>
-  /** Placed: where in the block file it was written at once. */
+  /** For a placed span, the runs of the block file to which it was written directly. */
   readonly runs: readonly Run[] | undefined
-  /** Else it is logged: its blocks, which find their place later. */
+  /** For a logged span, its data blocks, which get their locations later. */
   readonly blocks: readonly Uint8Array[] | undefined
-  /** Which of its blocks no read may take for good. */
+  /** The indexes of the blocks that must stay unreadable. */
   damaged: readonly number[] | undefined
 }
 
 export const zeroBlock = new Uint8Array(blockBytes)
 
-/** With zeros up to the end of the last block. */
+/** Pads data with zeros to a whole number of blocks. */
 export const padded = (data: Chunks, length: number): Chunks =>
   length % blockBytes === 0 ? data : [...data, zeroBlock.subarray(length % blockBytes)]
 

@@ -1,5 +1,5 @@
-// Data written ahead of its transaction, in blocks that no object maps yet. A crash before that transaction leaves them free:
-// what is free follows from the block maps alone.
+// StagedBlocks: data that was written ahead of its transaction, to blocks that no object maps yet. After a crash these blocks are free,
+// because free space is derived from the block maps alone.
 import type { StagedData } from '../types.ts'
 import type { Allocator, Run } from './allocator.ts'
 
@@ -11,7 +11,7 @@ export class StagedBlocks implements StagedData {
     this.#allocator = allocator
     this.#runs = runs
   }
-  /** Whoever takes the blocks frees them, if they are not used after all. Only once. */
+  /** Transfers ownership of the blocks to the caller, which must free them if it does not use them. Later calls return undefined. */
   take(): readonly Run[] | undefined {
     const runs = this.#runs
     this.#runs = undefined

@@ -1,4 +1,4 @@
-// The state of a mounted block store, which its parts share: space, collections, totals, and what has changed since the last checkpoint.
+// StoreState: the shared state of a mounted block store, including space, collections, totals and the changes since the last checkpoint.
 
 import { pb } from '../../../proto/mod.ts'
 import { type Chunks, hashPieces, type Logger, type MaybePromise, markExclusive, noteSums, releaseBuffer } from '../../base/mod.ts'
@@ -22,14 +22,14 @@ export interface StoreTotals {
 }
 export const encodeTotals = (totals: StoreTotals): Uint8Array => pb.StoreStats.encode(totals)
 
-/** What the transactions between two checkpoints have done, beside their records (kv-view.ts, cache.ts). */
+/** The effects of the transactions between two checkpoints, other than their records (kv-view.ts, cache.ts). */
 export class Generation {
   readonly blocks: DeferredBlocks
-  /** Blocks that no object maps any more. Until the checkpoint a replay may need them. */
+  /** The blocks that no object maps any more. A replay may need them until the checkpoint. */
   freed: number[] = []
-  /** Of keys that go: none within is used again. */
+  /** The key ranges to delete. No key in them is ever reused. */
   readonly ranges: KeyRange[] = []
-  /** Of its records in memory, roughly. */
+  /** The approximate memory usage of this generation's records. */
   bytes = 0
 
   constructor(before?: Generation) {
@@ -37,16 +37,16 @@ export class Generation {
   }
 }
 
-/** `at`: blocks from where reading began. */
+/** `at` is the run's offset in blocks from the start of the read. */
 interface PlacedRun {
   readonly at: number
   readonly run: Run
 }
 
-/** Zeros are kept ahead of the data for half of what there is of it, within these bounds. */
+/** The bounds of the preallocated zeros, which otherwise amount to half the size of the data. */
 const aheadBlocksMin = 512
 const aheadBlocksMax = 8192
-/** The messenger has no use for the sums of less. */
+/** The messenger does not reuse the checksums of smaller reads. */
 const NOTED_BLOCKS_MIN = 8
 
 export class StoreState {
@@ -58,21 +58,21 @@ export class StoreState {
   readonly cache: OnodeCache
   readonly allocator: Allocator
   readonly totals: StoreTotals
-  /** Blocks that more than one object maps, and how many do. */
+  /** The reference count of each block that more than one object maps. */
   readonly shared = new Map<number, number>()
-  /** How many objects have each layer of an omap. */
+  /** The reference count of each omap layer. */
   readonly omapUsers = new Map<number, number>()
   readonly collections = new Map<string, Collection>()
-  /** What no collection has any more and is still there. */
+  /** The ranges that belong to no collection and have not been purged yet. */
   readonly garbage: PartRange[] = []
-  /** Objects with keys in layers beneath their own. */
+  /** The objects whose omap layers still have to be copied up. */
   readonly layered = new Set<BinaryKey>()
-  /** To omaps, since this store was opened. */
+  /** The bytes written to omaps since the store was opened or last compacted. */
   omapWrittenBytes = 0
-  /** Completed since this store was opened. */
+  /** The number of checkpoints completed since the store was opened. */
   checkpoints = 0
   open = new Generation()
-  /** The one before, while its checkpoint is made. */
+  /** The previous generation, while its checkpoint is being written. */
   closed: Generation | undefined
 
   constructor(parts: Pick<StoreState, 'superblock' | 'tunables' | 'log' | 'file' | 'view' | 'allocator' | 'totals'>) {
@@ -95,7 +95,7 @@ export class StoreState {
     this.open = new Generation(this.closed)
     return this.closed
   }
-  /** Blocks that checkpoints are going to make free. */
+  /** The number of blocks that pending checkpoints will free. */
   get freedBlocks(): number {
     return this.open.freed.length + (this.closed?.freed.length ?? 0)
   }
@@ -103,7 +103,7 @@ export class StoreState {
     return this.open.blocks.get(block) ?? this.closed?.blocks.get(block)
   }
 
-  /** So many blocks are being taken. */
+  /** Preallocates zeros if necessary when `count` blocks are allocated. */
   keepZerosAhead(count: number): void {
     const { allocator, totals, superblock } = this
     if (count >= largeBlocks || !allocator.prefersEnd(Math.max(count, largeBlocks / 4))) return
@@ -112,7 +112,7 @@ export class StoreState {
     this.file.keepAhead(allocator.highWater + (ahead >> 1), allocator.highWater + ahead)
   }
 
-  /** Starts writing whole blocks to free ones; readers of them wait for it. Whoever commits them looks at the outcome. */
+  /** Starts writing whole blocks to free runs. Reads of those blocks wait for the write. The commit handles any error. */
   writeRuns(runs: readonly Run[], whole: Chunks): Promise<unknown> {
     let at = 0
     const writes = runs.map(({ start, count }) => {
@@ -124,7 +124,7 @@ export class StoreState {
     return written
   }
 
-  /** @throws SepiolaError EIO naming the object and the offset when the bytes are not those that were written. */
+  /** Reads and verifies blocks of an object. @throws SepiolaError EIO, with the object and offset, on a checksum mismatch. */
   readBlocks(onode: Onode, first: number, count: number, what: () => string): MaybePromise<Uint8Array> {
     const runs: PlacedRun[] = []
     let out: Uint8Array | undefined
@@ -137,7 +137,7 @@ export class StoreState {
       }
       const pending = this.#deferred(block)
       if (pending) {
-        // Written in part over a damaged block.
+        // A mismatch here means that a damaged block was partly overwritten.
         if (pending.checksum !== onode.checksums[first + i]) throw mismatch(what(), first + i, block)
         whole().set(pending.bytes, i * blockBytes)
         continue

@@ -1,5 +1,5 @@
-// BlockStore: the ObjectStore on a disk. One block file for data and the write-ahead log, LevelDB for metadata. Transactions go to the log
-// (transactions.ts), and reads see them from then on.
+// BlockStore: the on-disk ObjectStore. One block file holds the data and the write-ahead log, and LevelDB holds the metadata. Reads see a
+// transaction as soon as it has been added to the log (transactions.ts).
 import {
   type Chunks,
   checkOptions,
@@ -44,17 +44,17 @@ import { type QueuedTransaction, Transactions } from './transactions.ts'
 export interface BlockStoreOptions {
   readonly log?: Logger
   readonly tunables?: Partial<StoreTunables>
-  /** The daemon's; the store declares none of its own yet. */
+  /** The daemon's options. The store currently reads none of them. */
   readonly options?: Options
-  /** The disk failed in a way that no later write can be trusted: reads go on, transactions are refused with EIO. */
+  /** Called when a disk failure makes further writes unsafe. Reads continue, but transactions are rejected with EIO. */
   readonly onFailure?: (error: SepiolaError) => void
-  /** A transaction that cannot apply fails the store: nothing that is queued behind it applies either. */
+  /** If true, a transaction that cannot be applied fails the store, so no later transaction is applied either. */
   readonly failStop?: boolean
 }
 
 const readTries = 8
 
-/** Opens the store in the directory `path`, replaying what its log holds. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY, ENOSPC. */
+/** Opens the store in the directory `path` and replays its log. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY, ENOSPC. */
 export async function openBlockStore(env: Env, path: string, options: BlockStoreOptions = {}): Promise<BlockStore> {
   checkOptions(options, { log: 'object', tunables: 'object', options: 'object', onFailure: 'function', failStop: 'boolean' })
   checkOverrides(options.tunables, defaultTunables, 'tunable')
@@ -103,27 +103,27 @@ export class BlockStore implements ObjectStore {
       onCleanupNeeded: () => this.#cleanUp(),
       beforeCheckpoint: () => this.#freeSpace.beforeCheckpoint(),
       onFailure: (error) => {
-        this.#log.error({ error: error.message, path: opened.path }, 'the object store failed: it refuses transactions from here on')
+        this.#log.error({ error: error.message, path: opened.path }, 'the object store failed and now rejects all transactions')
         options.onFailure?.(error)
       },
     })
     this.#cleanUp()
   }
 
-  /** Why the store refuses transactions; undefined while it is well. */
+  /** The error with which the store rejects transactions, or undefined if it is healthy. */
   get failure(): SepiolaError | undefined {
     return this.#transactions.failure
   }
-  /** Bytes of queued transactions that are not durable yet. */
+  /** The bytes of queued transactions that are not durable yet. */
   get pendingBytes(): number {
     return this.#pendingBytes
   }
-  /** Resolves when there is room for more transactions; at once unless maxPendingBytes are queued. */
+  /** Waits until at most `maxPendingBytes` are queued. */
   async throttle(): Promise<void> {
     while (this.#pendingBytes > this.#state.tunables.maxPendingBytes) await new Promise<void>((resolve) => this.#throttled.push(resolve))
   }
 
-  /** The second call waits for the first. */
+  /** Makes all queued transactions durable and closes the store. Repeated calls return the same promise. */
   close(): Promise<void> {
     this.#closed ??= this.#close()
     return this.#closed
@@ -138,7 +138,7 @@ export class BlockStore implements ObjectStore {
     }
   }
 
-  queueTransaction(ops: Transaction, letGo?: () => void, travelled?: WireBytes): Promise<void> {
+  queueTransaction(ops: Transaction, releaseBuffers?: () => void, wireBytes?: WireBytes): Promise<void> {
     let bytes = 512
     let dataBytes = 0
     try {
@@ -152,18 +152,18 @@ export class BlockStore implements ObjectStore {
       if (this.#failStop) this.#transactions.fail(error)
       return Promise.reject(error)
     }
-    return this.#queue(ops, bytes + dataBytes, dataBytes, travelled, letGo, undefined)
+    return this.#queue(ops, bytes + dataBytes, dataBytes, wireBytes, releaseBuffers, undefined)
   }
-  #queueOwn(op: InternalOp, onWorkedOut?: (execution: Execution) => void): Promise<void> {
-    return this.#queue([op], 512, 0, undefined, undefined, onWorkedOut)
+  #queueOwn(op: InternalOp, onApplied?: (execution: Execution) => void): Promise<void> {
+    return this.#queue([op], 512, 0, undefined, undefined, onApplied)
   }
   #queue(
     ops: QueuedTransaction['ops'],
     bytes: number,
     dataBytes: number,
-    travelled: QueuedTransaction['wireBytes'],
-    letGo: QueuedTransaction['releaseBuffers'],
-    onWorkedOut: QueuedTransaction['onApplied'],
+    wireBytes: QueuedTransaction['wireBytes'],
+    releaseBuffers: QueuedTransaction['releaseBuffers'],
+    onApplied: QueuedTransaction['onApplied'],
   ): Promise<void> {
     if (this.#closed) return Promise.reject(new SepiolaError('ESHUTDOWN', 'the store is closed'))
     if (this.failure) return Promise.reject(this.failure)
@@ -175,7 +175,7 @@ export class BlockStore implements ObjectStore {
         if (error) reject(error)
         else resolve()
       }
-      this.#transactions.queue({ ops, bytes, dataBytes, wireBytes: travelled, releaseBuffers: letGo, settled, onApplied: onWorkedOut })
+      this.#transactions.queue({ ops, bytes, dataBytes, wireBytes, releaseBuffers, settled, onApplied })
     })
   }
 
@@ -195,7 +195,7 @@ export class BlockStore implements ObjectStore {
     void this.#carryUp()
   }
 
-  /** Takes the objects of removed collections away, a slice at a time. */
+  /** Deletes the objects of removed collections, one slice at a time. */
   async #purge(): Promise<void> {
     if (this.#purging) return
     this.#purging = true
@@ -208,24 +208,28 @@ export class BlockStore implements ObjectStore {
         if (last) this.#state.garbage.shift()
       }
     } catch (error) {
-      this.#log.warn({ error: String(error) }, 'the objects of a removed collection stay until the next start')
+      this.#log.warn(
+        { error: String(error) },
+        'failed to purge the objects of a removed collection; they will be purged after the next start',
+      )
     } finally {
       this.#purging = false
     }
   }
 
-  /** Carries up what objects have in layers beneath their omaps' own keys, a slice at a time. */
+  /** Copies keys from omap layers into their objects' own omaps, one slice at a time. */
   async #carryUp(): Promise<void> {
     if (this.#carrying) return
     this.#carrying = true
     for (const key of this.#state.layered) {
       if (this.#closed || this.failure) break
-      // Whose slice was not the last is put in again, behind the others.
+      // An object that has more slices is added to the set again, after the others.
       this.#state.layered.delete(key)
       try {
         await this.#queueOwn({ op: 'carryUp', key })
       } catch (error) {
-        if (!this.#closed) this.#log.warn({ error: String(error) }, 'an omap stays in layers until it is changed again')
+        if (!this.#closed)
+          this.#log.warn({ error: String(error) }, 'failed to copy up an omap layer; the copy resumes when the object next changes')
       }
     }
     this.#carrying = false
@@ -246,7 +250,7 @@ export class BlockStore implements ObjectStore {
     return onode ?? undefined
   }
   #find(cid: CollectionId, oid: ObjectKey): MaybePromise<Onode | undefined> {
-    // Not by `whenThere`, whose function would be made for every read.
+    // Avoid `whenThere`, which would allocate a closure for every read.
     const ready = this.#ready()
     return ready ? ready.then(() => this.#findNow(cid, oid)) : this.#findNow(cid, oid)
   }
@@ -309,7 +313,7 @@ export class BlockStore implements ObjectStore {
       try {
         return await this.#readData(onode, cid, oid, offset, length)
       } catch (error) {
-        // Its blocks may have been written over or used again while they were read: only a state that stood still all the while is proof.
+        // The blocks may have been overwritten or reused during the read. A mismatch proves damage only if the onode has not changed.
         if (!(error instanceof SepiolaError) || error.code !== 'EIO' || (await this.#find(cid, oid)) === onode) throw error
       }
       if (tries < readTries) continue
@@ -382,7 +386,7 @@ export class BlockStore implements ObjectStore {
 const absent = (cid: CollectionId, oid: ObjectKey): SepiolaError =>
   new SepiolaError('ENOENT', `object ${describeObject(cid, oid)} does not exist`)
 
-/** What an op takes beside the data of a write, roughly; a text counts by its length. */
+/** Returns the approximate size of an op, excluding write data. A string counts as its length. */
 function metaBytes(op: StoreOp): number {
   let bytes = 128 + ('oid' in op ? op.oid.namespace.length + op.oid.name.length : 0)
   if (op.op === 'omapSet') for (const pair of op.pairs) bytes += pair[0].length + pair[1].byteLength + 32

@@ -1,4 +1,4 @@
-// The superblock: what makes a file the block file of this store. Written by mkfs, after everything else is durable, and by an upgrade.
+// The superblock identifies the block file and its store. mkfs writes it after everything else is durable, and an upgrade rewrites it.
 
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError, xxh64 } from '../../base/mod.ts'
@@ -7,14 +7,14 @@ import type { Run } from './allocator.ts'
 import { blockBytes, firstDataBlock, maxLogBytes, maxStoreBytes, minLogBytes, superblockVersion } from './layout.ts'
 
 const magic = Buffer.from('SEPIOLA-STORE\n\0\0', 'latin1')
-/** Copies, one block each, from the start of the file. */
+/** The number of copies. Each occupies one block at the start of the file. */
 export const superblockCopies = 2
 
 export interface Superblock {
   readonly uuid: Uint8Array
   readonly sizeBytes: number
   readonly logBytes: number
-  /** The log's first block. 0: the store is of format 1, and its log a file of its own (upgrade/). */
+  /** The first block of the log. 0 means a format 1 store, whose log is a separate file (upgrade/). */
   readonly logStart: number
 }
 export const totalBlocks = ({ sizeBytes, logBytes, logStart }: Superblock): number =>
@@ -33,7 +33,7 @@ export function encodeSuperblock(superblock: Superblock): Uint8Array {
   return block
 }
 
-/** @throws SepiolaError EIO (damaged), EINVAL (not a store's, or one of a newer program). */
+/** @throws SepiolaError EIO (damaged), EINVAL (not a block store, or a newer format). */
 export function decodeSuperblock(bytes: Uint8Array): Superblock {
   const block = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   if (block.length < blockBytes || !block.subarray(0, 16).equals(magic)) throw new SepiolaError('EINVAL', 'this is not a block store')
@@ -41,10 +41,14 @@ export function decodeSuperblock(bytes: Uint8Array): Superblock {
   if (length > blockBytes - 28 || block.readBigUInt64LE(20) !== xxh64(block.subarray(28, 28 + length))) {
     throw new SepiolaError('EIO', 'the superblock is damaged')
   }
-  if (block.subarray(28 + length).some((byte) => byte !== 0)) throw new SepiolaError('EIO', 'the superblock is damaged behind its record')
+  if (block.subarray(28 + length).some((byte) => byte !== 0))
+    throw new SepiolaError('EIO', 'the superblock is damaged: its padding is not zero')
   const record = pb.StoreSuperblock.decode(block.subarray(28, 28 + length))
   if (record.compat > superblockVersion)
-    throw new SepiolaError('EINVAL', `the store has format ${record.version}, too new for this program`)
+    throw new SepiolaError(
+      'EINVAL',
+      `the store has format ${record.version}, which is too new for this version of Sepiola; upgrade Sepiola`,
+    )
   const { uuid, sizeBytes, logBytes, logStart } = record
   const sane =
     uuid.length === 16 &&
@@ -54,11 +58,11 @@ export function decodeSuperblock(bytes: Uint8Array): Superblock {
     logBytes >= minLogBytes &&
     logBytes <= maxLogBytes &&
     (record.version === 1 ? logStart === 0 : logStart >= firstDataBlock && logStart * blockBytes <= sizeBytes)
-  if (!sane) throw new SepiolaError('EIO', 'the superblock holds impossible values')
+  if (!sane) throw new SepiolaError('EIO', 'the superblock contains invalid values')
   return { uuid, sizeBytes, logBytes, logStart }
 }
 
-/** The first good copy, and what is wrong with the others. @throws what is wrong with the first when none is good. */
+/** Returns the first valid copy and the errors of the other copies. @throws the most relevant error if no copy is valid. */
 export async function readSuperblock(file: DiskFile): Promise<{ superblock: Superblock; damaged: { copy: number; error: Error }[] }> {
   const damaged: { copy: number; error: Error }[] = []
   let superblock: Superblock | undefined

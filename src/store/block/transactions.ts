@@ -1,5 +1,5 @@
-// Takes transactions into the log, one after another. A plain one goes there at once and is worked out later (deferred-apply.ts). Any other is worked
-// out first, for it may be refused, and what it makes of old data must be in its record.
+// Transactions: adds transactions to the log in order. A plain transaction is logged immediately and applied later (deferred-apply.ts). Any
+// other is executed first, because it may be rejected and its record must contain whatever it derives from old data.
 import { type Chunks, chunksLength, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { StagedData, WireBytes } from '../types.ts'
@@ -15,28 +15,28 @@ import type { StoreState } from './state.ts'
 
 export interface QueuedTransaction {
   readonly ops: readonly AnyOp[]
-  /** Of memory, roughly; and how many of them are the data of writes. */
+  /** The approximate memory usage. `dataBytes` is the part that is write data. */
   readonly bytes: number
   readonly dataBytes: number
   readonly wireBytes: WireBytes | undefined
   readonly releaseBuffers: (() => void) | undefined
   readonly settled: SettleCallback
-  /** Told when it has been worked out. */
+  /** Called after the transaction has been executed. */
   readonly onApplied: ((execution: Execution) => void) | undefined
 }
 
 export interface TransactionsOptions {
   readonly failStop: boolean
   readonly onFailure: (error: SepiolaError) => void
-  /** Told of each transaction that leaves something to be tidied. */
+  /** Called after each transaction that leaves work for background cleanup. */
   readonly onCleanupNeeded: () => void
-  /** @returns what the checkpoint has to wait for. */
+  /** @returns a promise that the checkpoint must wait for, if any. */
   readonly beforeCheckpoint: () => Promise<unknown> | undefined
 }
 
-/** Done in order, one at a time. */
+/** Jobs run in order, one at a time. */
 interface Job {
-  /** @returns what is to be waited for. */
+  /** @returns a promise if the job completes asynchronously. */
   readonly run: () => MaybePromise<void>
   waiters: (() => void)[] | undefined
 }
@@ -48,13 +48,13 @@ export class Transactions {
   readonly #checkpoints: Checkpoints
   readonly #options: TransactionsOptions
   readonly #jobs: Job[] = []
-  /** A larger record goes to blocks of its own. */
+  /** A larger record is spilled to its own blocks. */
   readonly #maxRecordBytes: number
-  /** Taken into the log, and not durable yet. */
+  /** The bytes that have been added to the log but are not durable yet. */
   #unsyncedBytes = 0
   #onProgress: (() => void) | undefined
 
-  /** @param seq of the checkpoint that the state is at. */
+  /** @param seq the sequence number of the state's checkpoint. */
   constructor(state: StoreState, env: Pick<Env, 'timers' | 'rare'>, seq: number, options: TransactionsOptions) {
     this.#state = state
     this.#options = options
@@ -71,7 +71,7 @@ export class Transactions {
     this.#log.fail(cause)
   }
 
-  /** Ends in order: everything is durable, and in its place. */
+  /** Shuts down cleanly, with all transactions durable and checkpointed. */
   async close(): Promise<void> {
     await this.taken()
     const before = this.failure
@@ -83,7 +83,7 @@ export class Transactions {
   queue(queued: QueuedTransaction): void {
     this.#push(() => this.#take(queued))
   }
-  /** Resolves once what is queued now is in the log's order, so that reads see it. */
+  /** Resolves when all currently queued transactions have been added to the log, so that reads see them. */
   taken(): Promise<void> | undefined {
     const last = this.#jobs[this.#jobs.length - 1]
     if (!last) return undefined
@@ -92,7 +92,7 @@ export class Transactions {
       last.waiters.push(resolve)
     })
   }
-  /** Runs while no transaction is being taken. */
+  /** Runs an action while no transaction is being processed. */
   runExclusive<T>(action: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#push(() => action().then(resolve, reject))
@@ -103,7 +103,7 @@ export class Transactions {
     this.#jobs.push({ run, waiters: undefined })
     if (this.#jobs.length === 1) this.#runJobs()
   }
-  /** Stops at one that waits for something, and goes on behind it. */
+  /** Runs jobs until one is asynchronous, and continues when it completes. */
   #runJobs(): void {
     for (let job = this.#jobs[0]; job; job = this.#jobs[0]) {
       const waits = job.run()
@@ -125,9 +125,9 @@ export class Transactions {
   #take(queued: QueuedTransaction): MaybePromise<void> {
     const { tunables } = this.#state
     if (this.failure) return this.#refuse(queued, this.failure)
-    // What is taken and not durable, or not checkpointed, is bounded; what waits here costs only what its caller holds anyway.
+    // Limit the data that is not yet durable or checkpointed. A waiting transaction uses only memory that its caller holds anyway.
     if (this.#unsyncedBytes > tunables.maxPendingBytes || this.#checkpoints.isOverdue) return this.#takeLater(queued)
-    // A text may take three times its length, and a message anything beside its changes.
+    // An upper bound: UTF-8 takes up to three bytes per character, and the wire bytes may contain more than the changes.
     const mostBytes = 3 * (queued.bytes - queued.dataBytes) + queued.dataBytes / 256 + (queued.wireBytes?.header.length ?? 0)
     const isSmall = mostBytes < Math.min(this.#maxRecordBytes, tunables.maxTransactionBytes - tunables.deferredMaxBytes)
     const plain = isSmall ? this.deferredApply.prepare(queued.ops) : undefined
@@ -167,7 +167,8 @@ export class Transactions {
     if (bytes.length <= this.#maxRecordBytes) return this.#logExecuted(queued, execution, bytes, spans)
     return execution.blocks.spill(bytes).then((span) => {
       const stub = encodeSpilled(span)
-      if (stub.length > this.#maxRecordBytes) throw new SepiolaError('E2BIG', `a transaction of ${bytes.length} bytes needs a larger log`)
+      if (stub.length > this.#maxRecordBytes)
+        throw new SepiolaError('E2BIG', `a transaction of ${bytes.length} bytes is too large for the store's log`)
       return this.#logExecuted(queued, execution, stub, spans)
     })
   }
@@ -188,7 +189,7 @@ export class Transactions {
       this.#unsyncedBytes -= queued.bytes
       this.#onProgress?.()
       this.#onProgress = undefined
-      // Blocks that go through the log are read from the caller's memory until they are worked out.
+      // Logged blocks refer to the caller's memory until they are applied.
       if (!error && logged === 0) queued.releaseBuffers?.()
       queued.settled(error)
     }
@@ -203,14 +204,14 @@ export class Transactions {
     settled(error as Error)
   }
 
-  /** Makes the blocks that transactions have freed usable. */
+  /** Makes the blocks that transactions have freed available again. */
   async #reclaim(): Promise<void> {
-    // Without any the transaction is refused, which may end the store: not before those ahead of it are durable.
+    // Without freed blocks the transaction is rejected, which may fail the store. The transactions before it must be durable first.
     await (this.#state.freedBlocks > 0 ? this.#checkpoints.make() : this.#log.cut().durable)
     if (this.failure) throw this.failure
   }
 
-  /** The sync of the frame that names these blocks makes them durable. */
+  /** Writes data ahead of its transaction. The sync of the frame that refers to these blocks makes them durable. */
   async stage(data: Chunks): Promise<StagedData | undefined> {
     const state = this.#state
     if (this.failure) throw this.failure
@@ -218,7 +219,7 @@ export class Transactions {
     const count = Math.ceil(bytes / blockBytes)
     if (!state.file.hasGrantedSpace(count)) await state.file.requestSpace(count)
     const runs = this.deferredApply.allocate(count)
-    // With no room to be had at once, its transaction finds some or says that there is none.
+    // No space is available immediately. The transaction itself will find space or fail with ENOSPC.
     if (!runs) return undefined
     const staged = new StagedBlocks(state.allocator, runs)
     await state.writeRuns(runs, padded(data, bytes)).catch((error) => {

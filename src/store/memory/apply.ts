@@ -1,4 +1,4 @@
-// Applies one transaction to a MemoryDisk, noting how to take every step back. A failing op throws: the caller runs the undo list.
+// Applies a transaction to a MemoryDisk and records an undo action for each step. If an op throws, the caller runs the undo list.
 import { chunksLength, compareUtf8, joinChunks, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp, Transaction } from '../types.ts'
@@ -14,7 +14,7 @@ import {
   type Undo,
 } from './disk.ts'
 
-/** Of a range with more keys the rest is copied: that takes less. */
+/** To remove a range with more keys than this, it is faster to copy the remaining keys. */
 const removedSinglyMax = 1000
 
 export function applyTransaction(disk: MemoryDisk, transaction: Transaction, totalBytes: number, undo: Undo): void {
@@ -49,7 +49,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
     }
     case 'mergeCollection': {
       const target = op.to === op.cid ? undefined : disk.collections.get(op.to)
-      if (!target) throw new SepiolaError(op.to === op.cid ? 'EINVAL' : 'ENOENT', `collection ${op.to} cannot be merged into`)
+      if (!target) throw new SepiolaError(op.to === op.cid ? 'EINVAL' : 'ENOENT', `cannot merge into collection ${op.to}`)
       for (const [oid] of [...target.from()]) if (isOf(op, oid)) removeObject(disk, target, oid, undo)
       for (const [oid, object] of [...collection.from()]) {
         if (isOf(op, oid)) move(collection, target, oid, object, undo)
@@ -179,7 +179,7 @@ const sameObject = (a: ObjectKey, b: ObjectKey): boolean =>
   a.hash === b.hash && a.snap === b.snap && a.name === b.name && a.namespace === b.namespace
 
 function createCollection(disk: MemoryDisk, cid: CollectionId, undo: Undo, collection: MemoryCollection = emptyCollection()): void {
-  if (disk.collections.has(cid)) throw new SepiolaError('EEXIST', `collection ${cid} exists`)
+  if (disk.collections.has(cid)) throw new SepiolaError('EEXIST', `collection ${cid} already exists`)
   disk.collections.set(cid, collection)
   undo.push(() => disk.collections.delete(cid))
 }
@@ -251,7 +251,7 @@ function setPieces(disk: MemoryDisk, object: MemoryObject, pieces: readonly Piec
   })
 }
 
-/** Replaces [offset, offset+length) by the chunks; no chunks leave a hole. */
+/** Replaces [offset, offset+length) with the chunks. An empty chunk list leaves a hole. */
 function write(disk: MemoryDisk, object: MemoryObject, offset: number, chunks: readonly Uint8Array[], length: number, undo: Undo): void {
   if (length > 0) {
     const end = offset + length
@@ -272,7 +272,7 @@ function write(disk: MemoryDisk, object: MemoryObject, offset: number, chunks: r
   if (length > 0 && offset + length > object.size) setSize(object, offset + length, undo)
 }
 
-/** The pieces without what lies in [from, to). */
+/** Returns the pieces with [from, to) removed. */
 function cut(pieces: readonly Piece[], from: number, to: number): Piece[] {
   const out: Piece[] = []
   for (const piece of pieces) {
@@ -287,7 +287,7 @@ function cut(pieces: readonly Piece[], from: number, to: number): Piece[] {
   return out
 }
 
-/** What of the pieces lies in [from, to). */
+/** Returns the parts of the pieces that fall within [from, to). */
 export function within(pieces: readonly Piece[], from: number, to: number): Piece[] {
   const out: Piece[] = []
   for (const piece of pieces) {
@@ -298,7 +298,7 @@ export function within(pieces: readonly Piece[], from: number, to: number): Piec
   return out
 }
 
-/** The caller's chunks to be kept: one that pins a much larger buffer, or many small ones, are copied. */
+/** Returns chunks that are efficient to retain. It copies them if they pin a much larger buffer or are many and small. */
 function keep(chunks: readonly Uint8Array[]): readonly Uint8Array[] {
   const length = chunksLength(chunks)
   let pinned = 0

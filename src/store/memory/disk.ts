@@ -1,30 +1,30 @@
-// MemoryDisk: what survives a crash of a MemoryStore, and the state transactions act on. Changes that are not committed yet carry
-// an undo list; a crash runs those lists backwards, so that exactly the committed transactions remain.
+// MemoryDisk: the state of a MemoryStore, which survives a simulated crash. Each uncommitted transaction has an undo list. A crash runs
+// those lists in reverse, so exactly the committed transactions remain.
 import { compareUtf8 } from '../../base/mod.ts'
 import { compareObjectKeys } from '../order.ts'
 import { SortedMap } from '../sorted-map.ts'
 import type { CollectionId, ObjectKey } from '../types.ts'
 
-/** A piece of an object's data. Immutable; pieces of an object are sorted and do not overlap. */
+/** An immutable piece of an object's data. An object's pieces are sorted and do not overlap. */
 export interface Piece {
   readonly offset: number
   readonly bytes: Uint8Array
-  /** Damaged at rest: what is left of it cannot be read. */
+  /** True if the piece has been corrupted and cannot be read. */
   readonly rotten?: boolean
 }
 export interface MemoryObject {
   size: number
-  pieces: readonly Piece[] // replaced, never changed: a reader and an undo list may hold it
+  pieces: readonly Piece[] // replaced, never modified, because readers and undo lists may refer to it
   attrs: ReadonlyMap<string, Uint8Array> // likewise
   omapHeader: Uint8Array | undefined
   omap: SortedMap<string, Uint8Array>
-  /** Of its keys and values. */
+  /** The total size of the omap's keys and values. */
   omapBytes: number
   rotten?: { readonly record?: boolean; readonly omap?: boolean }
-  /** An image has it too: whoever is to change it takes a copy (`changeable`). */
+  /** True if a DiskImage shares this object. It must be copied before it is modified (`changeable`). */
   isShared?: boolean
 }
-/** What of an object is damaged: its data, its size and attributes, its omap. */
+/** The part of an object to corrupt: its data, its record (size and attributes), or its omap. */
 export type RotPart = 'data' | 'record' | 'omap'
 export type MemoryCollection = SortedMap<ObjectKey, MemoryObject>
 
@@ -38,7 +38,7 @@ export const emptyObject = (): MemoryObject => ({
 })
 export const emptyCollection = (): MemoryCollection => new SortedMap<ObjectKey, MemoryObject>(compareObjectKeys)
 
-/** The object of that name, which no image has. */
+/** Returns the object for modification, copying it first if an image shares it. */
 export function changeable(collection: MemoryCollection, oid: ObjectKey): MemoryObject | undefined {
   const object = collection.get(oid)
   if (!object?.isShared) return object
@@ -48,7 +48,7 @@ export function changeable(collection: MemoryCollection, oid: ObjectKey): Memory
 }
 export const copyOf = (object: MemoryObject): MemoryObject => ({ ...object, omap: object.omap.without(), isShared: false })
 
-/** A disk as it was at one moment. It shares its objects with the disk until they change there, so it costs a pointer for each. */
+/** A copy-on-write snapshot of a disk. It shares objects with the disk until they change, so it costs one pointer per object. */
 export interface DiskImage {
   readonly collections: ReadonlyMap<CollectionId, MemoryCollection>
   readonly meta: ReadonlyMap<string, string>
@@ -59,13 +59,16 @@ export function runUndo(undo: Undo): void {
   for (let i = undo.length - 1; i >= 0; i--) undo[i]?.()
 }
 
-/** Holds the state between the lives of its stores. One store at a time: a new one, or `crash`, takes it from the one before. */
+/**
+ * Holds the data across restarts of a MemoryStore. Only one store uses it at a time. Attaching a new store or calling `crash` detaches the
+ * previous one.
+ */
 export class MemoryDisk {
   readonly collections = new SortedMap<CollectionId, MemoryCollection>(compareUtf8)
   readonly meta = new Map<string, string>()
   dataBytes = 0
   omapBytes = 0
-  /** What stores say that open it (ObjectStore.flaws). */
+  /** The flaws that a store reports when it opens this disk (ObjectStore.flaws). */
   flaws: readonly string[] = []
   #uncommitted: Undo[] = []
   #detach: (() => void) | undefined
@@ -77,7 +80,7 @@ export class MemoryDisk {
     return disk
   }
 
-  /** With all that has been queued. */
+  /** Takes a snapshot that includes all queued transactions. */
   image(): DiskImage {
     this.#keepUncommitted()
     const collections = new Map<CollectionId, MemoryCollection>()
@@ -90,7 +93,7 @@ export class MemoryDisk {
     return { collections, meta: new Map(this.meta) }
   }
 
-  /** Makes a collection as an image has it, but for one object, which stays as it is. */
+  /** Reverts a collection to its state in an image, except for the object `kept`. */
   revert(cid: CollectionId, { collections }: DiskImage, kept: ObjectKey): void {
     this.#keepUncommitted()
     const collection = collections.get(cid)?.without() ?? emptyCollection()
@@ -103,18 +106,18 @@ export class MemoryDisk {
     collection.each((object) => this.account(object, 1))
     this.collections.set(cid, collection)
   }
-  /** A crash takes back nothing of what has been queued so far: it would undo it in objects that are no longer this disk's alone. */
+  /** Makes the queued transactions survive a crash. Undoing them would modify objects that an image now shares. */
   #keepUncommitted(): void {
     for (const undo of this.#uncommitted) undo.length = 0
   }
 
-  /** @internal Adds or takes away what the object uses. */
+  /** @internal Adds the object's space usage to the totals, or subtracts it. */
   account(object: MemoryObject, sign: 1 | -1): void {
     for (const piece of object.pieces) this.dataBytes += sign * piece.bytes.length
     this.omapBytes += sign * object.omapBytes
   }
 
-  /** @internal A store takes the disk over, as after a crash of the one before. */
+  /** @internal Attaches a store. The previous store is treated as crashed. */
   attach(detach: () => void): void {
     this.crash()
     this.#detach = detach
@@ -123,16 +126,19 @@ export class MemoryDisk {
   release(): void {
     this.#detach = undefined
   }
-  /** @internal Changes made but not durable. */
+  /** @internal Records a transaction that is applied but not durable yet. */
   pushUncommitted(undo: Undo): void {
     this.#uncommitted.push(undo)
   }
-  /** @internal The oldest `count` transactions are durable now. */
+  /** @internal Marks the oldest `count` transactions as durable. */
   commitOldest(count: number): void {
     this.#uncommitted.splice(0, count)
   }
 
-  /** Damages an object at rest, as a medium does: reading the part fails with EIO until it is written anew. False: there is nothing to damage. */
+  /**
+   * Simulates bit rot. Reading the given part of the object fails with EIO until it is rewritten. Returns false if there is nothing to
+   * corrupt.
+   */
   rot(cid: CollectionId, oid: ObjectKey, part: RotPart): boolean {
     const collection = this.collections.get(cid)
     const object = collection && changeable(collection, oid)
@@ -144,7 +150,7 @@ export class MemoryDisk {
     return true
   }
 
-  /** Power off: the attached store never answers again and what it had not committed is gone. */
+  /** Simulates a power cut. The attached store never responds again, and its uncommitted transactions are lost. */
   crash(): void {
     this.#detach?.()
     this.#detach = undefined

@@ -1,5 +1,5 @@
-// MemoryStore: the ObjectStore for simulation and ephemeral clusters. Fast, deterministic, and honest about crashes: reads see
-// queued transactions at once, a crash keeps only those that were committed. Data handed in is kept by reference and must not change.
+// MemoryStore: the in-memory ObjectStore for simulation and temporary clusters. It is deterministic and models crashes: reads see queued
+// transactions immediately, but a crash keeps only the committed ones. Data is kept by reference, so callers must not modify it.
 import { checkOptions, compareUtf8, INJECTED, nameStartsWith, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { Damage } from '../damage.ts'
@@ -10,15 +10,15 @@ import { applyTransaction, within } from './apply.ts'
 import { MemoryDisk, type MemoryObject, runUndo, type Undo } from './disk.ts'
 
 export interface MemoryStoreOptions {
-  /** Its timers pace the commits; without it each turn's transactions commit in a microtask. */
+  /** The environment whose timers schedule commits. Without it, each turn's transactions commit in a microtask. */
   readonly env?: Pick<Env, 'timers' | 'diskFaults'>
-  /** From the queueing of a group to its commit. 0: once this turn is done. */
+  /** The delay in milliseconds between queueing a group of transactions and committing it. 0 commits after the current turn. */
   readonly commitDelayMs?: number | (() => number)
-  /** Survives the store. The store that had it before is cut off, as by a crash. */
+  /** A disk that outlives the store. A store that was using it is treated as crashed. */
   readonly disk?: MemoryDisk
-  /** Transactions that would use more are refused with ENOSPC. */
+  /** The capacity in bytes (default: 1 GiB). A transaction that would exceed it is rejected with ENOSPC. */
   readonly totalBytes?: number
-  /** After a transaction that cannot apply no other does. */
+  /** If true, all later transactions are rejected after one transaction has failed. */
   readonly failStop?: boolean
 }
 
@@ -47,7 +47,7 @@ export class MemoryStore implements ObjectStore {
   get flaws(): readonly string[] {
     return this.disk.flaws
   }
-  /** Transactions queued and not yet durable. */
+  /** The number of transactions that are queued but not durable yet. */
   get pendingTransactions(): number {
     return this.#waiting.length
   }
@@ -222,7 +222,7 @@ export class MemoryStore implements ObjectStore {
     return this.#whenCommitted([() => (before === undefined ? void meta.delete(key) : void meta.set(key, before))])
   }
 
-  /** Reads happen when they are called: what is queued later does not show. */
+  /** Reads run synchronously, so they never see transactions that are queued later. */
   #answer<T>(read: () => T): Promise<T> {
     if (this.#state === 'crashed') return never()
     try {
@@ -232,7 +232,7 @@ export class MemoryStore implements ObjectStore {
       return Promise.reject(error)
     }
   }
-  /** Injected faults reach the reads of data. Records are read as from a cache. */
+  /** Injected disk faults affect data reads only. Metadata reads behave as if they were cached. */
   #answerFromDisk<T>(read: () => T): Promise<T> {
     const { env } = this.#options
     const faults = env?.diskFaults?.()
@@ -243,7 +243,7 @@ export class MemoryStore implements ObjectStore {
   #checkDisk(): void {
     if (this.#options.env?.diskFaults?.().diskError) failDisk()
   }
-  /** @param part what of it is to be read. */
+  /** @param part the part of the object that will be read. */
   #find(cid: CollectionId, oid: ObjectKey, part: 'record' | 'omap'): MemoryObject | undefined {
     const object = this.disk.collections.get(cid)?.get(oid)
     if (object?.rotten?.[part]) throw damaged(cid, oid)
@@ -257,7 +257,7 @@ export class MemoryStore implements ObjectStore {
 }
 
 function failDisk(): never {
-  throw new SepiolaError('EIO', `the disk fails ${INJECTED}`)
+  throw new SepiolaError('EIO', `disk I/O error ${INJECTED}`)
 }
 const damaged = (cid: CollectionId, oid: ObjectKey): Damage => new Damage(`object ${describeObject(cid, oid)} is damaged`)
 const never = <T>(): Promise<T> => new Promise<T>(() => {})

@@ -21,14 +21,14 @@ const bugs: readonly Mutant[] = [
   onBlocks(
     'peering, recovery and scrub look at objects without applying first',
     at('store'),
-    '      this.#transactions.waiting.applyAll()\n      this.#state.cache.makeRecords()\n',
+    '      this.#transactions.deferredApply.applyAll()\n      this.#state.cache.makeRecords()\n',
     '      this.#state.cache.makeRecords()\n',
-    { file: at('store'), find: '    this.#transactions.waiting.applyFor(cid, oid)\n', put: '' },
+    { file: at('store'), find: '    this.#transactions.deferredApply.applyFor(cid, oid)\n', put: '' },
   ),
   onBlocks(
     'a split or a clone overtakes the writes that wait',
     at('transactions'),
-    '      this.waiting.applyAll()\n      const ran',
+    '      this.deferredApply.applyAll()\n      const ran',
     '      const ran',
   ),
   inLives(
@@ -52,7 +52,7 @@ const bugs: readonly Mutant[] = [
     'if (written.length > 0) await Promise.all(written)',
     '',
   ),
-  inLives('the log is written over before its checkpoint', at('log'), '    if (this.hasTurned) return false\n', ''),
+  inLives('the log is written over before its checkpoint', at('log'), '    if (this.otherHalfNeedsCheckpoint) return false\n', ''),
   inLives('a replay puts logged blocks where a record lies', at('replay'), 'frames.flatMap(({ spilled }) => numbersOf(spilled))', '[]'),
   inReplays("a killed process's last frame is taken for durable", at('mount'), 'durable: state.file.sync()', 'durable: Promise.resolve()'),
   inLives(

@@ -10,7 +10,7 @@ test.skipIf(process.platform !== 'linux')('a name of other bytes than UTF-8 is r
   const run = (octal: string) =>
     spawnSync('sh', ['-c', 'exec "$0" "$1" help "$(printf "$2")"', process.execPath, program, octal], { encoding: 'utf8' })
   const refused = run('r\\351')
-  expect([refused.status, refused.stderr]).toEqual([2, 'an argument is not UTF-8: the name would become another one\n'])
+  expect([refused.status, refused.stderr]).toEqual([2, "an argument is not valid UTF-8; only 'sepiola rados' accepts such names\n"])
   // `rados` takes them, and prints them as they came.
   const taken = spawnSync('sh', ['-c', 'exec "$0" "$1" rados "$(printf "$2")" ""', process.execPath, program, 'r\\351'])
   expect(taken.stderr.toString('latin1')).toContain('r\xe9')

@@ -58,5 +58,5 @@ test.for(Object.entries(shells))('%s completes each word from those before it', 
 test('every command of its own is known, and an unknown shell is wrong usage', async () => {
   const script = await completionScript()
   expect(ownCommands.filter((name) => !script.includes(`\n${name} :`))).toEqual([])
-  await expect(completionScript('csh')).rejects.toThrow("there is no completion for 'csh'")
+  await expect(completionScript('csh')).rejects.toThrow("unsupported shell 'csh'")
 })

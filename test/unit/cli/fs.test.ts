@@ -19,8 +19,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { type CliIo, UsageError } from '../../../src/cli/common/io.ts'
 import type { ShellFiles } from '../../../src/cli/fs/files.ts'
+import { remotePath } from '../../../src/cli/fs/files.ts'
 import { humanSize } from '../../../src/cli/fs/print.ts'
-import { isFileCommand, parseFileCommand, remotePath, runFileCommand } from '../../../src/cli/fs/run.ts'
+import { isFileCommand, parseFileCommand, runFileCommand } from '../../../src/cli/fs/run.ts'
 import { MdsHarness } from '../../support/mds-harness.ts'
 import { rootedShellFiles } from '../../support/rooted-files.ts'
 
@@ -126,7 +127,7 @@ describe('moving bytes', () => {
   test('what is wrong is said, and nothing is half removed', async () => {
     mkdirSync(join(here, 'd'))
     writeFileSync(join(here, 'a'), 'A')
-    await expect(fs(['put', join(here, 'd'), '/d'])).rejects.toThrow('-r copies it')
+    await expect(fs(['put', join(here, 'd'), '/d'])).rejects.toThrow('use -r to copy it')
     await expect(fs(['put', join(here, 'none'), '/d'])).rejects.toThrow('ENOENT')
     await expect(fs(['put', join(here, 'a'), join(here, 'a'), '/nowhere'])).rejects.toMatchObject({ code: 'ENOTDIR' })
     await expect(fs(['put', '-'], { input: ['x'] })).rejects.toThrow(UsageError)

@@ -56,9 +56,9 @@ describe("Ceph's options", () => {
     ['--cluster backup status', '--dir DIR'],
     ['--admin-daemon /run/x.asok perf dump', 'sepiola tell DAEMON COMMAND'],
     ['--setuser ceph status', '--setuser'],
-    ['--connect-timeout soon status', '--connect-timeout takes a whole number'],
+    ['--connect-timeout soon status', "invalid value 'soon' for --connect-timeout: expected an integer"],
     ['-f xml status', 'plain, json or json-pretty'],
-    ['--connect-timeout', '--connect-timeout needs a value'],
+    ['--connect-timeout', '--connect-timeout requires a value'],
   ])('%s is refused in a sentence', (line, sentence) => {
     expect(() => take(line)).toThrow(UsageError)
     expect(() => take(line)).toThrow(sentence)
@@ -67,7 +67,7 @@ describe("Ceph's options", () => {
   test('an option that there is not leads to the one that there is', async () => {
     expect(await run('--conect-timeout', '5', 'status')).toEqual({
       code: 2,
-      said: "sepiola: there is no option '--conect-timeout'; did you mean '--connect-timeout'?",
+      said: "sepiola: unknown option '--conect-timeout'; did you mean '--connect-timeout'?",
     })
   })
 
@@ -83,7 +83,7 @@ describe("Ceph's options", () => {
     writeFileSync(conf, '[global]\nmon host = [v2:[::1]:3300/0,v1:[::1]:6789/0],here\n')
     expect(globals('status')).toMatchObject({ mon: '[::1]:3300,[::1]:6789,here' })
     writeFileSync(conf, '[global]\nfsid = x\n')
-    expect(() => globals('status')).toThrow("it needs 'mon host")
+    expect(() => globals('status')).toThrow("add 'mon host")
     expect(() => withConf(take('-c /nowhere/ceph.conf status').globals)).toThrow(UsageError)
   })
 })

@@ -5,17 +5,17 @@ import { parseTarget, splitOffset } from '../../../src/locate/target.ts'
 
 describe('names of locate', () => {
   it.each([
-    ['s3://b/k', { door: 's3', bucket: 'b', key: 'k' }],
-    ['s3://b/a/b c+d', { door: 's3', bucket: 'b', key: 'a/b c+d' }],
-    ['s3://b/k+10', { door: 's3', bucket: 'b', key: 'k', offset: 10 }],
-    ['rbd:p/i@s+4M', { door: 'rbd', image: 'p/i@s', offset: 4 << 20 }],
-    ['rbd:i', { door: 'rbd', image: 'i' }],
-    ['cephfs:/a/b+1G', { door: 'cephfs', path: '/a/b', offset: 2 ** 30 }],
-    ['cephfs:/', { door: 'cephfs', path: '/' }],
-    ['rados:p/o+1', { door: 'rados', pool: 'p', oid: 'o+1' }],
-    ['rados:p/a/b', { door: 'rados', pool: 'p', oid: 'a/b' }],
+    ['s3://b/k', { kind: 's3', bucket: 'b', key: 'k' }],
+    ['s3://b/a/b c+d', { kind: 's3', bucket: 'b', key: 'a/b c+d' }],
+    ['s3://b/k+10', { kind: 's3', bucket: 'b', key: 'k', offset: 10 }],
+    ['rbd:p/i@s+4M', { kind: 'rbd', image: 'p/i@s', offset: 4 << 20 }],
+    ['rbd:i', { kind: 'rbd', image: 'i' }],
+    ['cephfs:/a/b+1G', { kind: 'cephfs', path: '/a/b', offset: 2 ** 30 }],
+    ['cephfs:/', { kind: 'cephfs', path: '/' }],
+    ['rados:p/o+1', { kind: 'rados', pool: 'p', oid: 'o+1' }],
+    ['rados:p/a/b', { kind: 'rados', pool: 'p', oid: 'a/b' }],
   ])('%s', (text, expected) => {
-    expect(parseTarget(text)).toEqual(expected.door === 'rados' ? expected : { offset: undefined, ...expected })
+    expect(parseTarget(text)).toEqual(expected.kind === 'rados' ? expected : { offset: undefined, ...expected })
   })
   it.each(['', 'b/k', 's3:/b/k', 's3://b', 's3://b/', 's3:///k', 'rbd:', 'cephfs:a', 'rados:p', 'rados:/o', 'http://b/k'])(
     '%j is wrong usage',
@@ -24,7 +24,7 @@ describe('names of locate', () => {
     },
   )
   it('a name may end as an offset does', () => {
-    expect(parseTarget('cephfs:/c+1', false)).toEqual({ door: 'cephfs', path: '/c+1', offset: undefined })
+    expect(parseTarget('cephfs:/c+1', false)).toEqual({ kind: 'cephfs', path: '/c+1', offset: undefined })
     expect(splitOffset('/c+')).toBeUndefined()
     expect(splitOffset('/c+99999999999999T')).toBeUndefined()
   })

@@ -42,6 +42,6 @@ test.runIf(existsSync('/dev/full'))('an answer that cannot be written is a failu
     encoding: 'utf8',
   })
   closeSync(full)
-  expect(stderr).toContain('sepiola: cannot write the answer: ENOSPC')
+  expect(stderr).toContain('sepiola: cannot write to standard output: ENOSPC')
   expect(status).toBe(1)
 })

@@ -19,7 +19,7 @@ describe('tell', () => {
     })
     expect(daemonCommandOf('osd', ['bench', '1000'])).toEqual({ prefix: 'bench', count: '1000' })
     expect(daemonCommandOf('osd', ['perf', 'dump', 'osd'])).toEqual({ prefix: 'perf dump', logger: 'osd' })
-    expect(() => daemonCommandOf('osd', ['injectargs'])).toThrow(/INJECTED_ARGS is missing/)
+    expect(() => daemonCommandOf('osd', ['injectargs'])).toThrow(/missing argument INJECTED_ARGS/)
     expect(() => daemonCommandOf('osd', ['perf', 'dmp'])).toThrow("did you mean 'tell osd.N perf dump'?")
     expect(() => daemonCommandOf('osd', ['heap', 'stats'])).toThrow(/memory/)
   })
@@ -55,7 +55,7 @@ describe('tell', () => {
     expect(await tell('mon.a health')).toBe(0)
     expect(out).toBe('HEALTH_OK\n')
     expect(asked).toEqual(['mon dump', 'health'])
-    await expect(tell('mon.b health')).rejects.toThrow('there is no mon.b: there is mon.a')
+    await expect(tell('mon.b health')).rejects.toThrow('mon.b does not exist; the monitors are mon.a')
     await expect(tell('mon.a healthy')).rejects.toThrow(UsageError)
   })
   test('every OSD that is up answers, and one that cannot stops no other', async () => {
@@ -102,7 +102,7 @@ describe('tell', () => {
       return answer && [answer.body.rc, answer.body.outs, answer.data.byteLength > 0 ? JSON.parse(fromUtf8(answer.data)) : undefined]
     }
     expect(ask('status')?.[2]).toMatchObject({ whoami: -1, state: 'up:standby' })
-    expect(ask('session ls')).toEqual([-11, "mds.b is up:standby: only who serves a file system answers 'session ls'", undefined])
+    expect(ask('session ls')).toEqual([-11, "mds.b is up:standby: send 'session ls' to the active MDS of a file system", undefined])
     expect(ask('session ls', { ...me, serves: true })).toBeUndefined()
     expect(ask('status', me, 'allow rw')?.[0]).toBe(-13)
     // What can be typed is there.

@@ -36,15 +36,15 @@ describe('the nearest command', () => {
 
 describe('one line, and no list, for what is no command', () => {
   test.each<[tool: Tool, typed: string, said: RegExp]>([
-    [rbdTool, 'snp create a@s', /^there is no command 'rbd snp create'; did you mean 'rbd snap create'\?$/],
-    [rbdTool, 'snap', /^'rbd snap' wants one more word: create, ls, /],
-    [rbdTool, '', /^a command is missing; 'sepiola help rbd' lists them$/],
+    [rbdTool, 'snp create a@s', /^unknown command 'rbd snp create'; did you mean 'rbd snap create'\?$/],
+    [rbdTool, 'snap', /^'rbd snap' requires a subcommand: create, ls, /],
+    [rbdTool, '', /^missing command; 'sepiola help rbd' lists the commands$/],
     [radosTool, 'sat x', /'rados sat'; did you mean 'rados stat'/],
     [rgwTool, 'user crate --uid a', /did you mean 'user create'/],
     [rgwTool, 'bucket stat --bucket a', /did you mean 'bucket stats'/],
     [radosgwAdminTool, 'usr list', /did you mean 'radosgw-admin user (ls|list)'/],
-    [cephTool, 'osd pol create x', /^there is no command 'osd pol create'; did you mean 'osd pool create'\?$/],
-    [cephTool, 'osd frobnicate now', /^there is no command 'osd frobnicate'; 'sepiola help osd' lists those there are$/],
+    [cephTool, 'osd pol create x', /^unknown command 'osd pol create'; did you mean 'osd pool create'\?$/],
+    [cephTool, 'osd frobnicate now', /^unknown command 'osd frobnicate'; 'sepiola help osd' lists the commands$/],
   ])('mistake %#', (tool, typed, said) => {
     const error = unknownCommand(tool, words(typed))
     expect(error).toBeInstanceOf(UsageError)
@@ -75,7 +75,7 @@ test('a command has other names', () => {
 
 test('help shows one command, with a word on each of its arguments', async () => {
   expect(await helpFor(words('rados stat'))).toBe(
-    "usage: sepiola rados -p POOL stat OBJ...\n\nShows size and modification time.\n\n  -p    the pool, by name\n  POOL  a pool's name\n  OBJ   the object's name\n",
+    'usage: sepiola rados -p POOL stat OBJ...\n\nShows the size and modification time of objects.\n\n  -p    the pool to use\n  POOL  the pool name\n  OBJ   the object name\n',
   )
   expect(await helpFor(words('osd pool create x --size'))).toMatch(/^usage: sepiola osd pool create POOL \[PG_NUM\]/)
   expect(await helpFor(words('osd pool'))).toMatch(/\n {2}osd pool create POOL/)

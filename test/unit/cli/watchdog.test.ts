@@ -9,7 +9,7 @@ interface Story {
   readonly fates?: readonly ClusterPresence[]
 }
 /** What is said within a hundred looks; the end with its look. */
-async function told(patience: WatchdogLimits, { interrupted = false, answered = false, fates = [] }: Story): Promise<string[]> {
+async function told(limits: WatchdogLimits, { interrupted = false, answered = false, fates = [] }: Story): Promise<string[]> {
   const said: string[] = []
   const over = new AbortController()
   const counters = { opsCompleted: 0 }
@@ -18,9 +18,9 @@ async function told(patience: WatchdogLimits, { interrupted = false, answered = 
     if (answered) counters.opsCompleted++
     if (++looks === 100) over.abort()
   }
-  const watched = { rados: { counters: counters as RadosCounters }, dir: 'D', fate: async () => fates[looks - 1] ?? 'there' }
+  const watched = { rados: { counters: counters as RadosCounters }, dir: 'D', presence: async () => fates[looks - 1] ?? 'there' }
   const io = { signal: interrupted ? AbortSignal.abort() : new AbortController().signal, err: (text: string) => void said.push(text) }
-  await runWatchdog(watched, io, patience, over.signal, nextLook).catch((error) => said.push(`${error.code} at ${looks}`))
+  await runWatchdog(watched, io, limits, over.signal, nextLook).catch((error) => said.push(`${error.code} at ${looks}`))
   return said
 }
 

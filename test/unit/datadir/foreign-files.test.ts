@@ -317,7 +317,10 @@ test('up --token-file refuses a file that holds no token, before it creates anyt
     '--size',
     '9',
   ])
-  expect([stderr, readdirSync(at)]).toEqual([expect.stringMatching(/thesis\.txt exists and holds no token/), ['thesis.txt']])
+  expect([stderr, readdirSync(at)]).toEqual([
+    expect.stringMatching(/thesis\.txt already exists and does not contain a token/),
+    ['thesis.txt'],
+  ])
 })
 
 test("mkfsBlockStore refuses a folder `db` with a user's files or database", async () => {

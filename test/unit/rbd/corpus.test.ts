@@ -111,9 +111,9 @@ test('what is damaged is named, and nothing is written over it', async () => {
   const cases: [string, string | undefined, RegExp][] = [
     ['size', undefined, /rbd\/rbd_header\.11132b829227: key size is corrupt: it is missing/],
     ['size', '00', /key size is corrupt/],
-    ['order', '40', /key order is corrupt: 64 is not from 12 to 25/],
+    ['order', '40', /key order is corrupt: 64 is outside the range 12 to 25/],
     ['snapshot_000000000000000a', '0808', /key snapshot_000000000000000a is corrupt/],
-    ['features', 'ff0f000000000000', /not served here: journaling/],
+    ['features', 'ff0f000000000000', /unsupported features: journaling/],
   ]
   for (const [key, value, message] of cases) {
     const before = (await io.omapGetByKeys(header, [key])).get(key) as Uint8Array
@@ -191,10 +191,10 @@ test('malformed streams are refused by what is wrong with them, and leave no ima
   const good = read('full.export2')
   const changed = (at: number, byte: number): Uint8Array => Uint8Array.from(good).fill(byte, at, at + 1)
   const bad: [Uint8Array, RegExp][] = [
-    [new Uint8Array(0), /ends in the middle/],
-    [good.subarray(0, good.byteLength - 1), /ends in the middle/],
-    [good.subarray(0, 100), /ends in the middle/],
-    [Buffer.concat([good, Buffer.from('x')]), /more after its end/],
+    [new Uint8Array(0), /unexpected end of data/],
+    [good.subarray(0, good.byteLength - 1), /unexpected end of data/],
+    [good.subarray(0, 100), /unexpected end of data/],
+    [Buffer.concat([good, Buffer.from('x')]), /unexpected data after the end/],
     [changed(4, 88), /does not begin with/],
     [changed(20, 255), /malformed/],
   ]
@@ -219,7 +219,7 @@ test('malformed streams are refused by what is wrong with them, and leave no ima
     await RBD.remove(io, 'target')
   }
   await expect(collect(RBD.mergeDiffs(chunked(read('s1-s2.diff')), chunked(read('to-s1.diff'))))).rejects.toThrow(
-    /second begins at no snapshot/,
+    /second starts at no snapshot/,
   )
 })
 

@@ -204,7 +204,7 @@ test('a record that goes bad under a write that waits ends the store; the next s
     expect(store.failure).toBeDefined()
     await store.close()
     const again = await openBlockStore({ ...env, kv: { open } }, path)
-    expect(again.flaws).toEqual([expect.stringMatching(/^1 logged changes could not be done: checksum mismatch/)])
+    expect(again.flaws).toEqual([expect.stringMatching(/^1 logged changes could not be replayed: checksum mismatch/)])
     expect([await valuesOf(again, 'a'), await valuesOf(again, 'b')]).toEqual(['EIO', [9]])
   }
   await world.run(story())

@@ -1,5 +1,5 @@
-// `sepiola tell osd.N|mon.X COMMAND`, `sepiola config show DAEMON` and `sepiola pg PGID COMMAND`: commands that the daemon itself answers, not the
-// monitors.
+// `sepiola tell osd.N|mon.X COMMAND`, `sepiola config show DAEMON` and `sepiola pg PGID COMMAND`. These commands are sent directly to a
+// daemon.
 import { fromUtf8, SepiolaError } from '../../../base/mod.ts'
 import type { Rados, TellResult } from '../../../librados/mod.ts'
 import { errnoOf } from '../../common/exit-code.ts'
@@ -15,11 +15,11 @@ async function tell(io: CliIo, connect: Connect, send: (rados: Rados) => Promise
 }
 
 export interface TellTarget {
-  /** "osd.3" */
+  /** The daemon's name, such as "osd.3". */
   readonly name: string
   send(): Promise<TellResult>
 }
-/** To each: what it says behind its name. One that cannot answer stops no other. */
+/** Sends a command to each daemon and prints each reply after the daemon's name. A failure of one daemon does not stop the others. */
 export async function tellAll(daemons: readonly TellTarget[], io: CliIo): Promise<number> {
   let failed = 0
   for (const { name, send } of daemons) {
@@ -37,7 +37,8 @@ export async function tellAll(daemons: readonly TellTarget[], io: CliIo): Promis
 }
 
 export async function runTellOsd(id: string, words: readonly string[], io: CliIo, connect: Connect): Promise<number> {
-  if (id !== '*' && !/^\d{1,7}$/.test(id)) throw new UsageError(`tell: osd.${id} is no OSD`)
+  if (id !== '*' && !/^\d{1,7}$/.test(id))
+    throw new UsageError(`tell: invalid OSD name 'osd.${id}': expected a name such as osd.0, or osd.* for all OSDs`)
   const command = daemonCommandOf('osd', words)
   const send = (rados: Rados, osd: number): Promise<TellResult> => rados.tellOsd(osd, command, { signal: io.signal })
   if (id !== '*') return tell(io, connect, (rados) => send(rados, Number(id)))
@@ -66,12 +67,15 @@ export async function monitorNames(rados: Rados, io: CliIo): Promise<string[]> {
 }
 
 type ConfigDiff = Readonly<Record<string, Readonly<Record<string, unknown>>>>
-/** `sepiola config show osd.0 [OPTION]`: what a daemon runs with and who said so, without defaults unless they are asked for. */
+/**
+ * `sepiola config show osd.0 [OPTION]`: prints a daemon's running configuration and the source of each value. Only `show-with-defaults`
+ * includes defaults.
+ */
 export async function runConfigShow([verb = '', who = '', option]: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   const found = /^(osd)\.(\d{1,7})$|^(mon)\.([\w-]+)$/.exec(who)
   if (!found)
     throw new UsageError(
-      `config ${verb}: only OSDs and monitors tell what they run with, not '${who}'; usage: sepiola config ${verb} DAEMON [OPTION]`,
+      `config ${verb}: expected an OSD or a monitor, such as osd.0 or mon.a, but got '${who}'; usage: sepiola config ${verb} DAEMON [OPTION]`,
     )
   const rados = await connect()
   const send = async (prefix: string): Promise<unknown> => {
@@ -83,7 +87,7 @@ export async function runConfigShow([verb = '', who = '', option]: readonly stri
   const values = (await send('config show')) as Readonly<Record<string, unknown>>
   if (option !== undefined) {
     const name = option.replaceAll('-', '_')
-    if (!Object.hasOwn(values, name)) throw new SepiolaError('ENOENT', `there is no option '${option}'`)
+    if (!Object.hasOwn(values, name)) throw new SepiolaError('ENOENT', `unknown option '${option}'; 'sepiola config ls' lists the options`)
     io.out(`${String(values[name])}\n`)
     return 0
   }
@@ -111,7 +115,7 @@ export function runPg([pgid = '', ...words]: readonly string[], io: CliIo, conne
   return tell(io, connect, (rados) => rados.tellPg(pgid, command, { signal: io.signal }))
 }
 
-/** `sepiola pg force-recovery PGID...` and its like: each to its PG's primary. */
+/** `sepiola pg force-recovery PGID...` and related commands. Each request goes to the primary of its PG. */
 export async function runForce([prefix = '', ...pgids]: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   if (!isForce(prefix) || pgids.length === 0) throw new UsageError(`usage: sepiola pg ${prefix} PGID...`)
   for (const pgid of pgids) await tell(io, connect, (rados) => rados.tellPg(pgid, { prefix }, { signal: io.signal }))

@@ -1,4 +1,4 @@
-// `sepiola tell mds.ID COMMAND...`: a command to one daemon, past the monitors, as `ceph tell` sends it. To OSDs and monitors: daemons.ts.
+// `sepiola tell`: sends a command directly to one daemon, like `ceph tell`. This file handles MDSs; daemons.ts handles OSDs and monitors.
 import { errorCodeOf, fromUtf8, SepiolaError } from '../../../base/mod.ts'
 import type { TellResult } from '../../../librados/mod.ts'
 import { errnoOf } from '../../common/exit-code.ts'
@@ -38,31 +38,32 @@ async function send(who: string, words: readonly string[], io: CliIo, connect: C
 }
 
 export async function runTell(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
-  // Not parseFlags: `injectargs` has options among its words.
+  // parseFlags is not used because the arguments of `injectargs` look like flags.
   const [who = '', ...words] = argv.filter((word) => word !== '--')
-  if (who === '' || words.length === 0) throw new UsageError(`tell: an argument is missing; usage: ${tellUsage}`)
+  if (who === '' || words.length === 0) throw new UsageError(`tell: missing argument; usage: ${tellUsage}`)
   if (who.startsWith('osd.')) return (await import('./daemons.ts')).runTellOsd(who.slice(4), words, io, connect)
   if (who.startsWith('mon.')) {
     const { monitorNames, runTellMon } = await import('./daemons.ts')
     const id = who.slice(4)
     if (findCommand(tellTools.mon, words) || !findCommand(cephTool, words)) return runTellMon(id, words, io, connect)
-    // What all monitors know alike any of them answers: `tell mon.a health`.
+    // Any monitor can answer an ordinary monitor command, such as `tell mon.a health`.
     const names = id === '*' ? [] : await monitorNames(await connect(), io)
     if (id !== '*' && !names.includes(id)) throw (await import('../../../librados/mod.ts')).noMonitor(id, names)
     return runMonCommand(words, globals, io, connect)
   }
-  if (!who.startsWith('mds.')) throw new UsageError(`tell: only mon.X, osd.N and mds.ID answer, not '${who}'`)
+  if (!who.startsWith('mds.')) throw new UsageError(`tell: invalid target '${who}': expected mon.X, osd.N or mds.ID`)
   return send(who.slice(4), words, io, connect)
 }
 
-/** `sepiola ping mon.a`: a monitor answers whether it is in a quorum or not. */
+/** `sepiola ping mon.a`. A monitor replies even when it is not in a quorum. */
 export async function runPing(argv: readonly string[], _globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const [who = '', ...more] = argv
-  if (!who.startsWith('mon.') || more.length > 0) throw new UsageError('ping takes a monitor: sepiola ping mon.a, or mon.* for all')
+  if (!who.startsWith('mon.') || more.length > 0)
+    throw new UsageError("ping expects one monitor name: 'sepiola ping mon.a', or mon.* for all monitors")
   return (await import('./daemons.ts')).runTellMon(who.slice(4), ['mon_status'], io, connect)
 }
 
-/** The same to rank 0 of the file system --fs, or of the first: `fs scrub start /`. */
+/** Sends a command such as `fs scrub start /` to rank 0 of the file system given by --fs (default: the first file system). */
 export async function tellRank(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   const { values, positionals } = parseFlags(argv, { fs: { type: 'string' } }, { min: 2, max: 4, usage: tellUsage })
   return send(values.fs === undefined ? '0' : `${values.fs}:0`, positionals, io, connect)

@@ -1,5 +1,5 @@
-// Usage of the commands that daemons answer themselves (`ceph tell`, `ceph daemon`) and of those that PGs answer (`ceph pg PGID`), and advice for those
-// that only Ceph's daemons have.
+// Usage of the commands that go to a daemon (`ceph tell`, `ceph daemon`) or to a PG (`ceph pg PGID`), with alternatives for the Ceph
+// commands that are not supported.
 import {
   type CommandDescriptions,
   forceCommandDescriptions,
@@ -14,23 +14,23 @@ import { unknownCommand, wrongArguments } from '../../common/tool.ts'
 export const isForce = (word: string): boolean => Object.hasOwn(forceCommandDescriptions, word)
 
 const words: Readonly<Record<string, string>> = {
-  VAR: 'an option',
-  VAL: 'its value',
-  INJECTED_ARGS: 'options and values: --osd-max-backfills 3',
-  LOGGER: 'one group: osd',
-  COUNTER: 'one counter of it: op_w',
-  'bench COUNT': 'how many bytes in all, 1073741824 by default',
-  'bench SIZE': 'bytes of each write, 4194304 by default',
-  'clear_shards_repaired COUNT': 'how many remain counted',
-  POOL: "the pool's name",
-  OBJNAME: "the object's name",
-  NONCE: 'only operations of the client with this nonce: the number behind the slash of its address',
-  ID: 'as the listing shows it',
-  NUMBER: "the inode's number",
-  PATH: 'where to begin: /',
-  SCRUBOPS: 'recursive, repair, force, separated by commas',
-  OFFSET: 'go on behind this object',
-  MULCMD: 'revert or delete',
+  VAR: 'the name of a configuration option',
+  VAL: 'the new value',
+  INJECTED_ARGS: 'options and their values, such as --osd-max-backfills 3',
+  LOGGER: 'show only this group of counters, such as osd',
+  COUNTER: 'show only this counter of the group, such as op_w',
+  'bench COUNT': 'the total number of bytes to write (default: 1073741824)',
+  'bench SIZE': 'the size of each write in bytes (default: 4194304)',
+  'clear_shards_repaired COUNT': 'the value to set the count of repaired shards to',
+  POOL: 'the pool name',
+  OBJNAME: 'the object name',
+  NONCE: 'show only operations of the client with this nonce (the number after the slash in its address)',
+  ID: 'the ID shown by the corresponding list command',
+  NUMBER: 'the inode number',
+  PATH: 'the path to start at, such as /',
+  SCRUBOPS: 'a comma-separated list of recursive, repair and force',
+  OFFSET: 'continue the listing after this object',
+  MULCMD: 'revert to roll the objects back to an earlier version, or delete to remove them',
 }
 
 const shown = (arg: string): string => {
@@ -50,47 +50,47 @@ const toolOf = (name: string, shapes: CommandDescriptions, instead: Readonly<Rec
   instead,
 })
 
-const noHeap = "its memory is V8's: 'ps' shows how much it has"
-const forAllMds = "'sepiola config set mds OPTION VALUE' reaches all of them"
-const mdsOps = "'sepiola tell mds.ID session ls' counts the requests of each client that are under way"
+const noHeap = "not supported: V8 manages the daemon's memory; use 'ps' to see its memory usage"
+const forAllMds = "not supported for a single MDS; use 'sepiola config set mds OPTION VALUE' to configure all of them"
+const mdsOps = "not supported; 'sepiola tell mds.ID session ls' shows the number of requests in flight for each client"
 export const tellTools = {
   osd: toolOf('tell osd.N', osdCommandDescriptions, {
     heap: noHeap,
     dump_mempools: noHeap,
-    cpu_profiler: 'start the daemon with NODE_OPTIONS=--cpu-prof',
-    compact: 'the store compacts by itself',
-    'cache drop': 'its caches are small, and bounded by options',
-    flush_pg_stats: 'it reports within half a second by itself',
+    cpu_profiler: 'not supported; start the daemon with NODE_OPTIONS=--cpu-prof to get a CPU profile',
+    compact: 'not needed: the store compacts automatically',
+    'cache drop': 'not supported: the caches are small, and configuration options limit their size',
+    flush_pg_stats: 'not needed: the OSD reports PG statistics automatically within half a second',
     scrub: "use 'sepiola pg scrub PGID' or 'sepiola osd scrub N'",
     deep_scrub: "use 'sepiola pg deep-scrub PGID' or 'sepiola osd deep-scrub N'",
-    dump_watchers: "'sepiola rados -p POOL listwatchers OBJ' shows those of an object",
+    dump_watchers: "use 'sepiola rados -p POOL listwatchers OBJ' to list the watchers of an object",
     dump_blocklist: "use 'sepiola osd blocklist ls'",
-    log: 'its log is a file in the directory of the cluster',
-    bluestore: "'sepiola objectstore' looks into a store",
-    bluefs: "'sepiola objectstore' looks into a store",
+    log: "not supported; read the daemon's log file in the cluster's data directory",
+    bluestore: "not supported; use 'sepiola objectstore' to inspect the store of a stopped OSD",
+    bluefs: "not supported; use 'sepiola objectstore' to inspect the store of a stopped OSD",
     injectfull: "use 'sepiola cluster inject osd.N disk-full'",
-    list_devices: "'sepiola osd metadata N' shows where it stores",
-    smart: 'ask smartctl on its host',
+    list_devices: "not supported; 'sepiola osd metadata N' shows where the OSD stores its data",
+    smart: "not supported; run smartctl on the OSD's host",
   }),
-  mon: toolOf('tell mon.X', monCommandDescriptions, { heap: noHeap, compact: 'the store compacts by itself' }),
+  mon: toolOf('tell mon.X', monCommandDescriptions, { heap: noHeap, compact: 'not needed: the store compacts automatically' }),
   mds: toolOf('tell mds.ID', mdsCommandDescriptions, {
     heap: noHeap,
     config: forAllMds,
     injectargs: forAllMds,
-    'cache drop': "'sepiola config set mds mds_cache_inodes_max N' bounds it",
-    perf: "'sepiola tell mds.ID cache status' counts what it holds",
+    'cache drop': "not supported; limit the cache size with 'sepiola config set mds mds_cache_inodes_max N'",
+    perf: "not supported; 'sepiola tell mds.ID cache status' shows cache statistics",
     ops: mdsOps,
     dump_ops_in_flight: mdsOps,
     dump_blocked_ops: mdsOps,
     dump_historic_ops: mdsOps,
-    dirfrag: 'directories are split and merged by themselves: options mds_bal_split_size and mds_bal_merge_size',
+    dirfrag: 'not needed: directories are split and merged automatically; see the options mds_bal_split_size and mds_bal_merge_size',
   }),
   pg: toolOf('pg PGID', pgCommandDescriptions),
 } as const
 
 /**
- * The command that a daemon is sent: positional words in order, or NAME=VALUE.
- * @throws UsageError for words that are no command, SepiolaError EOPNOTSUPP for what only Ceph has.
+ * Builds the command to send to a daemon. Arguments are positional or NAME=VALUE.
+ * @throws UsageError for an unknown command or invalid arguments; SepiolaError EOPNOTSUPP for a Ceph command that is not supported.
  */
 export function daemonCommandOf(
   of: keyof typeof tellTools,
@@ -119,7 +119,8 @@ export function daemonCommandOf(
     }
   }
   const missing = args.find((arg) => !arg.endsWith('?') && command[arg.replace('*', '')] === undefined)
-  // What Ceph calls scrubops may be left out as well.
-  if (missing !== undefined && of !== 'mds') throw wrongArguments(tool, prefix, `${missing.replace('*', '').toUpperCase()} is missing`)
+  // MDS arguments may be omitted, for example Ceph's `scrubops`.
+  if (missing !== undefined && of !== 'mds')
+    throw wrongArguments(tool, prefix, `missing argument ${missing.replace('*', '').toUpperCase()}`)
   return command
 }

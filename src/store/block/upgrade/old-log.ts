@@ -1,5 +1,5 @@
-// The log of a store of format 1: a file of its own, in two halves and with one large frame behind them. Its frames hold records of the KV store
-// as they are to be, and blocks with their places; so it does not matter how much of them has been done.
+// The log of a format 1 store. It is a separate file with two halves, followed by one large frame. Its frames hold final KV records and
+// blocks with their locations, so replaying them is idempotent.
 import { SepiolaError, xxh32 } from '../../../base/mod.ts'
 import type { Disk } from '../../../env/mod.ts'
 import { blockRuns, checkpointOp, deleteRanges, kvOp } from '../checkpoint.ts'
@@ -16,7 +16,7 @@ const types = { put: 1, del: 2, range: 3, block: 4 } as const
 
 export interface OldChanges {
   readonly changes: Map<BinaryKey, Uint8Array | undefined>
-  /** Applied after the changes: no key within is used again. */
+  /** The key ranges to delete after the changes. No key in them is ever reused. */
   readonly ranges: KeyRange[]
   readonly blocks: Map<number, DeferredBlock>
 }
@@ -25,7 +25,7 @@ interface OldFrame extends OldChanges {
 }
 const noChanges = (): OldChanges => ({ changes: new Map(), ranges: [], blocks: new Map() })
 
-/** Nothing for one with a block that does not match its checksum. */
+/** Returns no frame if one of its blocks does not match its checksum. */
 function decode({ seq, body, blocks: data }: Frame): OldFrame[] {
   const { changes, ranges, blocks } = noChanges()
   let at = 0
@@ -52,19 +52,21 @@ function decode({ seq, body, blocks: data }: Frame): OldFrame[] {
 }
 
 export interface OldLog extends Sequence<OldFrame> {
-  /** Of all frames that can be read, those behind a gap too: the later over the earlier. */
+  /** The merged changes of all readable frames, including those after a gap. Later frames take precedence. */
   readonly all: OldChanges
   readonly count: number
 }
 
-/** @param mode 'rw' syncs the file: what a killed process has written may not be durable yet. @throws SepiolaError EIO, ENOENT. */
+/**
+ * @param mode 'rw' also syncs the file, because the writes of a killed process may not be durable yet. @throws SepiolaError EIO, ENOENT.
+ */
 export async function readOldLog(disk: Disk, { path, superblock }: StoreFiles, checkpoint: number, mode: 'r' | 'rw'): Promise<OldLog> {
   const { logBytes, uuid } = superblock
   const file = await disk.open(`${path}/${oldLogName}`, mode)
   const found: OldFrame[] = []
   try {
     const size = await file.size()
-    if (size < logBytes) throw new SepiolaError('EIO', `the log has ${size} bytes, not ${logBytes}`)
+    if (size < logBytes) throw new SepiolaError('EIO', `the log file has ${size} bytes, but should have ${logBytes}`)
     if (mode === 'rw') await file.sync()
     for (const [from, to] of [
       [0, logBytes / 2],
@@ -85,7 +87,7 @@ export async function readOldLog(disk: Disk, { path, superblock }: StoreFiles, c
   return { ...sequenceOf(found, checkpoint), all, count: found.length }
 }
 
-/** Afterwards the file is not needed any more, and the checkpoint says so. */
+/** Applies the old log, and records in the checkpoint that its file is no longer needed. */
 export async function applyOldLog({ blockFile, kv }: StoreFiles, { all, lastSeq }: OldLog): Promise<void> {
   for (const { start, chunks } of blockRuns(all.blocks)) await blockFile.write(start * blockBytes, chunks)
   await blockFile.sync()

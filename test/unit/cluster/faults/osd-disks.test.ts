@@ -23,6 +23,6 @@ test.concurrent.for(['memory', 'block'] as const)(
     expect(await io.read('before')).toHaveLength(payload.length)
 
     await cluster.inject('osd.0', { diskError: true })
-    await expect.poll(() => cluster.daemons().at(-1)?.ended, patience).toContain('the disk fails')
+    await expect.poll(() => cluster.daemons().at(-1)?.ended, patience).toContain('disk I/O error')
   },
 )

@@ -99,7 +99,7 @@ test('names, xattrs and locks are libradosstriper’s; the layout of what is the
     expect(await codeOf(objects.read('nosuch'))).toBe('ENOENT')
     expect(await codeOf(objects.truncate('nosuch', 1))).toBe('ENOENT')
     expect(await codeOf(objects.remove('nosuch'))).toBe('ENOENT')
-    expect(() => striped(io, { stripeUnit: 3 })).toThrow(/not a layout/)
+    expect(() => striped(io, { stripeUnit: 3 })).toThrow(/invalid striping layout/)
     for (const name of ['a', 'log']) await objects.remove(name)
     expect((await io.listPage()).objects).toEqual([])
   }
