@@ -2,7 +2,7 @@
 // runtime/globals.ts.
 import { LabRefusal, type LocalizedText } from '../../src/lab-contract/types.ts'
 import type { FromWorker, ToWorker } from '../contract/lab-worker.ts'
-import { LabMachine } from './machine/mod.ts'
+import { LabMachine } from './lab-machine.ts'
 
 const page = globalThis as unknown as { postMessage(message: FromWorker): void; onmessage(event: { data: ToWorker }): void }
 const machine = new LabMachine((progress) => page.postMessage({ progress }))

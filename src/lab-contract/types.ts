@@ -96,7 +96,7 @@ export interface LabProgress {
   readonly timeMs: number
 }
 
-/** The simulator's interface, implemented by `LabMachine` in dashboard/lab/machine/mod.ts. */
+/** The simulator's interface, implemented by `LabMachine` in dashboard/lab/lab-machine.ts. */
 export interface Laboratory {
   /** Serves requests in order. An invalid request changes nothing and rejects with a LabRefusal. */
   handle(request: LabRequest): Promise<LabFrame>

@@ -2,9 +2,9 @@
 import { useState } from 'preact/hooks'
 import type { CrushNode, Daemon } from '../../contract/live.ts'
 import { Action, Card, Notice, Segmented } from '../kit/mod.ts'
+import { hasEnded } from '../live/condition.ts'
+import { LiveOnly } from '../live/live-only.tsx'
 import { latest } from '../live/store.ts'
-import { hasEnded } from '../map/condition.ts'
-import { LiveOnly } from './live-only.tsx'
 import { text } from './texts.ts'
 
 const DISK_FAULTS = ['disk-slow', 'disk-full', 'disk-error'] as const

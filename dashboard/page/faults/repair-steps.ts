@@ -1,7 +1,7 @@
 // The commands that undo all faults, in dependency order: network and disks, then monitors, then the other daemons, and finally monitor
 // commands.
 import type { Picture } from '../../contract/live.ts'
-import { hasEnded } from '../map/condition.ts'
+import { hasEnded } from '../live/condition.ts'
 import { kindOf } from '../pgs/kinds.ts'
 
 export interface RepairStep {

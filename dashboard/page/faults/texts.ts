@@ -3,7 +3,6 @@ import { texts } from '../kit/mod.ts'
 
 export const text = texts(
   {
-    past: 'You are viewing a past state. Return to the live view to make changes.',
     notHere: (name: string) => `${name} does not run from this cluster’s data directory, so it cannot be controlled here.`,
     breakOne: 'Inject a daemon fault',
     daemons: 'Daemons',
@@ -90,7 +89,6 @@ export const text = texts(
     },
   },
   {
-    past: '正在查看过去的状态。请返回实时视图后再操作。',
     notHere: (name) => `${name} 不是从此集群的数据目录运行的，无法在这里控制。`,
     breakOne: '向守护进程注入故障',
     daemons: '守护进程',

@@ -1,17 +1,18 @@
 // The faults view: fault injection on one side, and the effects and repair steps on the other. #/faults?daemon=osd.1
+import './faults.css'
 import type { Picture } from '../../contract/live.ts'
 import { Card, go, route } from '../kit/mod.ts'
+import { conditions, conditionsIn } from '../live/condition.ts'
+import { LiveOnly } from '../live/live-only.tsx'
 import { Connecting } from '../live/status.tsx'
 import { picture } from '../live/store.ts'
-import { conditions, conditionsIn } from '../map/condition.ts'
-import { Recovery } from '../map/recovery.tsx'
-import { text as mapText } from '../map/texts.ts'
+import { text as liveText } from '../live/texts.ts'
 import { PgCells } from '../pgs/cells.tsx'
+import { Recovery } from '../recovery/recovery.tsx'
 import { DaemonActions } from './daemon-actions.tsx'
 import { Damage } from './damage.tsx'
 import { AddDaemons, Load } from './grow.tsx'
 import { Heal } from './heal.tsx'
-import { LiveOnly } from './live-only.tsx'
 import { Partition } from './partition.tsx'
 import { text } from './texts.ts'
 
@@ -32,7 +33,7 @@ function Daemons({ now }: { now: Picture }) {
               aria-pressed={name === chosen}
               onClick={() => go('faults', { daemon: name }, { replace: true })}
             >
-              {name} <small>{mapText.conditions[condition]}</small>
+              {name} <small>{liveText.conditions[condition]}</small>
             </button>
           )
         })}

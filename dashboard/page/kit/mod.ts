@@ -5,6 +5,7 @@ export { Badge, Card, Empty, Facts, Field, Meter, Notice, Segmented, type Tone }
 export { Dialog } from './dialog.tsx'
 export { type FetchState, Loaded, useFetched } from './fetched.tsx'
 export { formatBytes, formatDate, formatDuration, formatNumber, formatTime } from './format.ts'
+export { Panel } from './panel.tsx'
 export { go, href, route } from './route.ts'
 export { type Column, Table } from './table.tsx'
 export { language, texts } from './texts.ts'

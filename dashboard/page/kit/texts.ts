@@ -27,6 +27,7 @@ export const kitText = texts(
     nothing: 'Nothing here yet.',
     more: (count: number) => `Show more (${count} left)`,
     unreachable: 'The dashboard server is not responding. Check that the cluster is still running.',
+    closeDetails: 'Close details',
   },
   {
     loading: '加载中…',
@@ -41,5 +42,6 @@ export const kitText = texts(
     nothing: '暂无内容。',
     more: (count) => `显示更多（还有 ${count} 项）`,
     unreachable: '仪表盘服务器没有响应。请检查集群是否仍在运行。',
+    closeDetails: '关闭详情',
   },
 )

@@ -36,7 +36,7 @@ function controlOf(event: KeyboardEvent): Control | undefined {
   return controls.find(({ keys }) => keys === (event.shiftKey ? `Shift+${key}` : key))
 }
 
-function Scrubber({ player, frame }: RunProps) {
+function SeekBar({ player, frame }: RunProps) {
   // Keeps the thumb under the pointer while the simulator seeks.
   const [wanted, setWanted] = useState<number>()
   async function seek(step: number): Promise<void> {
@@ -106,7 +106,7 @@ export function Transport({ player, frame }: RunProps) {
       <span class="lab-clock">
         <b>{clock(timeMs)}</b> <span class="muted">{text.step(step)}</span>
       </span>
-      <Scrubber player={player} frame={frame} />
+      <SeekBar player={player} frame={frame} />
       <small class="lab-keys">{text.keys}</small>
     </div>
   )

@@ -1,4 +1,4 @@
-// Texts of the frame's live parts: health, stale data and the time bar.
+// Texts of the frame's live parts: health, daemon conditions, stale data and the time bar.
 import { texts } from '../kit/mod.ts'
 
 export const text = texts(
@@ -27,6 +27,20 @@ export const text = texts(
     earlier: 'Previous event',
     later: 'Next event',
     toNow: 'Back to live',
+    conditions: {
+      up: 'up',
+      down: 'down',
+      downOut: 'down, out',
+      out: 'out',
+      starting: 'starting',
+      paused: 'paused',
+      full: 'full',
+      nearfull: 'nearly full',
+      faulty: 'faulty',
+      silent: 'unresponsive',
+      noQuorum: 'no quorum',
+    },
+    liveOnly: 'You are viewing a past state. Return to the live view to make changes.',
   },
   {
     health: { HEALTH_OK: '健康', HEALTH_WARN: '警告', HEALTH_ERR: '错误', unknown: '健康状况未知', silent: '监视器无响应' },
@@ -46,5 +60,19 @@ export const text = texts(
     earlier: '上一个事件',
     later: '下一个事件',
     toNow: '返回实时',
+    conditions: {
+      up: '在线',
+      down: '宕机',
+      downOut: '宕机且 out',
+      out: 'out',
+      starting: '启动中',
+      paused: '已暂停',
+      full: '已满',
+      nearfull: '将满',
+      faulty: '有故障',
+      silent: '无响应',
+      noQuorum: '不在仲裁中',
+    },
+    liveOnly: '正在查看过去的状态。请返回实时视图后再操作。',
   },
 )

@@ -1,27 +1,13 @@
-// Texts of the CRUSH map and the recovery card.
+// Texts of the CRUSH map.
 import { texts } from '../kit/mod.ts'
 
 export const text = texts(
   {
     intro:
       'CRUSH descends this tree to choose the OSDs of each PG. Click a bucket to zoom in, or an OSD to see its details and inject faults. Bars show disk usage, and arrows show recovery traffic.',
-    conditions: {
-      up: 'up',
-      down: 'down',
-      downOut: 'down, out',
-      out: 'out',
-      starting: 'starting',
-      paused: 'paused',
-      full: 'full',
-      nearfull: 'nearly full',
-      faulty: 'faulty',
-      silent: 'unresponsive',
-      noQuorum: 'no quorum',
-    },
     path: 'Location in the CRUSH tree',
     cluster: 'Cluster',
     elsewhere: 'The rest of the cluster',
-    close: 'Close details',
     noOsds: 'There are no OSDs here.',
     noSuchOsd: 'This OSD does not exist at the selected time.',
     noSuchBucket: (name: string) => `The CRUSH bucket “${name}” does not exist at the selected time. The whole map is shown instead.`,
@@ -37,42 +23,13 @@ export const text = texts(
     primaryOf: 'Primary for',
     itsPgs: 'Show PGs',
     itsCharts: 'Show charts',
-    recovery: 'Recovery',
-    idle: 'No recovery is in progress. Data moves when an OSD returns, is added or is marked out.',
-    waits: 'Recovery is waiting. Replicas are restored when their OSD returns, or when it is marked out and another OSD can replace it.',
-    left: {
-      degraded: (count: string) => `Missing replicas: ${count}`,
-      misplaced: (count: string) => `Misplaced replicas: ${count}`,
-      unfound: (count: string) => `Unfound objects: ${count}`,
-    },
-    ends: {
-      from: 'Source OSDs',
-      to: 'Target OSDs',
-    },
-    sendsTo: (osds: string) => `sends to ${osds}`,
-    rate: (objects: string, bytes: string) => `${objects} objects/s · ${bytes}/s`,
-    strongest: (count: number) => `Only the ${count} largest flows are shown.`,
   },
   {
     intro:
       'CRUSH 沿这棵树向下为每个 PG 选择 OSD。点击某一部分可进入，点击 OSD 可查看详情或注入故障。色条表示磁盘用量，箭头表示恢复的流向。',
-    conditions: {
-      up: '在线',
-      down: '宕机',
-      downOut: '宕机且 out',
-      out: 'out',
-      starting: '启动中',
-      paused: '已暂停',
-      full: '已满',
-      nearfull: '将满',
-      faulty: '有故障',
-      silent: '无响应',
-      noQuorum: '不在仲裁中',
-    },
     path: '在 CRUSH 树中的位置',
     cluster: '集群',
     elsewhere: '集群的其余部分',
-    close: '关闭详情',
     noOsds: '此处暂无 OSD。',
     noSuchOsd: '所选时间不存在这个 OSD。',
     noSuchBucket: (name) => `所选时间的 CRUSH 中没有“${name}”，以下是完整的图。`,
@@ -88,20 +45,5 @@ export const text = texts(
     primaryOf: '担任主 OSD',
     itsPgs: '查看 PG',
     itsCharts: '查看图表',
-    recovery: '恢复',
-    idle: '当前没有数据在复制。OSD 重新上线、新增或被标记为 out 时，数据就会流动。',
-    waits: '此刻没有数据流动。等 OSD 重新上线，或被标记为 out 且有其他 OSD 可以接替时，才会补齐副本。',
-    left: {
-      degraded: (count) => `缺失副本：${count}`,
-      misplaced: (count) => `错位副本：${count}`,
-      unfound: (count) => `找不到的对象：${count}`,
-    },
-    ends: {
-      from: '发送数据的 OSD',
-      to: '接收数据的 OSD',
-    },
-    sendsTo: (osds) => `发送给 ${osds}`,
-    rate: (objects, bytes) => `${objects} 对象/秒 · ${bytes}/秒`,
-    strongest: (count) => `仅显示最大的 ${count} 条数据流。`,
   },
 )

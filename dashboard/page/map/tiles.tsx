@@ -1,7 +1,8 @@
 // Tiles: nested CRUSH buckets and their OSDs. As the number of visible OSDs grows, each shrinks from a card to a numbered chip to a dot.
 import type { Osd, Pg } from '../../contract/live.ts'
 import { formatBytes, formatNumber, href } from '../kit/mod.ts'
-import { type Condition, conditions } from './condition.ts'
+import { type Condition, conditions } from '../live/condition.ts'
+import { text as liveText } from '../live/texts.ts'
 import { OsdPgs } from './osd-pgs.tsx'
 import { text } from './texts.ts'
 import type { Part } from './tree.ts'
@@ -54,7 +55,7 @@ function osdTile(id: number, scene: Scene, isNested: boolean) {
   const [osd, condition] = [scene.osd(id), scene.condition(id)]
   const { tone, sign } = conditions[condition]
   const percent = percentOf(osd)
-  const label = `osd.${id} · ${text.conditions[condition]}${osd.totalBytes > 0 ? ` · ${percent}%` : ''}`
+  const label = `osd.${id} · ${liveText.conditions[condition]}${osd.totalBytes > 0 ? ` · ${percent}%` : ''}`
   return (
     <a
       key={id}
@@ -72,7 +73,7 @@ function osdTile(id: number, scene: Scene, isNested: boolean) {
         <>
           <b>osd.{id}</b>
           <span>
-            {sign} {text.conditions[condition]}
+            {sign} {liveText.conditions[condition]}
           </span>
           <OsdPgs pgs={scene.held?.get(id) ?? []} />
           <small>{text.pgCount(formatNumber(osd.pgs))}</small>

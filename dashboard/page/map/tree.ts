@@ -1,5 +1,6 @@
 // The CRUSH hierarchy as the map view draws it, and the recovery flows between its parts.
 import type { CrushNode, Flow, Picture } from '../../contract/live.ts'
+import type { Link } from '../recovery/link.ts'
 
 export interface Part {
   /** Absent for the whole cluster, which contains the roots and any OSDs that are not in the CRUSH map. */
@@ -47,13 +48,6 @@ function branches(part: Part): readonly Part[] {
 
 export const ELSEWHERE = 'elsewhere'
 const LINKS_MAX = 16
-
-/** An arrow between two elements, named by their `data-anchor`. */
-export interface Link {
-  readonly from: string
-  readonly to: string
-  readonly objectsPerSecond: number
-}
 
 /** Returns the largest flows that involve a part: between OSDs, or between their buckets if there are too many. */
 export function linksIn(part: Part, flows: readonly Flow[]): Link[] {

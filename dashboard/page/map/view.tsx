@@ -3,15 +3,15 @@ import './map.css'
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import type { Osd, Picture } from '../../contract/live.ts'
 import { BucketActions, DaemonActions } from '../faults/daemon-actions.tsx'
-import { Badge, Card, Empty, Facts, formatNumber, go, href, Notice, route } from '../kit/mod.ts'
+import { Badge, Card, Empty, Facts, formatNumber, go, href, Notice, Panel, route } from '../kit/mod.ts'
+import { conditions, conditionsIn } from '../live/condition.ts'
 import { Connecting } from '../live/status.tsx'
 import { picture } from '../live/store.ts'
+import { text as liveText } from '../live/texts.ts'
 import { Counts } from '../pgs/legend.tsx'
-import { Arrows } from './arrows.tsx'
-import { conditions, conditionsIn } from './condition.ts'
+import { Arrows } from '../recovery/arrows.tsx'
+import { Recovery } from '../recovery/recovery.tsx'
 import { pgsByOsd } from './osd-pgs.tsx'
-import { Panel } from './panel.tsx'
-import { Recovery } from './recovery.tsx'
 import { text } from './texts.ts'
 import { densityOf, type Scene, spaceOf, spaceText, Tiles } from './tiles.tsx'
 import { ELSEWHERE, linksIn, type Part, pathTo, treeOf } from './tree.ts'
@@ -39,7 +39,7 @@ const Summary = ({ part, scene }: { part: Part; scene: Scene }) => (
       .sort(([a], [b]) => (a < b ? 1 : -1))
       .map(([condition, { length }]) => (
         <Badge key={condition} tone={conditions[condition].tone}>
-          {conditions[condition].sign} {formatNumber(length)} {text.conditions[condition]}
+          {conditions[condition].sign} {formatNumber(length)} {liveText.conditions[condition]}
         </Badge>
       ))}
     <small>{spaceText(spaceOf(part, scene))}</small>
@@ -104,7 +104,7 @@ function CrushMap({ shown }: { shown: Picture }) {
     condition: (id) => named.get(`osd.${id}`) ?? 'up',
   }
   return (
-    <div class={chosen ? 'map-split' : ''}>
+    <div class={chosen ? 'with-panel' : ''}>
       <div class="stack">
         {found.length === 0 && <Notice tone="warn">{text.noSuchBucket(at ?? '')}</Notice>}
         <Card>

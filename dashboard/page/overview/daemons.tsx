@@ -3,15 +3,15 @@ import { useState } from 'preact/hooks'
 import type { Daemon, Picture } from '../../contract/live.ts'
 import { DaemonActions } from '../faults/daemon-actions.tsx'
 import { Dialog, Empty, href, Notice } from '../kit/mod.ts'
-import { type Condition, conditions, conditionsIn } from '../map/condition.ts'
-import { text as mapText } from '../map/texts.ts'
+import { type Condition, conditions, conditionsIn } from '../live/condition.ts'
+import { text as liveText } from '../live/texts.ts'
 import { text } from './texts.ts'
 
 const CHIPS_MAX = 36
 
 function wordsOf({ name, kind, faults, rankState }: Daemon, condition: Condition, { quorum, silence }: Picture): readonly string[] {
   if (condition === 'faulty') return faults
-  if (condition !== 'up') return [mapText.conditions[condition], ...faults]
+  if (condition !== 'up') return [liveText.conditions[condition], ...faults]
   if (silence) return []
   if (kind === 'mds') return [rankState === 'up:active' ? text.roles.active : (rankState ?? text.roles.standby)]
   return name === quorum.leader ? [text.roles.leader] : []

@@ -1,7 +1,7 @@
 // The details of one PG: its states, its OSDs, scrub findings and actions.
 import { NO_OSD, type Pg, type Pool } from '../../contract/live.ts'
-import { LiveOnly } from '../faults/live-only.tsx'
 import { Action, ask, CommandLine, Facts, formatBytes, formatNumber, href, Loaded, Notice, useFetched } from '../kit/mod.ts'
+import { LiveOnly } from '../live/live-only.tsx'
 import { StateBadge } from './legend.tsx'
 import { stateTexts } from './state-texts.ts'
 import { text } from './texts.ts'

@@ -1,11 +1,10 @@
 // The placement groups view. The URL holds the filters and the selection: #/pgs?pool=NAME&osd=N&state=KIND&pg=1.a
 import { useMemo, useState } from 'preact/hooks'
 import type { Pg, Picture } from '../../contract/live.ts'
-import { Card, Empty, Field, formatNumber, go, href, type Query, route, Segmented, Table } from '../kit/mod.ts'
+import { Card, Empty, Field, formatNumber, go, href, Panel, type Query, route, Segmented, Table } from '../kit/mod.ts'
 import { Connecting } from '../live/status.tsx'
 import { picture } from '../live/store.ts'
-import { Panel } from '../map/panel.tsx'
-import { Recovery } from '../map/recovery.tsx'
+import { Recovery } from '../recovery/recovery.tsx'
 import { Cells } from './cells.tsx'
 import { PgDetails } from './details.tsx'
 import { KINDS, kindOf } from './kinds.ts'
@@ -47,7 +46,7 @@ function Groups({ shown }: { shown: Picture }) {
   const poolOfPg = shown.pools.find(({ id }) => id === pg?.pool)
 
   return (
-    <div class="map-split">
+    <div class="with-panel">
       <div class="stack">
         <Card>
           <p class="muted">{text.intro}</p>

@@ -1,12 +1,14 @@
 // The timeline view: all events, next to the cluster's state at the selected time. The frame adds the slider above it.
+import './timeline.css'
 import { useState } from 'preact/hooks'
 import { type ClusterEvent, EVENT_KINDS } from '../../contract/recording.ts'
+import { EventList } from '../events/event-list.tsx'
+import { text as eventText } from '../events/texts.ts'
 import { Card, Segmented } from '../kit/mod.ts'
 import { Connecting, HealthBadge } from '../live/status.tsx'
 import { events, isPast, picture } from '../live/store.ts'
 import { Daemons } from '../overview/daemons.tsx'
 import { PgCells } from '../pgs/cells.tsx'
-import { EventList } from './event-list.tsx'
 import { text } from './texts.ts'
 
 const INITIAL_EVENTS = 100
@@ -15,7 +17,7 @@ function Events() {
   const [kind, setKind] = useState<ClusterEvent['kind'] | 'all'>('all')
   const [count, setCount] = useState(INITIAL_EVENTS)
   const chosen = events.value.filter((event) => kind === 'all' || event.kind === kind)
-  const choices = (['all', ...EVENT_KINDS] as const).map((one) => [one, text.kinds[one]] as const)
+  const choices = (['all', ...EVENT_KINDS] as const).map((one) => [one, eventText.kinds[one]] as const)
   return (
     <Card title={text.events} actions={<Segmented label={text.kind} value={kind} choices={choices} onChange={setKind} />}>
       <p class="muted">{text.explanation}</p>

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import type { CrushNode, Daemon, Flow, Osd } from '../../../dashboard/contract/live.ts'
 import { repairStepsOf } from '../../../dashboard/page/faults/repair-steps.ts'
-import { conditionsIn } from '../../../dashboard/page/map/condition.ts'
+import { conditionsIn } from '../../../dashboard/page/live/condition.ts'
 import { ELSEWHERE, linksIn, pathTo, treeOf } from '../../../dashboard/page/map/tree.ts'
 import { cellAfter, cellAt } from '../../../dashboard/page/pgs/grid.ts'
 import { kindOf } from '../../../dashboard/page/pgs/kinds.ts'

@@ -73,10 +73,10 @@ test('a daemon that a fault on purpose keeps from starting is not said to need a
   await cluster.heal()
   await cluster.start('osd.0')
   expect(err.split('\n  ')).toEqual([
-    expect.stringMatching(/osd\.json: the disk fails \(injected\)$/),
-    "osd.0 still has disk-error: cluster.inject('osd.0', {}) ends that",
-    'the network is still partitioned (osd.0 | mon.a): cluster.heal() ends that',
-    "once that is put right, cluster.start('osd.0') starts it",
+    expect.stringMatching(/osd\.json: disk I\/O error \(injected\)$/),
+    "osd.0 still has an injected fault (disk-error): to clear it, run cluster.inject('osd.0', {})",
+    'the network is still partitioned (osd.0 | mon.a): to clear it, run cluster.heal()',
+    "fix the cause, then start it with cluster.start('osd.0')",
   ])
 })
 

@@ -79,7 +79,7 @@ describe('commands', () => {
   test('none reaches a file of the machine, or another cluster', async () => {
     const file = join(cluster.dir, 'written')
     expect((await post(`rbd export disk ${file}`)).status).toBe(403)
-    expect((await run(`osd pool ls -o ${file}`)).err).toContain('no files of this machine')
+    expect((await run(`osd pool ls -o ${file}`)).err).toContain("no access to this machine's files")
     for (const flags of ['--dir other', '--format=json --dir=other', '--format json --keyring=other'])
       expect((await post(`osd pool ls ${flags}`)).status).toBe(400)
     expect(existsSync(file)).toBe(false)
@@ -140,7 +140,7 @@ describe('options', () => {
     await expect(Cluster.start({ dashboard: { host: '127.0.0.1:80' } })).rejects.toThrow('without a port')
     await expect(Cluster.start({ dashboard: { origins: ['store.example'] } })).rejects.toThrow('https://NAME')
     await expect(Cluster.start({ dashboard: { port: Number(new URL(cluster.dashboard.url).port) } })).rejects.toThrow(
-      'wanted for the dashboard',
+      'needed for the dashboard',
     )
   })
 })

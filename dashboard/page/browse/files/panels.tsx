@@ -2,7 +2,7 @@
 import type { Entry, FileDetails } from '../../../contract/browse.ts'
 import { Card, Facts, formatBytes, formatDate, go, href, Loaded, Notice, run } from '../../kit/mod.ts'
 import { exists, type Item, operands, useBrowseQuery } from '../item.ts'
-import { ItemLinks, ItemPanel, Section, Values } from '../parts/layout.tsx'
+import { ItemLinks, ItemPanel, Section, Values } from '../layout.tsx'
 import { Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'
 import { Prompt } from '../parts/prompt.tsx'

@@ -2,7 +2,7 @@
 import { nameFromUrl, type ObjectDetails, type Value } from '../../../contract/browse.ts'
 import { Facts, formatBytes, formatDate, go, href, Loaded, Notice } from '../../kit/mod.ts'
 import { type Item, useBrowseQuery } from '../item.ts'
-import { ItemLinks, ItemPanel, Section, Values } from '../parts/layout.tsx'
+import { ItemLinks, ItemPanel, Section, Values } from '../layout.tsx'
 import { Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'
 import { Prompt } from '../parts/prompt.tsx'

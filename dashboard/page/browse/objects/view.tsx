@@ -2,7 +2,7 @@
 import { nameFromUrl, nameInUrl, OBJECT_UPLOAD_BYTES_MAX, type ObjectEntry, type PoolEntry } from '../../../contract/browse.ts'
 import { Card, type Column, go, href, Loaded, Notice, route, Table } from '../../kit/mod.ts'
 import { useBrowseQuery } from '../item.ts'
-import { Browser, type Crumb, Section } from '../parts/layout.tsx'
+import { Browser, type Crumb, Section } from '../layout.tsx'
 import { entryColumns, Listing } from '../parts/listing.tsx'
 import { EntryLink, Name } from '../parts/name.tsx'
 import { Snapshots } from '../parts/snapshots.tsx'

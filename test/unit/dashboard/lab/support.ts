@@ -1,6 +1,6 @@
 // A laboratory for one test, and ways to look into its frames.
 import { onTestFinished } from 'vitest'
-import { LabMachine } from '../../../../dashboard/lab/machine/mod.ts'
+import { LabMachine } from '../../../../dashboard/lab/lab-machine.ts'
 import type { LabAction, LabFrame, LabOrigin, LabRun } from '../../../../src/lab-contract/types.ts'
 
 export class TestLab extends LabMachine {

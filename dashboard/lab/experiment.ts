@@ -1,12 +1,12 @@
 // Experiment: an open run, with its timeline, its lesson if it has one, and the user's actions.
-import type { LabAction, LabChapter, LabLesson, LabOrigin, LabRun } from '../../../src/lab-contract/types.ts'
-import { cardOf } from '../lessons/catalogue.ts'
-import { lessons } from '../lessons/mod.ts'
-import { Tutor } from '../lessons/tutor.ts'
-import { checkOrRefuse, checkShape } from './runs/checks.ts'
-import { Sandbox } from './runs/sandbox.ts'
-import { workloadOf } from './runs/workload.ts'
-import { Timeline, type TimelineParts } from './timeline.ts'
+import type { LabAction, LabChapter, LabLesson, LabOrigin, LabRun } from '../../src/lab-contract/types.ts'
+import { cardOf } from './lessons/catalogue.ts'
+import { lessons } from './lessons/mod.ts'
+import { Tutor } from './lessons/tutor.ts'
+import { checkOrRefuse, checkShape } from './machine/runs/checks.ts'
+import { Sandbox } from './machine/runs/sandbox.ts'
+import { workloadOf } from './machine/runs/workload.ts'
+import { Timeline, type TimelineParts } from './machine/timeline.ts'
 
 export interface ExperimentHost extends Pick<TimelineParts, 'stepsKept' | 'onStep'> {
   readonly isInterrupted: () => boolean

@@ -1,7 +1,8 @@
 // Arrows: draws flows over its parent element, between descendants that have a `data-anchor`. CSS animates the dots.
+import './recovery.css'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useWidth } from '../kit/mod.ts'
-import type { Link } from './tree.ts'
+import type { Link } from './link.ts'
 
 interface Arrow {
   readonly key: string
@@ -49,7 +50,7 @@ export function Arrows({ links, isLeftToRight }: { links: readonly Link[]; isLef
     setArrows(measured.sort((a, b) => (a.key < b.key ? -1 : 1)))
   }, [links, width])
   return (
-    <div class="map-arrows" ref={ref}>
+    <div class="recovery-arrows" ref={ref}>
       <svg aria-hidden="true">
         {arrows.map(({ key, path, width }) => (
           <path key={key} d={path} stroke-width={width} />

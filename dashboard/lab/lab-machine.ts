@@ -7,11 +7,11 @@ import {
   type LabRun,
   QUIET_MS,
   type Stride,
-} from '../../../src/lab-contract/types.ts'
+} from '../../src/lab-contract/types.ts'
 import { checkStep, Experiment } from './experiment.ts'
-import { checkOrRefuse } from './runs/checks.ts'
-import { detailOf, sceneOf } from './watch/scene.ts'
-import type { Step } from './watch/watcher.ts'
+import { checkOrRefuse } from './machine/runs/checks.ts'
+import { detailOf, sceneOf } from './machine/watch/scene.ts'
+import type { Step } from './machine/watch/watcher.ts'
 
 /** The number of recent steps that can be revisited without a replay. */
 const STEPS_KEPT = 20_000

@@ -1,5 +1,5 @@
 // The list of events, newest first. Selecting an event shows the cluster at that time.
-import './timeline.css'
+import './events.css'
 import type { ClusterEvent, SequencedEntry } from '../../contract/recording.ts'
 import { Badge, Empty } from '../kit/mod.ts'
 import { goBackTo, moment } from '../live/store.ts'
@@ -11,7 +11,7 @@ export function EventList({ events }: { events: readonly SequencedEntry<ClusterE
   if (events.length === 0) return <Empty />
   const currentMs = events.findLast(({ atMs }) => atMs <= (moment.value ?? 0))?.atMs
   return (
-    <ol class="timeline-events">
+    <ol class="events-list">
       {events.toReversed().map((event) => (
         <li key={event.seq}>
           <button type="button" title={text.goBack} aria-current={event.atMs === currentMs && 'time'} onClick={() => goBackTo(event.atMs)}>

@@ -1,5 +1,4 @@
 // Recovery: the remaining recovery work, and the flows between OSDs.
-import './map.css'
 import type { Flow, Picture } from '../../contract/live.ts'
 import { Badge, Card, formatBytes, formatNumber, href } from '../kit/mod.ts'
 import { Arrows } from './arrows.tsx'
@@ -39,7 +38,7 @@ export function Recovery({ shown: { flows, totals } }: { shown: Picture }) {
       {flows.length === 0 ? (
         <p class="muted">{left.length > 0 ? text.waits : text.idle}</p>
       ) : (
-        <div class="map-flows">
+        <div class="recovery-flows">
           <Ends flows={strongest} end="from" />
           <Ends flows={strongest} end="to" />
           <Arrows isLeftToRight links={strongest.map((flow) => ({ ...flow, from: `from${flow.from}`, to: `to${flow.to}` }))} />

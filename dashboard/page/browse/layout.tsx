@@ -1,14 +1,14 @@
 // The layout of a browser: a listing, and a panel for the selected item or the folder. On a phone, the item replaces the listing.
-import '../browse.css'
+import './browse.css'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
-import type { Value } from '../../../contract/browse.ts'
-import { apiUrl, Card, formatBytes, href, type Query } from '../../kit/mod.ts'
-import type { Item } from '../item.ts'
-import { text } from '../texts.ts'
-import type { Destination } from '../uploads/queue.ts'
-import { UploadButton, Uploads, useDrop } from '../uploads/uploads.tsx'
-import { Name } from './name.tsx'
+import type { Value } from '../../contract/browse.ts'
+import { apiUrl, Card, formatBytes, href, type Query } from '../kit/mod.ts'
+import type { Item } from './item.ts'
+import { Name } from './parts/name.tsx'
+import { text } from './texts.ts'
+import type { Destination } from './uploads/queue.ts'
+import { UploadButton, Uploads, useDrop } from './uploads/uploads.tsx'
 
 export type Crumb = readonly [name: string, link: string]
 

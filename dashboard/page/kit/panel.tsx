@@ -1,8 +1,8 @@
 // Panel: the details of the selected item. It takes the focus, which scrolls it into view on a phone, and restores the focus on close.
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { Card } from '../kit/mod.ts'
-import { text } from './texts.ts'
+import { Card } from './components.tsx'
+import { kitText } from './texts.ts'
 
 export function Panel({ title, onClose, children }: { title: string; onClose(): void; children: ComponentChildren }) {
   const ref = useRef<HTMLDivElement>(null)
@@ -18,7 +18,7 @@ export function Panel({ title, onClose, children }: { title: string; onClose(): 
       <Card
         title={title}
         actions={
-          <button type="button" class="quiet small" aria-label={text.close} onClick={close}>
+          <button type="button" class="quiet small" aria-label={kitText.closeDetails} onClick={close}>
             ×
           </button>
         }
